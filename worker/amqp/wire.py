@@ -176,7 +176,7 @@ _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,127}", re.ASCII)
 # Headers with a meaning of their own, and names that no field of a log can have.
 _RESERVED = re.compile(
     r"x-.*|retry-.*|aggregate-.*|causation-id|schema-version|type|CC|BCC|traceparent|tracestate"
-    r"|self|exc_info|stack_info"
+    r"|new-version|self|exc_info|stack_info"
 )
 
 

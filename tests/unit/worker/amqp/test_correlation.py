@@ -2,7 +2,7 @@
 
 import pytest
 
-from worker.amqp.wire import MOST, carried, header_names
+from worker.amqp.wire import MOST, NEW_HEADER, carried, header_names
 
 
 def test_text_and_integers_are_carried():
@@ -44,6 +44,11 @@ def test_what_is_no_name_of_a_header_is_refused(text):
 def test_a_header_that_means_something_else_is_refused(name):
     with pytest.raises(ValueError, match="a meaning of its own"):
         header_names(f"user-id,{name}")
+
+
+def test_a_sender_cannot_have_its_own_new_version_copied_to_events():
+    with pytest.raises(ValueError, match="a meaning of its own"):
+        header_names(f"user-id,{NEW_HEADER}")
 
 
 def test_there_are_not_more_than_fit_into_every_event():
