@@ -1,4 +1,4 @@
-"""AMQP_URL: the nodes of one cluster, and TLS in the words of RabbitMQ's own URIs."""
+"""AMQP_URL: the nodes of one cluster, TLS as RabbitMQ's URIs say it, and why a connect fails."""
 
 import re
 import socket
@@ -11,11 +11,15 @@ from urllib.parse import parse_qs, unquote, urlencode, urlsplit, urlunsplit
 import pika
 
 from persistence.engine.masking import ReloadableUrl, latest
+from worker.amqp.wire import tolerate_bad_headers
+from worker.runtime.exceptions import BrokerUnavailable
 
+CONNECT_TIMEOUT = 10.0  # seconds for the TCP connect, and again for the AMQP handshake
 HEARTBEAT = 30  # seconds, unless the URL says ?heartbeat=
 _PORTS = {"amqp": 5672, "amqps": 5671}
 _UNESCAPED = re.compile(r"[@,;\s/]")  # in host or path: another URL, half a password, a bare /
 _TIMEOUT = 2.0  # seconds for a node to take a connection, before the next one is asked
+_LARGEST = "max_inbound_message_body_size"
 
 
 def nodes(urls: str) -> list[str]:
@@ -168,3 +172,57 @@ def _context(
 def _no_password() -> str:
     """Answer for the terminal, at which OpenSSL would ask and wait."""
     raise ParameterError("The key is encrypted: write it without a password, readable by us alone.")
+
+
+def parameters(url: str, name: str, heartbeat: int) -> pika.URLParameters:
+    tolerate_bad_headers()
+    try:
+        result = parameters_of(url)
+    except ParameterError as error:  # certificates that are being renewed may be back in a moment
+        raise BrokerUnavailable(str(error).rstrip(".")) from error
+    result.heartbeat = heartbeat
+    result.blocked_connection_timeout = None  # an alarm is not a lost connection: wait
+    result.socket_timeout = result.stack_timeout = CONNECT_TIMEOUT
+    if hasattr(result, _LARGEST):  # from 1.5 on, a larger message ends the connection
+        setattr(result, _LARGEST, 512 * 2**20)  # RabbitMQ allows no more
+    result.client_properties = {"connection_name": name}
+    return result
+
+
+# Patterns of what pika, OpenSSL and the broker say, and what a person can do about it.
+_ADVICE = {
+    "Timeout (while|during)|attempt timed out": "it does not answer",
+    "certificate has expired": "its certificate has expired: it needs a new one",
+    "certificate is not valid for": "its certificate is for another host: AMQP_URL must name the"
+    " host as the certificate does",
+    "unable to get|self.signed certificate": "its certificate is of an authority that we do not"
+    " know: name the authority's file, amqps://…?cacertfile=/path/ca.pem",
+    # Python checks more from 3.13 on, and refuses what older guides made.
+    r"certificate verify failed: (.+?) \(_ssl": "its certificate, or its authority's, is not as it"
+    r" must be: \1. It has to be issued anew",
+    "CERTIFICATE_REQUIRED|HANDSHAKE_FAILURE": "it wants a certificate of ours: name one,"
+    " amqps://…?certfile=/path/worker.pem&keyfile=/path/worker.key",
+    "ALERT_(UNKNOWN_CA|(BAD|UNSUPPORTED)_CERTIFICATE|CERTIFICATE_(EXPIRED|REVOKED|UNKNOWN))": "it"
+    " does not accept our certificate, AMQP_URL's certfile",
+    "SSLEOFError": "it has broken TLS off: it is going down, or does not accept our certificate,"
+    " AMQP_URL's certfile, or wants one",
+    # RabbitMQ before 3.11 leaves out which right it is that a user has not.
+    "^(ACCESS_REFUSED - access to .*)": r"\1: configure is needed to declare, read to consume or"
+    " bind, write to publish",
+    "WRONG_VERSION_NUMBER": "no TLS is spoken there: amqps:// is for another port, as a rule 5671",
+}
+
+
+def unavailable(reason: object) -> BrokerUnavailable:
+    """Return the error with the innermost reason: pika wraps a refused connect several times."""
+    code = getattr(reason, "reply_code", None)
+    while True:
+        causes = getattr(reason, "exceptions", None) or getattr(reason, "args", None)
+        cause = getattr(reason, "exception", None) or (causes and causes[-1])
+        if not isinstance(cause, Exception):
+            break
+        reason = cause
+    text = str(getattr(reason, "reply_text", reason))
+    matches = ((re.search(pattern, text), advice) for pattern, advice in _ADVICE.items())
+    advices = (match.expand(advice) for match, advice in matches if match)
+    return BrokerUnavailable(next(advices, text) or type(reason).__name__, code)

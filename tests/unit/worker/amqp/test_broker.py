@@ -10,7 +10,7 @@ from pika.adapters.select_connection import _PollerBase
 from tests.support.proxy import Proxy
 from tests.support.waiting import wait_for
 from worker.amqp import broker as broker_module
-from worker.amqp import connection
+from worker.amqp import url as url_module
 from worker.amqp.broker import Broker
 from worker.runtime.exceptions import BrokerUnavailable
 
@@ -26,7 +26,7 @@ def test_where_no_descriptor_is_left_the_broker_cannot_be_used(monkeypatch):
 
 def test_the_largest_message_that_rabbitmq_allows_does_not_cost_the_connection():
     largest = 512 * 2**20
-    given = connection.parameters("amqp://127.0.0.1:1/", "name", 30)
+    given = url_module.parameters("amqp://127.0.0.1:1/", "name", 30)
     assert getattr(given, "max_inbound_message_body_size", largest) == largest  # from pika 1.5 on
 
 
@@ -75,7 +75,7 @@ def test_a_broker_that_answers_no_goodbye_is_let_go_of(amqp_url, monkeypatch):
 
 
 def test_who_takes_connections_and_says_nothing_does_not_answer(monkeypatch):
-    monkeypatch.setattr(connection, "CONNECT_TIMEOUT", 0.1)
+    monkeypatch.setattr(url_module, "CONNECT_TIMEOUT", 0.1)
     with socket.create_server(("127.0.0.1", 0)) as mute:
         url = f"amqp://127.0.0.1:{mute.getsockname()[1]}/%2F"
         with pytest.raises(BrokerUnavailable, match=r"^it does not answer$"):

@@ -8,8 +8,7 @@ from hypothesis import strategies as st
 from pika import BasicProperties, data
 
 from tests.support.messages import CREATE, create, read
-from worker.amqp.connection import UNREADABLE, tolerate_bad_headers
-from worker.amqp.wire import Message, received
+from worker.amqp.wire import UNREADABLE, Message, received, tolerate_bad_headers
 
 
 @pytest.fixture

@@ -15,8 +15,7 @@ from cryptography.hazmat.primitives.serialization import (
 
 from persistence.engine.masking import ReloadableUrl, latest
 from tests.support.certificates import Authority
-from worker.amqp.connection import parameters
-from worker.amqp.url import ParameterError, nodes, parameters_of, reachable
+from worker.amqp.url import ParameterError, nodes, parameters, parameters_of, reachable
 from worker.runtime.exceptions import BrokerUnavailable
 
 

@@ -11,7 +11,6 @@ from pika import BasicProperties, data
 
 from persistence.messages.outbox import OutgoingMessage, StoredCommand
 from tests.support.messages import message
-from worker.amqp.connection import tolerate_bad_headers
 from worker.amqp.wire import (
     MAX_HEADERS,
     Message,
@@ -21,6 +20,7 @@ from worker.amqp.wire import (
     properties_of_message,
     properties_of_new_command,
     received,
+    tolerate_bad_headers,
 )
 
 EVERYTHING = {
