@@ -19,8 +19,14 @@ from schemas.codec import Codec, digest, digest_as_written, digests_of_equals, p
 from schemas.fields import Timestamp
 from schemas.fields.numbers import whole
 from schemas.message import Undecodable
-from worker.amqp.connection import UNREADABLE
-from worker.amqp.wire import CAUSATION_HEADER, EXPECTED_HEADER, VERSION_HEADER, Message, from_store
+from worker.amqp.wire import (
+    CAUSATION_HEADER,
+    EXPECTED_HEADER,
+    UNREADABLE,
+    VERSION_HEADER,
+    Message,
+    from_store,
+)
 from worker.runtime.exceptions import Quit
 
 # A body above the limit is refused. Up to this many times the limit, it is still parsed, so that

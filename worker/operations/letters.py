@@ -17,8 +17,7 @@ from persistence.messages.outbox import StoredCommand
 from persistence.operations.letters import DeadLetterViews
 from schemas.codec import parse
 from schemas.message import Undecodable
-from worker.amqp.connection import UNREADABLE
-from worker.amqp.wire import from_store
+from worker.amqp.wire import UNREADABLE, from_store
 from worker.component import Component
 from worker.consumer.reading import Reader, Received
 from worker.relay.publishing import SENT_AS

@@ -14,7 +14,7 @@ from tests.sample.thing_table import things
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import read_due
-from worker.amqp.connection import UNREADABLE
+from worker.amqp.wire import UNREADABLE
 from worker.component import Component
 from worker.consumer.steps import Processor
 from worker.operations.replaying import replay_one
