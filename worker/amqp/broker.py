@@ -44,12 +44,6 @@ class Connection(SelectConnection):
         transport._MAX_RECV_BYTES = CHUNK  # pika's 4096 make a system call of each few messages
         super()._proto_connection_made(transport)
 
-    def unread(self) -> bytes:
-        """Return what has arrived and is not read yet; nothing with TLS. Any thread may ask."""
-        with suppress(AttributeError, OSError, ValueError):  # it is closed, empty, or encrypted
-            return bytes(self._transport._sock.recv(UNREAD, socket.MSG_PEEK | socket.MSG_DONTWAIT))  # type: ignore[union-attr]
-        return b""
-
     def _on_data_available(self, data_in: bytes) -> None:
         """Pass whole deliveries to their channels, and any other frame to pika, one at a time."""
         self.heard = monotonic()
@@ -134,20 +128,18 @@ class Broker(AbstractContextManager["Broker"]):
         """
         self.lost: BrokerUnavailable | None = None
         self._alive: Callable[[], None] = beside._alive if beside else alive
-        try:
-            self.node = reachable(url)
-        except ValueError as error:  # of the file in which the URL is
-            raise BrokerUnavailable(str(error)) from error
         self._is_guest = beside is not None
         self._timeout = GUEST_TIMEOUT if beside else 2 * CONNECT_TIMEOUT
+        # The file with the URL may be wrong, or the loop may get no descriptor or loopback device.
         try:
+            self.node = reachable(url)
             self._connection = Connection(
                 parameters(self.node, name, heartbeat),
                 on_open_error_callback=self._on_closed,
                 on_close_callback=self._on_closed,
                 custom_ioloop=beside and beside._loop,
             )
-        except OSError as error:  # of the loop, which has no descriptor or loopback device, say
+        except (ValueError, OSError) as error:
             raise BrokerUnavailable(str(error)) from error
         self._loop: IOLoop = self._connection.ioloop
         # All connections that this loop serves; each leaves when it is closed.
@@ -194,8 +186,12 @@ class Broker(AbstractContextManager["Broker"]):
         return self._connection.heard
 
     def unread(self, consumer_tag: str) -> int:
-        """Return how many deliveries have arrived and are not read yet, as far as that is seen."""
-        return self._connection.unread().count(consumer_tag.encode())  # each names its consumer
+        """Return how many deliveries have arrived unread; 0 with TLS. Any thread may ask."""
+        transport: Any = self._connection._transport
+        with suppress(AttributeError, OSError, ValueError):  # it is closed, empty, or encrypted
+            arrived: bytes = transport._sock.recv(UNREAD, socket.MSG_PEEK | socket.MSG_DONTWAIT)
+            return arrived.count(consumer_tag.encode())  # each delivery names its consumer
+        return 0
 
     def step(self, timeout: float = 0.0) -> None:
         """Serve the connection until something happened, at most `timeout` seconds."""

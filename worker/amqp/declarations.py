@@ -95,28 +95,24 @@ def definitions(wanted: Sequence[Declaration], vhost: str) -> str:
 
 def topology_operator(wanted: Sequence[Declaration], vhost: str) -> str:
     """Return the YAML that the RabbitMQ Topology Operator of Kubernetes takes."""
-    return "---\n".join(_document(declaration, vhost) for declaration in wanted)
-
-
-def _document(declaration: Declaration, vhost: str) -> str:
-    arguments = dict(declaration.arguments)
-    spec = {
-        "name": declaration.name,
-        "vhost": vhost,
-        "type": arguments.pop("x-queue-type", "fanout"),
-        "durable": True,
-        "autoDelete": False,
-        **({"arguments": arguments} if arguments else {}),
-    }
-    name = re.sub(r"[^a-z0-9.-]+", "-", declaration.name.lower()).strip("-.")
-    lines = [
-        "apiVersion: rabbitmq.com/v1beta1",
-        f"kind: {declaration.kind.capitalize()}",
-        "metadata:",
-        f"  name: {json.dumps(name)}",
-        "spec:",
-        *(f"  {key}: {json.dumps(value)}" for key, value in spec.items()),  # JSON is YAML, too
-        "  rabbitmqClusterReference:",
-        "    name: rabbitmq  # of your RabbitmqCluster",
-    ]
-    return "\n".join(lines) + "\n"
+    documents = []
+    for declaration in wanted:
+        arguments = dict(declaration.arguments)
+        type_ = arguments.pop("x-queue-type", "fanout")
+        spec: dict[str, Any] = {"name": declaration.name, "vhost": vhost, "type": type_}
+        spec |= {"durable": True, "autoDelete": False}
+        if arguments:
+            spec["arguments"] = arguments
+        name = re.sub(r"[^a-z0-9.-]+", "-", declaration.name.lower()).strip("-.")
+        lines = [
+            "apiVersion: rabbitmq.com/v1beta1",
+            f"kind: {declaration.kind.capitalize()}",
+            "metadata:",
+            f"  name: {json.dumps(name)}",
+            "spec:",
+            *(f"  {key}: {json.dumps(value)}" for key, value in spec.items()),  # JSON is YAML, too
+            "  rabbitmqClusterReference:",
+            "    name: rabbitmq  # of your RabbitmqCluster",
+        ]
+        documents.append("\n".join(lines) + "\n")
+    return "---\n".join(documents)

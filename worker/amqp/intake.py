@@ -46,7 +46,8 @@ class Intake:
         self._is_stopped = False
         self._unsettled: dict[int, Delivery] = {}  # what was delivered, by tag, in their order
         self._channel: Channel = self._broker.channel()
-        self._channel.add_on_cancel_callback(self._on_cancel)
+        cancelled = BrokerUnavailable(f"the broker cancelled our consumer of {self.queue}")
+        self._channel.add_on_cancel_callback(lambda _: self._broker.lose(cancelled))
         self._waiting: deque[Delivery] = deque()
         self.bytes = 0  # of all that was delivered and is not settled
         self._broker.call(self._channel.basic_qos, prefetch_count=self._prefetch)
@@ -135,6 +136,3 @@ class Intake:
         delivery = Delivery(method.delivery_tag, maybe_poison, message, monotonic())
         self._unsettled[delivery.tag] = delivery
         self._waiting.append(delivery)
-
-    def _on_cancel(self, frame: object) -> None:
-        self._broker.lose(BrokerUnavailable(f"the broker cancelled our consumer of {self.queue}"))

@@ -91,19 +91,14 @@ class Publisher:
 
     def _on_open(self, channel: Channel) -> None:
         channel.add_on_return_callback(self._on_return)
-        channel.confirm_delivery(ack_nack_callback=self._on_confirm, callback=self._on_ready)
-
-    def _on_ready(self, frame: object) -> None:
-        self.ready = True
+        channel.confirm_delivery(self._on_confirm, callback=lambda _: setattr(self, "ready", True))
 
     def _on_close(self, error: BrokerUnavailable) -> None:
         self.error = error
 
     def _on_confirm(self, frame: Any) -> None:
         method, tag = frame.method, frame.method.delivery_tag
-        numbers = [tag]
-        if method.multiple:
-            numbers = list(takewhile(lambda number: number <= tag, self._pending))
+        numbers = list(takewhile(lambda n: n <= tag, self._pending)) if method.multiple else [tag]
         is_taken = isinstance(method, Basic.Ack)
         for sending in map(self._pending.pop, numbers):
             sending.confirmed, sending.nacked = is_taken, not is_taken

@@ -23,7 +23,10 @@ from worker.runtime.exceptions import BrokerUnavailable, NotAnswered, TopologyMi
 from worker.runtime.logs import Reasons, log
 
 QUEUE_TYPE = "x-queue-type"
-ACCESS_REFUSED, NOT_FOUND, PRECONDITION_FAILED = 403, 404, 406  # AMQP reply codes
+ACCESS_REFUSED, NOT_FOUND, PRECONDITION_FAILED, INTERNAL_ERROR = 403, 404, 406, 541  # AMQP codes
+# AMQP codes that no single message causes: the connection lost, a broker that shuts down, no such
+# host, a missing right, no such exchange, locked, out of resources, too many connections.
+OUTAGES = {None, 320, 402, ACCESS_REFUSED, NOT_FOUND, 405, 506, 530}
 
 
 class Seen(NamedTuple):
@@ -109,8 +112,7 @@ class Topology:
 
     def __init__(self, settings: BrokerSettings, used: str) -> None:
         """`used`: what the process works with, `queue` or `exchange`."""
-        self._settings = settings
-        self._used = used
+        self._settings, self._used = settings, used
         self._has_begun = False
         self._logged = Reasons()
 
@@ -204,11 +206,10 @@ def may_read(broker: Broker, queue: str) -> bool:
 
 def may_write(broker: Broker, exchange: str) -> bool:
     """Publish in a transaction, and take it back."""
-    name = "" if exchange == DEFAULT_EXCHANGE else exchange
 
     def publish(channel: Channel) -> None:
         channel.tx_select()
-        channel.basic_publish(name, "", b"")
+        channel.basic_publish("" if exchange == DEFAULT_EXCHANGE else exchange, "", b"")
 
     return _may(lambda: broker.attempt("tx_rollback", before=publish))
 

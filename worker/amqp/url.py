@@ -140,14 +140,11 @@ def parameters_of(url: str) -> pika.URLParameters:
     if parts.scheme != "amqps":
         names = " and ".join(files)
         raise ParameterError(f"{names} are for TLS: the URL must begin with amqps://.")
-    server = files.pop(_SERVER, None)
-    result.ssl_options = pika.SSLOptions(_context(**files), server)
+    result.ssl_options = pika.SSLOptions(_context(*map(files.get, _FILES)), files.get(_SERVER))
     return result
 
 
-def _context(
-    cacertfile: str | None = None, certfile: str | None = None, keyfile: str | None = None
-) -> ssl.SSLContext:
+def _context(cacertfile: str | None, certfile: str | None, keyfile: str | None) -> ssl.SSLContext:
     if (certfile is None) != (keyfile is None):
         raise ParameterError("certfile and keyfile go together: name both, or none.")
     for path in filter(None, (cacertfile, certfile, keyfile)):
@@ -163,9 +160,8 @@ def _context(
         try:
             context.load_cert_chain(certfile, keyfile, _no_password)
         except ssl.SSLError as error:
-            raise ParameterError(
-                f"{certfile} and {keyfile} are no certificate and its key, both in PEM form."
-            ) from error
+            what = "are no certificate and its key, both in PEM form"
+            raise ParameterError(f"{certfile} and {keyfile} {what}.") from error
     return context
 
 

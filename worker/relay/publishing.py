@@ -17,6 +17,7 @@ from persistence.unit_of_work import UnitOfWork
 from schemas.codec import uuid_or_none
 from worker.amqp.broker import Broker
 from worker.amqp.publisher import Publisher, Sending
+from worker.amqp.topology import ACCESS_REFUSED, INTERNAL_ERROR, OUTAGES
 from worker.amqp.wire import CAUSATION_HEADER, printable, properties_of_message
 from worker.component import Component
 from worker.consumer.outcomes import IN_DEV, line_about_outgoing
@@ -33,10 +34,6 @@ STREAK = 20
 BATCH = 1000  # rows read, published and deleted at a time
 LONGEST_PAUSE = 5.0  # seconds
 REPORT_INTERVAL = 60.0  # seconds between two log lines about messages that no queue takes
-NO_RIGHT, NO_EXCHANGE, INTERNAL_ERROR = 403, 404, 541
-# AMQP codes that no single message causes: the connection lost, a broker that shuts down, no such
-# host, a missing right, no such exchange, locked, out of resources, too many connections.
-OUTAGES = {None, 320, 402, NO_RIGHT, NO_EXCHANGE, 405, 506, 530}
 
 Sent = list[tuple[OutboxRow, Sending]]  # in the order of publishing
 
@@ -75,6 +72,8 @@ class OutboxPublisher(ABC):
     def begin(self, main: Broker) -> None:
         """Begin a term of the relay, the time in which it leads."""
         self._main = main
+        if self.kind == outbox.EVENT:
+            self._broker = main
         self._look_at = 0.0
 
     def news(self) -> None:
@@ -123,8 +122,7 @@ class OutboxPublisher(ABC):
             elif self._publisher:
                 self._done(session, self._sent)
         finally:
-            self._sent = []
-            self._publisher = None
+            self._sent, self._publisher = [], None
             self._disconnect()
 
     @property
@@ -136,9 +134,10 @@ class OutboxPublisher(ABC):
         return error or (self._broker and self._broker.lost) or None
 
     def _connect(self) -> Broker:
-        settings = self._settings
-        name = f"{settings.component_name} relay {self.kind}"
-        return Broker(self._main.node, name, settings.heartbeat, beside=self._main)
+        if self.kind == outbox.EVENT:
+            return self._main
+        name = f"{self._settings.component_name} relay {self.kind}"
+        return Broker(self._main.node, name, self._settings.heartbeat, beside=self._main)
 
     def _disconnect(self) -> None:
         if self._broker is not None and self._broker is not self._main:  # which the relay closes
@@ -149,16 +148,21 @@ class OutboxPublisher(ABC):
         rows = self._next(session)
         if not rows:
             return
-        if self._publisher is None:
+        if self._broker is None or self._publisher is None:
             self._look_at = 0.0
             self._broker = self._connect()
             return
         self._sent_at = monotonic()
-        place = self._settings.event_exchange if self.kind == outbox.EVENT else DEFAULT_EXCHANGE
+        events, app_id = self._settings.event_exchange, self._settings.component_name
+        place = events if self.kind == outbox.EVENT else DEFAULT_EXCHANGE
         with self._component.tracing.sending(place, (row.headers for row in rows)):
             for row in rows:
+                message, queue = row.message, row.reply_to
                 try:
-                    self._sent.append((row, self._publish(self._publisher, row)))
+                    exchange, key = (events, message.type) if queue is None else ("", queue)
+                    properties, body = properties_of_message(message, app_id), message.body.encode()
+                    sending = self._publisher.publish(exchange, key, body, properties)
+                    self._sent.append((row, sending))
                 except BrokerUnavailable:
                     raise
                 except Exception as error:  # rows that others have written can raise anything
@@ -166,7 +170,6 @@ class OutboxPublisher(ABC):
                     # The rows after it are sent with the next batch, when this one is deleted.
                     self._set_aside(row, f"{kind}{error}")
                     break
-        assert self._broker is not None
         self._broker.flush()
 
     def _next(self, session: RelaySession) -> Sequence[OutboxRow]:
@@ -175,13 +178,6 @@ class OutboxPublisher(ABC):
         is_full = len(rows) == self._size or sum(len(r.message.body) for r in rows) >= BITE_BYTES
         self._look_at = 0.0 if is_full else inf
         return rows
-
-    def _publish(self, publisher: Publisher, row: OutboxRow) -> Sending:
-        """Publish the row. If somebody else has written it to the table, it may raise anything."""
-        message, to_all = row.message, (self._settings.event_exchange, row.message.type)
-        exchange, key = to_all if row.reply_to is None else ("", row.reply_to)
-        properties = properties_of_message(message, self._settings.component_name)
-        return publisher.publish(exchange, key, message.body.encode(), properties)
 
     def _settle(self, session: RelaySession) -> None:
         refused = self._done(session, self._sent)
@@ -246,7 +242,7 @@ class OutboxPublisher(ABC):
         self._closed_for = row.id
 
     def _away(self, error: BrokerUnavailable) -> None:
-        what = "may not be published" if error.code == NO_RIGHT else "wait for the broker"
+        what = "may not be published" if error.code == ACCESS_REFUSED else "wait for the broker"
         self._hold(f"messages {what}", str(error))
 
     def _hold(self, what: str, why: str) -> None:
@@ -268,15 +264,8 @@ class Events(OutboxPublisher):
 
     kind = outbox.EVENT
 
-    def begin(self, main: Broker) -> None:
-        super().begin(main)
-        self._broker = main
-
-    def _connect(self) -> Broker:
-        return self._main
-
     def _away(self, error: BrokerUnavailable) -> None:
-        if error.code == NO_RIGHT:
+        if error.code == ACCESS_REFUSED:
             super()._away(error)
         else:
             # We end the term, because the next one declares the exchange again. The error has to be
@@ -328,15 +317,13 @@ SENT_AS = "sent-as"  # property of the dead letter: `event` or `reply`; absent f
 def give_up_message(component: Component, row: OutboxRow, kind: str, reason: str) -> bool:
     """Turn an event or a reply into a dead letter that can be put back; False if it was gone."""
     message = row.message
-    properties = {
-        SENT_AS: kind,
-        "message_id": message.message_id,
-        "correlation_id": message.correlation_id,
-        "timestamp": message.timestamp,
-        "headers": _storable(message.headers),
-        "reply_to": row.reply_to,
-        "aggregate_id": row.aggregate_id and str(row.aggregate_id),
-    }
+    properties = {SENT_AS: kind, **message._asdict(), "reply_to": row.reply_to}
+    properties["aggregate_id"] = row.aggregate_id and str(row.aggregate_id)
+    del properties["type"], properties["body"]  # a dead letter has columns for them
+    try:
+        json.dumps(message.headers, allow_nan=False)
+    except (ValueError, RecursionError):  # JSON cannot express them: a number is too large, say
+        properties["headers"] = printable(message.headers)
     unsent = outbox.DeadLetter(
         kind=UNSENDABLE,
         reason=printable(reason),
@@ -360,12 +347,3 @@ def put_back(unit: UnitOfWork, type: str, body: bytes, properties: dict[str, Any
     message = outbox.OutgoingMessage.restored({**properties, "type": type, "body": body.decode()})
     aggregate_id = uuid_or_none(properties["aggregate_id"])
     unit.outbox.add(message, reply_to=properties["reply_to"], aggregate_id=aggregate_id)
-
-
-def _storable(headers: Any) -> Any:
-    """Return the headers, or their text if JSON cannot express them (a number too large)."""
-    try:
-        json.dumps(headers, allow_nan=False)
-    except (ValueError, RecursionError):
-        return printable(headers)
-    return headers

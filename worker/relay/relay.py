@@ -12,12 +12,12 @@ from persistence.operations.audit import OLD_ENTRIES
 from persistence.operations.commands import OLD_SENDERS
 from persistence.operations.processes import KEPT, OLD_PROCESSES
 from persistence.operations.replays import OLD_LETTERS, OLD_OPERATIONS
-from persistence.relay import OLD_COMMANDS, Doubt, Ending, RelaySession, require_relaying
+from persistence.relay import OLD_COMMANDS, Ending, RelaySession, require_relaying
 from worker.amqp.broker import Broker
-from worker.amqp.topology import Topology
+from worker.amqp.topology import OUTAGES, Topology
 from worker.component import Component
 from worker.consumer.outcomes import reason_of
-from worker.relay.publishing import OUTAGES, Events, Replies
+from worker.relay.publishing import Events, Replies
 from worker.relay.snapshots import Snapshots
 from worker.runtime.exceptions import BrokerUnavailable, Stopped
 from worker.runtime.health import Health, require_schema
@@ -63,12 +63,10 @@ class Relay:
 
     def run(self) -> None:
         """Relay until the stop flag is set. Raises `DatabaseBehind` at the start."""
-        try:
+        with suppress(Stopped):  # a stop was requested during a wait
             self._patience_with_database(lambda: require_schema(self._component.database))
             while not self._stop:
                 self._pause(self._serve_a_term())
-        except Stopped:
-            pass  # a stop was requested during a wait
         log.info("stopped")
 
     def _serve_a_term(self) -> float:
@@ -209,21 +207,17 @@ class Purging:
 
         `session`: the relay's own, which is used for the inbox.
         """
-        if self._waits(session.why_not_purge(self._days)):
+        doubt = session.why_not_purge(self._days)
+        if doubt is None:
+            self._logged_at = None
+        elif self._logged_at is not None and monotonic() - self._logged_at <= REFLECTION:
+            return INTERVAL
+        elif self._logged_at is None or not doubt.passes:
+            self._logged_at = monotonic()
+            log.error("old commands are not forgotten for now", reason=doubt.reason)
             return INTERVAL
         is_full = session.purge(OLD_COMMANDS, self._days) == OLD_COMMANDS.limit
         return 0 if self._delete_others() or is_full else INTERVAL
-
-    def _waits(self, doubt: Doubt | None) -> bool:
-        if doubt is None:
-            self._logged_at = None
-            return False
-        if self._logged_at is None or monotonic() - self._logged_at > REFLECTION:
-            if self._logged_at is not None and doubt.passes:
-                return False
-            self._logged_at = monotonic()
-            log.error("old commands are not forgotten for now", reason=doubt.reason)
-        return True
 
     def _delete_others(self) -> bool:
         """Delete some rows of each table that is due; tell whether there may be more."""

@@ -26,7 +26,6 @@ DEADLINE = 3.0  # seconds for the database, as events wait meanwhile
 _OF_REMOVED = EventSchema()
 
 Place = tuple[str, UUID, int]  # kind, id and version of an aggregate
-State = tuple[Event, EncodedEvent, Place]
 
 
 class Snapshots(OutboxPublisher):
@@ -77,8 +76,7 @@ class Snapshots(OutboxPublisher):
         """Return the next messages, of one kind of aggregate, or the last one."""
         rows: list[OutboxRow] = []
         while progress.left and not rows:
-            states = self._removed if progress.are_removed else self._existing
-            rows = [_row(request, *state) for state in states(progress)]
+            rows = list(self._page(request, progress))
             progress = progress.after_these([row.aggregate_id for row in rows])
         count = sum(progress.counts.values())
         self._confirmed = {"snapshot": progress._asdict(), "asked": count, "sent": count}
@@ -88,28 +86,28 @@ class Snapshots(OutboxPublisher):
         end = SnapshotSent(aggregates=progress.counts, **_ids(progress, "the end"))
         return [_row(request, end, self._component.codec.encode(end))]
 
-    def _existing(self, progress: Progress) -> Iterator[State]:
-        aggregate = self._aggregates[progress.left[0]]
+    def _page(self, request: Request, progress: Progress) -> Iterator[OutboxRow]:
+        kind, limit = progress.left[0], min(PART, self._size)
+        if progress.are_removed:
+            for aggregate_id, version in self._operations.removed_after(kind, progress.last, limit):
+                place = kind, aggregate_id, version
+                event = Snapshot(**_ids(progress, place))
+                encoded = f"{kind}.Snapshot", 1, compact(_OF_REMOVED.write(event))
+                yield _row(request, event, encoded, place)
+            return
+        aggregate = self._aggregates[kind]
         views, message = aggregate.views(self._component.database), aggregate.state
-        assert message  # or it had not begun
-        for state in views.states(progress.last, min(PART, self._size)):
-            place = aggregate.name, state["id"], state["version"]
+        assert message  # or the snapshot had not begun
+        for state in views.states(progress.last, limit):
+            place = kind, state["id"], state["version"]
             values = {name: state[name] for name in aggregate.view.__dataclass_fields__}
             event = message(**_ids(progress, place), **values)
-            yield event, self._component.codec.encode(event), place
-
-    def _removed(self, progress: Progress) -> Iterator[State]:
-        kind, limit = progress.left[0], min(PART, self._size)
-        for aggregate_id, version in self._operations.removed_after(kind, progress.last, limit):
-            place = kind, aggregate_id, version
-            event = Snapshot(**_ids(progress, place))
-            yield event, (f"{kind}.Snapshot", 1, compact(_OF_REMOVED.write(event))), place
+            yield _row(request, event, self._component.codec.encode(event), place)
 
     def _done(self, session: RelaySession, sent: Sent) -> int:
         self._look_at = monotonic() + REST * (monotonic() - self._sent_at)
         sendings = [sending for _, sending in sent]
-        returned = sum(sending.returned for sending in sendings)
-        if returned:
+        if returned := sum(sending.returned for sending in sendings):
             self._stop(f"There is no queue {self._queue}.")
         elif any(sending.nacked for sending in sendings):
             self._stop(f"The queue {self._queue} is full.")

@@ -14,11 +14,11 @@ from persistence.messages.outbox import EVENT, OutgoingMessage
 from persistence.relay import OutboxRow
 from tests.support.component import settings
 from worker.amqp.publisher import Sending
+from worker.amqp.topology import OUTAGES
 from worker.relay import publishing as module
 from worker.relay.publishing import (
     BATCH,
     LONGEST_PAUSE,
-    OUTAGES,
     STREAK,
     Events,
     OutboxPublisher,
