@@ -69,10 +69,9 @@ class Converter(OpenAPIConverter):
             by_field = field.written_schema() if self._written else field.json_schema()
             if isinstance(field, ours.Nested):
                 by_field = self.resolve_nested_schema(field.schema)
-            elif isinstance(field, ours.List):
-                by_field = {**by_field, "items": self.field2property(field.inner)}
-            elif isinstance(field, ours.Mapping):
-                by_field = {**by_field, "additionalProperties": self.field2property(field.inner)}
+            elif isinstance(field, ours.List | ours.Mapping):
+                word = "items" if isinstance(field, ours.List) else "additionalProperties"
+                by_field = {**by_field, word: self.field2property(field.inner)}
             result = {**by_field, **result}
         if _ONLY_HERE.match(result.get("pattern", "")):
             result["x-pattern"] = result.pop("pattern")
@@ -151,12 +150,7 @@ def _example(schema: Json, parts: dict[str, Json], whole: bool) -> Any:  # noqa:
         value = _example(schema["additionalProperties"], parts, whole)
         count = max(1, schema.get("minProperties", 0))
         return {f"name {number}": value for number in range(1, count + 1)}
-    return _plain(schema)
-
-
-def _plain(schema: Json) -> Any:
-    """Return an example of a field of marshmallow's own, which gives none."""
-    types = schema.get("type", "anything")
+    types = schema.get("type", "anything")  # of a field of marshmallow's own, which has no example
     type_ = types if isinstance(types, str) else types[0]
     if type_ == "boolean":
         return True

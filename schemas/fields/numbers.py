@@ -120,18 +120,15 @@ class Integer(Field[int]):
         return {"type": "integer", **limits, "examples": [self._example]}
 
     def to_wire(self, value: int) -> int:
-        if not self._fits(value):
+        if type(value) is not int or not self._min <= value <= self._max:
             raise self.unwritable()
         return value
 
     def from_wire(self, value: Any) -> int:
-        number: int = whole(value)  # many programs have only floats, and write 7 as 7.0
-        if not self._fits(number):
+        number = whole(value)  # many programs have only floats, and write 7 as 7.0
+        if type(number) is not int or not self._min <= number <= self._max:
             raise self.refusal()
         return number
-
-    def _fits(self, value: Any) -> bool:
-        return type(value) is int and self._min <= value <= self._max
 
 
 class Decimal(Field[decimal.Decimal]):

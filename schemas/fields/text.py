@@ -122,16 +122,6 @@ class Enum(Field[E]):
         return member
 
 
-def _moment(text: str) -> datetime:
-    """Return the moment; a leap second, which Python does not know, is the second after it."""
-    if text[17:19] != "60":
-        return datetime.fromisoformat(text)
-    moment = datetime.fromisoformat(f"{text[:17]}59{text[19:]}") + timedelta(seconds=1)
-    if moment.astimezone(UTC).time().replace(microsecond=0) != time():
-        raise ValueError("leap seconds come at the end of a day in UTC")
-    return moment
-
-
 class Date(Field[date]):
     """A day, as ISO 8601 writes it."""
 
@@ -178,9 +168,15 @@ class Timestamp(Field[datetime]):
     def from_wire(self, value: Any) -> datetime:
         if not isinstance(value, str) or not _RFC_3339.fullmatch(value):
             raise self.refusal()
+        is_leap = value[17:19] == "60"  # Python knows no leap second: we take the second after it
+        text = f"{value[:17]}59{value[19:]}" if is_leap else value
         try:
-            moment = _moment(value.upper())
-            moment.astimezone(UTC)  # as it is stored: the year may become 10000 by that
+            moment = datetime.fromisoformat(text.upper())
+            if is_leap:
+                moment += timedelta(seconds=1)
+            stored = moment.astimezone(UTC)  # the year may become 10000 by that
         except (ValueError, OverflowError) as error:
             raise self.refusal() from error
+        if is_leap and stored.time().replace(microsecond=0) != time():
+            raise self.refusal()  # leap seconds come at the end of a day in UTC
         return moment

@@ -124,15 +124,13 @@ def _channels(old: Json, new: Json) -> Iterator[Finding]:
         before, now = old[channel]["address"], new[channel]["address"]
         if before != now:
             yield Finding(RULES[rule], before, f"is now {now}")
-    exchanges = (channels["events"]["bindings"]["amqp"]["exchange"] for channels in (old, new))
-    before, now = (exchange["type"] for exchange in exchanges)
+    queue, exchange = new["commands"]["address"], new["events"]["address"]
+    before, now = (each["events"]["bindings"]["amqp"]["exchange"]["type"] for each in (old, new))
     if before != now:
-        detail = f"{before} is now {now}"
-        yield Finding(RULES["exchange-kind-changed"], new["events"]["address"], detail)
+        yield Finding(RULES["exchange-kind-changed"], exchange, f"{before} is now {now}")
     before, now = (channels["commands"]["x-max-message-bytes"] for channels in (old, new))
     if now < before:
-        detail = f"{before} bytes are now {now}"
-        yield Finding(RULES["size-lowered"], new["commands"]["address"], detail)
+        yield Finding(RULES["size-lowered"], queue, f"{before} bytes are now {now}")
 
 
 class Accepted(NamedTuple):

@@ -26,7 +26,16 @@ def differences(
             return
         seen |= {pair}
     old, new = map(_plain, (old, new), parts)
-    yield from ((kind, field, detail) for kind, detail in _changes(old, new))
+    for aspect, less, more, detail in _aspects(old, new):
+        when_less, when_more = _LESS_AND_MORE.get(aspect, ("narrowed", "widened"))
+        if less:
+            yield f"{aspect}-{when_less}", field, detail
+        if more:
+            yield f"{aspect}-{when_more}", field, detail
+    if any(old.get(word) != new.get(word) for word in ("anyOf", "oneOf", "allOf", "not")):
+        yield "unclear", field, ""
+    if old.get("default") != new.get("default"):
+        yield "default-changed", field, f"{old.get('default')!r} is now {new.get('default')!r}"
     yield from _fields(old, new, field)
     before, now = (schema.get("properties", {}) for schema in (old, new))
     inside = [(name, before[name], now[name]) for name in before if name in now]
@@ -68,8 +77,6 @@ def _fields(old: Json, new: Json, field: str) -> Iterator[Difference]:
         yield from ((kind, _joined(field, name), "") for name in sorted(names))
 
 
-# An aspect, whether the newer schema takes less there, whether it takes more, and the detail.
-Compared = tuple[str, bool, bool, str]
 _LESS_AND_MORE = {
     "null": ("refused", "added"),
     "value": ("removed", "added"),
@@ -89,23 +96,15 @@ _LIMITS = {
     "maxProperties": ("count", inf),
     "minProperties": ("count", 0),
 }
+# Patterns that refuse only what every release has refused, and how the first release wrote them.
+_AS_FIRST: dict[Any, Any] = {
+    **dict.fromkeys((STORABLE, r"^[^\x00]*$"), r"^[^\u0000]*$"),
+    **{field().json_schema()["pattern"]: None for field in (Date, Timestamp)},
+}
 
 
-def _changes(old: Json, new: Json) -> Iterator[tuple[str, str]]:
-    """Yield what differs at this place itself: kind and detail."""
-    for aspect, less, more, detail in _aspects(old, new):
-        when_less, when_more = _LESS_AND_MORE.get(aspect, ("narrowed", "widened"))
-        if less:
-            yield f"{aspect}-{when_less}", detail
-        if more:
-            yield f"{aspect}-{when_more}", detail
-    if any(old.get(word) != new.get(word) for word in ("anyOf", "oneOf", "allOf", "not")):
-        yield "unclear", ""
-    if old.get("default") != new.get("default"):
-        yield "default-changed", f"{old.get('default')!r} is now {new.get('default')!r}"
-
-
-def _aspects(old: Json, new: Json) -> Iterator[Compared]:
+def _aspects(old: Json, new: Json) -> Iterator[tuple[str, bool, bool, str]]:
+    """Yield each aspect, whether the newer schema takes less there, or more, and the detail."""
     types, new_types = _types(old), _types(new)
     gone, come = types - new_types, new_types - types
     detail = f"{_listed(types)} is now {_listed(new_types)}"
@@ -119,12 +118,20 @@ def _aspects(old: Json, new: Json) -> Iterator[Compared]:
         yield aspect, less, more, _changed(word, old.get(word), new.get(word))
     # Whether one pattern takes all that another one does cannot be told; of a step it can.
     for word in ("pattern", "format", "multipleOf"):
-        before, now = _form(old, word), _form(new, word)
+        # A pattern that only Python knows is an `x-pattern`.
+        forms = (schema.get(word, schema.get(f"x-{word}")) for schema in (old, new))
+        before, now = (_AS_FIRST.get(form, form) for form in forms)
         less, more = before != now and now is not None, before != now and before is not None
         if less and more and word == "multipleOf":
             less, more = before % now != 0, now % before != 0
         yield "form", less, more, _changed(word, before, now)
-    yield _values(old, new)
+    before, now = ([one["const"]] if "const" in one else one.get("enum") for one in (old, new))
+    if before is None or now is None:  # a schema that lists no values takes all
+        yield "value", now is not None, before is not None, ""
+    else:
+        lost = [f"{value!r} is gone" for value in before if value is not None and value not in now]
+        added = [f"{value!r} is new" for value in now if value is not None and value not in before]
+        yield "value", bool(lost), bool(added), ", ".join(lost + added)
     unique, was_unique = bool(new.get("uniqueItems")), bool(old.get("uniqueItems"))
     yield "repeats", unique > was_unique, unique < was_unique, ""
     # How open an object is: 0 closed, 1 to values of one kind, 2 to all.
@@ -144,32 +151,9 @@ def _listed(types: frozenset[str]) -> str:
     return "anything" if types == _ALL else " or ".join(sorted(types - hidden)) or "null"
 
 
-# Patterns that refuse only what every release has refused, and how the first release wrote them.
-_AS_FIRST = {
-    **dict.fromkeys((STORABLE, r"^[^\x00]*$"), r"^[^\u0000]*$"),
-    **{field().json_schema()["pattern"]: None for field in (Date, Timestamp)},
-}
-
-
-def _form(schema: Json, word: str) -> Any:
-    """Return what is said; a pattern whether all languages know it or only Python."""
-    form = schema.get(word, schema.get(f"x-{word}"))
-    return _AS_FIRST.get(form, form)
-
-
 def _changed(word: str, before: Any, now: Any) -> str:
     before, now = ("none" if value is None else value for value in (before, now))
     return f"{word} {before} is now {now}"
-
-
-def _values(old: Json, new: Json) -> Compared:
-    """Compare the values that are listed; a schema without a list takes all."""
-    before, now = ([one["const"]] if "const" in one else one.get("enum") for one in (old, new))
-    if before is None or now is None:
-        return "value", now is not None, before is not None, ""
-    gone = [f"{value!r} is gone" for value in before if value is not None and value not in now]
-    come = [f"{value!r} is new" for value in now if value is not None and value not in before]
-    return "value", bool(gone), bool(come), ", ".join(gone + come)
 
 
 def _joined(field: str, name: str) -> str:

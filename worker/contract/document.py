@@ -8,7 +8,7 @@ from typing import Any
 from domain import messages as ours
 from domain.exceptions import DomainError, VersionConflict
 from domain.handling import own_events
-from domain.messages import Command, Event, Snapshot, SnapshotSent
+from domain.messages import Event, Snapshot, SnapshotSent
 from persistence.messages.dead_letters import KINDS
 from schemas.contract import Contract, Described, describe
 from schemas.fields import Timestamp
@@ -123,7 +123,12 @@ def _example(message: Described, body: Json, owner: Aggregate | None, component:
 
 
 def _common(message: Described, owner: Aggregate | None, correlation: str) -> Json:
-    summary, _, more = _doc(message.message).partition("\n")
+    # An event is described where the aggregate declares it. A dataclass without a docstring has
+    # its signature in that place.
+    declared = own_events(message.message) if issubclass(message.message, Event) else []
+    docs = ((each.__name__, each.__doc__) for each in (message.message, *declared))
+    written = next((doc for name, doc in docs if doc and not doc.startswith(f"{name}(")), "")
+    summary, _, more = "\n".join(map(str.strip, written.strip().splitlines())).partition("\n")
     doc = {"summary": summary, "description": more.strip()}
     return {
         "name": message.type,
@@ -144,16 +149,6 @@ def _property(name: str, description: str) -> Json:
 
 def tags(owner: Aggregate | None) -> list[Json]:
     return [{"name": owner.name if owner else "outcomes"}]
-
-
-def _doc(message: type[Command | Event]) -> str:
-    """Return what the author says of the message; of an event, where the aggregate declares it."""
-    declared = own_events(message) if issubclass(message, Event) else []
-    for described in (message, *declared):
-        doc = described.__doc__ or ""
-        if doc and not doc.startswith(f"{described.__name__}("):  # which dataclasses write
-            return "\n".join(line.strip() for line in doc.strip().splitlines())
-    return ""
 
 
 def _codes(codes: dict[str, str]) -> list[Json]:
@@ -188,9 +183,7 @@ def rejections(aggregate: Aggregate | None) -> dict[str, str]:
     """Return the codes by which commands of this kind may be rejected, each with a sentence."""
     # A rejection can be raised only where its class is named: in the modules of the handler and of
     # the aggregate, or in those of what they extend. Without one, it is the command that cancels.
-    owners: tuple[type, ...] = (NotWaiting,)
-    if aggregate:
-        owners = (*aggregate.handler.__mro__, *aggregate.aggregate.__mro__)
+    owners = aggregate.handler.__mro__ + aggregate.aggregate.__mro__ if aggregate else (NotWaiting,)
     named = [value for o in owners for value in vars(sys.modules[o.__module__]).values()]
     named += [VersionConflict] if aggregate else []
     codes = {
