@@ -69,7 +69,10 @@ class Aggregate:
         of_commands = next(iter(handler.commands()), handler).__module__
         self._derive("commands", lambda: sys.modules[of_commands])
         self._derive("keys", lambda: (handling.key_of(handler),))
-        self._derive("mapping", self._new_mapping)
+        if self.mapping is DERIVED:
+            hints = get_type_hints(self.aggregate.__init__)
+            dto = handling.argument_of(self.aggregate) or next(iter(hints.values()))
+            object.__setattr__(self, "mapping", Mapped(dto, table(plural(self.name))))
         self._derive("view", self.mapping.view)
         several = {name: getattr(self, name) for name in ("keys", "schemas", "listeners")}
         several |= {"parts": self.mapping.parts, "events": handler.events}
@@ -80,8 +83,8 @@ class Aggregate:
                     f"AGGREGATES: {name} of {self.name} must be a tuple, also for one value:"
                     f" {name}=({one},)."
                 )
-        published = {own: event for event in handler.events for own in handling.own_events(event)}
-        events = [published[own] for own in handling.nested_in(self.aggregate) if own in published]
+        published = {base: event for event in handler.events for base in handling.own_events(event)}
+        events = [published[e] for e in handling.nested_in(self.aggregate) if e in published]
         events += [self.state] if self.state else []
         names = {m: f"{self.name}.{m.__name__}" for m in (*commands_of(self.commands), *events)}
         object.__setattr__(self, "schemas", schemas_of(self.schemas, names, published))
@@ -89,11 +92,6 @@ class Aggregate:
     def _derive(self, name: str, value: Callable[[], Any]) -> None:
         if getattr(self, name) is DERIVED:
             object.__setattr__(self, name, value())
-
-    def _new_mapping(self) -> Mapped:
-        hints = get_type_hints(self.aggregate.__init__)
-        dto = handling.argument_of(self.aggregate) or next(iter(hints.values()))
-        return Mapped(dto, table(plural(self.name)))
 
     @property
     def state(self) -> type[Snapshot] | None:
@@ -193,15 +191,11 @@ class Handlers:
             # A process that the handler has forked shares our connections: going on with our work,
             # it would speak on them in our name. So it ends where the handler does.
             if os.getpid() != self._process:
-                os._exit(_exit_code(sys.exc_info()[1]))
-
-
-def _exit_code(error: BaseException | None) -> int:
-    """Return what Python would end with."""
-    cause = error.__cause__ if isinstance(error, Quit) else error
-    if isinstance(cause, SystemExit) and (cause.code is None or isinstance(cause.code, int)):
-        return cause.code or 0
-    return 0 if cause is None else 1
+                raised = sys.exception()
+                cause = raised.__cause__ if isinstance(raised, Quit) else raised
+                if isinstance(cause, SystemExit) and isinstance(cause.code, int | None):
+                    os._exit(cause.code or 0)
+                os._exit(0 if cause is None else 1)  # as Python would end
 
 
 class Component:

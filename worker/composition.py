@@ -8,7 +8,6 @@ from itertools import chain
 import schemas.message
 from domain.attributes import name_of
 from domain.handling import names_of_aggregate, nested_in, own_events
-from persistence.unit_of_work import UnitOfWork
 from schemas.codec import Codec
 from schemas.message import Catalogue, CatalogueError
 from worker.component import Aggregate, Component, commands_of
@@ -23,7 +22,17 @@ def compose(settings: Settings, aggregates: Iterable[Aggregate] | None = None) -
     check_senders(settings.allowed_senders, component.ruled)
     unit_of_work = component.unit_of_work()
     for aggregate in aggregates:
-        _check_dependencies(aggregate, unit_of_work, settings)
+        more = aggregate.dependencies
+        dependencies = more(unit_of_work, settings) if more else {}
+        try:
+            signature(aggregate.handler).bind(None, **dependencies)
+        except TypeError as error:  # which names one parameter
+            name = str(error).split("'")[1]
+            handler = f"{name_of(aggregate.handler)}, the handler of {aggregate.name},"
+            what = f"needs {name!r}: name it in `dependencies`."
+            if name in dependencies:
+                what = f"does not take {name!r}, which `dependencies` gives."
+            raise SettingsError(f"AGGREGATES: {handler} {what}") from error
     component.handlers(unit_of_work)  # what is wrong with a mapping is said here
     for aggregate in aggregates:
         aggregate.views(component.database)
@@ -75,27 +84,12 @@ def _faults(aggregates: Sequence[Aggregate]) -> Iterator[str]:
             if not any(other in command.__dataclass_fields__ for command in commands):
                 yield f"{name} names a key {other!r}, which is a field of none of its commands"
         for event in aggregate.handler.events:
-            own = next(iter(own_events(event)), None)
-            if own is None:
+            base = next(iter(own_events(event)), None)
+            if base is None:
                 whose = aggregate.aggregate.__qualname__
                 yield f"{name_of(event)} extends none of the events of {whose}"
-            elif len(added := names_of_aggregate(event, own)) != 1:
-                more = f"one field more than {own.__qualname__}, the id of its {name}"
+            elif len(added := names_of_aggregate(event, base)) != 1:
+                more = f"one field more than {base.__qualname__}, the id of its {name}"
                 yield f"{name_of(event)} must have {more}, and has {added or 'none'}"
     handled = [command for a in aggregates for command in a.handler.commands()]
     yield from (f"{c.__qualname__} has two handlers" for c in handled if handled.count(c) > 1)
-
-
-def _check_dependencies(aggregate: Aggregate, unit_of_work: UnitOfWork, settings: Settings) -> None:
-    """Raise `SettingsError` where the handler is not made with what `dependencies` gives."""
-    more = aggregate.dependencies
-    dependencies = more(unit_of_work, settings) if more else {}
-    try:
-        signature(aggregate.handler).bind(None, **dependencies)
-    except TypeError as error:  # which names one parameter
-        name = str(error).split("'")[1]
-        handler = f"{name_of(aggregate.handler)}, the handler of {aggregate.name},"
-        what = f"needs {name!r}: name it in `dependencies`."
-        if name in dependencies:
-            what = f"does not take {name!r}, which `dependencies` gives."
-        raise SettingsError(f"AGGREGATES: {handler} {what}") from error

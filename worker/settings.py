@@ -107,7 +107,12 @@ def read_settings() -> Settings:
     """Return the settings, or raise `SettingsError` with one line that names the variable."""
     env = Environment()
     hide(os.environ.get("CONSOLE_TOKEN", ""))  # whichever process comes to show it
-    _require_folder_of_metrics()
+    # Without this folder, prometheus_client ends whoever makes a metric.
+    path = os.environ.get(variable := "PROMETHEUS_MULTIPROC_DIR")
+    if path is not None and not os.access(path or ".", os.W_OK | os.X_OK):
+        with environment.naming(variable):
+            way_out = "Unset it: each of our processes shows its own metrics."
+            raise ValueError(f"There is no folder {path} to write to. {way_out}")
     # A project's own module has its name, and what worker/team.py has in a clone.
     module = module_of_aggregates() if project.package() else None
     name = env.parsed("COMPONENT_NAME", getattr(module, "NAME", "component"), _component_name)
@@ -159,15 +164,6 @@ def module_of_aggregates() -> ModuleType:
         if error.name is None or not name.startswith(error.name):
             raise  # a module that this one imports
         raise SettingsError(f"AGGREGATES: there is no module {name}.") from error
-
-
-def _require_folder_of_metrics() -> None:
-    """Refuse a folder that is not there: prometheus_client ends whoever makes a metric then."""
-    path = os.environ.get(name := "PROMETHEUS_MULTIPROC_DIR")
-    if path is not None and not os.access(path or ".", os.W_OK | os.X_OK):
-        with environment.naming(name):
-            way_out = "Unset it: each of our processes shows its own metrics."
-            raise ValueError(f"There is no folder {path} to write to. {way_out}")
 
 
 def _tell(error: str) -> None:

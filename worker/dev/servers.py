@@ -187,7 +187,18 @@ def rabbitmq(say: Callable[[str], object], port: int | None = None) -> Iterator[
     """Yield the URL of a RabbitMQ, and `say` what is being done. `port`: of one that is started."""
     if url := os.environ.get("AMQP_URL"):
         say("Using the RabbitMQ of AMQP_URL")
-        _require_answer(url)
+        try:
+            check_nodes(url)
+            broker = parameters_of(reachable(url))
+            socket.create_connection((broker.host, broker.port), timeout=5).close()
+        except OSError as error:
+            raise ServerFailed(
+                f"No broker answers at {broker.host}:{broker.port}, which AMQP_URL names"
+                f" ({error.strerror or error}). Start that one; or type `unset AMQP_URL`, and one"
+                " is started for you."
+            ) from None
+        except ValueError as error:
+            raise ServerFailed(f"AMQP_URL: {error}") from None
         yield url
     elif has_compose():
         say("Starting RabbitMQ with Docker Compose")
@@ -200,19 +211,3 @@ def rabbitmq(say: Callable[[str], object], port: int | None = None) -> Iterator[
             running.callback(node.start_epmd().stop)
             running.callback(node.start_broker().stop)
             yield node.url
-
-
-def _require_answer(urls: str) -> None:
-    """Raise `ServerFailed` with the way out, where nobody listens at AMQP_URL any more."""
-    try:
-        check_nodes(urls)
-        broker = parameters_of(reachable(urls))
-        socket.create_connection((broker.host, broker.port), timeout=5).close()
-    except OSError as error:
-        raise ServerFailed(
-            f"No broker answers at {broker.host}:{broker.port}, which AMQP_URL names"
-            f" ({error.strerror or error}). Start that one; or type `unset AMQP_URL`, and one is"
-            " started for you."
-        ) from None
-    except ValueError as error:
-        raise ServerFailed(f"AMQP_URL: {error}") from None

@@ -30,7 +30,18 @@ class Entries:
 
     def __init__(self, source: str, file: str = "<unknown>") -> None:
         tree = ast.parse(source, file)
-        statement, listed = _listed(tree)
+        for statement in tree.body:
+            match statement:
+                case (
+                    ast.Assign(targets=[ast.Name("AGGREGATES")], value=ast.Tuple() as listed)
+                    | ast.AnnAssign(target=ast.Name("AGGREGATES"), value=ast.Tuple() as listed)
+                ):
+                    break
+        else:
+            raise Unusable(
+                "The module that lists the aggregates has no `AGGREGATES = (Aggregate(…), …)` to"
+                " edit: write it in this form."
+            )
         self._source = source
         self._statement = ast.get_source_segment(source, statement) or ""
         self.packages: dict[str, str] = {}
@@ -62,21 +73,6 @@ class Entries:
                 del lines[statement.lineno - 1 : statement.end_lineno]
         rest = before + re.sub(r"^\s*,", "", behind)
         return "\n".join(lines).replace(self._statement, rest)
-
-
-def _listed(tree: ast.Module) -> tuple[ast.stmt, ast.Tuple]:
-    """Return the statement that says what `AGGREGATES` is, and its tuple."""
-    for statement in tree.body:
-        match statement:
-            case (
-                ast.Assign(targets=[ast.Name("AGGREGATES")], value=ast.Tuple() as listed)
-                | ast.AnnAssign(target=ast.Name("AGGREGATES"), value=ast.Tuple() as listed)
-            ):
-                return statement, listed
-    raise Unusable(
-        "The module that lists the aggregates has no `AGGREGATES = (Aggregate(…), …)` to edit:"
-        " write it in this form."
-    )
 
 
 def packages_of(statement: ast.AST) -> set[str]:
