@@ -97,7 +97,7 @@ _LIMITS = {
     "minProperties": ("count", 0),
 }
 # Patterns that refuse only what every release has refused, and how the first release wrote them.
-_AS_FIRST: dict[Any, Any] = {
+_AS_FIRST = {
     **dict.fromkeys((STORABLE, r"^[^\x00]*$"), r"^[^\u0000]*$"),
     **{field().json_schema()["pattern"]: None for field in (Date, Timestamp)},
 }
@@ -119,7 +119,7 @@ def _aspects(old: Json, new: Json) -> Iterator[tuple[str, bool, bool, str]]:
     # Whether one pattern takes all that another one does cannot be told; of a step it can.
     for word in ("pattern", "format", "multipleOf"):
         # A pattern that only Python knows is an `x-pattern`.
-        forms = (schema.get(word, schema.get(f"x-{word}")) for schema in (old, new))
+        forms: list[Any] = [schema.get(word, schema.get(f"x-{word}")) for schema in (old, new)]
         before, now = (_AS_FIRST.get(form, form) for form in forms)
         less, more = before != now and now is not None, before != now and before is not None
         if less and more and word == "multipleOf":
