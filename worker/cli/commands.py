@@ -13,6 +13,7 @@ from persistence.engine.project import package, release
 from worker.runtime.showing import AGO, MOMENT, PAST
 
 OLD = 30  # days after which a dead letter is old, where nobody says otherwise
+SHARED = "actor", "as_json", "yes"  # options that no function takes: `common.option` reads them
 _HELP = {"help_option_names": ["-h", "--help"], "max_content_width": 100, "show_default": True}
 
 
@@ -25,10 +26,10 @@ def call(module: str, function: str, /, **options: Any) -> None:
     try:
         if begin := click.get_current_context().obj:
             begin()
-        does = getattr(import_module(f"worker.cli.{module}"), function)
+        run = getattr(import_module(f"worker.cli.{module}"), function)
     finally:
         gc.enable()
-    does(**options)
+    run(**{name: value for name, value in options.items() if name not in SHARED})
 
 
 class Group(click.Group):
@@ -37,20 +38,28 @@ class Group(click.Group):
     def list_commands(self, context: click.Context) -> list[str]:
         return list(self.commands)
 
-    def add(self, place: str, help: str, *params: click.Parameter) -> None:
-        """Add a command. `place`: the module in this folder that has its function, and its name.
+    def __setitem__(self, place: str, command: click.Command) -> None:
+        """Add a group by its name, or a command by `module.name`, with a module of this folder.
 
         The function of `dead list` is `dead_list`.
         """
-        module, _, name = place.partition(".")
-        does = partial(call, module, f"{self.name}_{name}" if self.name else name)
-        self.add_command(click.Command(name, callback=does, help=help, params=[*params]))
+        module, _, name = place.rpartition(".")
+        command.name = name
+        if module:
+            command.callback = partial(call, module, f"{self.name}_{name}" if self.name else name)
+        self.add_command(command)
+
+
+def command(help: str, *params: click.Parameter) -> click.Command:
+    return click.Command(None, help=help, params=[*params])
 
 
 acting = Option(["--as", "actor"], metavar="NAME", help="Who you are, for the audit.")
 yes = Option(["--yes"], is_flag=True, help="Do not ask.")
 dry_run = Option(["--dry-run"], is_flag=True, help="Only say what would be done.")
 as_json = Option(["--json", "as_json"], is_flag=True, help="As JSON, for programs.")
+acting_and_json = acting, as_json
+yes_and_acting = yes, acting
 listed = Option(["--limit"], default=50, type=IntRange(1)), as_json
 before = Option(["--before"], type=int, metavar="ID", help="Only what is older than this one.")
 in_pages = before, *listed
@@ -83,77 +92,60 @@ supervised = (  # by which `run` starts them
 )
 
 
-def tell_versions(context: click.Context, _: click.Parameter, asked: bool) -> None:
-    if asked:
-        click.echo(", ".join(f"{n} {release(n)}" for n in (package(), "ddd-component") if n))
-        context.exit()
-
-
-version = Option(
-    ["--version"],
-    is_flag=True,
-    expose_value=False,
-    callback=tell_versions,
-    help="Print the version.",
-)
-cli = Group(
-    help="A component behind a command queue, set up by its environment: see docs/settings.md.",
-    params=[version],
-    context_settings=_HELP,
-)
+def versions(_: click.Context) -> str:
+    return ", ".join(f"{name} {release(name)}" for name in (package(), "ddd-component") if name)
 
 
 def printed(form: str, whom: str) -> Option:
-    told = f"Only print what must be declared, for {whom}."
-    return Option([f"--{form}", "form"], flag_value=form, help=told)
+    help = f"Only print what must be declared, for {whom}."
+    return Option([f"--{form}", "form"], flag_value=form, help=help)
 
 
-cli.add(
-    "showing.doctor",
+cli = Group(
+    help="A component behind a command queue, set up by its environment: see docs/settings.md.",
+    context_settings=_HELP,
+)
+click.custom_version_option(versions, help="Print the version.", is_eager=False)(cli)
+
+cli["showing.doctor"] = command(
     "Look at everything, and say what is wrong. Exits with 1 if something is, 2 if unknown.",
     as_json,
     printed("definitions", "rabbitmqctl import_definitions"),
     printed("topology-operator", "RabbitMQ's Topology Operator"),
 )
 
-cli.add("showing.processes", "List consumers and relays, with what each is at.", as_json)
-cli.add(
-    "showing.handover",
+cli["showing.processes"] = command("List consumers and relays, with what each is at.", as_json)
+cli["showing.handover"] = command(
     "Tell the next one on call what has happened. That is outages, deaths, causes, actions, holds.",
     Option(["--since"], type=PAST, help="8h, or a time in UTC such as 18:00; else 12h."),
     as_json,
 )
 
-dead = Group("dead", help="Messages that were given up, each with its reason.")
-cli.add_command(dead)
-dead.add("dead.list", "List dead letters, the newest first.", *letter_filters, *in_pages, acting)
-dead.add(
-    "dead.show",
+cli["dead"] = dead = Group(help="Messages that were given up, each with its reason.")
+dead["dead.list"] = command(
+    "List dead letters, the newest first.", *letter_filters, *in_pages, acting
+)
+dead["dead.show"] = command(
     "Print everything that is known of one dead letter.",
     Argument(["letter_id"], type=int),
-    acting,
-    as_json,
+    *acting_and_json,
 )
-dead.add(
-    "dead.groups",
+dead["dead.groups"] = command(
     "List the causes of dead letters, the most frequent first.",
     *letter_filters,
     Option(["--not-held", "but_held"], is_flag=True, help="But what is on hold or cancelled."),
     *listed,
 )
-dead.add(
-    "dead.group",
+dead["dead.group"] = command(
     "Annotate, assign or hold a cause, and show it. END of a hold: 8h, 3d or a time in UTC.",
     Argument(["group_id"], metavar="GROUP"),
     Option(["--note"], help="What is known of the cause; an empty text deletes it."),
     Option(["--owner"], help="Who looks after it; an empty text deletes it."),
     Argument(["held_until"], type=MOMENT, required=False, metavar="[END]"),
     Option(["--hold/--release", "on_hold"], default=None, help="Hold: no alerts, until END."),
-    acting,
-    as_json,
+    *acting_and_json,
 )
-dead.add(
-    "dead.replay",
+dead["dead.replay"] = command(
     """Send the commands of dead letters again.
 
     They keep their command_id. Several are sent in batches of 1, 2, 5, 20, 50 … in their original
@@ -168,96 +160,69 @@ dead.add(
     Option(["--dry-run"], is_flag=True, help="Say what could be read today, and send nothing."),
     Option(["--body"], type=click.File("rb"), help="Send this body in the letter's place."),
     Option(["--edit"], is_flag=True, help="Correct the body in $EDITOR, and send that."),
-    yes,
-    acting,
+    *yes_and_acting,
 )
-dead.add(
-    "dead.operations",
-    "List replays and snapshots, the newest first.",
-    *in_pages,
-)
-dead.add(
-    "dead.purge",
+dead["dead.operations"] = command("List replays and snapshots, the newest first.", *in_pages)
+dead["dead.purge"] = command(
     "Delete dead letters: old ones, or those with these ids.",
     letter_ids,
     *letter_filters,
     Option(["--older-than", "days"], type=IntRange(0, 36_500), help=f"Days, else {OLD}."),
     Option(["--all", "any_age"], is_flag=True, help="Of any age."),
-    yes,
-    acting,
+    *yes_and_acting,
 )
-dead.add(
-    "dead.export",
+dead["dead.export"] = command(
     "Write dead letters as JSON lines, whole and exact; they stay. The file is for you alone.",
     *letter_filters,
     Option(["--output"], type=click.File("w", "utf-8", lazy=True), default="-", help="A file."),
     acting,
 )
-dead.add(
-    "dead.import",
+dead["dead.import"] = command(
     "Store what `dead export` has written. FILE may be - for standard input.",
     Argument(["source"], type=click.File("rb"), metavar="FILE"),
     acting,
 )
 
-waiting = Group("waiting", help="Commands that wait, and why.")
-cli.add_command(waiting)
-waiting.add(
-    "showing.list",
-    "List the commands that wait, the first due first.",
-    *command_filters,
-    *listed,
-    acting,
+cli["waiting"] = waiting = Group(help="Commands that wait, and why.")
+waiting["showing.list"] = command(
+    "List the commands that wait, the first due first.", *command_filters, *listed, acting
 )
-waiting.add(
-    "showing.groups",
-    "List the causes of waiting commands, the most frequent first.",
-    *command_filters,
-    *listed,
+waiting["showing.groups"] = command(
+    "List the causes of waiting commands, the most frequent first.", *command_filters, *listed
 )
-waiting.add(
-    "showing.now",
+waiting["showing.now"] = command(
     "Have commands sent at once. Those that wait for their turn follow the others.",
     *chosen_commands,
 )
-waiting.add(
-    "showing.move",
+waiting["showing.move"] = command(
     "Have commands sent at another time. They must wait for a date or another attempt.",
     Option(["--to"], type=MOMENT, required=True, help="A time in UTC: 2026-12-24T18:00, or in 2h."),
     *chosen_commands,
 )
-waiting.add(
-    "showing.cancel",
+waiting["showing.cancel"] = command(
     "End commands as failed. Each becomes a dead letter, and its sender hears of it.",
     *chosen_commands,
 )
 
-cli.add(
-    "showing.command",
+cli["showing.command"] = command(
     "Tell what became of a command. ID may also be an aggregate's, a correlation id, or a text.",
     Argument(["sought"], metavar="ID"),
-    acting,
-    as_json,
+    *acting_and_json,
 )
-cli.add(
-    "showing.show",
+cli["showing.show"] = command(
     "Print an aggregate as the query side sees it. TYPE is needed where there are several.",
     Argument(["type"], nargs=-1, metavar="[TYPE]"),
     Argument(["aggregate_id"], type=click.UUID, metavar="ID"),
-    acting,
-    as_json,
+    *acting_and_json,
 )
-cli.add(
-    "showing.watch",
+cli["showing.watch"] = command(
     "Print events as they are published, until Ctrl-C.",
     Option(["--type", "types"], multiple=True, help="Only events of this type, or of these."),
     Option(["--aggregate"], type=click.UUID, metavar="ID", help="Only those of this aggregate."),
     Option(["--correlation"], metavar="ID", help="Only what came of commands with this id."),
-    acting,
-    as_json,
+    *acting_and_json,
 )
-cli.add(
-    "sending.send",
+cli["sending.send"] = command(
     """Publish a command, or many.
 
     FIELD=VALUE sends text, or what the schema wants instead (quantity=3); FIELD:=VALUE any JSON.
@@ -271,12 +236,10 @@ cli.add(
     Option(["--schema-version", "version"], default=1, type=IntRange(1)),
     Option(["--wait"], is_flag=True, help="Wait for the outcome, and show it."),
     Option(["--timeout"], default=30.0, type=FloatRange(0), help="Seconds without outcome."),
-    acting,
-    as_json,
+    *acting_and_json,
 )
 
-cli.add(
-    "dead.snapshot",
+cli["dead.snapshot"] = command(
     """Send the present state of aggregates to a queue.
 
     It is for a subscriber that has missed events: see docs/wire-format.md. Without AGGREGATE, all
@@ -287,39 +250,32 @@ cli.add(
     acting,
 )
 
-audit = Group("audit", help="What people have done, by whom, when and with which parameters.")
-cli.add_command(audit)
-audit.add(
-    "showing.list",
+cli["audit"] = audit = Group(help="What people have done, by whom, when and with which parameters.")
+audit["showing.list"] = command(
     "List what was done or read, the newest first.",
     Option(["--by"], metavar="NAME", help="Only of this person, or user of the system."),
     Option(["--action"], help="Only actions that begin so: read, dead, dead purge."),
     Option(["--since"], type=PAST, help="Only since: 8h, or a time in UTC such as 18:00."),
     *in_pages,
 )
-audit.add("showing.export", "Print everything that was done as JSON lines, the oldest first.")
+audit["showing.export"] = command("Print everything that was done as JSON lines, the oldest first.")
 
-cli.add(
-    "processes.run",
+cli["processes.run"] = command(
     "Run consumers and a relay, and start again what dies.",
     Option(["--consumers"], default=1, type=IntRange(1, 64)),
 )
-cli.add(
-    "processes.console",
-    "Serve pages that show and mend the component, until Ctrl-C. Needs the extra `console`.",
+cli["processes.console"] = command(
+    "Serve pages that show and mend the component, until Ctrl-C. Needs the extra `console`."
 )
-cli.add("processes.migrate", "Bring the database schema up to date.", acting)
-cli.add(
-    "processes.declare",
-    "Declare queues and exchange. Publishers may then come before the worker.",
-    acting,
+cli["processes.migrate"] = command("Bring the database schema up to date.", acting)
+cli["processes.declare"] = command(
+    "Declare queues and exchange. Publishers may then come before the worker.", acting
 )
-cli.add("processes.consume", "Take commands from the queue and apply them.", *supervised)
-cli.add(
-    "processes.relay", "Publish the stored events; one relay works, others stand by.", *supervised
+cli["processes.consume"] = command("Take commands from the queue and apply them.", *supervised)
+cli["processes.relay"] = command(
+    "Publish the stored events; one relay works, others stand by.", *supervised
 )
-cli.add(
-    "processes.dev",
+cli["processes.dev"] = command(
     """Run everything while you write it, until Ctrl-C.
 
     That is a consumer, a relay, the console and a broker: that of AMQP_URL, or one of its own. The
@@ -327,8 +283,7 @@ cli.add(
     """,
     Option(["--trial"], is_flag=True, hidden=True),  # by which it looks at what was saved
 )
-cli.add(
-    "showing.forget",
+cli["showing.forget"] = command(
     """Erase what the component's tables say of one person.
 
     Whatever has this text or id in it is found, in any case. Ids, digests and states of commands
@@ -339,8 +294,7 @@ cli.add(
     dry_run,
     yes,
     Option(["--wait"], type=FloatRange(0, 3600), default=30, help="For the relay."),
-    acting,
-    as_json,
+    *acting_and_json,
 )
 
 
@@ -349,8 +303,7 @@ def describe(**options: Any) -> None:
         call("sending", "catalog", **options)
 
 
-catalog = Group(
-    "catalog",
+cli["catalog"] = catalog = Group(
     help="Describe the messages to other teams: AsyncAPI 3.0 as JSON. Needs the extra `catalog`.",
     params=[
         Option(["--html"], is_flag=True, help="One page for people, complete in itself."),
@@ -359,9 +312,7 @@ catalog = Group(
     callback=describe,
     invoke_without_command=True,
 )
-cli.add_command(catalog)
-catalog.add(
-    "sending.check",
+catalog["sending.check"] = command(
     """Compare the messages with released contracts.
 
     These are FILES, or all of contract/*.json. Exits with 1 where others' programs would break.
@@ -370,38 +321,31 @@ catalog.add(
     Argument(["files"], nargs=-1, type=click.Path(path_type=Path)),
     Option(["--live"], is_flag=True, help="Also count what waits and cannot be read."),
 )
-catalog.add(
-    "sending.senders",
+catalog["sending.senders"] = command(
     "Tell who has sent which version of which command. A sender is an app_id, else a user_id.",
     as_json,
 )
 
-cli.add(
-    "scaffolding.init",
+cli["scaffolding.init"] = command(
     "Begin a project that uses this component as a package. NAME is its folder and its script.",
     Argument(["name"]),
     Option(["--component"], metavar="URL", help="Where others get the component: its repository."),
 )
 
-new = Group("new", help="Begin an aggregate or a migration of your own.")
-cli.add_command(new)
-new.add(
-    "scaffolding.aggregate",
+cli["new"] = new = Group(help="Begin an aggregate or a migration of your own.")
+new["scaffolding.aggregate"] = command(
     "Begin an aggregate: its code, table, tests and entry. Nothing is overwritten.",
     Argument(["name"]),
     dry_run,
 )
-new.add(
-    "scaffolding.migration",
+new["scaffolding.migration"] = command(
     "Write the migration that your tables lack. PostgreSQL at DATABASE_URL must be up to date.",
     Argument(["text"]),
     dry_run,
 )
 
-remove = Group("remove", help="Remove what is not wanted any more.")
-cli.add_command(remove)
-remove.add(
-    "scaffolding.aggregate",
+cli["remove"] = remove = Group(help="Remove what is not wanted any more.")
+remove["scaffolding.aggregate"] = command(
     "Remove an aggregate: its files, entry and table. Refused while there is data of it.",
     Argument(["name"]),
     dry_run,

@@ -60,8 +60,15 @@ def prepare(process: str | None = None) -> Settings:
     return settings
 
 
-def named(actor: str | None) -> str:
-    """Return who acts: the name that was said, else the operating system's user."""
+def option(name: str) -> Any:
+    """Return what the running command got for an option of `commands.SHARED`, else None."""
+    context = click.get_current_context(silent=True)
+    return context.params.get(name) if context else None
+
+
+def actor_name() -> str:
+    """Return who acts: the name behind --as, else the operating system's user."""
+    actor: str | None = option("actor")
     if actor is not None:
         if not actor.strip():
             raise click.UsageError("--as is empty: give your name.")
@@ -88,24 +95,25 @@ def reading(settings: Settings | None = None) -> Iterator[tuple[Database, str]]:
 
 
 @contextmanager
-def acting(actor: str | None = None) -> Iterator[Actions]:
+def acting(*, is_audited: bool = True) -> Iterator[Actions]:
     """Give what somebody can do, on a database in which every letter has its group."""
+    actor = actor_name() if is_audited else None
     component = compose(prepare())
     with component.database as database, reading(component.settings) as (reader, name):
         fill_in(database, name)
         yield Actions(component, actor, reader)
 
 
-def record_look(actor: str | None, **what: object) -> None:
+def record_look(**what: object) -> None:
     """Write to the audit that somebody is shown what senders wrote, and by which command."""
     context = click.get_current_context()
     page = context.command_path.removeprefix(context.find_root().command_path).strip()
-    record_if_reachable(read_settings(), READ, {"page": page, **what}, named(actor))
+    record_if_reachable(read_settings(), READ, {"page": page, **what}, actor_name())
 
 
-def require_yes(question: str, *, yes: bool) -> None:
+def require_yes(question: str) -> None:
     try:
-        if yes or click.confirm(question):
+        if option("yes") or click.confirm(question):
             return
     except click.Abort:
         click.echo(err=True)
@@ -125,23 +133,21 @@ def extra(name: str, module: str) -> Any:
         ) from error
 
 
-def is_for_people(as_json: bool) -> bool:
-    return console.is_terminal and not as_json
+def is_for_people() -> bool:
+    return console.is_terminal and not option("as_json")
 
 
-def show_list(
-    items: Sequence[dict[str, Any]], columns: Sequence[str], empty: str, *, as_json: bool
-) -> None:
+def show_list(items: Sequence[dict[str, Any]], columns: Sequence[str], empty: str) -> None:
     """Print the items: one JSON array, or a table on a terminal, or else JSON lines.
 
     `columns`: what of each item a table has, by its name in the JSON, the most important first:
     what has no room is left out, as is what no item has.
     """
-    if is_for_people(as_json):
+    if is_for_people():
         console.print(_table(items, columns) if items else empty)
-        return
-    for document in [items] if as_json else items:
-        click.echo(json_text(document, indent=2 if as_json else None))
+    else:
+        for document in [items] if option("as_json") else items:
+            click.echo(json_text(document, indent=2 if option("as_json") else None))
 
 
 def _table(items: Sequence[dict[str, Any]], columns: Sequence[str]) -> Table:
@@ -166,10 +172,10 @@ def _table(items: Sequence[dict[str, Any]], columns: Sequence[str]) -> Table:
     return table
 
 
-def show_one(item: Any, facts: dict[str, Any], *, as_json: bool) -> None:
+def show_one(item: Any, facts: dict[str, Any]) -> None:
     """Print one thing: as JSON, or to people its facts, whole, each of which begins a line."""
-    if not is_for_people(as_json):
-        click.echo(json_text(item, indent=2 if as_json else None))
+    if not is_for_people():
+        click.echo(json_text(item, indent=2 if option("as_json") else None))
         return
     table = Table.grid(padding=(0, 2, 0, 0))
     for name, value in facts.items():

@@ -23,7 +23,7 @@ from persistence.operations.groups import Group, Selection
 from persistence.operations.letters import DeadLetterViews
 from worker.cli import common
 from worker.cli.commands import OLD
-from worker.cli.common import acting, is_for_people, named, reading, require_yes, show_list
+from worker.cli.common import acting, is_for_people, option, reading, require_yes, show_list
 from worker.cli.sending import CHUNK, lines_of
 from worker.component import Component
 from worker.operations import letters
@@ -56,44 +56,42 @@ _OTHER_RESULTS = {  # of a replay, than that commands were applied
 }
 
 
-def dead_list(
-    limit: int, before: int | None, actor: str | None, as_json: bool, **options: Any
-) -> None:
+def dead_list(limit: int, before: int | None, **options: Any) -> None:
     with reading() as (database, name):
         page = DeadLetterViews(database, name).newest(chosen(database, **options), limit, before)
     if page:
-        common.record_look(actor, letters=[letter.id for letter in page])
-    show_list(list(map(letters.content, page)), OF_LETTERS, "No dead letters.", as_json=as_json)
-    if is_for_people(as_json) and page:
+        common.record_look(letters=[letter.id for letter in page])
+    show_list(list(map(letters.content, page)), OF_LETTERS, "No dead letters.")
+    if is_for_people() and page:
         more = f" Older ones: --before {page[-1].id}." if len(page) == limit else ""
         common.console.print(f"Details: {program()} dead show ID.{more}", style="dim")
 
 
-def dead_show(letter_id: int, actor: str | None, as_json: bool) -> None:
+def dead_show(letter_id: int) -> None:
     with reading() as database:
         letter = letters.find_letter(DeadLetterViews(*database), letter_id)
-    common.record_look(actor, letters=[letter.id])
+    common.record_look(letters=[letter.id])
     item = letters.content(letter)
     facts = {name: value for name, value in item.items() if name not in PARTS}
-    common.show_one(item, facts, as_json=as_json)
+    common.show_one(item, facts)
     cut = "" if letter.is_whole else f", the first {len(letter.body)} bytes"
-    for name in PARTS if is_for_people(as_json) else ():
+    for name in PARTS if is_for_people() else ():
         if item[name]:
             title = f"\n{name.capitalize()}{cut if name == 'body' else ''}"
             common.console.print(title, style="bold")
             common.console.print(Text(pretty(item[name]).rstrip()), soft_wrap=True)
 
 
-def dead_groups(limit: int, as_json: bool, **options: Any) -> None:
-    with acting() as actions:
+def dead_groups(limit: int, **options: Any) -> None:
+    with acting(is_audited=False) as actions:
         groups = actions.groups.largest(limit, chosen(actions.component.database, **options))
-    items = list(map(_for_people if is_for_people(as_json) else asdict, groups))
-    show_list(items, COLUMNS_OF_GROUPS, "No dead letters.", as_json=as_json)
+    items = list(map(_for_people if is_for_people() else asdict, groups))
+    show_list(items, COLUMNS_OF_GROUPS, "No dead letters.")
 
 
-def dead_group(group_id: str, actor: str | None, as_json: bool, **options: Any) -> None:
+def dead_group(group_id: str, **options: Any) -> None:
     remarks = {name: value for name, value in options.items() if value is not None}
-    with acting(named(actor) if remarks else None) as actions:
+    with acting(is_audited=bool(remarks)) as actions:
         if remarks:
             actions.say_of_group(group_id, remarks)
         group = actions.groups.find(group_id)
@@ -106,7 +104,7 @@ def dead_group(group_id: str, actor: str | None, as_json: bool, **options: Any) 
     values = _for_people(group) | details
     facts = {name: common.in_words(values[name]) for name in FACTS_OF_GROUP if values[name]}
     item = asdict(group) | details
-    common.show_one([item] if as_json else item, facts, as_json=as_json)
+    common.show_one([item] if option("as_json") else item, facts)
 
 
 def _for_people(group: Group) -> dict[str, Any]:
@@ -126,19 +124,17 @@ def sparkline(counts: list[int]) -> str:
     return "".join(" " if not n else _BARS[(n * len(_BARS) - 1) // most] for n in counts)
 
 
-def dead_purge(
-    ids: tuple[int, ...], days: int | None, any_age: bool, yes: bool, actor: str | None, **by: Any
-) -> None:
+def dead_purge(ids: tuple[int, ...], days: int | None, any_age: bool, **by: Any) -> None:
     if any_age and days is not None:
         raise click.UsageError("--all is for letters of any age, --older-than for old ones.")
-    with acting(named(actor)) as actions:
+    with acting() as actions:
         database = actions.component.database
         selection = replace(chosen(database, ids, **by), up_to=actions.letters.last())
         if not (any_age or (ids and days is None)):
             old = database.now() - timedelta(OLD if days is None else days)
             selection = replace(selection, until=min(old, selection.until or old))
         if count := actions.letters.count(selection):
-            require_yes(f"Delete {counted(count, 'dead letter')}?", yes=yes)
+            require_yes(f"Delete {counted(count, 'dead letter')}?")
         purged, told = 0, monotonic()
         try:
             for bite in actions.purge(selection):
@@ -150,9 +146,9 @@ def dead_purge(
             click.echo(f"Purged {purged} dead letters.")
 
 
-def dead_export(output: IO[str], actor: str | None, **options: Any) -> None:
+def dead_export(output: IO[str], **options: Any) -> None:
     """Its owner alone may read `output`, which is opened, and emptied, once it is written to."""
-    with acting(named(actor)) as actions:
+    with acting() as actions:
         lines, path = actions.export(chosen(actions.reader, **options)), Path(output.name)
         with suppress(OSError):  # somebody else's; what cannot be written at all is told below
             if output.name != "-":
@@ -162,9 +158,9 @@ def dead_export(output: IO[str], actor: str | None, **options: Any) -> None:
         output.writelines(lines)
 
 
-def dead_import(source: IO[bytes], actor: str | None) -> None:
+def dead_import(source: IO[bytes]) -> None:
     wrong: list[str] = []
-    with acting(named(actor)) as actions:
+    with acting() as actions:
         most = ESCAPED * actions.component.settings.max_message_bytes + BESIDE
         stored, seen = actions.bring_back(_letters(source, most, wrong), source.name)
     already = f"{seen - stored} of {seen} were there already"
@@ -193,11 +189,9 @@ def dead_replay(
     dry_run: bool,
     body: IO[bytes] | None,
     edit: bool,
-    yes: bool,
-    actor: str | None,
     **options: Any,
 ) -> None:
-    with acting(None if dry_run else named(actor)) as actions:
+    with acting(is_audited=not dry_run) as actions:
         if body or edit:
             if len(ids) != 1:
                 raise click.UsageError("--body and --edit correct one letter: give its ID.")
@@ -223,7 +217,7 @@ def dead_replay(
             click.echo("No dead letters to replay.")
         else:
             if len(letter_ids) > 1:
-                require_yes(f"Replay {counted(len(letter_ids), 'dead letter')}?", yes=yes)
+                require_yes(f"Replay {counted(len(letter_ids), 'dead letter')}?")
             with watching() as watch:
                 _, replaying = actions.replay(selection, letter_ids, watch, rate)
                 operation = replaying.finish()
@@ -298,8 +292,8 @@ def watching() -> Iterator[Watch]:
         signal.signal(signal.SIGINT, before)
 
 
-def snapshot(queue: str, aggregates: tuple[str, ...], actor: str | None) -> None:
-    with acting(named(actor)) as actions:
+def snapshot(queue: str, aggregates: tuple[str, ...]) -> None:
+    with acting() as actions:
         number, operations = actions.snapshot(queue, aggregates), replays.Operations(*actions.own)
         sent, changed = 0, monotonic()
         with suppress(Stopped), watching() as watch:
@@ -315,18 +309,18 @@ def snapshot(queue: str, aggregates: tuple[str, ...], actor: str | None) -> None
         raise click.ClickException(operation.reason or "It was not sent.")
 
 
-def dead_operations(limit: int, before: int | None, as_json: bool) -> None:
-    with acting() as actions:
+def dead_operations(limit: int, before: int | None) -> None:
+    with acting(is_audited=False) as actions:
         replays.settle_all(*actions.own)
         operations = replays.Operations(*actions.own).latest(limit, before)
     items = list(map(asdict, operations))
-    if is_for_people(as_json):
+    if is_for_people():
         for item, operation in zip(items, operations, strict=True):
             item["result"] = result(operation)
             hidden = "up_to", "correlation_id", "headers"
             by = {name: v for name, v in operation.selection.items() if name not in hidden}
             item["selection"] = by.get("cause", "").partition(": ")[2] or by  # without the type
-    show_list(items, COLUMNS_OF_OPERATIONS, "Nothing was replayed or sent.", as_json=as_json)
+    show_list(items, COLUMNS_OF_OPERATIONS, "Nothing was replayed or sent.")
 
 
 def result(operation: replays.Operation) -> str:

@@ -17,7 +17,7 @@ from persistence.schema import migrating
 from persistence.schema.history import require_additions, revisions
 from worker.amqp import topology
 from worker.amqp.broker import Broker
-from worker.cli.common import extra, named, prepare, reading
+from worker.cli.common import actor_name, extra, prepare, reading
 from worker.component import Component
 from worker.composition import compose
 from worker.consumer.consumer import Consumer
@@ -40,8 +40,8 @@ READY_DEADLINE = 5.0  # seconds that the database has to answer who asks whether
 Process = Callable[[Component, StopFlag, Health], Consumer | Relay]
 
 
-def migrate(actor: str | None) -> None:
-    settings, actor = prepare(), named(actor)
+def migrate() -> None:
+    settings, actor = prepare(), actor_name()
     tell = partial(log.warning, "a migration waits for another session")
     with Database(settings.database_url, settings.database_deadline) as database:
         before = sorted(revisions(database))
@@ -62,8 +62,8 @@ def migrate(actor: str | None) -> None:
     click.echo(f"The database schema is {state} (at {', '.join(now)}).")
 
 
-def declare(actor: str | None) -> None:
-    settings, actor = prepare(), named(actor)
+def declare() -> None:
+    settings, actor = prepare(), actor_name()
     if settings.declare:
         record_if_reachable(settings, "declare", {}, actor)
     with Broker(settings.amqp_url, f"{settings.component_name} declare", settings.heartbeat) as b:
@@ -186,6 +186,6 @@ def console() -> None:
 def dev(*, trial: bool) -> None:
     if trial:
         compose(prepare())  # first, as what does not fit shall not migrate
-        migrate(None)
+        migrate()
     else:
         extra("console", "worker.dev.run").main()

@@ -157,7 +157,7 @@ def _write(root: Path, texts: dict[str, str], advice: str, dry_run: bool) -> Non
         click.echo(advice)
 
 
-def remove_aggregate(name: str, dry_run: bool, yes: bool) -> None:
+def remove_aggregate(name: str, dry_run: bool) -> None:
     called, root, settings = parse(name), changes.root(), prepare()
     with Database(settings.database_url, settings.database_deadline, read_only=True) as database:
         removal = Removal(called, database)
@@ -169,6 +169,6 @@ def remove_aggregate(name: str, dry_run: bool, yes: bool) -> None:
         return
     if not removal.is_under_git:
         click.echo("Nothing here is under git: what is deleted cannot be brought back.")
-    require_yes(f"Remove {called.package}?", yes=yes)
+    require_yes(f"Remove {called.package}?")
     changes.make(root, removal.texts)
     click.echo(f"Commands of {called.package} that still come are dead letters. {removal.advice}")

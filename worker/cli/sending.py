@@ -26,7 +26,7 @@ from schemas.codec import Codec, parse
 from schemas.message import Undecodable
 from worker.amqp.broker import Broker
 from worker.amqp.wire import Message
-from worker.cli.common import extra, named, prepare, progress, reading, show_list
+from worker.cli.common import actor_name, extra, option, prepare, progress, reading, show_list
 from worker.cli.showing import show_event
 from worker.composition import compose
 from worker.contract.check import check, read_accepted, read_released, unreadable
@@ -120,16 +120,14 @@ def send(
     version: int,
     wait: bool,
     timeout: float,
-    actor: str | None,
-    as_json: bool,
 ) -> None:
-    settings, actor = prepare(), named(actor)
+    settings, actor = prepare(), actor_name()
     codec = compose(settings).codec
     many = (type, *fields) in ((type, "-"), ("-",)) and not file
     one = None if many else _draft_or_sentence(codec, type, fields, file, version)
     which = {} if one is None else {"command_id": one.command_id}
     record_if_reachable(settings, "send", {"type": type, **which}, actor)
-    talk = Talk(many=many, wait=wait, as_json=as_json)
+    talk = Talk(many=many, wait=wait, as_json=option("as_json"))
     with Broker(settings.amqp_url, f"{settings.component_name} send", settings.heartbeat) as broker:
         answered = talk.answered if wait else None
         sender = Sender(broker, settings.command_queue, talk.settled, answered)
@@ -271,9 +269,9 @@ def catalog_check(files: tuple[Path, ...], live: bool) -> None:
         click.echo(f"The messages fit what was released: {', '.join(released)}.")
 
 
-def catalog_senders(as_json: bool) -> None:
+def catalog_senders() -> None:
     with reading() as database:
         rows = seen_senders(*database)
     items = [{"id": f"{row.type}/{row.version}/{row.sender}", **row._asdict()} for row in rows]
     columns = ("type", "version", "sender", "first_seen", "last_seen", "commands")
-    show_list(items, columns, "No command has come yet.", as_json=as_json)
+    show_list(items, columns, "No command has come yet.")

@@ -25,7 +25,7 @@ from worker.amqp.publisher import tail
 from worker.amqp.url import first_node
 from worker.amqp.wire import Message
 from worker.cli import common
-from worker.cli.common import acting, is_for_people, named, prepare, reading, require_yes, show_list
+from worker.cli.common import acting, is_for_people, option, prepare, reading, show_list
 from worker.composition import compose
 from worker.doctor import examine, unreadable
 from worker.doctor.report import OK, SETTINGS, UNKNOWN, WARNING, WRONG, Finding, Report
@@ -59,7 +59,7 @@ _STYLES = {OK: "green", WARNING: "yellow", WRONG: "bold red", UNKNOWN: "magenta"
 _FORMS = {"definitions": definitions, "topology-operator": topology_operator}
 
 
-def show(type: tuple[str, ...], aggregate_id: UUID, actor: str | None, as_json: bool) -> None:
+def show(type: tuple[str, ...], aggregate_id: UUID) -> None:
     component = compose(prepare())
     kinds = {aggregate.name: aggregate for aggregate in component.aggregates}
     name = " ".join(type) if type else next(iter(kinds)) if len(kinds) == 1 else ""
@@ -72,63 +72,57 @@ def show(type: tuple[str, ...], aggregate_id: UUID, actor: str | None, as_json: 
             view = component.queries(name, database).get(aggregate_id)
         except NotFound as error:
             raise click.ClickException(str(error)) from error
-    common.record_look(actor, aggregate=aggregate_id)
+    common.record_look(aggregate=aggregate_id)
     shown = {f.name: getattr(view, f.name) for f in fields(view) if f.name != "id"}
     content = {kinds[name].keys[0]: view.id, **shown}
-    common.show_one(content, content, as_json=as_json)
+    common.show_one(content, content)
 
 
-def command(sought: str, actor: str | None, as_json: bool) -> None:
+def command(sought: str) -> None:
     component = compose(prepare())
     with reading(component.settings) as (database, _):
         known = history.what_became(component, database, sought)
     if shown_ids := [one["id"] for one in (known, *known["commands"]) if one["at"]]:
-        common.record_look(actor, commands=shown_ids)
+        common.record_look(commands=shown_ids)
     outcome = known["outcome"] or {"type": None, "headers": {}, "body": {}}
     parts = {**outcome["body"], **outcome["headers"], **known, **(known["waiting"] or {})}
     parts["outcome"] = outcome["type"]
     names = ("id",) if known["commands"] else FACTS  # then it is no command, and has no state
     facts = {name: parts[name] for name in names if parts.get(name) is not None}
-    common.show_one(known, facts, as_json=as_json)
-    if not is_for_people(as_json):
+    common.show_one(known, facts)
+    if not is_for_people():
         return
     for title, columns in (("dead_letters", sending.OF_LETTERS), ("commands", OF_COMMANDS)):
         if known[title]:
             common.console.print(f"\n{title.replace('_', ' ').capitalize()}", style="bold")
-            show_list(known[title], columns, "", as_json=False)
+            show_list(known[title], columns, "")
     if known["dead_letters"]:
         common.console.print(f"Details: {program()} dead show ID", style="dim")
     if not (known["at"] or known["commands"] or known["dead_letters"]):
         common.console.print(f"\n{history.why_unknown(component.settings)}", highlight=False)
 
 
-def watch(
-    types: tuple[str, ...],
-    aggregate: UUID | None,
-    correlation: str | None,
-    actor: str | None,
-    as_json: bool,
-) -> None:
+def watch(types: tuple[str, ...], aggregate: UUID | None, correlation: str | None) -> None:
     settings = prepare()
     stop = StopFlag(drain_timeout=0)
 
     def hear(event: Message) -> None:
         if sending.is_of_interest(event, types, aggregate, correlation):
-            show_event(event, as_json=as_json)
+            show_event(event)
 
     name = f"{settings.component_name} watch"
     with Broker(settings.amqp_url, name, settings.heartbeat) as broker:
         tail(broker, settings.event_exchange, hear)
-        common.record_look(actor, types=types, aggregate=aggregate)
+        common.record_look(types=types, aggregate=aggregate)
         stop.install()  # nobody looks at it before, however long the broker takes
         click.echo(f"Watching {settings.event_exchange}; Ctrl-C ends it.", err=True)
         while not stop:
             broker.step(0.5)
 
 
-def show_event(event: Message, *, as_json: bool = False) -> None:
+def show_event(event: Message) -> None:
     """Print an event or an outcome in a line: for people on a terminal, else as JSON."""
-    if not is_for_people(as_json):
+    if not is_for_people():
         click.echo(json_text(sending.content_of(event)))
         return
     version = event.headers.get("aggregate-version")
@@ -139,21 +133,21 @@ def show_event(event: Message, *, as_json: bool = False) -> None:
     common.console.print(line, soft_wrap=True)
 
 
-def processes(as_json: bool) -> None:
+def processes() -> None:
     with reading() as database:
         items = [*map(history.describe_process, known_processes(*database))]
-    if is_for_people(as_json):
+    if is_for_people():
         items = [{**one, "for": one["seconds"] and length(one["seconds"])} for one in items]
-    show_list(items, OF_PROCESSES, "No process has run in the last hour.", as_json=as_json)
+    show_list(items, OF_PROCESSES, "No process has run in the last hour.")
 
 
-def handover(since: timedelta | datetime | None, as_json: bool) -> None:
+def handover(since: timedelta | datetime | None) -> None:
     with reading() as (database, name):
         since = time_before(database.now(), since or history.SHIFT)
         incidents = history.handover(database, name, since)
-    if not is_for_people(as_json):
+    if not is_for_people():
         items = [{"id": id, **one._asdict()} for id, one in enumerate(incidents, 1)]
-        show_list(items, (), "", as_json=as_json)
+        show_list(items, (), "")
         return
     table = Table.grid("", "", Column(ratio=1), padding=(0, 2, 0, 0))
     for at, kind, what, _, reason in incidents:
@@ -162,14 +156,14 @@ def handover(since: timedelta | datetime | None, as_json: bool) -> None:
     common.console.print(f"What is open now: {program()} doctor", style="dim")
 
 
-def audit_list(limit: int, before: int | None, as_json: bool, since: Any, **chosen: Any) -> None:
+def audit_list(limit: int, before: int | None, since: Any, **chosen: Any) -> None:
     with reading() as (database, name):
         entries = AuditEntries(
             database, name, since=since and time_before(database.now(), since), **chosen
         )
         items = [asdict(entry) for entry in entries.newest(limit, before)]
     columns = "id", "at", "actor", "os_user", "action", "parameters"
-    show_list(items, columns, "Nothing.", as_json=as_json)
+    show_list(items, columns, "Nothing.")
 
 
 def audit_export() -> None:
@@ -178,24 +172,22 @@ def audit_export() -> None:
             click.echo(json_text(asdict(entry)))
 
 
-def waiting_list(
-    type: str | None, since: timedelta | None, limit: int, actor: str | None, as_json: bool
-) -> None:
+def waiting_list(type: str | None, since: timedelta | None, limit: int) -> None:
     component = compose(prepare())
     with reading(component.settings) as database:
         rows = Waiting(*database, type, since).soonest(limit)
     if failed := [row.id for row in rows if row.error]:  # of others, no sender's words are shown
-        common.record_look(actor, commands=failed)
+        common.record_look(commands=failed)
     items = [sending.described(component, row) for row in rows]
-    if is_for_people(as_json):
+    if is_for_people():
         items = [{**item, "due_at": item["due_at"] or "its turn"} for item in items]
-    show_list(items, OF_WAITING, "No waiting commands.", as_json=as_json)
+    show_list(items, OF_WAITING, "No waiting commands.")
 
 
-def waiting_groups(type: str | None, since: timedelta | None, limit: int, as_json: bool) -> None:
+def waiting_groups(type: str | None, since: timedelta | None, limit: int) -> None:
     with reading() as database:
         items = [cause._asdict() for cause in Waiting(*database, type, since).causes()[:limit]]
-    show_list(items, OF_CAUSES, "No waiting commands.", as_json=as_json)
+    show_list(items, OF_CAUSES, "No waiting commands.")
 
 
 def _act(
@@ -205,8 +197,6 @@ def _act(
     is_end: bool = False,
     ids: Sequence[UUID],
     everything: bool,
-    yes: bool,
-    actor: str | None,
     to: timedelta | datetime | None = None,
     **chosen: Any,
 ) -> None:
@@ -214,11 +204,11 @@ def _act(
     everything = everything or bool(chosen["cause"])
     if bool(ids) == everything or (ids and any(chosen.values())):
         raise click.UsageError("Give ID…, --group or --all; --type and --since go with the latter.")
-    with acting(named(actor)) as actions:
+    with acting() as actions:
         fitting = Waiting(*actions.own, chosen["type"], chosen["since"])
         ids = list(dict.fromkeys(ids)) or fitting.ids(chosen["cause"])
         if len(ids) > 1 or (ids and is_end):  # a cancelled one does not wait again
-            require_yes(question.format(counted(len(ids), "command")), yes=yes)
+            common.require_yes(question.format(counted(len(ids), "command")))
         if is_end:
             with common.console.status("Cancelling"):
                 others = actions.cancel(ids, **chosen)
@@ -237,12 +227,11 @@ waiting_move = partial(_act, "Move {}?", "Moved {}.")
 waiting_cancel = partial(_act, "Cancel {}?", "Cancelled {}.", is_end=True)
 
 
-def forget(
-    text: str, dry_run: bool, yes: bool, wait: float, actor: str | None, as_json: bool
-) -> None:
+def forget(text: str, dry_run: bool, wait: float) -> None:
+    as_json = option("as_json")
     if len(text.strip()) < SHORTEST:
         raise click.UsageError(f"Give at least {SHORTEST} characters.")
-    with acting(None if dry_run else named(actor)) as actions:
+    with acting(is_audited=not dry_run) as actions:
         traces = Traces(*actions.own, actions.reader, text.strip())
         with common.console.status("Searching"):  # for minutes, where there are millions of rows
             rows, of_aggregates = traces.count(), traces.count_of_aggregates()
@@ -254,7 +243,7 @@ def forget(
                 click.echo("Nothing to forget.")
         unsent = None
         if rows and not dry_run:
-            require_yes("Forget all of this?", yes=yes)
+            common.require_yes("Forget all of this?")
             with common.console.status("Forgetting"):
                 unsent = actions.forget(traces, rows, seconds=wait)
     if as_json:
@@ -270,7 +259,7 @@ def forget(
         click.echo("Forgotten.")
 
 
-def doctor(as_json: bool, form: str | None) -> None:
+def doctor(form: str | None) -> None:
     report, written = Report(), dict[str, str]()
     try:
         settings = prepare()
@@ -283,7 +272,7 @@ def doctor(as_json: bool, form: str | None) -> None:
         report = examine(settings)
         if report.missing and not settings.declare:
             written = _written(report.missing, settings)
-    if as_json:
+    if option("as_json"):
         findings = [{name: shown(v) for name, v in f.told().items()} for f in report.findings]
         missing = {f: json.loads(t) if f == "definitions" else t for f, t in written.items()}
         item = {"exit_code": report.exit_code, "findings": findings, "missing": missing}
