@@ -27,7 +27,7 @@ from worker.cli.common import acting, is_for_people, option, reading, require_ye
 from worker.cli.sending import CHUNK, lines_of
 from worker.component import Component
 from worker.operations import letters
-from worker.operations.actions import LOOK_AGAIN, chosen
+from worker.operations.actions import LOOK_AGAIN, Actions, chosen
 from worker.operations.replaying import Watch
 from worker.operations.sending import OF_LETTERS
 from worker.runtime.exceptions import NotReplayable, Stopped, Unusable
@@ -40,7 +40,7 @@ FACTS_OF_GROUP = (
     *("aggregates", "most_hit", "senders", "hold", "owner", "note"),
 )
 LOOKED_AT = 100  # letters of a group, the newest, for whom it hits
-TOLD = 10  # reasons, or letters, that are told one by one
+LISTED = 10  # reasons, or letters, that are listed one by one
 QUIET = 10.0  # seconds of a replay without news after which somebody should know why
 BREATH = 5.0  # seconds of a purge without a word
 ESCAPED = 6  # bytes of an exported line for one of a body, at most
@@ -68,12 +68,11 @@ def dead_list(limit: int, before: int | None, **options: Any) -> None:
 
 
 def dead_show(letter_id: int) -> None:
-    with reading() as database:
-        letter = letters.find_letter(DeadLetterViews(*database), letter_id)
+    with reading() as scope:
+        letter = letters.find_letter(DeadLetterViews(*scope), letter_id)
     common.record_look(letters=[letter.id])
     item = letters.content(letter)
-    facts = {name: value for name, value in item.items() if name not in PARTS}
-    common.show_one(item, facts)
+    common.show_one(item, {name: value for name, value in item.items() if name not in PARTS})
     cut = "" if letter.is_whole else f", the first {len(letter.body)} bytes"
     for name in PARTS if is_for_people() else ():
         if item[name]:
@@ -94,8 +93,7 @@ def dead_group(group_id: str, **options: Any) -> None:
     with acting(is_audited=bool(remarks)) as actions:
         if remarks:
             actions.say_of_group(group_id, remarks)
-        group = actions.groups.find(group_id)
-        if group is None:
+        if not (group := actions.groups.find(group_id)):
             raise click.ClickException(f"There is no group {group_id}; see `dead groups`.")
         latest = actions.letters.newest(Selection(group=group_id), LOOKED_AT)
         hit = letters.hit_by(actions.component, latest)
@@ -124,23 +122,23 @@ def sparkline(counts: list[int]) -> str:
     return "".join(" " if not n else _BARS[(n * len(_BARS) - 1) // most] for n in counts)
 
 
-def dead_purge(ids: tuple[int, ...], days: int | None, any_age: bool, **by: Any) -> None:
+def dead_purge(ids: tuple[int, ...], days: int | None, any_age: bool, **options: Any) -> None:
     if any_age and days is not None:
         raise click.UsageError("--all is for letters of any age, --older-than for old ones.")
     with acting() as actions:
         database = actions.component.database
-        selection = replace(chosen(database, ids, **by), up_to=actions.letters.last())
+        selection = replace(chosen(database, ids, **options), up_to=actions.letters.last())
         if not (any_age or (ids and days is None)):
             old = database.now() - timedelta(OLD if days is None else days)
             selection = replace(selection, until=min(old, selection.until or old))
         if count := actions.letters.count(selection):
             require_yes(f"Delete {counted(count, 'dead letter')}?")
-        purged, told = 0, monotonic()
+        purged, reported_at = 0, monotonic()
         try:
-            for bite in actions.purge(selection):
-                purged += bite
-                if monotonic() > told + BREATH:
-                    told = monotonic()
+            for deleted in actions.purge(selection):
+                purged += deleted
+                if monotonic() > reported_at + BREATH:
+                    reported_at = monotonic()
                     click.echo(f"Purged {purged:,} of {count:,} so far.", err=True)
         finally:
             click.echo(f"Purged {purged} dead letters.")
@@ -165,7 +163,7 @@ def dead_import(source: IO[bytes]) -> None:
         stored, seen = actions.bring_back(_letters(source, most, wrong), source.name)
     already = f"{seen - stored} of {seen} were there already"
     click.echo(f"Imported {counted(stored, 'dead letter')}; {already}.")
-    for sentence in wrong[:TOLD]:
+    for sentence in wrong[:LISTED]:
         click.echo(harmless(sentence), err=True)
     if wrong:
         raise click.ClickException(f"Lines that are no dead letter: {len(wrong)}.")
@@ -211,26 +209,26 @@ def dead_replay(
             preview = letters.preview(actions.component, actions.letters, letter_ids)
             readable, stay = counted(preview.readable, "dead letter"), len(preview.left)
             click.echo(f"{readable} can be read and would be sent; {stay} would stay.")
-            for reason, count in preview.reasons[:TOLD]:
+            for reason, count in preview.reasons[:LISTED]:
                 click.echo(f"{count:8}  {harmless(reason)}")
         elif not letter_ids:
             click.echo("No dead letters to replay.")
         else:
-            if len(letter_ids) > 1:
-                require_yes(f"Replay {counted(len(letter_ids), 'dead letter')}?")
-            with watching() as watch:
-                _, replaying = actions.replay(selection, letter_ids, watch, rate)
-                operation = replaying.finish()
-            if operation.state == replays.CANCELLED:
-                actions.record("dead replay stop", operation=operation.id)
-            _show_end(operation, replaying.left)
+            _replay_many(actions, selection, letter_ids, rate)
 
 
-def _show_end(operation: replays.Operation, left: dict[int, str]) -> None:
-    for letter_id, why in list(left.items())[:TOLD]:
+def _replay_many(actions: Actions, chosen: Selection, ids: list[int], rate: float | None) -> None:
+    if len(ids) > 1:
+        require_yes(f"Replay {counted(len(ids), 'dead letter')}?")
+    with watching() as watch:
+        _, replaying = actions.replay(chosen, ids, watch, rate)
+        operation, left = replaying.finish(), replaying.left
+    if operation.state == replays.CANCELLED:
+        actions.record("dead replay stop", operation=operation.id)
+    for letter_id, why in list(left.items())[:LISTED]:
         click.echo(f"Dead letter {letter_id} stays: {harmless(why)}", err=True)
-    if len(left) > TOLD:
-        click.echo(f"So do {len(left) - TOLD} more; --dry-run counts the reasons.", err=True)
+    if len(left) > LISTED:
+        click.echo(f"So do {len(left) - LISTED} more; --dry-run counts the reasons.", err=True)
     click.echo(summary(operation))
     if operation.reason:
         click.echo(operation.reason, err=True)
@@ -294,7 +292,7 @@ def watching() -> Iterator[Watch]:
 
 def snapshot(queue: str, aggregates: tuple[str, ...]) -> None:
     with acting() as actions:
-        number, operations = actions.snapshot(queue, aggregates), replays.Operations(*actions.own)
+        number, operations = actions.snapshot(queue, aggregates), replays.Operations(*actions.scope)
         sent, changed = 0, monotonic()
         with suppress(Stopped), watching() as watch:
             while (operation := operations.find(number)).state == replays.RUNNING:
@@ -311,15 +309,15 @@ def snapshot(queue: str, aggregates: tuple[str, ...]) -> None:
 
 def dead_operations(limit: int, before: int | None) -> None:
     with acting(is_audited=False) as actions:
-        replays.settle_all(*actions.own)
-        operations = replays.Operations(*actions.own).latest(limit, before)
+        replays.settle_all(*actions.scope)
+        operations = replays.Operations(*actions.scope).latest(limit, before)
     items = list(map(asdict, operations))
     if is_for_people():
+        hidden = "up_to", "correlation_id", "headers"
         for item, operation in zip(items, operations, strict=True):
-            item["result"] = result(operation)
-            hidden = "up_to", "correlation_id", "headers"
-            by = {name: v for name, v in operation.selection.items() if name not in hidden}
-            item["selection"] = by.get("cause", "").partition(": ")[2] or by  # without the type
+            filters = {name: v for name, v in operation.selection.items() if name not in hidden}
+            cause = filters.get("cause", "").partition(": ")[2]  # without the type
+            item.update(result=result(operation), selection=cause or filters)
     show_list(items, COLUMNS_OF_OPERATIONS, "Nothing was replayed or sent.")
 
 

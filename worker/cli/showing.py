@@ -56,7 +56,6 @@ _ENDS = {  # of the rows of a table where somebody is forgotten
     "removed": "only an id: it stays",
 }
 _STYLES = {OK: "green", WARNING: "yellow", WRONG: "bold red", UNKNOWN: "magenta"}
-_FORMS = {"definitions": definitions, "topology-operator": topology_operator}
 
 
 def show(type: tuple[str, ...], aggregate_id: UUID) -> None:
@@ -73,8 +72,8 @@ def show(type: tuple[str, ...], aggregate_id: UUID) -> None:
         except NotFound as error:
             raise click.ClickException(str(error)) from error
     common.record_look(aggregate=aggregate_id)
-    shown = {f.name: getattr(view, f.name) for f in fields(view) if f.name != "id"}
-    content = {kinds[name].keys[0]: view.id, **shown}
+    values = {f.name: getattr(view, f.name) for f in fields(view) if f.name != "id"}
+    content = {kinds[name].keys[0]: view.id, **values}
     common.show_one(content, content)
 
 
@@ -88,8 +87,7 @@ def command(sought: str) -> None:
     parts = {**outcome["body"], **outcome["headers"], **known, **(known["waiting"] or {})}
     parts["outcome"] = outcome["type"]
     names = ("id",) if known["commands"] else FACTS  # then it is no command, and has no state
-    facts = {name: parts[name] for name in names if parts.get(name) is not None}
-    common.show_one(known, facts)
+    common.show_one(known, {name: parts[name] for name in names if parts.get(name) is not None})
     if not is_for_people():
         return
     for title, columns in (("dead_letters", sending.OF_LETTERS), ("commands", OF_COMMANDS)):
@@ -103,8 +101,7 @@ def command(sought: str) -> None:
 
 
 def watch(types: tuple[str, ...], aggregate: UUID | None, correlation: str | None) -> None:
-    settings = prepare()
-    stop = StopFlag(drain_timeout=0)
+    settings, stop = prepare(), StopFlag(drain_timeout=0)
 
     def hear(event: Message) -> None:
         if sending.is_of_interest(event, types, aggregate, correlation):
@@ -134,8 +131,8 @@ def show_event(event: Message) -> None:
 
 
 def processes() -> None:
-    with reading() as database:
-        items = [*map(history.describe_process, known_processes(*database))]
+    with reading() as scope:
+        items = [*map(history.describe_process, known_processes(*scope))]
     if is_for_people():
         items = [{**one, "for": one["seconds"] and length(one["seconds"])} for one in items]
     show_list(items, OF_PROCESSES, "No process has run in the last hour.")
@@ -146,8 +143,7 @@ def handover(since: timedelta | datetime | None) -> None:
         since = time_before(database.now(), since or history.SHIFT)
         incidents = history.handover(database, name, since)
     if not is_for_people():
-        items = [{"id": id, **one._asdict()} for id, one in enumerate(incidents, 1)]
-        show_list(items, (), "")
+        show_list([{"id": id, **one._asdict()} for id, one in enumerate(incidents, 1)], (), "")
         return
     table = Table.grid("", "", Column(ratio=1), padding=(0, 2, 0, 0))
     for at, kind, what, _, reason in incidents:
@@ -156,26 +152,24 @@ def handover(since: timedelta | datetime | None) -> None:
     common.console.print(f"What is open now: {program()} doctor", style="dim")
 
 
-def audit_list(limit: int, before: int | None, since: Any, **chosen: Any) -> None:
+def audit_list(limit: int, before: int | None, since: Any, **filters: Any) -> None:
     with reading() as (database, name):
-        entries = AuditEntries(
-            database, name, since=since and time_before(database.now(), since), **chosen
-        )
-        items = [asdict(entry) for entry in entries.newest(limit, before)]
+        since = since and time_before(database.now(), since)
+        entries = AuditEntries(database, name, since=since, **filters).newest(limit, before)
     columns = "id", "at", "actor", "os_user", "action", "parameters"
-    show_list(items, columns, "Nothing.")
+    show_list(list(map(asdict, entries)), columns, "Nothing.")
 
 
 def audit_export() -> None:
-    with reading() as database:
-        for entry in AuditEntries(*database).all():
+    with reading() as scope:
+        for entry in AuditEntries(*scope).all():
             click.echo(json_text(asdict(entry)))
 
 
 def waiting_list(type: str | None, since: timedelta | None, limit: int) -> None:
     component = compose(prepare())
-    with reading(component.settings) as database:
-        rows = Waiting(*database, type, since).soonest(limit)
+    with reading(component.settings) as scope:
+        rows = Waiting(*scope, type, since).soonest(limit)
     if failed := [row.id for row in rows if row.error]:  # of others, no sender's words are shown
         common.record_look(commands=failed)
     items = [sending.described(component, row) for row in rows]
@@ -185,8 +179,8 @@ def waiting_list(type: str | None, since: timedelta | None, limit: int) -> None:
 
 
 def waiting_groups(type: str | None, since: timedelta | None, limit: int) -> None:
-    with reading() as database:
-        items = [cause._asdict() for cause in Waiting(*database, type, since).causes()[:limit]]
+    with reading() as scope:
+        items = [cause._asdict() for cause in Waiting(*scope, type, since).causes()[:limit]]
     show_list(items, OF_CAUSES, "No waiting commands.")
 
 
@@ -198,22 +192,22 @@ def _act(
     ids: Sequence[UUID],
     everything: bool,
     to: timedelta | datetime | None = None,
-    **chosen: Any,
+    **filters: Any,
 ) -> None:
     """Do it to the commands that are meant, once somebody stands by it; say which did not wait."""
-    everything = everything or bool(chosen["cause"])
-    if bool(ids) == everything or (ids and any(chosen.values())):
+    everything = everything or bool(filters["cause"])
+    if bool(ids) == everything or (ids and any(filters.values())):
         raise click.UsageError("Give ID…, --group or --all; --type and --since go with the latter.")
     with acting() as actions:
-        fitting = Waiting(*actions.own, chosen["type"], chosen["since"])
-        ids = list(dict.fromkeys(ids)) or fitting.ids(chosen["cause"])
+        fitting = Waiting(*actions.scope, filters["type"], filters["since"])
+        ids = list(dict.fromkeys(ids)) or fitting.ids(filters["cause"])
         if len(ids) > 1 or (ids and is_end):  # a cancelled one does not wait again
             common.require_yes(question.format(counted(len(ids), "command")))
         if is_end:
             with common.console.status("Cancelling"):
-                others = actions.cancel(ids, **chosen)
+                others = actions.cancel(ids, **filters)
         else:
-            others = actions.hurry(ids, to, **chosen)
+            others = actions.hurry(ids, to, **filters)
         # Of all, some have ended meanwhile, or wait for their turn.
         left = {} if everything else {one: actions.waiting.find(one) for one in others}
     click.echo(done.format(counted(len(ids) - len(others), "command")))
@@ -228,14 +222,13 @@ waiting_cancel = partial(_act, "Cancel {}?", "Cancelled {}.", is_end=True)
 
 
 def forget(text: str, dry_run: bool, wait: float) -> None:
-    as_json = option("as_json")
     if len(text.strip()) < SHORTEST:
         raise click.UsageError(f"Give at least {SHORTEST} characters.")
     with acting(is_audited=not dry_run) as actions:
-        traces = Traces(*actions.own, actions.reader, text.strip())
+        traces = Traces(*actions.scope, actions.reader, text.strip())
         with common.console.status("Searching"):  # for minutes, where there are millions of rows
             rows, of_aggregates = traces.count(), traces.count_of_aggregates()
-        if not as_json:
+        if not option("as_json"):
             for table, count in (rows | of_aggregates).items():
                 end = _ENDS.get(table, "a table of an aggregate: not changed")
                 click.echo(f"{table}: {count} ({end})")
@@ -246,17 +239,16 @@ def forget(text: str, dry_run: bool, wait: float) -> None:
             common.require_yes("Forget all of this?")
             with common.console.status("Forgetting"):
                 unsent = actions.forget(traces, rows, seconds=wait)
-    if as_json:
-        is_done = unsent == 0
-        item = {"rows": rows, "aggregates": of_aggregates, "forgotten": is_done, "unsent": unsent}
-        click.echo(json_text(item, indent=2))
+    if option("as_json"):
+        counts = {"rows": rows, "aggregates": of_aggregates}
+        click.echo(json_text({**counts, "forgotten": unsent == 0, "unsent": unsent}, indent=2))
+    elif unsent == 0:
+        click.echo("Forgotten.")
     if unsent:
         raise click.ClickException(
             f"Messages that the relay has yet to send: {unsent}. Nothing else was erased; run this"
             " again once they are sent."
         )
-    if unsent == 0 and not as_json:
-        click.echo("Forgotten.")
 
 
 def doctor(form: str | None) -> None:
@@ -288,7 +280,8 @@ def doctor(form: str | None) -> None:
 def _written(wanted: Sequence[Declaration], settings: Settings) -> dict[str, str]:
     """Return, by form, what somebody else shall declare."""
     vhost = first_node(settings.amqp_url).vhost
-    return {name: form(wanted, vhost) for name, form in _FORMS.items()}
+    forms = {"definitions": definitions, "topology-operator": topology_operator}
+    return {name: form(wanted, vhost) for name, form in forms.items()}
 
 
 def _show(findings: Sequence[Finding]) -> None:

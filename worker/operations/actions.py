@@ -2,6 +2,7 @@
 
 import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime, timedelta
 from time import monotonic, sleep
@@ -11,7 +12,7 @@ from uuid import UUID, uuid4
 import click
 
 from persistence.engine.database import Database
-from persistence.engine.errors import PersistenceError
+from persistence.engine.errors import Collision, Conflict, PersistenceError
 from persistence.messages.dead_letters import DeadLetterView
 from persistence.operations.audit import ON_THEIR_WAY, Traces, record, user
 from persistence.operations.commands import Waiting
@@ -25,7 +26,7 @@ from worker.amqp.wire import CAUSATION_HEADER
 from worker.component import Component
 from worker.operations.letters import corrected, to_line
 from worker.operations.replaying import Replaying, Watch, replay_one
-from worker.operations.sending import cancel_many
+from worker.operations.sending import cancel, cancel_at_once
 from worker.runtime.exceptions import Missing, Unusable
 from worker.runtime.logs import log
 from worker.runtime.showing import json_text, time_before
@@ -47,29 +48,29 @@ class Actions:
         `reader`: the database for long reads, which must not keep a writer waiting.
         """
         self.component = component
-        self.own = component.database, component.settings.component_name
+        self._name = component.settings.component_name
+        self.scope = component.database, self._name
         self.reader = reader or component.database
-        self.letters = DeadLetterViews(self.reader, component.settings.component_name)
-        self.groups = Groups(*self.own)
-        self.waiting = Waiting(*self.own)
+        self.letters = DeadLetterViews(self.reader, self._name)
+        self.groups = Groups(*self.scope)
+        self.waiting = Waiting(*self.scope)
         self.actor = actor or user()
 
     # Dead letters
 
-    def say_of_group(self, group_id: str, said: dict[str, Any]) -> None:
+    def say_of_group(self, group_id: str, changes: dict[str, Any]) -> None:
         """Keep a `note`, an `owner` (an empty text takes them away), or whether it is `on_hold`.
 
         `held_until`: when the hold ends, a time or a length; without it, somebody has to end it.
         """
-        group = self.groups.find(group_id)
-        if group is None:
+        if not (group := self.groups.find(group_id)):
             raise Missing(f"There is no group {group_id} (any more).")
-        if not said:
+        if not changes:
             raise Unusable("Say a note, an owner, or on_hold.")
-        texts = {name: said[name].strip() for name in ("note", "owner") if name in said}
+        texts = {name: changes[name].strip() for name in ("note", "owner") if name in changes}
         if long := [name for name, text in texts.items() if len(text) > LONGEST]:
             raise Unusable(f"The {long[0]} has more than {LONGEST} characters.")
-        held = {name: value for name, value in said.items() if name not in texts}
+        held = {name: value for name, value in changes.items() if name not in texts}
         if isinstance(until := held.get("held_until"), timedelta):
             held["held_until"] = until = self.component.database.now() + until
         if until and not (held.get("on_hold") and until > self.component.database.now()):
@@ -91,12 +92,9 @@ class Actions:
             old = parse(letter.body)
         except Undecodable:
             old = {}
-        changed = sorted(  # names of fields, and no contents
-            name
-            for name, value in parse(body).items()
-            if name != "command_id" and (name not in old or old[name] != value)
-        )
-        self.record("dead replay", ids=[letter.id], letters=1, corrected=changed)
+        changed = {n for n, value in parse(body).items() if n not in old or old[n] != value}
+        names = sorted(changed - {"command_id"})  # of fields: the audit gets no contents
+        self.record("dead replay", ids=[letter.id], letters=1, corrected=names)
         command_id = replay_one(self.component, letter.id, self.actor, body)
         assert command_id is not None
         return command_id
@@ -129,9 +127,8 @@ class Actions:
 
     def purge(self, selection: Selection) -> Iterator[int]:
         """Throw letters away, those of groups on hold, too; give how many went at a time."""
-        count = self.letters.count(selection)
-        self.record("dead purge", **selection.described(), letters=count)
-        yield from bites(*self.own, selection)
+        self.record("dead purge", **selection.described(), letters=self.letters.count(selection))
+        yield from bites(*self.scope, selection)
 
     def export(self, selection: Selection) -> Iterator[str]:
         """Return the letters as lines of JSON, whole and exact; they stay."""
@@ -141,20 +138,20 @@ class Actions:
     def bring_back(self, letters: Iterable[DeadLetterView], source: str) -> tuple[int, int]:
         """Store letters that were exported; return how many were stored, and how many came."""
         self.record("dead import", file=source)
-        return import_letters(*self.own, letters)
+        return import_letters(*self.scope, letters)
 
     # Snapshots
 
-    def snapshot(self, queue: str, named: Sequence[str]) -> int:
+    def snapshot(self, queue: str, names: Sequence[str]) -> int:
         """Have the relay send the state of all aggregates, or of the kinds that are named, there.
 
         Return the operation's number. Raises `Undecodable` if a kind is in no snapshot.
         """
-        kinds, command_id = self.component.kinds_in_snapshots(named), uuid4()
+        kinds, command_id = self.component.kinds_in_snapshots(names), uuid4()
         self.record("snapshot", queue=queue, aggregates=kinds)
         request = Request(queue, str(command_id), {CAUSATION_HEADER: str(command_id)})
         with self.component.unit_of_work() as unit:
-            about = self.own[1], self.actor, command_id, kinds
+            about = self._name, self.actor, command_id, kinds
             number = request.begin(unit.session, unit.now(), *about)
             unit.commit()
         return number
@@ -162,30 +159,36 @@ class Actions:
     # Commands that wait
 
     def hurry(
-        self, ids: Sequence[UUID], to: datetime | timedelta | None = None, **chosen: object
+        self, ids: Sequence[UUID], to: datetime | timedelta | None = None, **filters: object
     ) -> list[UUID]:
         """Have commands sent at once, or `to` a time; return those that did not wait for one."""
         to = self.component.database.now() + to if isinstance(to, timedelta) else to
         action = "waiting move" if to else "waiting now"
-        self.record(action, to=to, **chosen, ids=ids, commands=len(ids))
+        self.record(action, to=to, **filters, ids=ids, commands=len(ids))
         moved = self.waiting.move(ids, to)
         return [command_id for command_id in ids if command_id not in moved]
 
-    def cancel(self, ids: Sequence[UUID], **chosen: object) -> list[UUID]:
-        """End commands as failed; return those that did not wait."""
-        self.record("waiting cancel", **chosen, ids=ids, commands=len(ids))
-        return cancel_many(self.component, ids)
+    def cancel(self, ids: Sequence[UUID], **filters: object) -> list[UUID]:
+        """End commands as failed, many in a transaction; return those that did not wait."""
+        self.record("waiting cancel", **filters, ids=ids, commands=len(ids))
+        left: list[UUID] = []
+        for batch in self.waiting.bites(ids):
+            ended: set[UUID] = set()
+            with suppress(Collision, Conflict):  # a consumer is in the way: then one by one
+                ended = cancel_at_once(self.component, batch)
+            left += [one for one in batch if one not in ended and not cancel(self.component, one)]
+        return left
 
     # One person
 
-    def forget(self, traces: Traces, found: Mapping[str, int], seconds: float) -> int:
+    def forget(self, traces: Traces, rows: Mapping[str, int], seconds: float) -> int:
         """Erase what our tables say of somebody; return how many messages are still to be sent.
 
         Commands that wait are cancelled, and who waits for their outcome is told. The relay gets
         so many `seconds` to send what is on its way; if it needs longer, nothing else is done.
-        `found`: how many rows, by table; the audit has no more of it.
+        `rows`: how many, by table; the audit has no more of it.
         """
-        self.record("forget", rows=dict(found))
+        self.record("forget", rows=dict(rows))
         if ids := traces.waiting():
             self.cancel(ids)
         deadline = monotonic() + seconds
@@ -200,7 +203,7 @@ class Actions:
         parameters = {name: value for name, value in asked.items() if value is not None}
         if "ids" in parameters:
             parameters["ids"] = parameters["ids"][:NAMED]
-        record(*self.own, self.actor, action, json.loads(json_text(parameters)))
+        record(*self.scope, self.actor, action, json.loads(json_text(parameters)))
 
 
 def chosen(database: Database, ids: tuple[int, ...] = (), **options: Any) -> Selection:

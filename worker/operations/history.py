@@ -15,21 +15,17 @@ from persistence.operations.audit import READ, AuditEntries
 from persistence.operations.commands import CAUSE, SEARCHED, Commands, KnownCommand, Waiting
 from persistence.operations.groups import Group, Groups, Selection
 from persistence.operations.letters import DeadLetterViews
-from persistence.operations.processes import (
-    ACTIVE,
-    FROZEN,
-    GONE,
-    LATE,
-    NO_DATABASE,
-    STOPPED,
-    Process,
-    Span,
-)
+from persistence.operations.processes import ACTIVE, FROZEN, GONE, LATE, NO_DATABASE, Process
 from persistence.operations.texts import Sought
 from worker.component import Component
 from worker.operations.sending import OF_LETTERS, SHOWN, content_of, described
 from worker.runtime.showing import counted, length
 from worker.settings import NOT_ALLOWED, Settings
+
+SHIFT = timedelta(hours=12)  # how far a handover looks back, unless somebody says
+MOST = 200  # causes, and entries of the audit, in a handover
+_PARAMETERS = "group", "letters", "commands", "type", "queue"  # those without words of senders
+_IDS = re.compile(rb"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}", re.IGNORECASE)
 
 
 def what_became(component: Component, database: Database, sought: str) -> dict[str, Any]:
@@ -38,8 +34,8 @@ def what_became(component: Component, database: Database, sought: str) -> dict[s
     Where there is none, `commands` and `dead_letters` are those of the aggregate, correlation id or
     other text that is meant. `database`: to read.
     """
-    own = database, component.settings.component_name
-    commands, queue, views = Commands(*own), Waiting(*own), DeadLetterViews(*own)
+    scope = database, component.settings.component_name
+    commands, queue, views = Commands(*scope), Waiting(*scope), DeadLetterViews(*scope)
     known, row, events, letters, others = None, None, [], [], list[KnownCommand]()
     id = None
     with suppress(ValueError):
@@ -65,9 +61,6 @@ def what_became(component: Component, database: Database, sought: str) -> dict[s
     }
 
 
-_IDS = re.compile(rb"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}", re.IGNORECASE)
-
-
 def _says(text: str, *values: str | bytes) -> bool:
     """Tell whether the text stands there, and not by chance as a part of an id."""
     encoded = (v if isinstance(v, bytes) else v.encode(errors="surrogatepass") for v in values)
@@ -91,15 +84,14 @@ def _ended(
     commands: Commands, letters: Sequence[DeadLetterView], text: str, id: UUID | None
 ) -> list[KnownCommand]:
     """Return those whose outcome names the text, or that left these letters; the newest first."""
-    ended = {
-        one.id: one
-        for one in commands.naming(SHOWN, text, is_id=bool(id))
-        if id
-        or (one.outcome and (text == one.outcome.correlation_id or _says(text, one.outcome.body)))
-    }
+    ended = {}
+    for one in commands.naming(SHOWN, text, is_id=bool(id)):
+        outcome = one.outcome
+        if id or (outcome and (text == outcome.correlation_id or _says(text, outcome.body))):
+            ended[one.id] = one
     for command_id in {letter.command_id for letter in letters} - ended.keys():
-        if command_id and (one := commands.find(command_id)) and one.state == FAILED:
-            ended[command_id] = one
+        if command_id and (known := commands.find(command_id)) and known.state == FAILED:
+            ended[command_id] = known
     return sorted(ended.values(), key=lambda one: one.at or 0, reverse=True)
 
 
@@ -119,20 +111,15 @@ def why_unknown(settings: Settings) -> str:
 
 def describe_process(one: Process) -> dict[str, Any]:
     """Return a process as people look at it: `doing` says at what it has been, for `seconds`."""
-    term = (
-        span.began + one.silent for span in one.spans if span.what == ACTIVE and span.ended is None
-    )
-    doing, seconds = one.state, next(term, None) if one.is_active else None
-    if one.state in (STOPPED, GONE):
+    terms = (span for span in one.spans if span.what == ACTIVE and span.ended is None)
+    term = next(terms, None) if one.is_active else None
+    doing, seconds = one.state, term.began + one.silent if term else None
+    if one.state in (processes.STOPPED, GONE):
         seconds = one.silent
     elif one.trouble:
         doing, seconds, _ = one.trouble
     facts = "id", "name", "role", "state", "held", "command", "host", "pid", "release", "began_at"
     return {name: getattr(one, name) for name in facts} | {"doing": doing, "seconds": seconds}
-
-
-SHIFT = timedelta(hours=12)  # how far a handover looks back, unless somebody says
-MOST = 200  # causes, and entries of the audit, in a handover
 
 
 class Incident(NamedTuple):
@@ -149,31 +136,22 @@ def handover(database: Database, component: str, since: datetime) -> list[Incide
     """Return the causes that are on hold, and then what has happened since, the newest first."""
     known = processes.processes(database, component, (database.now() - since).total_seconds())
     groups = Groups(database, component)
-    incidents = [
-        *_troubles(known, since),
-        *(i for one in known for i in _life(one) if i.at >= since),
-    ]
+    incidents = list(_outages(known, since))
+    incidents += [incident for one in known for incident in _life(one) if incident.at >= since]
     for recent in groups.largest(MOST, Selection(since=since)):
         is_new = (whole := groups.find(recent.id)) and whole.first_at >= since
-        what = f"{counted(recent.count, 'dead letter')}, {recent.kind} {recent.type or ''}".rstrip()
-        incidents.append(_of_cause(recent, "new cause" if is_new else "known cause", what))
+        kind = "new cause" if is_new else "known cause"
+        incidents.append(_of_cause(recent, kind, f", {recent.kind} {recent.type or ''}".rstrip()))
     for entry in AuditEntries(database, component, since=since).newest(MOST, but=READ):
-        counts = (f"{name} {entry.parameters[name]}" for name in _TOLD if name in entry.parameters)
+        counts = (f"{n} {entry.parameters[n]}" for n in _PARAMETERS if n in entry.parameters)
         what = ", ".join([f"{entry.actor} ran `{entry.action}`", *counts])
         incidents.append(Incident(entry.at, "action", what, f"/audit?before={entry.id + 1}"))
-    holds = [
-        _of_cause(
-            g, "hold", f"{counted(g.count, 'dead letter')} {g.hold}, owner {g.owner or 'nobody'}"
-        )
-        for g in groups.held()
-    ]
+    holds = [_of_cause(g, "hold", f" {g.hold}, owner {g.owner or 'nobody'}") for g in groups.held()]
     return holds + sorted(incidents, key=lambda incident: incident.at, reverse=True)
 
 
-_TOLD = "group", "letters", "commands", "type", "queue"  # parameters without words of senders
-
-
-def _of_cause(group: Group, kind: str, what: str) -> Incident:
+def _of_cause(group: Group, kind: str, details: str) -> Incident:
+    what = counted(group.count, "dead letter") + details
     return Incident(group.first_at, kind, what, f"/groups/{group.id}", group.reason)
 
 
@@ -186,28 +164,17 @@ def _life(one: Process) -> Iterator[Incident]:
         yield Incident(one.seen_at, "death", what, "/processes")
 
 
-def _causes(spans: Sequence[Span]) -> list[Span]:
-    """Leave out work, and what only follows from being frozen or without the database."""
-    gaps = [span for span in spans if span.what in (FROZEN, NO_DATABASE)]
-    return gaps + [
-        span
-        for span in spans
-        if span.what != ACTIVE and all(abs(span.began - gap.began) > LATE for gap in gaps)
-    ]
-
-
-def _troubles(known: Sequence[Process], since: datetime) -> Iterator[Incident]:
+def _outages(known: Sequence[Process], since: datetime) -> Iterator[Incident]:
     """Give each time in which processes could not work; what overlaps is one."""
-    spans = sorted(
-        (
-            what,
-            one.seen_at - timedelta(seconds=began),
-            one.seen_at - timedelta(seconds=ended or 0),
-            one.name,
-        )
-        for one in known
-        for what, began, ended in _causes(one.spans)
-    )
+    spans: list[tuple[str, datetime, datetime, str]] = []
+    for one in known:
+        # Work is left out, and so is what only follows from being frozen or without the database.
+        gaps = [span for span in one.spans if span.what in (FROZEN, NO_DATABASE)]
+        others = [s for s in one.spans if all(abs(s.began - gap.began) > LATE for gap in gaps)]
+        for what, *seconds_ago in (span for span in gaps + others if span.what != ACTIVE):
+            began, ended = (one.seen_at - timedelta(seconds=ago or 0) for ago in seconds_ago)
+            spans.append((what, began, ended, one.name))
+    spans.sort()
     while spans:
         what, began, ended, name = spans.pop(0)
         names = {name}
@@ -215,7 +182,5 @@ def _troubles(known: Sequence[Process], since: datetime) -> Iterator[Incident]:
             _, _, end, name = spans.pop(0)
             ended, names = max(ended, end), names | {name}
         if ended >= since:
-            text = (
-                f"{', '.join(sorted(names))}: {what} for {length((ended - began).total_seconds())}"
-            )
-            yield Incident(began, "outage", text, "/processes")
+            who, duration = ", ".join(sorted(names)), length((ended - began).total_seconds())
+            yield Incident(began, "outage", f"{who}: {what} for {duration}", "/processes")

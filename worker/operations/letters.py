@@ -39,10 +39,7 @@ class Preview:
 
     readable: int
     left: dict[int, str]
-
-    @property
-    def reasons(self) -> list[tuple[str, int]]:
-        return Counter(self.left.values()).most_common()
+    reasons: list[tuple[str, int]]  # each with its number of letters, the most frequent first
 
 
 class Hit(NamedTuple):
@@ -62,8 +59,7 @@ def find_letter(views: DeadLetterViews, letter_id: int) -> DeadLetterView:
 
 def read_stored(component: Component, command: StoredCommand) -> Received:
     """Read a command as the consumers would, who may read more than a release before could."""
-    reader = Reader(component.codec, component.settings.max_message_bytes)
-    return reader.read(from_store(command))
+    return Reader(component.codec, component.settings.max_message_bytes).read(from_store(command))
 
 
 def read_letter(component: Component, letter: DeadLetterView) -> Received | None:
@@ -124,7 +120,7 @@ def preview(component: Component, views: DeadLetterViews, ids: Sequence[int]) ->
             del left[letter.id]
         except NotReplayable as error:
             left[letter.id] = str(error)
-    return Preview(len({*ids}) - len(left), left)
+    return Preview(len({*ids}) - len(left), left, Counter(left.values()).most_common())
 
 
 def corrected(

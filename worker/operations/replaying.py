@@ -42,9 +42,9 @@ class Replaying:
     ) -> None:
         """`ids` in the order in which they are to be sent; `rate`: how many a second at most."""
         self._component = component
-        self._name = component.settings.component_name
-        self._letters = DeadLetterViews(component.database, self._name)
-        self._operations = replays.Operations(component.database, self._name)
+        self._scope = component.database, component.settings.component_name
+        self._letters = DeadLetterViews(*self._scope)
+        self._operations = replays.Operations(*self._scope)
         self._ids = ids
         self._watch = watch
         self._rate = rate
@@ -102,22 +102,19 @@ class Replaying:
         return None
 
     def _owners(self, ids: Sequence[int]) -> Mapping[int, Hashable]:
-        letters = self._letters.these(ids)
-        return {letter.id: owner_of(self._component, letter) for letter in letters}
+        return {letter.id: owner_of(self._component, letter) for letter in self._letters.these(ids)}
 
     def _repeated(self) -> str | None:
         """Wait until a batch has ended; return the fingerprint of a failure that came again."""
-        repeated = None
+        repeated, pause = None, FIRST_LOOK
         changed = touched = monotonic()
-        pause = FIRST_LOOK
         while True:
             operation = self._operations.find(self._id)
             self._watch(operation, monotonic() - changed)
             if not operation.waiting:
                 return repeated
-            if ended := replays.settle(self._component.database, self._name, self._id):
-                failures = [row.failure for row in ended if row.status == FAILED and row.failure]
-                for failure in failures:
+            if ended := replays.settle(*self._scope, self._id):
+                for failure in filter(None, (row.failure for row in ended if row.status == FAILED)):
                     repeated = failure if failure in self._causes else repeated
                     self._causes.add(failure)
                 changed, pause = monotonic(), FIRST_LOOK

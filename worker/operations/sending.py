@@ -10,11 +10,11 @@ from uuid import UUID, uuid4
 
 from domain.exceptions import DomainError
 from domain.messages import CommandFailed, CommandRejected
-from persistence.engine.errors import Collision, Conflict
+from persistence.engine.errors import Collision
 from persistence.engine.project import program
 from persistence.messages.outbox import OutgoingMessage
 from persistence.messages.retries import TURN
-from persistence.operations.commands import Waiting, WaitingRow
+from persistence.operations.commands import WaitingRow
 from schemas.codec import Codec
 from schemas.message import Undecodable
 from worker.amqp.broker import Broker
@@ -216,22 +216,12 @@ def cancel(component: Component, command_id: UUID) -> bool:
     """
     for _ in range(ROUNDS):
         with suppress(Collision):  # it has failed once more, or ended
-            return bool(_cancel_at_once(component, [command_id]))
+            return bool(cancel_at_once(component, [command_id]))
     raise Collision(f"The command {command_id} is being settled again and again.")
 
 
-def cancel_many(component: Component, ids: Sequence[UUID]) -> list[UUID]:
-    """Cancel these, many in a transaction; return those that did not wait."""
-    left: list[UUID] = []
-    for batch in Waiting(component.database, component.settings.component_name).bites(ids):
-        ended: set[UUID] = set()
-        with suppress(Collision, Conflict):  # a consumer is in the way: then one after the other
-            ended = _cancel_at_once(component, batch)
-        left += [one for one in batch if one not in ended and not cancel(component, one)]
-    return left
-
-
-def _cancel_at_once(component: Component, ids: Sequence[UUID]) -> set[UUID]:
+def cancel_at_once(component: Component, ids: Sequence[UUID]) -> set[UUID]:
+    """Cancel commands in one transaction; return those that were waiting."""
     ended = set()
     with component.unit_of_work() as unit:
         settlement = Settlement(unit, component.handlers(unit), component)
