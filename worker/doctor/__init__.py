@@ -18,64 +18,63 @@ from worker.runtime.exceptions import BrokerUnavailable, SettingsError
 from worker.settings import Settings
 
 
-def examine(chosen: Settings) -> Report:
+def examine(settings: Settings) -> Report:
     """Look at everything; what is away keeps nothing else from being looked at."""
-    report = Report()
-    report.take(SETTINGS, examine_settings(chosen))
-    report.take(BROKER, _broker(chosen, report))
-    with Database(chosen.database_url, chosen.database_deadline, read_only=True) as ours:
-        report.take(DATABASE, _database(chosen, ours, report))
-    if chosen.read_database_url != chosen.database_url:
-        with Database(chosen.read_database_url, chosen.database_deadline, read_only=True) as other:
-            report.take(DATABASE, database.examine_reading(other))
-    report.take(PROCESSES, work.examine_readiness(chosen))
+    report, deadline = Report(), settings.database_deadline
+    report.take(SETTINGS, examine_settings(settings))
+    report.take(BROKER, _broker(settings, report))
+    with Database(settings.database_url, deadline, read_only=True) as reader:
+        report.take(DATABASE, _database(settings, reader, report))
+    if settings.read_database_url != settings.database_url:
+        with Database(settings.read_database_url, deadline, read_only=True) as replica:
+            report.take(DATABASE, database.examine_reading(replica))
+    report.take(PROCESSES, work.examine_readiness(settings))
     return report
 
 
-def _broker(chosen: Settings, report: Report) -> Iterator[Finding]:
+def _broker(settings: Settings, report: Report) -> Iterator[Finding]:
     try:
-        connection = Broker(chosen.amqp_url, f"{chosen.component_name} doctor", chosen.heartbeat)
+        broker = Broker(settings.amqp_url, f"{settings.component_name} doctor", settings.heartbeat)
     except BrokerUnavailable as error:
-        yield topology.refused(chosen, error)
+        yield topology.refused(settings, error)
         return
-    with connection:
-        yield from topology.examine_broker(connection, chosen)
-        management, finding = topology.reachable(chosen)
+    with broker:
+        yield from topology.examine_broker(broker, settings)
+        management, finding = topology.reachable(settings)
         yield finding
         if management:
-            yield from topology.examine_flags(management, connection.version)
-        for declaration in declarations(chosen):
-            seen = topology.look(connection, declaration, management)
+            yield from topology.examine_flags(management, broker.version)
+        for declaration in declarations(settings):
+            seen = topology.look(broker, declaration, management)
             if seen.exists is False:
                 report.missing.append(declaration)
             else:
-                yield from topology.examine(connection, seen, management, chosen)
-            yield from work.queues(seen, chosen)
-            if declaration.name == chosen.command_queue:
+                yield from topology.examine(broker, seen, management, settings)
+            yield from work.queues(seen, settings)
+            if declaration.name == settings.command_queue:
                 report.queue = topology.queue_of(seen, management)
         if management:
-            yield from topology.examine_policies(management, chosen)
+            yield from topology.examine_policies(management, settings)
 
 
-def _database(chosen: Settings, ours: Database, report: Report) -> Iterator[Finding]:
+def _database(settings: Settings, reader: Database, report: Report) -> Iterator[Finding]:
     try:
-        yield from database.introduce(ours)
-        yield database.schema(ours)
+        yield from database.introduce(reader)
+        yield database.schema(reader)
     except PersistenceError as error:
-        yield database.refused(ours, error, report.queue)
+        yield database.refused(reader, error, report.queue)
         return
-    with Database(chosen.database_url, chosen.database_deadline) as writer:
+    with Database(settings.database_url, settings.database_deadline) as writer:
         yield database.writing(writer)
-    name = chosen.component_name
-    seen, groups = look_at_work(ours, name), Groups(ours, name)
-    yield from work.examine(seen, report.queue, groups, chosen)
-    if work.strangers(report.queue, seen.processes, chosen):
+    name = settings.component_name
+    seen = look_at_work(reader, name)
+    yield from work.examine(seen, report.queue, Groups(reader, name), settings)
+    if work.strangers(report.queue, seen.processes, settings):
         sleep(LATE)  # whoever has just begun or ended may not have said so
-        (again := Report()).take(BROKER, _broker(chosen, again))
-        known = look_at_work(ours, name).processes
-        yield from work.strangers(again.queue, known, chosen)
-    if ours.is_postgresql:
-        yield from database.examine_upkeep(ours)
+        (again := Report()).take(BROKER, _broker(settings, again))
+        yield from work.strangers(again.queue, look_at_work(reader, name).processes, settings)
+    if reader.is_postgresql:
+        yield from database.examine_upkeep(reader)
 
 
 def unreadable(error: SettingsError) -> Finding:
@@ -88,8 +87,9 @@ def examine_settings(settings: Settings) -> Iterator[Finding]:
     except SettingsError as error:
         yield unreadable(error)
     except (CatalogueError, MappingError) as error:
-        sentence = f"The aggregates do not fit together: {error}."
-        yield SETTINGS.wrong(sentence, "See docs/mistakes.md.")
+        yield SETTINGS.wrong(
+            f"The aggregates do not fit together: {error}.", "See docs/mistakes.md."
+        )
     else:
         names = ", ".join(aggregate.name for aggregate in component.aggregates)
         yield SETTINGS.ok(f"They can be read; {settings.component_name} has {names}.")

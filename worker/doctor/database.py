@@ -15,6 +15,9 @@ from worker.doctor.report import DATABASE, Finding, Queue
 from worker.runtime.showing import length
 
 APART = 5.0  # seconds that two clocks may differ
+USED, FULL = 0.5, 0.9  # shares of a sequence
+MANY = 100_000  # dead rows that are worth a word
+FEW, SWOLLEN = 10_000, 2**30  # rows of a table, for which so many bytes are too many
 
 
 def place(database: Database) -> str:
@@ -28,10 +31,8 @@ def refused(database: Database, error: errors.PersistenceError, queue: Queue | N
     waiting = f", and {queue.waiting()}" if queue else ""
     why = f"{place(database)} does not take us: {str(error).rstrip('.')}"
     way_out = "Start it, correct DATABASE_URL, or open the network between."
-    state = (
-        "is slow or locked" if isinstance(error, errors.TooSlow | errors.Conflict) else "is away"
-    )
-    return DATABASE.wrong(f"The database {state}{waiting}. {why}.", way_out)
+    state = "slow or locked" if isinstance(error, errors.TooSlow | errors.Conflict) else "away"
+    return DATABASE.wrong(f"The database is {state}{waiting}. {why}.", way_out)
 
 
 def introduce(database: Database) -> Iterator[Finding]:
@@ -46,8 +47,7 @@ def introduce(database: Database) -> Iterator[Finding]:
     else:
         _require_file(database)
         check_database(database)
-        path, version = database.url.database, sqlite_version
-        yield DATABASE.ok(f"The file {path} can be used; SQLite {version}.")
+        yield DATABASE.ok(f"The file {database.url.database} can be used; SQLite {sqlite_version}.")
 
 
 def _require_file(database: Database) -> None:
@@ -94,10 +94,8 @@ def writing(database: Database) -> Finding:
     except errors.Conflict:
         return DATABASE.ok("It takes writes: somebody writes at this moment.")
     except errors.PersistenceError as error:
-        sentence = f"It takes no writes: {str(error).rstrip('.')}."
-        return DATABASE.wrong(
-            sentence, "It may be a replica, full or read-only; or give us rights."
-        )
+        way_out = "It may be a replica, full or read-only; or give us rights."
+        return DATABASE.wrong(f"It takes no writes: {str(error).rstrip('.')}.", way_out)
     return DATABASE.ok("It takes writes.")
 
 
@@ -112,11 +110,6 @@ def examine_reading(database: Database) -> Iterator[Finding]:
         yield DATABASE.wrong(sentence, "Let the replica catch up, or correct READ_DATABASE_URL.")
     else:
         yield DATABASE.ok(f"The query side can read {place(database)}.")
-
-
-USED, FULL = 0.5, 0.9  # shares of a sequence
-MANY = 100_000  # dead rows that are worth a word
-FEW, SWOLLEN = 10_000, 2**30  # rows of a table, for which so many bytes are too many
 
 
 def examine_upkeep(database: Database) -> Iterator[Finding]:

@@ -112,14 +112,11 @@ class Report:
         try:
             for finding in findings:
                 self._findings.append(finding)
-        except (BrokerUnavailable, PersistenceError) as error:
-            self._break_off(subject, error, "Run it again; if it stays, see that server's log.")
-        except Exception as error:
-            # Whoever is woken at night shall see the rest all the same.
-            log.debug("a look of the doctor failed", exc_info=True)
-            what = f"{type(error).__name__}: {error}"
-            self._break_off(subject, what, "This is a bug of ours: LOG_LEVEL=debug shows where.")
-
-    def _break_off(self, subject: Subject, why: object, way_out: str) -> None:
-        sentence = f"It could not be looked at further: {str(why).rstrip('.')}."
-        self._findings.append(subject.unknown(sentence, way_out))
+        except Exception as error:  # whoever is woken at night shall see the rest all the same
+            why, way_out = str(error), "Run it again; if it stays, see that server's log."
+            if not isinstance(error, BrokerUnavailable | PersistenceError):
+                log.debug("a look of the doctor failed", exc_info=True)
+                why = f"{type(error).__name__}: {error}"
+                way_out = "This is a bug of ours: LOG_LEVEL=debug shows where."
+            sentence = f"It could not be looked at further: {why.rstrip('.')}."
+            self._findings.append(subject.unknown(sentence, way_out))

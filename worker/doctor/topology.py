@@ -4,22 +4,41 @@ from collections.abc import Iterator
 from typing import Any
 
 from persistence.engine.project import program
-from worker.amqp import topology
+from worker.amqp import declarations, topology
 from worker.amqp.broker import Broker
-from worker.amqp.declarations import (
-    DELIVERY_LIMIT,
-    NO_DELIVERY_LIMIT,
-    Declaration,
-    dead_letter_queue,
-    declarations,
-    protecting_policy,
-)
+from worker.amqp.declarations import DELIVERY_LIMIT, NO_DELIVERY_LIMIT, Declaration
 from worker.amqp.topology import ACCESS_REFUSED, NOT_FOUND, Comparison, Management, Seen
 from worker.amqp.url import Node, first_node, nodes
 from worker.consumer.consumer import GIVE_BACK_AFTER
 from worker.doctor.report import BROKER, TOPOLOGY, Finding, Queue
 from worker.runtime.exceptions import BrokerUnavailable, NotAnswered
 from worker.settings import Settings
+
+_FLAG = "stream_queue"
+_USES = {"configure": "declare it", "read": "consume it", "write": "publish there"}  # of rights
+# The broker's words for what it refuses a connection for, and the way out.
+_REFUSALS = {
+    "Login was refused": "Correct user and password in AMQP_URL (`guest` may log in from the"
+    " broker's own machine only), or: rabbitmqctl change_password {user} …",
+    "access to vhost": "Give the user rights there: {grant}",
+    "not found": "Correct the end of AMQP_URL (%2F is /), or: rabbitmqctl add_vhost '{vhost}'",
+}
+_HELD = f"deliveries, which may be held for {GIVE_BACK_AFTER:g} s and longer, are taken away"
+# What a policy does to the command queue, and to the dead-letter queue.
+_LOSSES = {
+    "message-ttl": ("commands that wait longer become dead letters", "what waits longer is lost"),
+    "expires": ("it is deleted with its messages when nobody consumes it for so long",) * 2,
+    "delivery-limit": (
+        "commands become dead letters after so few deaths of their consumers",
+        "messages are lost after so many deaths of whoever reads it",
+    ),
+    "consumer-timeout": (_HELD,) * 2,
+}
+# Such a number, or a larger one, does no harm.
+_BELOW = {
+    "delivery-limit": (DELIVERY_LIMIT, NO_DELIVERY_LIMIT),
+    "consumer-timeout": (2000 * GIVE_BACK_AFTER,) * 2,  # milliseconds
+}
 
 
 def look(broker: Broker, declaration: Declaration, management: Management | None) -> Seen:
@@ -65,18 +84,11 @@ def examine(
         yield TOPOLOGY.wrong(what, f"{way_out} `{program()} declare`.")
     elif comparison.is_earlier:
         earlier = f"An earlier release declared the {declaration}; a limit may drop its messages."
-        policy = protecting_policy(declaration.name, settings.amqp_url)
+        policy = declarations.protecting_policy(declaration.name, settings.amqp_url)
         yield TOPOLOGY.warning(earlier, f"Set a policy: {policy}")
     else:
         kind = declaration.arguments.get("x-queue-type", "fanout")
         yield TOPOLOGY.ok(f"The {declaration} is as we declare it: {kind}.")
-
-
-def missing(declaration: Declaration, settings: Settings) -> Finding:
-    way_out = f"Import what stands below, or let somebody who may run `{program()} declare`."
-    if settings.declare:
-        way_out = f"Start the worker, or run `{program()} declare`: either declares it."
-    return TOPOLOGY.wrong(f"The {declaration} is missing.", way_out)
 
 
 def _compared(
@@ -118,7 +130,7 @@ def reachable(settings: Settings) -> tuple[Management | None, Finding]:
 
 
 def examine_policies(management: Management, settings: Settings) -> Iterator[Finding]:
-    for queue in (settings.command_queue, dead_letter_queue(settings)):
+    for queue in (settings.command_queue, declarations.dead_letter_queue(settings)):
         if page := _page(management, "queue", queue):  # what is missing was told already
             yield from _policies(page, is_dead_letter_queue=queue != settings.command_queue)
             if queue == settings.command_queue:
@@ -156,24 +168,6 @@ def _policies(page: dict[str, Any], *, is_dead_letter_queue: bool) -> Iterator[F
         yield TOPOLOGY.ok(f"No policy takes anything from the queue {page['name']!r}.")
 
 
-# Of the command queue, and of the backstop queue.
-_HELD = f"deliveries, which may be held for {GIVE_BACK_AFTER:g} s and longer, are taken away"
-_LOSSES = {
-    "message-ttl": ("commands that wait longer become dead letters", "what waits longer is lost"),
-    "expires": ("it is deleted with its messages when nobody consumes it for so long",) * 2,
-    "delivery-limit": (
-        "commands become dead letters after so few deaths of their consumers",
-        "messages are lost after so many deaths of whoever reads it",
-    ),
-    "consumer-timeout": (_HELD,) * 2,
-}
-# Such a number, or a larger one, does no harm.
-_BELOW = {
-    "delivery-limit": (DELIVERY_LIMIT, NO_DELIVERY_LIMIT),
-    "consumer-timeout": (2000 * GIVE_BACK_AFTER,) * 2,  # milliseconds
-}
-
-
 def _priorities(page: dict[str, Any]) -> Iterator[Finding]:
     """Say which commands overtake others, or are overtaken; before 4.0 nobody is."""
     if "messages_by_priority" in page:  # from 4.3 on
@@ -189,17 +183,6 @@ def _priorities(page: dict[str, Any]) -> Iterator[Finding]:
         yield TOPOLOGY.warning(f"{sentence}{', '.join(others)}.", way_out)
     else:
         yield TOPOLOGY.ok(f"No command in {queue!r} overtakes others by its priority.")
-
-
-_FLAG = "stream_queue"
-
-# The broker's words for what it refuses a connection for, and the way out.
-_REFUSALS = {
-    "Login was refused": "Correct user and password in AMQP_URL (`guest` may log in from the"
-    " broker's own machine only), or: rabbitmqctl change_password {user} …",
-    "access to vhost": "Give the user rights there: {grant}",
-    "not found": "Correct the end of AMQP_URL (%2F is /), or: rabbitmqctl add_vhost '{vhost}'",
-}
 
 
 def addresses(settings: Settings) -> str:
@@ -224,13 +207,17 @@ def examine_broker(broker: Broker, settings: Settings) -> Iterator[Finding]:
         yield BROKER.wrong(f"{where} is too old.", "Upgrade it: 3.10 is the oldest that we know.")
     else:
         yield BROKER.ok(f"{where} answers; we are logged in as {user!r}.")
-    rights = "configure, write and read" if settings.declare else "write and read"
-    yield from [*_missing_rights(broker, settings)] or [
-        BROKER.ok(f"{user!r} has the rights that we need: {rights}.")
-    ]
+    missing_rights = list(_missing_rights(broker, settings))
+    for right, what in missing_rights:
+        sentence = f"{user!r} has no {right} right on {what}, needed to {_USES[right]}."
+        otherwise = " Or set DECLARE=false." if right == "configure" else ""
+        yield BROKER.wrong(sentence, f"Give it: {grant(settings)}{otherwise}")
+    if not missing_rights:
+        rights = "configure, write and read" if settings.declare else "write and read"
+        yield BROKER.ok(f"{user!r} has the rights that we need: {rights}.")
 
 
-def examine_flags(management: topology.Management, version: str) -> Iterator[Finding]:
+def examine_flags(management: Management, version: str) -> Iterator[Finding]:
     """Look for what RabbitMQ 3.10 and 3.11 need to dead-letter at least once."""
     if _numbers(version) >= (3, 12):
         return  # it does not start without the flags of earlier releases
@@ -250,24 +237,17 @@ def examine_flags(management: topology.Management, version: str) -> Iterator[Fin
         )
 
 
-def _missing_rights(broker: Broker, settings: Settings) -> Iterator[Finding]:
-    for declaration in declarations(settings):
-        name, what = declaration.name, str(declaration)
+def _missing_rights(broker: Broker, settings: Settings) -> Iterator[tuple[str, str]]:
+    """Give each right that our user lacks, and on what."""
+    for declaration in declarations.declarations(settings):
         if settings.declare and not topology.may_configure(broker, declaration):
-            yield _without(settings, "configure", what, "declare it", " Or set DECLARE=false.")
-        if declaration.kind == "queue" and not topology.may_read(broker, name):
-            yield _without(settings, "read", what, "consume it")
-        if declaration.kind == "exchange" and not topology.may_write(broker, name):
-            yield _without(settings, "write", what, "publish there")
+            yield "configure", str(declaration)
+        if declaration.kind == "queue" and not topology.may_read(broker, declaration.name):
+            yield "read", str(declaration)
+        if declaration.kind == "exchange" and not topology.may_write(broker, declaration.name):
+            yield "write", str(declaration)
     if not topology.may_write(broker, topology.DEFAULT_EXCHANGE):
-        what = f"exchange '{topology.DEFAULT_EXCHANGE}'"
-        yield _without(settings, "write", what, "publish there")
-
-
-def _without(settings: Settings, right: str, what: str, use: str, otherwise: str = "") -> Finding:
-    user = first_node(settings.amqp_url).user
-    sentence = f"{user!r} has no {right} right on {what}, needed to {use}."
-    return BROKER.wrong(sentence, f"Give it: {grant(settings)}{otherwise}")
+        yield "write", f"exchange '{topology.DEFAULT_EXCHANGE}'"
 
 
 def grant(settings: Settings) -> str:

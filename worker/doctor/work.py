@@ -3,47 +3,25 @@
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from http.client import HTTPConnection, HTTPException
-from itertools import takewhile
 from textwrap import shorten
 from typing import Any
 
 from persistence.engine.project import program
+from persistence.operations import processes
 from persistence.operations.groups import Group, Groups
-from persistence.operations.processes import (
-    ACTIVE,
-    CONSUMER,
-    GONE,
-    LATE,
-    NO_BROKER,
-    RELAY,
-    SILENT,
-    STANDBY,
-    Process,
-)
+from persistence.operations.processes import CONSUMER, GONE, LATE, RELAY, Process
 from persistence.operations.server import Work
 from worker.amqp.declarations import dead_letter_queue
 from worker.amqp.topology import Seen
-from worker.doctor.report import PROCESSES, WORK, Finding, Queue
-from worker.doctor.topology import missing
+from worker.doctor.report import PROCESSES, TOPOLOGY, WORK, Finding, Queue
 from worker.runtime.showing import counted, length
 from worker.runtime.watchdog import patience
 from worker.settings import Settings
 
 _ASK = "ask its /readyz, read its log, or start it again"
-
-
-def consumers(seen: Seen) -> Iterator[Finding]:
-    """`seen`: the command queue, which is not missing."""
-    name = seen.declaration.name
-    if seen.exists is None:
-        sentence = f"Whether somebody consumes {name!r} cannot be seen."
-        yield PROCESSES.unknown(sentence, "Run the doctor where there is a management API.")
-    elif not seen.consumers:
-        waiting = f"; commands that wait: {seen.messages:,}" if seen.messages else ""
-        sentence = f"Nobody consumes {name!r}{waiting}."
-        yield PROCESSES.wrong(sentence, f"Start `{program()} run`; if a process lives, {_ASK}.")
-    else:
-        yield PROCESSES.ok(f"Consumers of {name!r}: {seen.consumers}.")
+MOST = 65  # ports in a row that `run` uses
+PATIENCE = 5.0  # seconds for an answer
+_EVERYWHERE = {"0.0.0.0": "127.0.0.1", "::": "::1"}  # noqa: S104 - asked, not listened to
 
 
 def strangers(queue: Queue | None, known: Sequence[Process], settings: Settings) -> list[Finding]:
@@ -72,7 +50,7 @@ def standstill(work: Work, queue: Queue | None, settings: Settings) -> Iterator[
     if one.command:
         limit = length(patience(settings.heartbeat))
         way_out = f"After {limit} it ends itself, and the next consumer sets the command aside."
-    elif one.trouble.what == SILENT:
+    elif one.trouble.what == processes.SILENT:
         way_out = "It is frozen, or its host is gone. Kill it, and the next one works at once."
     else:
         sentence, way_out = f"{sentence} {holders(work)}".rstrip(), "Its log says more."
@@ -80,9 +58,8 @@ def standstill(work: Work, queue: Queue | None, settings: Settings) -> Iterator[
 
 
 def _trouble(one: Process) -> str:
-    return (
-        f"{one} has been {one.trouble.what} for {length(one.trouble.began)}" if one.trouble else ""
-    )
+    assert one.trouble
+    return f"{one} has been {one.trouble.what} for {length(one.trouble.began)}"
 
 
 def holders(work: Work) -> str:
@@ -94,20 +71,15 @@ def holders(work: Work) -> str:
     )
 
 
-def locks(work: Work) -> Iterator[Finding]:
-    if work.locked:
-        count = sum(line.commands for line in work.locked)
-        since = length(work.age(min(line.since for line in work.locked)))
-        sentence = (
-            f"{counted(count, 'command')} of {counted(len(work.locked), 'aggregate')} cannot be"
-            f" applied because of a lock, the first for {since}. {holders(work)}"
-        )
-        way_out = "The commands go on by themselves when the lock is free."
-        if work.holders:
-            way_out = (
-                f"Ask its owner, or SELECT pg_terminate_backend({work.holders[0].pid}). {way_out}"
-            )
-        yield WORK.warning(sentence.rstrip(), way_out, page="/waiting#locks", weight=count)
+def _locks(work: Work) -> Finding:
+    count = sum(line.commands for line in work.locked)
+    since = length(work.age(min(line.since for line in work.locked)))
+    who = f"{counted(count, 'command')} of {counted(len(work.locked), 'aggregate')}"
+    sentence = f"{who} cannot be applied because of a lock, the first for {since}. {holders(work)}"
+    way_out = "The commands go on by themselves when the lock is free."
+    if work.holders:
+        way_out = f"Ask its owner, or SELECT pg_terminate_backend({work.holders[0].pid}). {way_out}"
+    return WORK.warning(sentence.rstrip(), way_out, page="/waiting#locks", weight=count)
 
 
 def relay(work: Work) -> Finding:
@@ -117,7 +89,7 @@ def relay(work: Work) -> Finding:
         what = one.trouble and one.trouble.what
         is_in_the_way = one.is_active and work.relay_works and (work.oldest_event or 0) > LATE
         is_replaced = any(other.is_active and not other.trouble for other in relays)
-        if what and (what == NO_BROKER or is_in_the_way) and not is_replaced:
+        if what and (what == processes.NO_BROKER or is_in_the_way) and not is_replaced:
             sentence = f"No event is published: {_trouble(one)}{waiting}."
             return PROCESSES.wrong(sentence, "Its log says more.", page="/processes")
     if work.relay_works:
@@ -142,30 +114,26 @@ def examine_processes(
             page="/processes",
         )
     active = [one for one in consumers if one.is_active and one.silent < LATE]
-    if settings.single_active_consumer is not False:
-        if len(active) > 1:
-            names = ", ".join(map(str, active))
-            yield PROCESSES.wrong(
-                f"More than one consumer is active, so commands may overtake others: {names}.",
-                "Give all of them the same SINGLE_ACTIVE_CONSUMER and DATABASE_URL.",
-            )
-        elif queued and any(one.busy > 0.9 and one.waiting > 0.5 for one in active):
-            yield PROCESSES.warning(
-                f"The active consumer is always busy, commands wait in the queue ({queued:,}), and"
-                " its handlers wait more than they compute.",
-                "`SINGLE_ACTIVE_CONSUMER=false` lets several work, without order.",
-            )
+    if settings.single_active_consumer is False:
+        return
+    if len(active) > 1:
+        names = ", ".join(map(str, active))
+        sentence = f"More than one consumer is active, so commands may overtake others: {names}."
+        way_out = "Give all of them the same SINGLE_ACTIVE_CONSUMER and DATABASE_URL."
+        yield PROCESSES.wrong(sentence, way_out)
+    elif queued and any(one.busy > 0.9 and one.waiting > 0.5 for one in active):
+        yield PROCESSES.warning(
+            f"The active consumer is always busy, commands wait in the queue ({queued:,}), and"
+            " its handlers wait more than they compute.",
+            "`SINGLE_ACTIVE_CONSUMER=false` lets several work, without order.",
+        )
 
 
 def at_work(consumers: Sequence[Process]) -> str:
     """Return how many do what, such as `1 active, 2 stand by`."""
     states = Counter(one.state for one in consumers)
-    return f"{states[ACTIVE]} active, {states[STANDBY]} stand{'s' * (states[STANDBY] == 1)} by"
-
-
-MOST = 65  # ports in a row that `run` uses
-PATIENCE = 5.0  # seconds for an answer
-_EVERYWHERE = {"0.0.0.0": "127.0.0.1", "::": "::1"}  # noqa: S104 - asked, not listened to
+    active, standby = states[processes.ACTIVE], states[processes.STANDBY]
+    return f"{active} active, {standby} stand{'s' * (standby == 1)} by"
 
 
 def examine_readiness(settings: Settings) -> Iterator[Finding]:
@@ -173,9 +141,9 @@ def examine_readiness(settings: Settings) -> Iterator[Finding]:
     if settings.http_port is None:
         return
     host = _EVERYWHERE.get(settings.http_host, settings.http_host).strip("[]")
-    ports = range(settings.http_port, min(settings.http_port + MOST, 2**16))
-    answers = ((port, _why_not_ready(host, port)) for port in ports)
-    for port, reasons in takewhile(lambda answer: answer[1] is not None, answers):
+    for port in range(settings.http_port, min(settings.http_port + MOST, 2**16)):
+        if (reasons := _why_not_ready(host, port)) is None:
+            return
         if reasons:
             sentence = f"The process at port {port} is not ready: {'; '.join(reasons)}."
             yield PROCESSES.wrong(sentence, "Its log says more: docs/operations.md.")
@@ -203,11 +171,21 @@ def queues(seen: Seen, settings: Settings) -> Iterator[Finding]:
     """Say whether it is missing, what waits in it, and who takes the commands."""
     name, waiting = seen.declaration.name, f"{seen.messages:,}"
     if seen.exists is False:
-        yield missing(seen.declaration, settings)
+        way_out = f"Import what stands below, or let somebody who may run `{program()} declare`."
+        if settings.declare:
+            way_out = f"Start the worker, or run `{program()} declare`: either declares it."
+        yield TOPOLOGY.wrong(f"The {seen.declaration} is missing.", way_out)
+    elif name == settings.command_queue and seen.exists is None:
+        sentence = f"Whether somebody consumes {name!r} cannot be seen."
+        yield PROCESSES.unknown(sentence, "Run the doctor where there is a management API.")
     elif name == settings.command_queue:
-        yield from consumers(seen)
-        if seen.exists:
-            yield WORK.ok(f"Commands that wait in {name!r}: {waiting}.")
+        if seen.consumers:
+            yield PROCESSES.ok(f"Consumers of {name!r}: {seen.consumers}.")
+        else:
+            backlog = f"; commands that wait: {waiting}" if seen.messages else ""
+            way_out = f"Start `{program()} run`; if a process lives, {_ASK}."
+            yield PROCESSES.wrong(f"Nobody consumes {name!r}{backlog}.", way_out)
+        yield WORK.ok(f"Commands that wait in {name!r}: {waiting}.")
     elif name == dead_letter_queue(settings) and seen.messages:
         sentence = f"Commands that killed their consumers, in {name!r}: {waiting}."
         yield WORK.warning(sentence, "A consumer makes dead letters of them: see that one works.")
@@ -220,7 +198,8 @@ def examine(
     yield from standstill(work, queue, settings)
     yield relay(work)
     yield from examine_processes(work.processes, queue and queue.ready, settings)
-    yield from locks(work)
+    if work.locked:
+        yield _locks(work)
     messages = f"Messages that wait in the outbox: {work.outbox:,}"
     commands = f"Commands that wait for a lock, their turn or another attempt: {work.retries:,}"
     yield _flow(messages, "the oldest event for", work.oldest_event, "relay")
@@ -246,9 +225,9 @@ def examine(
 
 
 def _flow(waiting: str, late: str, seconds: float | None, role: str) -> Finding:
-    if (seconds or 0) <= 60:
+    if not seconds or seconds <= 60:
         return WORK.ok(f"{waiting}.")
-    sentence = f"{waiting}; {late} {length(seconds or 0)}."
+    sentence = f"{waiting}; {late} {length(seconds)}."
     return WORK.wrong(sentence, f"See that a {role} works; its log says what it waits for.")
 
 

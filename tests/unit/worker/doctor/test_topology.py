@@ -64,7 +64,7 @@ def test_any_other_answer_is_none(blind):
 
 def test_without_it_nobody_says_that_all_is_well(blind):
     seen = topology.look(None, COMMANDS, None)
-    (finding,) = work.consumers(seen)
+    (finding,) = work.queues(seen, OURS)
     assert finding.state == "unknown"
 
 
