@@ -9,6 +9,10 @@ from pathlib import Path
 from types import FrameType
 
 PROCESSES = ("run", "consume", "relay")
+NAMES = ("domain", "schemas", "persistence", "worker")
+FOLDER = Path(__file__).parents[1]
+_OF_OUR_NAMES = re.compile(rf"\n({'|'.join(NAMES)})/".encode())
+_OURSELVES = b"\nworker/__main__.py,"
 
 
 def main() -> None:
@@ -32,12 +36,6 @@ def main() -> None:
 def _end(number: int, frame: FrameType | None) -> None:
     """End well what had not taken anything yet; what was to do something has not done it."""
     os._exit(0 if sys.argv[1:2] in ([name] for name in PROCESSES) else 128 + number)
-
-
-NAMES = ("domain", "schemas", "persistence", "worker")
-FOLDER = Path(__file__).parents[1]
-_OF_OUR_NAMES = re.compile(rf"\n({'|'.join(NAMES)})/".encode())
-_OURSELVES = b"\nworker/__main__.py,"
 
 
 def trouble_with_packages() -> str | None:

@@ -74,14 +74,10 @@ def actor_name() -> str:
             raise click.UsageError("--as is empty: give your name.")
         return actor.strip()
     account = user()  # in a container, it is nobody's own
-    if is_somebody_there() and (account == OF_ALL or " " in account):  # a number without a name
+    # A program has no terminal, and reads no hint.
+    if sys.stderr.isatty() and (account == OF_ALL or " " in account):  # a number without a name
         click.echo(f"The audit names you {account!r}; --as NAME says more.", err=True)
     return account
-
-
-def is_somebody_there() -> bool:
-    """Tell whether a person reads what we say: a program has no terminal."""
-    return sys.stderr.isatty()
 
 
 @contextmanager
@@ -179,16 +175,12 @@ def show_one(item: Any, facts: dict[str, Any]) -> None:
         return
     table = Table.grid(padding=(0, 2, 0, 0))
     for name, value in facts.items():
-        table.add_row(Text(name.replace("_", " "), "dim"), Text(_whole(value), overflow="fold"))
+        if value is None or isinstance(value, datetime):
+            text = value.isoformat(" ", "seconds") if value else "-"
+        else:
+            text = harmless(value if isinstance(value, str) else json_text(value).strip('"'))
+        table.add_row(Text(name.replace("_", " "), "dim"), Text(text, overflow="fold"))
     console.print(table)
-
-
-def _whole(value: Any) -> str:
-    if value is None:
-        return "-"
-    if isinstance(value, datetime):
-        return value.isoformat(" ", "seconds")
-    return harmless(value if isinstance(value, str) else json_text(value).strip('"'))
 
 
 def in_words(value: Any) -> str:

@@ -3,7 +3,7 @@
 import gc
 import os
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from functools import partial
 
@@ -18,7 +18,6 @@ from persistence.schema.history import require_additions, revisions
 from worker.amqp import topology
 from worker.amqp.broker import Broker
 from worker.cli.common import actor_name, extra, prepare, reading
-from worker.component import Component
 from worker.composition import compose
 from worker.consumer.consumer import Consumer
 from worker.consumer.outcomes import IN_DEV
@@ -37,8 +36,6 @@ from worker.settings import Settings
 LAST_PORT = 65535
 READY_DEADLINE = 5.0  # seconds that the database has to answer who asks whether we are ready
 
-Process = Callable[[Component, StopFlag, Health], Consumer | Relay]
-
 
 def migrate() -> None:
     settings, actor = prepare(), actor_name()
@@ -56,8 +53,7 @@ def migrate() -> None:
             keep_for(database, settings.audit_retention_days)
         now = sorted(revisions(database))
         if before != now:  # only now the audit is sure to be there
-            steps = {"from": before, "to": now}
-            record(database, settings.component_name, actor, "migrate", steps)
+            record(database, settings.component_name, actor, "migrate", {"from": before, "to": now})
     state = "up to date" if is_ours else "newer than this program, which is fine"
     click.echo(f"The database schema is {state} (at {', '.join(now)}).")
 
@@ -94,14 +90,8 @@ def run(consumers: int) -> None:
     sys.exit(supervise(children, stop, settings.drain_timeout))
 
 
-def _work(
-    process: Process,
-    name: str,
-    role: str,
-    supervised_by: int | None,
-    pulse: int | None,
-    named: str | None,
-) -> None:
+def _work(name: str, supervised_by: int | None, pulse: int | None, named: str | None) -> None:
+    process, role = (Consumer, CONSUMER) if name == "consume" else (Relay, RELAY)
     settings = prepare(named or name)
     stop = StopFlag(settings.drain_timeout, supervised_by)
     stop.install()
@@ -118,36 +108,30 @@ def _work(
         Database(settings.database_url, DEADLINE, connections=1) as of_presence,
         component.database,
     ):
-        health = _health(component, database, of_backlog)
+        metrics = Metrics(settings.component_name, component.codec.command_types())
+        health = Health(database, settings.heartbeat, metrics)
+        metrics.add(BacklogMetrics(of_backlog, settings.component_name, health.database_trouble))
+        metrics.ask_counter(
+            "database_errors", "Errors of the database.", lambda: component.database.errors, "kind"
+        )
         if settings.http_port:
             with _naming_the_port("HTTP", settings.http_host, settings.http_port):
                 serve(health, settings.http_host, settings.http_port)
         Watchdog(health, stop, patience(settings.heartbeat), pulse).start()
-        own = settings.component_name, role, named or role
-        presence = Presence(of_presence, *own, health.activity, health.states)
+        identity = settings.component_name, role, named or role
+        presence = Presence(of_presence, *identity, health.activity, health.states)
         presence.start()
         try:
             process(component, stop, health).run()
         finally:
             presence.leave()
-            health.metrics.summary.tell()
+            metrics.summary.tell()
             component.tracing.finish()
     leave_threads()
 
 
-consume = partial(_work, Consumer, "consume", CONSUMER)
-relay = partial(_work, Relay, "relay", RELAY)
-
-
-def _health(component: Component, database: Database, of_backlog: Database) -> Health:
-    name = component.settings.component_name
-    metrics = Metrics(name, component.codec.command_types())
-    health = Health(database, component.settings.heartbeat, metrics)
-    metrics.add(BacklogMetrics(of_backlog, name, health.database_trouble))
-    metrics.ask_counter(
-        "database_errors", "Errors of the database.", lambda: component.database.errors, "kind"
-    )
-    return health
+consume = partial(_work, "consume")
+relay = partial(_work, "relay")
 
 
 @contextmanager

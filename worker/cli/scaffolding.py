@@ -39,12 +39,21 @@ _TAKEN = {
 
 def init(name: str, component: str | None) -> None:
     called, folder = parse(name), Path.cwd()
-    require_possible(folder, called)
-    made = files_of_project(called, address(component) if component else source() or _asked())
-    changes.show(folder, made)
-    changes.make(folder, made)
-    (folder / called.package / ".env").chmod(0o600)
-    click.echo(f'Next: `cd {called.package}`, `pip install -e ".[dev]"`, and read README.md.')
+    require_own(called)
+    package = called.package
+    if (folder / package).exists():
+        raise Unusable(f"There is {folder / package} already: take another name.")
+    for what, names in _TAKEN.items():  # Python or a shell would not find the project
+        if package in names.split() or ("module" in what and find_spec(package)):
+            way_out = f"take another name, such as {package}_component"
+            raise Unusable(f"{package} is the name of {what} already: {way_out}.")
+    if renamed(package, Name("other")) != package:
+        raise Unusable(f"{package} has the name of the sample in it, entity: take another name.")
+    files = files_of_project(called, address(component) if component else source() or _asked())
+    changes.show(folder, files)
+    changes.make(folder, files)
+    (folder / package / ".env").chmod(0o600)
+    click.echo(f'Next: `cd {package}`, `pip install -e ".[dev]"`, and read README.md.')
 
 
 def _asked() -> str:
@@ -57,23 +66,9 @@ def _asked() -> str:
     raise click.ClickException(f"Nothing was done: {way_out}.")
 
 
-def require_possible(folder: Path, name: Name) -> None:
-    """Refuse a name under which Python or a shell would not find the project."""
-    require_own(name)
-    package = name.package
-    if (folder / package).exists():
-        raise Unusable(f"There is {folder / package} already: take another name.")
-    for what, names in _TAKEN.items():
-        if package in names.split() or ("module" in what and find_spec(package)):
-            way_out = f"take another name, such as {package}_component"
-            raise Unusable(f"{package} is the name of {what} already: {way_out}.")
-    if renamed(package, Name("other")) != package:
-        raise Unusable(f"{package} has the name of the sample in it, entity: take another name.")
-
-
 def files_of_project(name: Name, component: str) -> dict[str, str]:
     """Return the files of a project by their paths. `component`: the URL by which pip gets ours."""
-    made = {}
+    files = {}
     for file in sorted(FILES.rglob("*")):
         if file.is_file() and not {"__pycache__", ".ruff_cache"} & {*file.parts}:
             path = str(file.relative_to(FILES))
@@ -81,8 +76,8 @@ def files_of_project(name: Name, component: str) -> dict[str, str]:
             text = file.read_text().replace("shop", name.package).replace("make lock", "sh lock.sh")
             text = text.replace(f'"{_PACKAGE}"', f'"{_PACKAGE} @ {component}"')
             text = re.sub("PASSWORD=random", lambda _: f"PASSWORD={token_hex(16)}", text)
-            made[f"{name.package}/{path.replace('shop', name.package)}"] = text
-    return made
+            files[f"{name.package}/{path.replace('shop', name.package)}"] = text
+    return files
 
 
 def source() -> str | None:

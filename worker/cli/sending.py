@@ -66,12 +66,12 @@ class Talk:
 
     def settled(self, command: Draft, is_taken: bool) -> None:
         self._counts["sent" if is_taken else "refused by the broker"] += 1
-        if is_taken and not self.wait:
-            self._tell(command)
-        elif not is_taken and self.many:
-            self._complain(command.line, FULL)
-        elif not is_taken:
+        if not is_taken and not self.many:
             raise BrokerUnavailable(FULL)
+        if not is_taken:
+            self._complain(command.line, FULL)
+        elif not self.wait:
+            self._tell(command)
 
     def answered(self, command: Draft, outcome: Message) -> None:
         self._counts[outcome.type or "?"] += 1
@@ -125,8 +125,8 @@ def send(
     codec = compose(settings).codec
     many = (type, *fields) in ((type, "-"), ("-",)) and not file
     one = None if many else _draft_or_sentence(codec, type, fields, file, version)
-    which = {} if one is None else {"command_id": one.command_id}
-    record_if_reachable(settings, "send", {"type": type, **which}, actor)
+    command_id = one.command_id if one else None
+    record_if_reachable(settings, "send", {"type": type, "command_id": command_id}, actor)
     talk = Talk(many=many, wait=wait, as_json=option("as_json"))
     with Broker(settings.amqp_url, f"{settings.component_name} send", settings.heartbeat) as broker:
         answered = talk.answered if wait else None
@@ -245,8 +245,7 @@ def catalog(html: bool, release: str) -> None:
 
 
 def catalog_check(files: tuple[Path, ...], live: bool) -> None:
-    settings = prepare()
-    component = compose(settings)
+    component = compose(prepare())
     released = read_released(files or sorted(CONTRACTS.glob("*.json")))
     if not released:
         click.echo(
@@ -258,7 +257,7 @@ def catalog_check(files: tuple[Path, ...], live: bool) -> None:
     report = check(now, released, accepted, datetime.now(UTC).date())
     broken = [*report.broken]
     if live:
-        with reading(settings) as (database, _):
+        with reading(component.settings) as (database, _):
             counts = unreadable(component, database)
         broken += [f"error: {count} {what}" for what, count in counts.items()]
     for sentence in (*report.told, *broken):
@@ -270,8 +269,8 @@ def catalog_check(files: tuple[Path, ...], live: bool) -> None:
 
 
 def catalog_senders() -> None:
-    with reading() as database:
-        rows = seen_senders(*database)
+    with reading() as scope:
+        rows = seen_senders(*scope)
     items = [{"id": f"{row.type}/{row.version}/{row.sender}", **row._asdict()} for row in rows]
     columns = ("type", "version", "sender", "first_seen", "last_seen", "commands")
     show_list(items, columns, "No command has come yet.")

@@ -1,6 +1,7 @@
 """Who did it: the name that each command which writes to the audit gives."""
 
 import sys
+from types import SimpleNamespace
 
 import pytest
 
@@ -51,7 +52,8 @@ def test_a_person_whose_user_is_everybodys_is_asked_for_a_name(
     of_the_image, monkeypatch, everybody
 ):
     monkeypatch.setattr(common, "user", lambda: everybody)
-    monkeypatch.setattr(common, "is_somebody_there", lambda: True)
+    terminal = SimpleNamespace(isatty=lambda: True)
+    monkeypatch.setattr(common, "sys", SimpleNamespace(stderr=terminal))
     result = worker("dead", "purge", "--all", "--yes")
     assert result.exit_code == 0  # as before there was the option
     assert "--as NAME" in result.stderr
