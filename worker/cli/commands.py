@@ -63,7 +63,6 @@ yes_and_acting = yes, acting
 listed = Option(["--limit"], default=50, type=IntRange(1)), as_json
 before = Option(["--before"], type=int, metavar="ID", help="Only what is older than this one.")
 in_pages = before, *listed
-letter_ids = Argument(["ids"], nargs=-1, type=int, metavar="[ID]...")
 letter_filters = (
     Option(["--kind"], help="Only this kind, e.g. malformed, invalid, failed, crash."),
     Option(["--type"], help="Only messages of this type."),
@@ -73,11 +72,12 @@ letter_filters = (
     Option(["--until"], type=MOMENT, help="Only what died before: the same."),
     Option(["--text"], help="Only what says this in its reason, traceback or body."),
 )
+letter_choice = Argument(["ids"], nargs=-1, type=int, metavar="[ID]..."), *letter_filters
 command_filters = (
     Option(["--type"], help="Only commands of this type."),
     Option(["--since"], type=AGO, help="Only what began to wait so lately, as 1h."),
 )
-chosen_commands = (
+command_choice = (
     Option(["--all", "everything"], is_flag=True, help="All that fit."),
     Option(["--group", "cause"], help="All of this group: see `waiting groups`."),
     *command_filters,
@@ -113,7 +113,6 @@ cli["showing.doctor"] = command(
     printed("definitions", "rabbitmqctl import_definitions"),
     printed("topology-operator", "RabbitMQ's Topology Operator"),
 )
-
 cli["showing.processes"] = command("List consumers and relays, with what each is at.", as_json)
 cli["showing.handover"] = command(
     "Tell the next one on call what has happened. That is outages, deaths, causes, actions, holds.",
@@ -152,8 +151,7 @@ dead["dead.replay"] = command(
     order; each batch waits for the last one, and the same failure again ends the replay. Groups on
     hold stay, unless they are named. A corrected body (--body, --edit) is a new command.
     """,
-    letter_ids,
-    *letter_filters,
+    *letter_choice,
     Option(["--all", "everything"], is_flag=True, help="All but those of groups on hold."),
     Option(["--first"], type=IntRange(1), metavar="N", help="Only the first N in the order."),
     Option(["--rate"], type=FloatRange(0.1), metavar="N", help="At most N a second."),
@@ -165,8 +163,7 @@ dead["dead.replay"] = command(
 dead["dead.operations"] = command("List replays and snapshots, the newest first.", *in_pages)
 dead["dead.purge"] = command(
     "Delete dead letters: old ones, or those with these ids.",
-    letter_ids,
-    *letter_filters,
+    *letter_choice,
     Option(["--older-than", "days"], type=IntRange(0, 36_500), help=f"Days, else {OLD}."),
     Option(["--all", "any_age"], is_flag=True, help="Of any age."),
     *yes_and_acting,
@@ -191,17 +188,16 @@ waiting["showing.groups"] = command(
     "List the causes of waiting commands, the most frequent first.", *command_filters, *listed
 )
 waiting["showing.now"] = command(
-    "Have commands sent at once. Those that wait for their turn follow the others.",
-    *chosen_commands,
+    "Have commands sent at once. Those that wait for their turn follow the others.", *command_choice
 )
 waiting["showing.move"] = command(
     "Have commands sent at another time. They must wait for a date or another attempt.",
     Option(["--to"], type=MOMENT, required=True, help="A time in UTC: 2026-12-24T18:00, or in 2h."),
-    *chosen_commands,
+    *command_choice,
 )
 waiting["showing.cancel"] = command(
     "End commands as failed. Each becomes a dead letter, and its sender hears of it.",
-    *chosen_commands,
+    *command_choice,
 )
 
 cli["showing.command"] = command(
