@@ -81,13 +81,13 @@ retries = _numbered(
     # older release has left it out, it is the id, which is lower.
     sa.Column("line", sa.Uuid, info=PERSONAL),
     sa.Column("place", sa.BigInteger),
-    # The aggregate whose line it joins at its date, if it has one.
+    # The aggregate whose line it joins, at the end, when its date has come.
     sa.Column("joins", sa.Uuid),
     # Who else is told the outcome: the `reply_to` and `correlation_id` of each.
     sa.Column("askers", OwnJSON),
     # How many processes have begun to apply it and have not come to an end with it.
     sa.Column("starts", sa.Integer, nullable=False, server_default="0"),
-    sa.Index(None, "component", "due_at"),
+    sa.Index("ix_retries_due", "component", "due_at", "id"),
     sa.Index(None, "component", "command_id"),
     sa.Index("ix_retries_lines", "component", "line", **_where("line IS NOT NULL")),
     sa.Index("ix_retries_joins", "component", "joins", **_where("joins IS NOT NULL")),

@@ -351,7 +351,7 @@ def first_rows(
 ) -> sa.Select[Any]:
     """Return the first rows of a component, until their bodies fill `BITE_BYTES`; at least one."""
     query = own(table, table, order.label("position")).where(*conditions)
-    rows = query.order_by(order).limit(sa.bindparam("limit")).subquery()
+    rows = query.order_by(order, table.c.id).limit(sa.bindparam("limit")).subquery()
     before = sa.func.sum(sa.func.length(rows.c.body)).over(
         order_by=(rows.c.position, rows.c.id), rows=(None, -1)
     )

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable
 from datetime import UTC, datetime, timedelta
+from operator import attrgetter
 from typing import Any, NamedTuple
 from uuid import UUID
 
@@ -54,7 +55,8 @@ Asker = list[str | None]
 class RetryRow(NamedTuple):
     """The row of a waiting command, as it was read. `line`: the aggregate in whose line it stands.
 
-    `place`: its position there. Rows of older releases may have no command id and no attempt.
+    `place`: its position there; one that `joins` the line at its date comes behind all that stand
+    in it. Rows of older releases may have no command id and no attempt.
     """
 
     id: int
@@ -69,6 +71,10 @@ class RetryRow(NamedTuple):
     starts: int
     due_at: datetime
     askers: list[Asker]
+
+    @property
+    def aggregate(self) -> UUID | None:
+        return self.line or self.joins
 
     def is_ready(self, now: datetime) -> bool:
         """Tell whether the first of a line can be applied by whoever has locked its aggregate."""
@@ -203,14 +209,19 @@ class Retries(Inserts):
             self._transaction.execute(_going_on, parameters)
 
 
+_fields = attrgetter(*RetryRow._fields)
+_BEHIND = 2**60  # more than any place
+
+
 def in_microseconds(moment: datetime) -> int:
     """Return the place that a command has in a line if it could be applied from this moment on."""
     return int(moment.timestamp() * 1_000_000)
 
 
 def _row(row: Any) -> RetryRow:
-    values = RetryRow(*(getattr(row, name) for name in RetryRow._fields))
-    return values._replace(place=row.place or row.id, askers=row.askers or [])
+    row_id, command_id, attempt, line, joins, place, *rest, askers = _fields(row)
+    place = (place or row_id) + (_BEHIND if joins else 0)
+    return RetryRow._make((row_id, command_id, attempt, line, joins, place, *rest, askers or []))
 
 
 def _with_command(row: Any) -> tuple[RetryRow, StoredCommand]:
@@ -284,7 +295,9 @@ LATE = timedelta(seconds=10)  # in which a transaction commits after it has set 
 
 _joins = OneOf(retries.c.joins) & _is_due
 _joining = first_rows(retries, _position, _joins)
-_in_line = first_rows(retries, _position, _joins | OneOf(retries.c.line))
+_has_joined = retries.c.joins.is_(None)
+_turn = sa.case((_has_joined, _position), else_=_position + sa.literal(_BEHIND, sa.BigInteger))
+_in_line = first_rows(retries, _turn, _joins | OneOf(retries.c.line))
 
 
 class DueCommands:
@@ -344,11 +357,13 @@ def count_starts(
 ) -> None:
     """Count a start of these commands before they are applied: one may end the process.
 
-    `more`: -1 takes it back, when the process has survived. `due_at`: when they are due again, if
-    it changes.
+    `more`: -1 takes it back, when the process has survived. `due_at`: the end of their pause, if
+    they have ended a process before. Later commands of their aggregates wait with them.
     """
-    statement = _start_on_postgresql if database.is_postgresql else _start
-    _alone(database, statement, {"more": more, "due": due_at, "ids": list(row_ids)})
+    parameters = {"more": more, "due": due_at, "ids": list(row_ids)}
+    if due_at:
+        _alone(database, _pause, parameters | {"last": database.moment()})
+    _alone(database, _start_on_postgresql if database.is_postgresql else _start, parameters)
 
 
 def _alone(database: Database, statement: sa.Executable, parameters: dict[str, Any]) -> Any:
@@ -359,14 +374,15 @@ def _alone(database: Database, statement: sa.Executable, parameters: dict[str, A
 
 
 _starts = retries.c.starts + sa.bindparam("more", type_=sa.Integer)
-_start = (
-    retries.update()
-    .where(OneOf(retries.c.id))
-    .values(
-        # It may never have been counted, if the database was away.
-        starts=sa.case((_starts > 0, _starts), else_=0),
-        due_at=sa.func.coalesce(_due, retries.c.due_at),
-    )
+_chosen = retries.update().where(OneOf(retries.c.id))
+# A start may never have been counted, if the database was away.
+_start = _chosen.values(starts=sa.case((_starts > 0, _starts), else_=0))
+_pause = _chosen.values(
+    due_at=_due,
+    line=sa.func.coalesce(retries.c.line, retries.c.joins),
+    place=sa.case((_has_joined, retries.c.place), else_=sa.bindparam("last", type_=sa.BigInteger)),
+    reason=sa.case((_has_joined, retries.c.reason), else_=ATTEMPT),
+    joins=None,
 )
 # Such a count need not survive a crash of the server.
 _start_on_postgresql = _start.where(sa.func.set_config("synchronous_commit", "off", True) == "off")

@@ -258,7 +258,7 @@ class Settlement:
         command = received.message.stored(**headers)
         ending = self._record(received, outbox.RETRYING, attempt=attempt.number)
         if row := received.row:
-            options = {"place": row.place, "askers": row.askers, **options}
+            options = {"place": None if row.joins else row.place, "askers": row.askers, **options}
         self._unit.retries.add(command, due_at, received.command_id, attempt.number, **options)
         return ending
 

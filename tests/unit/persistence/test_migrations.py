@@ -305,7 +305,7 @@ def test_every_constraint_and_index_is_named_by_the_convention(database):
         "ix_inbox_recorded_at",
         "ix_outbox_events",
         "ix_outbox_replies",
-        "ix_retries_component_due_at",
+        "ix_retries_due",
         "ix_retries_component_command_id",
         "ix_retries_joins",
         "ix_retries_lines",

@@ -1,0 +1,16 @@
+"""An index finds waiting commands that are due at the same time in the order of their ids."""
+
+from alembic import op
+
+revision = "c016"
+down_revision = "c015"
+
+
+def upgrade() -> None:
+    op.create_index("ix_retries_due", "retries", ["component", "due_at", "id"])
+    op.drop_index("ix_retries_component_due_at", "retries")
+
+
+def downgrade() -> None:
+    op.create_index("ix_retries_component_due_at", "retries", ["component", "due_at"])
+    op.drop_index("ix_retries_due", "retries")
