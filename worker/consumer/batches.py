@@ -9,6 +9,7 @@ from uuid import UUID
 
 from persistence.engine import errors
 from persistence.engine.errors import Locked, PersistenceError, StorageUnavailable
+from persistence.messages.retries import LOCK
 from persistence.unit_of_work import require_write
 from worker.amqp.intake import Intake
 from worker.component import Component
@@ -215,6 +216,7 @@ class Batches:
             self._fail(batch, error, rehearse=False)
         if earlier:
             self._put_back(batch)
+            self._forget(earlier)
             batch = earlier
         began, wait = monotonic(), not self._locks.are_held
         try:
@@ -222,6 +224,7 @@ class Batches:
         except Behind as error:
             self._put_back(batch)
             self._earlier = self._due.turn_of(error.lines) if self._due else []
+            self._forget(self._earlier)
             return Endings()
         except PersistenceError as error:
             if isinstance(error, Locked) and (wait or error.kind):
@@ -243,12 +246,11 @@ class Batches:
         is_due = self._due is not None and not self._due.seconds
         if (self._intake or is_due) and (are_closed or not self._left):
             batch = self._processor.take(size)
-            is_mixed = self._alone or any(item.maybe_poison or item.deaths for item in batch)
-            if not (self._left or is_mixed or are_closed):
+            is_mixed = any(item.maybe_poison or item.row for item in batch)
+            if not (self._left or self._alone or is_mixed or are_closed):
                 return batch
-            row_ids = {item.row.id for item in self._left if item.row}
-            new = [item for item in batch if item.row is None or item.row.id not in row_ids]
-            self._put_back(new)
+            self._forget(batch)
+            self._put_back(batch)
         batch = []
         closed: list[Received] = []
         while self._left and len(batch) < size:
@@ -262,6 +264,8 @@ class Batches:
     def _go_together(self, first: Received, other: Received) -> bool:
         if first.maybe_poison or other.maybe_poison:
             return first.maybe_poison == other.maybe_poison
+        if other.tag and first.row and first.row.reason == LOCK:  # it may have to wait for it again
+            return False
         return not any(item.command_id in self._alone or item.deaths for item in (first, other))
 
     def _is_closed(self, item: Received) -> bool:
@@ -276,6 +280,11 @@ class Batches:
     def _put_back(self, items: Sequence[Received]) -> None:
         """Keep these to be tried again."""
         self._left = deque(sorted([*items, *self._left], key=in_order))
+
+    def _forget(self, items: Sequence[Received]) -> None:
+        """Drop the waiting commands that we keep, as far as they are among these."""
+        row_ids = {item.row.id for item in items if item.row}
+        self._left = deque(item for item in self._left if not (item.row and item.row.id in row_ids))
 
     def _done(self, batch: Sequence[Received], endings: Endings) -> Endings:
         """Go on after a commit. Commands for which there was no time are tried again."""
@@ -335,8 +344,6 @@ class Batches:
         self._put_back(batch)
         self.failed = batch if rehearse else ()
         self._away, self._is_writable = True, False
-        if self._due:
-            self._due.interrupt()
         raise error
 
     def _count_failure(self, item: Received, error: PersistenceError) -> Endings:

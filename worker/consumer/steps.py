@@ -59,13 +59,12 @@ class Processor:
         self._counted = component.activity.started
 
     def take(self, most: int) -> list[Received]:
-        """Take some of what is due, or what has arrived, and read it."""
+        """Take some of what is due, and what has arrived, and read it."""
         if self._intake is None:
             return []
         self._survive()  # else a start of ours would be read as a death
-        if self._due and (due := self._due.take(most, is_busy=bool(self._intake))):
-            return due
-        deliveries, refused = self._intake.take(most), list[Received]()
+        due = self._due.take(most, len(self._intake)) if self._due else []
+        deliveries, refused = self._intake.take(max(1, most - len(due))), list[Received]()
         if returned := [delivery for delivery in deliveries if delivery.maybe_poison]:
             places = deadly([d.message for d in returned], self._reader.read, self._component.alive)
             tags = {returned[place].tag for place in places}
@@ -76,7 +75,7 @@ class Processor:
             batch = [
                 r._replace(maybe_poison=r.maybe_poison or r.command_id in hanging) for r in batch
             ]
-        return refused + batch
+        return due + refused + batch
 
     def apply(
         self, batch: Sequence[Received], *, wait: bool = True, is_rehearsal: bool = False

@@ -156,10 +156,10 @@ def ask(unit: UnitOfWork, received: Received, known: InboxEntry) -> None:
         unit.retries.postpone(row.id, unit.now())
 
 
-# Thousands may be due at once. While new commands arrive, so many are taken at a time, and then
-# none for so many times as long.
-SHARE, REST = 100, 1.3
-QUIET = 1.0  # seconds without a new command, after which no time is left to them
+# Thousands may be due at once. While new commands arrive, a batch takes so many of them along, or
+# as many as it has new ones. More would delay the new commands.
+SHARE = 16
+QUIET = 1.0  # seconds without a new command, after which whole batches are taken
 LOOK = 0.5  # seconds between two looks for what others have made due
 LINES_INTERVAL = 2.0  # seconds between two looks for lines that nobody has continued
 
@@ -172,50 +172,34 @@ class Due:
         self._commands = DueCommands(component.database, component.settings.component_name)
         self._reader = Reader(component.codec, component.settings.max_message_bytes)
         self._active = active
-        self._look_at = self._look_for_lines_at = 0.0
-        self._busy_until = self._rest_until = 0.0
-        self._locked_at: float | None = None
-        self._was_passed_over = False  # new commands were taken first
+        self._look_at = self._look_for_lines_at = self._busy_until = 0.0
         self._has_begun = self._is_stopped = self._is_ours = False
         self._had_turn: Set[UUID] = frozenset()
 
     @property
     def seconds(self) -> float:
         """Return how long it is until the next look."""
-        rested_at = min(self._rest_until, self._busy_until)
-        wait = max(self._look_at, rested_at) - monotonic()
-        return inf if self._is_stopped else max(0.0, wait)
+        return inf if self._is_stopped else max(0.0, self._look_at - monotonic())
 
     def news(self) -> None:
         """Look again at once: a batch has changed what waits."""
         self._look_at = 0.0
 
-    def interrupt(self) -> None:
-        """Note that all have to wait: that time is not the work of those that were taken."""
-        self._locked_at = None
-
     def stop(self) -> None:
         """Take no more."""
         self._is_stopped = True
 
-    def take(self, most: int, *, is_busy: bool) -> list[Received]:
-        """Read those that have been due for longest: few, if new commands arrive.
+    def take(self, most: int, arrived: int) -> list[Received]:
+        """Read those that have been due for longest: few, if new commands have `arrived`.
 
         This and the methods below may raise a `PersistenceError`.
         """
         if not self._has_begun:
             self._commands.begin()
             self._has_begun = True
-        now = monotonic()
-        if is_busy:
-            self._busy_until = now + QUIET
-        if self._locked_at is not None:
-            self._rest_until = now + REST * (now - self._locked_at)
-            self._locked_at = None
+        if arrived:
+            self._busy_until = monotonic() + QUIET
         if self.seconds:
-            return []
-        self._was_passed_over = is_busy and not self._was_passed_over
-        if self._was_passed_over:
             return []
         self._is_ours = self._active.takes_waiting()
         if not self._is_ours:
@@ -224,16 +208,15 @@ class Due:
         if monotonic() > self._look_for_lines_at:
             self._commands.go_on()
             self._look_for_lines_at = monotonic() + LINES_INTERVAL
-        limit = min(most, SHARE) if now < self._busy_until else most
-        due = self._commands.first(limit)
+        share = min(max(SHARE, arrived), (most + 1) // 2)
+        due = self._commands.first(share if monotonic() < self._busy_until else most)
         if not due:
             seconds = self._commands.seconds_to_next()
             self._look_at = monotonic() + min(LOOK, LOOK if seconds is None else max(0.0, seconds))
         # Where the command before has ended, the rest of the line goes along. Any other may have to
         # wait again, and the rest with it.
-        self._locked_at = now if due else None
         lines = {row.line for row, _ in due if row.line and row.reason == TURN}
-        others = [self._reader.read_row(*each) for each in due if each[0].line not in lines]
+        others = [self._reader.read_row(*each) for each in due if each[0].aggregate not in lines]
         return sorted((self.turn_of(lines) if lines else []) + others, key=in_order)
 
     def before(self, batch: Sequence[Received]) -> list[Received]:
@@ -254,11 +237,10 @@ class Due:
         now, stopped = self._component.database.now(), set[UUID | None]()
         ready: list[Received] = []
         for row, command in self._commands.standing_in(lines, by_date=by_date):
-            line = row.line or row.joins
-            if line not in stopped and row.is_ready(now) and not (row.starts and ready):
+            if row.aggregate not in stopped and row.is_ready(now) and not (row.starts and ready):
                 ready.append(self._reader.read_row(row, command))
             if row.starts or not row.is_ready(now):
-                stopped.add(line)
+                stopped.add(row.aggregate)
             if ready and ready[0].deaths:
                 break
         return ready

@@ -114,7 +114,6 @@ class World:
     def go_on(self, objection: Objection, steps: int = 200) -> Counter[str]:
         self.batches.objection = objection
         for _ in range(steps):
-            self.due._rest_until = 0.0  # no test waits for a rest
             if not self.batches.idle:
                 self.endings += self.batches.step()
         return self.endings
@@ -523,21 +522,43 @@ def test_a_start_is_counted_until_the_process_has_survived_it(world, monkeypatch
     assert waiting()[0] == starts
 
 
-def test_new_commands_do_not_wait_behind_all_that_are_due(world, monkeypatch):
+def test_a_batch_of_new_commands_takes_a_share_of_those_that_are_due_along(world, monkeypatch):
     now = monotonic()
     monkeypatch.setattr(due_module, "monotonic", lambda: now)
-    count = 3 * SHARE
-    world.settle(count, objecting(REFUSED, *range(1, count + 1)), steps=2000)
-    again(world)
     monkeypatch.setattr(Pace, "size", 20 * SHARE)
-    before = len(world.tried)
-    world.due._was_passed_over = False
-    world.settle(1, fine, steps=2)
+    for _ in range(6 * SHARE):
+        world.deliver(create(uuid4()), headers=IN_AN_HOUR)
+    world.go_on(fine, steps=1)
+    again(world)
+    world.settle(1, fine, steps=1)
+    world.settle(2 * SHARE, fine, steps=1)
     now += QUIET + 0.1
     world.go_on(fine, steps=1)
-    new, some, rest = (len(tags) for tags in world.tried[before:])
-    assert new == 1
-    assert some < 1.5 * SHARE < rest
+    assert [len(tags) for tags in world.tried[1:]] == [SHARE + 1, 4 * SHARE, 3 * SHARE]
+
+
+def test_due_and_new_commands_take_turns_in_batches_of_one(world, monkeypatch):
+    world.settle(2, objecting(REFUSED, 1, 2))
+    again(world)
+    monkeypatch.setattr(Pace, "size", 1)
+    world.settle(2, fine)
+    assert world.tried[-4:] == [[1], [3], [2], [4]]
+
+
+def test_a_command_that_waits_for_a_lock_is_tried_without_new_ones(world):
+    world.settle(1, objecting(LOCKED, 1))
+    again(world)
+    world.settle(2, fine)
+    assert world.tried[-2:] == [[1], [2, 3]]
+
+
+def test_a_due_command_that_a_new_one_has_to_follow_is_tried_once(world):
+    thing = uuid4()
+    world.deliver(create(thing), headers=IN_AN_HOUR)
+    world.go_on(fine)
+    again(world)
+    world.deliver(update(thing, "new"))
+    assert world.go_on(fine) == {"retrying": 1, "applied": 2}
 
 
 def test_a_new_command_comes_behind_a_date_for_which_a_bite_had_no_room(world):
@@ -663,38 +684,6 @@ def test_a_due_command_of_a_locked_table_is_not_read_without_a_pause(world, monk
     world.batches.step()
     world.due._busy_until = 0.0  # no new command has come for a while
     assert world.batches.idle > 0
-
-
-def test_an_outage_earns_new_commands_no_time_before_those_that_wait(world, monkeypatch):
-    now = [0.0]
-    monkeypatch.setattr(due_module, "monotonic", lambda: now[0])
-    world.settle(1, objecting(REFUSED, 1))
-    again(world)
-    with pytest.raises(StorageUnavailable):
-        world.go_on(raising(StorageUnavailable("gone"), 1))
-    now[0] += 200
-    world.go_on(fine, steps=1)
-    world.settle(1, fine, steps=1)
-    assert world.due.seconds == 0
-
-
-def test_a_date_comes_first_also_in_the_time_that_is_left_to_new_commands(world, monkeypatch):
-    now, thing = [0.0], uuid4()
-    monkeypatch.setattr(due_module, "monotonic", lambda: now[0])
-    world.deliver(create(thing))
-    world.deliver(update(thing, "dated"), headers=IN_AN_HOUR)
-    world.settle(1, objecting(REFUSED, 3))
-    with world.component.database.engine.begin() as connection:
-        attempt = retries.update().where(retries.c.reason == "attempt")
-        connection.execute(attempt.values(due_at=world.component.database.now()))
-    world.takes_waiting = True
-    world.due.news()
-    world.go_on(fine, steps=1)
-    now[0] += 1  # so long that attempt has taken, and the date has come meanwhile
-    again(world)
-    world.deliver(update(thing, "new"))
-    world.go_on(fine)
-    assert "new" in [row["value"] for row in rows(world.component.database, things)]
 
 
 def test_a_start_that_an_outage_has_left_is_taken_for_no_death(world, monkeypatch):

@@ -532,3 +532,47 @@ def test_commands_of_a_line_that_are_due_together_keep_their_places(empty):
     world.consumers = [world._consumer()]
     world.take()
     assert world.applied(thing) == world.sent[thing]
+
+
+def on_one_date(world: World, thing: UUID, count: int) -> None:
+    """Send commands that all have the same date, and let it come."""
+    date = (world.database.now() + timedelta(hours=1)).isoformat()
+    for _ in range(count):
+        world.send(thing, **{"deliver-at": date})
+    world.take()
+    pass_by(world, 3601)
+
+
+@pytest.mark.parametrize("size", [1, 50])
+@pytest.mark.parametrize("fault", ["broken", "locked"])
+def test_commands_of_one_date_keep_their_order_when_the_first_has_to_wait(empty, size, fault):
+    world, thing = World(empty(), 1), THINGS[0]
+    world.consumers[0]._pace = Pace(size, 10)
+    on_one_date(world, thing, 3)
+    getattr(world, fault).add(thing)
+    world.take()
+    assert [row["reason"] for row in world.waiting()].count("turn") == 2
+    world.end()
+    assert world.applied(thing) == world.sent[thing]
+
+
+def test_commands_of_one_date_keep_their_order_wherever_their_rows_lie(empty):
+    world, thing = World(empty(), 1), THINGS[0]
+    world.consumers[0]._pace = Pace(1, 10)
+    on_one_date(world, thing, 3)
+    first = world.waiting()[0]
+    world.database.write(retries.delete().where(retries.c.id == first["id"]))
+    world.database.write(retries.insert(), first)  # the same row, at the end of the file
+    world.take()
+    assert world.applied(thing) == world.sent[thing]
+
+
+def test_a_command_with_a_date_that_ends_its_processes_holds_its_line(empty):
+    world, thing = World(empty(), 1), THINGS[0]
+    on_one_date(world, thing, 1)
+    for _ in range(2):  # after the second, it has a pause
+        world.die(world.take)
+    world.send(thing)
+    world.take()
+    world.end()
+    assert world.applied(thing) == world.sent[thing]
