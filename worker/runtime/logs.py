@@ -14,6 +14,7 @@ import threading
 from collections import Counter
 from collections.abc import Mapping
 from contextlib import suppress
+from functools import partial
 from queue import SimpleQueue
 from select import select
 from time import monotonic, sleep
@@ -21,21 +22,14 @@ from typing import Any, NoReturn, TextIO
 
 import structlog
 from structlog.dev import ConsoleRenderer, plain_traceback
-from structlog.typing import EventDict, Processor, WrappedLogger
+from structlog.typing import EventDict, Processor
 
 from worker.runtime.showing import make_harmless
 
+ROOM = 4 * 2**20  # bytes that may wait for a slow reader
+
 log = structlog.get_logger()
-
-
-class _Lines:
-    """Writes to what is standard error now. Without a lock: a signal's handler may log, too."""
-
-    def msg(self, message: str) -> None:
-        with suppress(Exception):  # a handler may have closed it, or put anything in its place
-            sys.stderr.write(f"{message}\n")
-
-    debug = info = warning = error = critical = exception = msg
+_lossy: list["Lossy"] = []  # whatever a handler puts into the place of standard output and error
 
 
 class _FromLibraries(logging.Handler):
@@ -51,16 +45,19 @@ class _FromLibraries(logging.Handler):
 
 def configure_logs(level: str, format: str, process: str | None = None) -> None:
     """Set up structlog, and the libraries' warnings. `process`: who speaks, where several write."""
+    render: Processor = structlog.processors.JSONRenderer(default=str)
+    if format == "console":
+        render = ConsoleRenderer(colors=sys.stderr.isatty(), exception_formatter=plain_traceback)
     structlog.configure(
         processors=[
             structlog.contextvars.merge_contextvars,
             structlog.processors.add_log_level,
             structlog.processors.TimeStamper(fmt="iso", utc=True),
             structlog.processors.format_exc_info,
-            _renderer(format, process),
+            partial(_write, render, process),
         ],
         wrapper_class=structlog.make_filtering_bound_logger(level),
-        logger_factory=lambda *_: _Lines(),
+        logger_factory=structlog.ReturnLoggerFactory(),  # `_write` has written the line
         cache_logger_on_first_use=True,
     )
     logging.basicConfig(handlers=[_FromLibraries()], level=logging.WARNING, force=True)
@@ -71,23 +68,19 @@ def configure_logs(level: str, format: str, process: str | None = None) -> None:
     threading.excepthook = lambda arguments: _log_unexpected(arguments.exc_value)
 
 
-def _renderer(format: str, process: str | None) -> Processor:
-    """Return the function that makes harmless text of an event: as JSON, or for people."""
-    render: Processor = structlog.processors.JSONRenderer(default=str)
-    if for_people := format == "console":
-        render = ConsoleRenderer(colors=sys.stderr.isatty(), exception_formatter=plain_traceback)
-
-    def rendered(logger: WrappedLogger, name: str, event: EventDict) -> str:
-        if process:  # a context variable would be unknown to other threads
-            event["process"] = process
-        if for_people and (traceback := event.pop("traceback", None)):
-            event["exception"] = traceback  # a handler's is shown as one of ours would be
-        try:
-            return str(render(logger, name, make_harmless(event)))
-        except Exception as error:  # no line of the log is worth a command
-            return f"a line of the log cannot be shown: {event.get('event')!r} ({error!r})"
-
-    return rendered
+def _write(render: Processor, process: str | None, logger: Any, name: str, event: EventDict) -> str:
+    """Write to what is standard error now. Without a lock: a signal's handler may log, too."""
+    if process:  # a context variable would be unknown to other threads
+        event["process"] = process
+    if isinstance(render, ConsoleRenderer) and (traceback := event.pop("traceback", None)):
+        event["exception"] = traceback  # a handler's is shown as one of ours would be
+    try:
+        line = str(render(logger, name, make_harmless(event)))
+    except Exception as error:  # no line of the log is worth a command
+        line = f"a line of the log cannot be shown: {event.get('event')!r} ({error!r})"
+    with suppress(Exception):  # a handler may have closed it, or put anything in its place
+        sys.stderr.write(f"{line}\n")
+    return line
 
 
 def _log_unexpected(error: BaseException | None) -> None:
@@ -109,26 +102,26 @@ class Outage:
 
     def __init__(self, what: str, gone: str = "is away", back: str = "is back") -> None:
         self._what, self._gone, self._back = what, gone, back
-        self._told = Reasons()
+        self._reasons = Reasons()
         self._since = 0.0
 
     @property
     def seconds(self) -> float:
         """Return how long it has been away; 0 while it is there."""
-        return monotonic() - self._since if self._told else 0.0
+        return monotonic() - self._since if self._reasons else 0.0
 
     def lost(self, error: Exception) -> None:
         """Note that it is away, and say why, unless this reason is known."""
-        still = "still " if self._told else ""
+        still = "still " if self._reasons else ""
         if not still:
             self._since = monotonic()
-        if self._told.is_new(str(error)):
+        if self._reasons.is_new(str(error)):
             log.warning(f"{self._what} {still}{self._gone}", error=str(error))
 
     def back(self) -> None:
-        if self._told:
+        if self._reasons:
             log.info(f"{self._what} {self._back}", seconds=round(self.seconds, 1))
-            self._told.clear()
+            self._reasons.clear()
 
 
 class Summary(Counter[str]):
@@ -156,9 +149,6 @@ class Summary(Counter[str]):
         self._busy = 0.0
 
 
-ROOM = 4 * 2**20  # bytes that may wait for a slow reader
-
-
 class Lossy(io.FileIO):
     """Takes each line at once. A thread writes it, or drops it and counts it if that fails."""
 
@@ -167,8 +157,8 @@ class Lossy(io.FileIO):
         self._fd = fd
         self._lines: SimpleQueue[bytes] = SimpleQueue()
         self._lock = threading.RLock()  # reentrant, for a signal that comes while a line is taken
-        self.waiting = 0
-        self.dropped = 0
+        self.waiting = 0  # bytes
+        self.dropped = 0  # lines
         threading.Thread(target=self._write_for_ever, name=f"output {fd}", daemon=True).start()
 
     def write(self, data: Any, /) -> int:
@@ -185,28 +175,20 @@ class Lossy(io.FileIO):
         reported = 0
         while True:
             line = self._lines.get()
-            lost = 0
-            try:
-                self._put_out(line)
-            except OSError:
-                lost = line.count(b"\n")
+            left = memoryview(line)
+            with suppress(OSError):
+                while left:
+                    try:
+                        left = left[os.write(self._fd, left) :]
+                    except BlockingIOError:  # somebody who shares the descriptor made it so
+                        select([], [self._fd], [])
+            lost = line.count(b"\n") if left else 0
             with self._lock:
                 self.waiting -= len(line)
                 self.dropped += lost
             if not lost and self.dropped > reported and self.waiting < ROOM // 2:
                 lines, reported = self.dropped - reported, self.dropped
                 log.warning("lines that could not be written were dropped", lines=lines)
-
-    def _put_out(self, line: bytes) -> None:
-        left = memoryview(line)
-        while left:
-            try:
-                left = left[os.write(self._fd, left) :]
-            except BlockingIOError:  # somebody who shares the descriptor made it so
-                select([], [self._fd], [])
-
-
-_lossy: list[Lossy] = []  # whatever a handler puts into the place of standard output and error
 
 
 def take_over(*, output: bool) -> None:
