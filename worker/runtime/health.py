@@ -4,8 +4,8 @@ import socket
 import sys
 from collections import deque
 from contextlib import suppress
-from http.server import BaseHTTPRequestHandler
-from socketserver import BaseServer, ThreadingTCPServer
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from socketserver import BaseServer
 from threading import BoundedSemaphore, Lock, Thread
 from time import monotonic, sleep
 from typing import Any, Protocol
@@ -26,6 +26,7 @@ from worker.runtime.presence import Activity
 # Heartbeats. The broker looks twice in each, and sends one if it has sent nothing since then.
 SILENT = 1.1
 STUCK = 4.0  # seconds without a turn of the main loop that others should know of
+MOST = 32  # connections that may still say what they want, the latest
 
 
 class Connection(Protocol):
@@ -47,9 +48,8 @@ class Health:
     ) -> None:
         """`database`: for those who ask alone. `heartbeat`: seconds the main loop may be silent."""
         self.metrics = metrics or Metrics()
-        self.metrics.ask_gauge(
-            "broker_connected", "1 while there is a connection to the broker.", self._connected
-        )
+        about = "1 while there is a connection to the broker."
+        self.metrics.ask_gauge("broker_connected", about, self._connected)
         self.metrics.ask_gauge(
             "broker_blocked",
             "1 while the broker takes nothing that we publish.",
@@ -58,7 +58,7 @@ class Health:
         self.trouble: str | None = None  # what else keeps us from being ready
         self.serving = False
         self.ticked = monotonic()
-        self.stands_by = False  # because another works
+        self._stands_by = False  # because another works
         self.activity = Activity()
         self.broker_outage = Outage("the broker")  # as the main thread follows it
         self._broker: Connection | None = None
@@ -76,12 +76,12 @@ class Health:
         """Say whether the broker has us: consuming, or relaying, or standing by for the relay."""
         self.tick()
         self.serving = working
-        self.stands_by = False
+        self._stands_by = False
 
     def standing_by(self, *, connected: bool = False) -> None:
         """Say that another process works. We need no broker, unless we stay `connected`."""
         self.working(True)
-        self.stands_by = True
+        self._stands_by = True
         if not connected:
             self._broker = None
 
@@ -92,19 +92,14 @@ class Health:
         self._broker = broker
 
     @property
-    def is_active(self) -> bool:
-        """Tell whether the broker has us, and we do not stand by."""
-        return self.serving and not self.stands_by
-
-    @property
     def has_broker(self) -> bool:
         """Return whether the broker has us, and we go on."""
-        return self.is_active and not self.why_not_live()
+        return self.serving and not self._stands_by and not self.why_not_live()
 
     def states(self) -> dict[str, float]:
         """Return what the process is now, each with the seconds that it is known to have lasted."""
-        states, silent = {ACTIVE: 0.0} if self.is_active else {}, monotonic() - self.ticked
-        if self.serving and silent > STUCK:
+        states = {ACTIVE: 0.0} if self.serving and not self._stands_by else {}
+        if self.serving and (silent := monotonic() - self.ticked) > STUCK:
             command = self.activity.command
             where = f"in command {command}" if command else "(probably at a lock)"
             states[f"stuck {where}"] = silent
@@ -123,30 +118,21 @@ class Health:
     def why_not_ready(self) -> str | None:
         """Return the reasons, one a line; None if the broker has us and the database is usable."""
         database_trouble = self.database_trouble()
+        reasons: list[str | None] = []
         # Without the database we do not try the broker, so nothing is known of it.
-        is_untried = database_trouble and not self.broker_outage.seconds
-        reasons = [
-            None if self.serving or is_untried else "the broker does not have us",
-            self._broker_trouble(),
-            self.trouble,
-            database_trouble,
-            self.why_not_live(),
-        ]
+        if not self.serving and (self.broker_outage.seconds or not database_trouble):
+            reasons.append("the broker does not have us")
+        elif self.serving and (broker := self._broker):
+            # What came while the main loop was busy, it reads when it turns again.
+            if (silent := self.ticked - broker.heard) > SILENT * self._heartbeat:
+                reasons.append(f"the broker is silent for {silent:.0f} s")
+            elif broker.blocked:
+                reasons.append("the broker blocks our connection: it is short of memory or disk")
+        reasons += [self.trouble, database_trouble, self.why_not_live()]
         return "\n".join(" ".join(reason.splitlines()) for reason in reasons if reason) or None
 
-    def _broker_trouble(self) -> str | None:
-        if not (self.serving and self._broker):
-            return None
-        # What came while the main loop was busy, it reads when it turns again.
-        silent = self.ticked - self._broker.heard
-        if silent > SILENT * self._heartbeat:
-            return f"the broker is silent for {silent:.0f} s"
-        if self._broker.blocked:
-            return "the broker blocks our connection: it is short of memory or disk"
-        return None
-
     def _connected(self) -> float | None:
-        if self.stands_by and self._broker is None:
+        if self._stands_by and self._broker is None:
             return None
         return float(self._broker is not None and self._broker.is_open)
 
@@ -181,19 +167,13 @@ def require_schema(database: Database) -> None:
         log.warning("the database schema is newer than this program")
 
 
-MOST = 32  # connections that may still say what they want, the latest
-
-
 def for_strangers(reasons: str | None) -> str | None:
     """Leave out what follows a colon: the words of a server, which may name hosts and users."""
     return reasons and "\n".join(reason.partition(": ")[0] for reason in reasons.splitlines())
 
 
-class HealthServer(ThreadingTCPServer):
+class HealthServer(ThreadingHTTPServer):
     """Keeps room for a probe: of too many open connections, it ends the oldest."""
-
-    daemon_threads = True
-    block_on_close = False
 
     def __init__(self, health: Health, host: str, port: int) -> None:
         self.socket = listen(host, port)
@@ -230,28 +210,25 @@ class _Handler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         health, path = self.server.health, self.path.partition("?")[0]
         if path == "/livez":
-            self._tell(health.why_not_live())
-        elif not self.server.room.acquire(blocking=False):
-            self._answer(503, b"too many ask at once\n")
-        else:
-            try:
-                if path == "/readyz":
-                    self._tell(for_strangers(health.why_not_ready()))
-                elif path == "/metrics":
-                    ours = generate_latest(health.metrics.registry)
-                    metrics = ours + generate_latest(REGISTRY)  # where a team's own are by default
-                    self._answer(200, metrics, CONTENT_TYPE_LATEST)
-                else:
-                    self._answer(404, b"there are /livez, /readyz and /metrics\n")
-            finally:
-                self.server.room.release()
+            return self._answer(health.why_not_live())
+        if not self.server.room.acquire(blocking=False):
+            return self._answer("too many ask at once")
+        try:
+            if path == "/readyz":
+                return self._answer(for_strangers(health.why_not_ready()))
+            if path != "/metrics":
+                return self._send(404, b"there are /livez, /readyz and /metrics\n")
+            registries = health.metrics.registry, REGISTRY  # a team's own are in the second
+            return self._send(200, b"".join(map(generate_latest, registries)), CONTENT_TYPE_LATEST)
+        finally:
+            self.server.room.release()
 
     do_HEAD = do_GET  # noqa: N815 - http.server wants this name
 
-    def _tell(self, problem: str | None) -> None:
-        self._answer(503 if problem else 200, f"{problem or 'ok'}\n".encode())
+    def _answer(self, problem: str | None) -> None:
+        self._send(503 if problem else 200, f"{problem or 'ok'}\n".encode())
 
-    def _answer(self, status: int, body: bytes, content_type: str = "text/plain") -> None:
+    def _send(self, status: int, body: bytes, content_type: str = "text/plain") -> None:
         self.send_response(status)
         self.send_header("Content-Type", content_type)
         self.send_header("Content-Length", str(len(body)))

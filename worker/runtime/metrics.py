@@ -2,7 +2,7 @@
 
 from bisect import bisect_left
 from collections import Counter as Counts
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import partial
 from itertools import accumulate, product
@@ -28,6 +28,8 @@ Kind = type[GaugeMetricFamily | CounterMetricFamily]
 PREFIX = "component"
 UNKNOWN = "unknown"  # the type of what no schema knows: a sender can write anything there
 SENT = ("event", "reply", "retry", "snapshot")
+BACKLOG_DEADLINE = 2.0  # seconds that a question may take: who scrapes gives ten for all of them
+TIMEOUT = 1.0  # seconds to wait for the answer of somebody who asks at the same time
 
 _BATCH = (1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000)
 # A message tells in whole seconds when it was published.
@@ -39,39 +41,36 @@ class Metrics(Collector):
 
     def __init__(self, component: str = "component", types: Collection[str] = ()) -> None:
         """`types`: of the commands that there are."""
-        ours = self._ours = CollectorRegistry()
+        self._unlabelled = CollectorRegistry()  # `collect` adds the label of the component
         self.registry = CollectorRegistry()
         self.registry.register(self)
         self.summary = Summary()
-        self._labels = {"component": component}  # of every sample
+        self._labels = {"component": component}
         self._asked: list[tuple[Kind, str, str, Ask, str]] = []
-        histogram = partial(Histogram, namespace=PREFIX, registry=ours)
         self._types = frozenset(types)
+        counter = self._counter
+        histogram = partial(Histogram, namespace=PREFIX, registry=self._unlabelled)
         about = "Commands settled, by type and ending."
-        self._commands = self._counter("commands", about, type=[*types, UNKNOWN], ending=ENDINGS)
+        self._commands = counter("commands", about, type=[*types, UNKNOWN], ending=ENDINGS)
         about = "Commands by type, version and sender."
-        self.senders = self._counter("commands_by_sender", about, type=(), version=(), sender=())
+        self.senders = counter("commands_by_sender", about, type=(), version=(), sender=())
         self.batches = histogram("batch_seconds", "Time from a batch taken to its ack.")
         about = "Commands settled by a batch."
         self.batch_commands = histogram("batch_commands", about, buckets=_BATCH)
-        about = "Time from a command's publishing to its commit."
-        self.ages = CountedHistogram(f"{PREFIX}_command_age_seconds", about, _AGES)
+        self.ages = CommandAges()
         self.add(self.ages)
-        about = "Messages confirmed by the broker."
-        self.published = self._counter("published", about, kind=SENT)
-        self.returned = self._counter("returned", "Messages that no queue wanted.", kind=SENT)
-        about = f"Messages set aside as {UNSENDABLE}."
-        self.unsendable = self._counter("unsendable", about, kind=SENT)
-        about = "Connections to the broker after the first."
-        self.reconnects = Counter("broker_reconnects", about, namespace=PREFIX, registry=ours)
+        self.published = counter("published", "Messages confirmed by the broker.", kind=SENT)
+        self.returned = counter("returned", "Messages that no queue wanted.", kind=SENT)
+        self.unsendable = counter("unsendable", f"Messages set aside as {UNSENDABLE}.", kind=SENT)
+        self.reconnects = counter("broker_reconnects", "Connections to the broker after the first.")
         self.ask_counter("log_lines_dropped", "Lines that could not be written.", dropped)
 
     def _counter(self, name: str, about: str, **labels: Iterable[str]) -> Counter:
         """Return a counter that begins with 0 for each combination of what its labels may be."""
-        result = Counter(name, about, list(labels), namespace=PREFIX, registry=self._ours)
-        for values in product(*labels.values()):
-            result.labels(*values)
-        return result
+        counter = Counter(name, about, list(labels), namespace=PREFIX, registry=self._unlabelled)
+        for values in product(*labels.values()) if labels else ():
+            counter.labels(*values)
+        return counter
 
     def settled(self, type: str | None, ending: str, count: int) -> None:
         """Count commands that ended so; a type that nobody knows is no label of its own."""
@@ -87,10 +86,10 @@ class Metrics(Collector):
 
     def add(self, collector: Collector) -> None:
         """Show what somebody else finds out."""
-        self._ours.register(collector)
+        self._unlabelled.register(collector)
 
     def collect(self) -> Iterator[Metric]:
-        metrics = [*self._ours.collect()]
+        metrics = [*self._unlabelled.collect()]
         for kind, name, about, ask, label in [*self._asked]:
             if (value := ask()) is not None:
                 metrics.append(family(name, about, value, label, kind))
@@ -111,27 +110,22 @@ def family(
     return metric
 
 
-class CountedHistogram(Collector):
-    """Belongs to one thread; another may look."""
+class CommandAges(Collector):
+    """A histogram that takes many of one age at once. One thread counts; another may look."""
 
-    def __init__(self, name: str, about: str, buckets: Sequence[float]) -> None:
-        self._family = partial(HistogramMetricFamily, name, about)
-        self._buckets = buckets
-        self._counts = [0] * (len(buckets) + 1)
+    def __init__(self) -> None:
+        self._counts = [0] * (len(_AGES) + 1)
         self._sum = 0.0
 
     def observe(self, value: float, count: int) -> None:
-        self._counts[bisect_left(self._buckets, value)] += count
+        self._counts[bisect_left(_AGES, value)] += count
         self._sum += value * count
 
     def collect(self) -> Iterator[Metric]:
-        names = [*(str(float(bound)) for bound in self._buckets), "+Inf"]
-        buckets = list(zip(names, map(float, accumulate(self._counts)), strict=True))
-        yield self._family(buckets=buckets, sum_value=self._sum)
-
-
-BACKLOG_DEADLINE = 2.0  # seconds that a question may take: who scrapes gives ten for all of them
-TIMEOUT = 1.0  # seconds to wait for the answer of somebody who asks at the same time
+        bounds = [*(str(float(bound)) for bound in _AGES), "+Inf"]
+        buckets = list(zip(bounds, map(float, accumulate(self._counts)), strict=True))
+        about = "Time from a command's publishing to its commit."
+        yield HistogramMetricFamily(f"{PREFIX}_command_age_seconds", about, buckets, self._sum)
 
 
 @dataclass(eq=False)

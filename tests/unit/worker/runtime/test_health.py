@@ -235,7 +235,7 @@ def test_a_server_that_cannot_accept_does_not_spin(health, monkeypatch):
         raise OSError(24, "Too many open files")
 
     monkeypatch.setattr(module, "sleep", naps.append)
-    monkeypatch.setattr(module.ThreadingTCPServer, "get_request", no_descriptor)
+    monkeypatch.setattr(module.ThreadingHTTPServer, "get_request", no_descriptor)
     with serving(health) as server, connect(server):
         wait_for(lambda: len(naps) > 1, "some tries")
 
