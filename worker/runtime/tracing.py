@@ -5,7 +5,7 @@ this is version 1.45, the part on messaging and RabbitMQ.
 """
 
 import os
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from importlib.metadata import entry_points
 from threading import Thread
@@ -13,9 +13,8 @@ from typing import TYPE_CHECKING, Any
 
 from opentelemetry import trace
 from opentelemetry.context import Context
-from opentelemetry.trace import Link, SpanContext, SpanKind, StatusCode, Tracer
+from opentelemetry.trace import Link, NoOpTracerProvider, SpanContext, SpanKind, StatusCode
 from opentelemetry.trace.propagation.tracecontext import TraceContextTextMapPropagator
-from opentelemetry.util.types import AttributeValue
 
 from worker.runtime.exceptions import SettingsError
 
@@ -29,21 +28,25 @@ _COUNT, _ID = "messaging.batch.message_count", "messaging.message.id"
 _PLACE = "messaging.destination.name"
 MOST_LINKS = 128  # of a span; an SDK drops what is more
 _ODD = frozenset("13579bdf")
+# A span tells only the class of an error: its words may hold what a sender wrote.
+_QUIET = {"record_exception": False, "set_status_on_exception": False}
 _W3C = TraceContextTextMapPropagator()
 LAST_WORDS = 1.0  # seconds at the end for what was not sent yet: a collector may be away
 _EXPORTER, _PROTOCOL = "OTEL_TRACES_EXPORTER", "OTEL_EXPORTER_OTLP_PROTOCOL"
 _OTLP = {"http/protobuf": "otlp_proto_http", "grpc": "otlp_proto_grpc"}
 
 Headers = Mapping[str, Any]
+Attributes = Mapping[str, str | int]
 
 
 class Tracing:
     """Spans of one process; of commands and events only where the sender's context is sampled."""
 
     def __init__(self, provider: "TracerProvider | None" = None) -> None:
+        self.is_on = provider is not None
         self._in_command = False
         self._provider = provider
-        self._tracer = provider.get_tracer("ddd-component", None, SCHEMA) if provider else None
+        self._tracer = (provider or NoOpTracerProvider()).get_tracer("ddd-component", None, SCHEMA)
 
     def finish(self) -> None:
         """Send what is left, and wait a moment for that."""
@@ -52,27 +55,23 @@ class Tracing:
             last.start()
             last.join(LAST_WORDS)
 
-    @property
-    def is_on(self) -> bool:
-        return self._tracer is not None
-
     def batch(self, queue: str, headers: Iterable[Headers]) -> AbstractContextManager[None]:
         """Make a span of a batch of commands that came from this queue, and link their contexts."""
-        if self._tracer is None:
+        if not self.is_on:
             return nullcontext()
         headers = list(headers)
-        about, links = {_COUNT: len(headers)}, _links(headers)
-        return _span(self._tracer, "process", queue, about, Context(), links)
+        about = {_COUNT: len(headers)}
+        return self._span("process", queue, about, context=Context(), links=_links(headers))
 
     @contextmanager
     def command(self, queue: str, headers: Headers, message_id: str | None) -> Iterator[None]:
         """Make a span of one command of a batch, if it is sampled."""
-        if self._tracer is None or not _is_sampled(headers):
+        if not self.is_on or not _is_sampled(headers):
             yield
             return
         about = {_ID: message_id} if message_id else {}
         links = [Link(trace.get_current_span().get_span_context())]
-        with _span(self._tracer, "process", queue, about, _context(headers), links):
+        with self._span("process", queue, about, context=_context(headers), links=links):
             self._in_command = True
             try:
                 yield
@@ -82,51 +81,37 @@ class Tracing:
     def created(self, exchange: str, key: str, message_id: str) -> dict[str, str]:
         """Make a span of a message that is stored; return its context, as headers."""
         headers: dict[str, str] = {}
-        if self._tracer and self._in_command:
+        if self._in_command:
             about = {_PLACE: f"{exchange}:{key}", _ID: message_id}
-            with _span(self._tracer, "create", exchange, about):
+            with self._span("create", exchange, about):
                 _W3C.inject(headers)
         return headers
 
     def sending(self, place: str, headers: Iterable[Headers]) -> AbstractContextManager[None]:
         """Make a span of messages that are sent there, if some of them are sampled."""
-        if self._tracer is None or not (sampled := list(filter(_is_sampled, headers))):
+        if not self.is_on or not (sampled := list(filter(_is_sampled, headers))):
             return nullcontext()
         about, parent = {_COUNT: len(sampled)}, _context(sampled[0])
-        return _span(self._tracer, "send", place, about, parent, _links(sampled))
+        return self._span("send", place, about, context=parent, links=_links(sampled))
 
-
-@contextmanager
-def _span(
-    tracer: Tracer,
-    operation: str,
-    destination: str,
-    about: Mapping[str, AttributeValue],
-    parent: Context | None = None,
-    links: Sequence[Link] = (),
-) -> Iterator[None]:
-    """Make a span. Of an error it tells the class alone: its words may hold what a sender wrote."""
-    attributes = {
-        "messaging.system": "rabbitmq",
-        _PLACE: destination,
-        "messaging.operation.name": operation,
-        "messaging.operation.type": operation,
-        **about,
-    }
-    with tracer.start_as_current_span(
-        f"{operation} {destination}",
-        parent,
-        _KINDS[operation],
-        attributes,
-        links,
-        record_exception=False,
-        set_status_on_exception=False,
-    ) as span:
-        try:
-            yield
-        except Exception as error:
-            span.set_status(StatusCode.ERROR, type(error).__name__)
-            raise
+    @contextmanager
+    def _span(self, operation: str, place: str, about: Attributes, **origin: Any) -> Iterator[None]:
+        """`about`: more attributes. `origin`: the `context` of its parent, and its `links`."""
+        attributes = {
+            "messaging.system": "rabbitmq",
+            _PLACE: place,
+            "messaging.operation.name": operation,
+            "messaging.operation.type": operation,
+            **about,
+        }
+        name, kind = f"{operation} {place}", _KINDS[operation]
+        span = self._tracer.start_span(name, kind=kind, attributes=attributes, **origin)
+        with trace.use_span(span, end_on_exit=True, **_QUIET):
+            try:
+                yield
+            except Exception as error:
+                span.set_status(StatusCode.ERROR, type(error).__name__)
+                raise
 
 
 def _context(headers: Headers) -> Context:
