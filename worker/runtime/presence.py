@@ -60,11 +60,10 @@ class Presence(Thread):
         self._states = states
         self._began: dict[str, float] = {}  # each state of now, by `monotonic`
         self._ended: deque[tuple[str, float, float]] = deque(maxlen=REMEMBERED)
-        self._said_at = monotonic()
         self._error: PersistenceError | None = None  # of the last attempt to say something
         self._who = uuid4(), role, name, socket.gethostname(), os.getpid()
         self._before = monotonic(), 0.0, 0.0
-        self._told = Reasons()
+        self._reasons = Reasons()
         self._over = Event()
         activity.hung, activity.cut_off = self._hung, self._cut_off
 
@@ -139,8 +138,8 @@ class Presence(Thread):
             question()
         except PersistenceError as error:
             self._error = error
-            if self._told.is_new(str(error)):  # the main thread says louder what is in its way
+            if self._reasons.is_new(str(error)):  # the main thread says louder what is in its way
                 log.debug("others cannot see what this process does", error=str(error))
         else:
             self._error = None
-            self._told.clear()
+            self._reasons.clear()

@@ -22,6 +22,7 @@ _HARMFUL = (
 _IN_TEXT = re.compile(f"[\0-\x1f{_HARMFUL}]")
 _IN_LINES = re.compile(f"[\0-\x08\x0b-\x1f{_HARMFUL}]")  # but newline and tab
 _IN_JSON = re.compile(f"[{_HARMFUL}]")  # which has escaped C0 already, but for its own layout
+_UNITS = {"s": "seconds", "m": "minutes", "h": "hours", "d": "days"}
 
 
 def harmless(text: str) -> str:
@@ -103,9 +104,6 @@ def _shown(value: Any, show: Callable[[str], str]) -> Any:
 def _escape(match: re.Match[str]) -> str:
     code = ord(match.group())
     return f"\\x{code:02x}" if code < 0x100 else f"\\u{code:04x}"
-
-
-_UNITS = {"s": "seconds", "m": "minutes", "h": "hours", "d": "days"}
 
 
 class _Time(click.ParamType[Any]):

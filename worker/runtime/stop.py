@@ -9,7 +9,6 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, nullcontext
 from random import uniform
 from time import monotonic, sleep
-from types import FrameType
 from typing import TypeVar
 
 from worker.runtime.exceptions import Stopped
@@ -19,6 +18,7 @@ from worker.runtime.logs import Outage, leave
 T = TypeVar("T")
 Errors = type[Exception] | tuple[type[Exception], ...]  # as `except` takes them
 
+TICK = 1.0  # seconds that a process waits at most without a sign of life
 GRACE = 1.0  # seconds after the drain, to let go in good order
 PR_SET_PDEATHSIG = 1  # Linux, prctl(2): the signal to get when the parent ends
 
@@ -95,7 +95,7 @@ class StopFlag:
         end = self._since + self._drain_timeout if self.holds else max(self._since, self._let_go)
         return monotonic() >= end + grace
 
-    def _on_interrupt(self, number: int, frame: FrameType | None) -> None:
+    def _on_interrupt(self, number: int, _frame: object) -> None:
         if self._interrupted:
             self._at_once()
             leave(128 + number)
@@ -152,9 +152,6 @@ class Patience(Outage, Backoff):
         self.reset()
 
 
-TICK = 1.0  # seconds
-
-
 class Pause:
     """Waits for a process whose one thread has everything to do."""
 
@@ -190,8 +187,7 @@ class Pause:
         then; with one when the time to drain is over.
         """
         self.look()
-        seconds = max(0.0, min(most, TICK))
-        (self._serve or sleep)(seconds)
+        (self._serve or sleep)(max(0.0, min(most, TICK)))
 
     def between(self) -> None:
         """Look and serve, if that was a while ago: between two steps of work that may be slow."""

@@ -10,6 +10,7 @@ import threading
 import traceback
 from collections.abc import Sequence
 from contextlib import suppress
+from dataclasses import dataclass
 from math import inf
 from time import monotonic, sleep
 
@@ -23,6 +24,12 @@ ASLEEP = 3.0  # seconds between two looks that tell of a machine or a process th
 OUTSIDE = 300.0  # seconds of silence while the broker does not have us: connecting may be slow
 AGAIN = 10.0  # seconds of silence while a command is applied that has hung before
 LEEWAY = 5.0  # seconds later, what the thread should have ended is ended without it
+AT_ONCE = 2 * (os.cpu_count() or 1)  # seconds of work that all processors do in two of the clock
+SHORT_LIFE = 10.0  # seconds: a child that dies younger is started again later and later
+# A command that ends whoever takes it does so up to its delivery limit, and others wait behind it.
+LONGEST_PAUSE = 5.0
+LOOK = 0.2  # seconds between two looks at the children
+AT_THE_END = 5.0  # seconds after the time to drain, to end by themselves
 
 
 def patience(heartbeat: int) -> float:
@@ -35,23 +42,20 @@ def patience(heartbeat: int) -> float:
     return max(1.5 * heartbeat, 8.0)
 
 
-AT_ONCE = 2 * (os.cpu_count() or 1)  # seconds of work that all processors do in two of the clock
-
-
+@dataclass(eq=False)
 class Watchdog:
     """A thread that ends the process when its main loop hangs, or when its drain takes too long."""
 
-    def __init__(
-        self, health: Health, stop: StopFlag, limit: float, pulse: int | None = None
-    ) -> None:
-        """`pulse`: the pipe by which our supervisor hears that a thread of ours runs."""
-        self._health = health
-        self._stop = stop
-        self._limit = limit
-        self._pulse = pulse  # where no thread runs, only somebody outside can end us
+    health: Health
+    stop: StopFlag
+    limit: float
+    # The pipe by which our supervisor hears that a thread runs. If none does, it alone can end us.
+    pulse: int | None = None
+
+    def __post_init__(self) -> None:
         self._looked = self._awake_since = monotonic()
-        if pulse is not None:
-            os.set_blocking(pulse, False)
+        if self.pulse is not None:
+            os.set_blocking(self.pulse, False)
 
     def start(self) -> None:
         # The timer ends us where no thread gets a turn: a C function that keeps the interpreter.
@@ -64,32 +68,32 @@ class Watchdog:
     def _look_for_ever(self) -> None:
         while True:
             # Begin the timer anew. It counts what processors do for us: stopped, we are spared.
-            signal.setitimer(signal.ITIMER_PROF, self._limit + LEEWAY + AT_ONCE)
+            signal.setitimer(signal.ITIMER_PROF, self.limit + LEEWAY + AT_ONCE)
             self.look()
             sleep(INTERVAL)
 
     def look(self) -> None:
         """Tell the supervisor that this thread runs. End the process if it is time to."""
-        if self._pulse is not None:
+        if self.pulse is not None:
             with suppress(OSError):  # it has no room where nobody listens
-                os.write(self._pulse, b".")
+                os.write(self.pulse, b".")
         now = monotonic()
         if now - self._looked > ASLEEP:
             self._awake_since = now  # we stood still with all the others: they begin anew
         self._looked = now
-        if self._stop:
-            if self._stop.overdue:
-                if self._stop.holds:
+        activity = self.health.activity
+        if self.stop:
+            if self.stop.overdue:
+                if self.stop.holds:
                     log.warning("stopped in the middle of something; it goes back to the queue")
-                self._health.activity.cut_off()
+                activity.cut_off()
                 leave(0)
             return
-        activity = self._health.activity
         command = activity.command
-        limit = self._limit if self._health.serving else OUTSIDE
+        limit = self.limit if self.health.serving else OUTSIDE
         if command in activity.hanging:
-            limit = min(AGAIN, self._limit)
-        silent = now - max(self._health.ticked, self._awake_since)
+            limit = min(AGAIN, self.limit)
+        silent = now - max(self.health.ticked, self._awake_since)
         if silent > limit:
             log.error(
                 "the main loop hangs: this process ends",
@@ -121,24 +125,16 @@ def show_stacks_on_signals() -> None:
     faulthandler.register(signal.SIGQUIT, file=output, chain=True)
 
 
-SHORT_LIFE = 10.0  # seconds: a child that dies younger is started again later and later
-# A command that ends whoever takes it does so up to its delivery limit, and others wait behind it.
-LONGEST_PAUSE = 5.0
-LOOK = 0.2  # seconds between two looks at the children
-AT_THE_END = 5.0  # seconds after the time to drain, to end by themselves
-
-
+@dataclass(eq=False)
 class Child:
     """One process of ours, started again when it dies, and ended when it is frozen."""
 
-    def __init__(
-        self, name: str, arguments: Sequence[str], environment: dict[str, str], limit: float
-    ) -> None:
-        """`limit`: seconds without a pulse of it after which it will never do anything again."""
-        self.name = name
-        self._arguments = [sys.executable, "-m", "worker", *arguments, "--named", name]
-        self._environment = {**os.environ, **environment}
-        self._limit = limit
+    name: str
+    arguments: Sequence[str]
+    environment: dict[str, str]  # besides our own
+    limit: float  # seconds without a pulse of it after which it will never do anything again
+
+    def __post_init__(self) -> None:
         self._process: subprocess.Popen[bytes] | None = None
         self._pulse, self._end_of_child = os.pipe()
         os.set_blocking(self._pulse, False)
@@ -163,11 +159,12 @@ class Child:
     def _start(self) -> None:
         with suppress(BlockingIOError):
             os.read(self._pulse, 65536)  # what the last process has left, all that a pipe holds
+        options = ["--named", self.name, "--pulse", str(self._end_of_child)]
         try:
             # A group of its own: the terminal's Ctrl-C reaches it through us, once.
             self._process = subprocess.Popen(
-                [*self._arguments, "--pulse", str(self._end_of_child)],
-                env=self._environment,
+                [sys.executable, "-m", "worker", *self.arguments, *options],
+                env=os.environ | self.environment,
                 process_group=0,
                 pass_fds=[self._end_of_child],
             )
@@ -185,7 +182,7 @@ class Child:
         if now - self._looked > ASLEEP:
             self._heard = max(self._heard, now)  # who stopped us may have stopped it, too
         self._looked = now
-        if (silent := now - self._heard) > self._limit:
+        if (silent := now - self._heard) > self.limit:
             log.error("child is frozen", child=self.name, pid=process.pid, silent=round(silent, 1))
             process.send_signal(signal.SIGUSR1)  # where it can, it shows where it is
             sleep(LOOK)

@@ -128,9 +128,9 @@ def test_a_database_that_does_not_answer_holds_up_nobody(database, begin, activi
         before = monotonic()
         activity.hung(COMMAND)
         assert monotonic() - before < 2.5
-        wait_for(lambda: presence._told, "a reason")
+        wait_for(lambda: presence._reasons, "a reason")
     assert {log["log_level"] for log in logs} == {"debug"}
-    wait_for(lambda: not presence._told, "an answer")
+    wait_for(lambda: not presence._reasons, "an answer")
 
 
 def test_who_ends_a_process_does_not_wait_for_long(begin, activity, monkeypatch):
