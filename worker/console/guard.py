@@ -2,7 +2,9 @@
 
 import re
 from collections.abc import Collection
+from dataclasses import dataclass
 from functools import partial
+from typing import Any
 from urllib.parse import urlencode
 
 from starlette.datastructures import MutableHeaders
@@ -28,23 +30,22 @@ _HEADERS = {
     "Cross-Origin-Opener-Policy": "same-origin",
     "Cache-Control": "no-store",
 }
+_COOKIE: dict[str, Any] = {"httponly": True, "samesite": "strict"}
 
 
+@dataclass
 class Guard:
     """Refuses requests of other sites and of nobody; says who asks as `request.user`.
 
     `state.ask_again` tells whether they still may: what goes on for long has to ask.
     """
 
-    def __init__(self, app: ASGIApp, open: Collection[str]) -> None:
-        """`open`: the paths for which nobody needs a token, besides /static/."""
-        self._app = app
-        self._open = open
+    app: ASGIApp
+    open_paths: Collection[str]  # for which nobody needs a token, besides /static/
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         if scope["type"] != "http":
-            await self._app(scope, receive, send)
-            return
+            return await self.app(scope, receive, send)
         prefix = ConsoleRequest(scope).app_state.console.path
         if f"{scope['path']}/".startswith(f"{prefix}/"):  # or a proxy cuts it off
             scope = {**scope, "path": scope["path"].removeprefix(prefix) or "/"}
@@ -65,17 +66,17 @@ class Guard:
 
         try:
             _require_ours(request)
-            answer = self._entry(request) or self._app
+            answer = self._entry(request) or self.app
         except Refusal as refusal:
             answer = JSONResponse({"error": str(refusal)}, refusal.status)
-        await answer(scope, receive, guarded)
+        return await answer(scope, receive, guarded)
 
     def _entry(self, request: ConsoleRequest) -> Response | None:
         """Return the way in for who is not in yet; None for who may go on."""
         path: str = request.scope["path"]
-        if path in self._open or path.startswith("/static/"):
+        if path in self.open_paths or path.startswith("/static/"):
             return None
-        wants_page = request.method in SAFE and "text/html" in request.headers.get("accept", "")
+        wants_page = request.method in SAFE and request.wants_html
         if path == "/" and wants_page and "token" in request.query_params:
             return _enter_by_address(request)
         if _authenticate(request):
@@ -120,8 +121,8 @@ def _is_foreign(request: ConsoleRequest) -> bool:
     """Tell whether another site has sent somebody's browser; links to our pages are fine."""
     console, headers = request.app_state.console, request.headers
     site, origin = headers.get("sec-fetch-site", "none"), headers.get("origin")
-    ours = {f"//{headers['host']}", f"//{console.public.netloc}"}
-    is_another = origin is not None and origin.partition(":")[2] not in ours
+    our_origins = {f"//{headers['host']}", f"//{console.public.netloc}"}
+    is_another = origin is not None and origin.partition(":")[2] not in our_origins
     if site == "same-origin" and not console.is_open:
         is_another = False  # the browser knows, even if a proxy has put another host there
     if request.method in SAFE:
@@ -163,51 +164,36 @@ def _enter_by_address(request: ConsoleRequest) -> Response:
 
 
 def _log_refusal(request: ConsoleRequest, status: int) -> None:
-    log.warning(
-        "refused",
-        status=status,
-        method=request.method[:200],
-        path=request.scope["path"][:200],
-        visitor=request.user.name,
-        address=request.address,
-    )
+    asked = {"method": request.method[:200], "path": request.scope["path"][:200]}
+    name = request.user.name
+    log.warning("refused", status=status, **asked, visitor=name, address=request.address)
 
 
-WRONG = "Unknown or expired token."
-
-
-def page(request: ConsoleRequest) -> Response:
-    is_refused = request.field("refused")
-    if request.app_state.users.of_session(request.session_id) and not is_refused:
-        return RedirectResponse(_next(request), 303)
-    return _login(request, WRONG if is_refused else None)
-
-
-def enter(request: ConsoleRequest) -> Response:
-    answer = _enter(request, (request.field("token") or "").strip(), _next(request))
-    return answer or _login(request, WRONG, 403)
-
-
-def _login(request: ConsoleRequest, error: str | None, status: int = 200) -> Response:
+def login(request: ConsoleRequest) -> Response:
+    """Show the form, or take its token; then lead on to what was asked for before."""
+    place = request.field("next") or "/"
+    if not re.fullmatch(r"/(?![/\\]).{,2000}", place, re.DOTALL):
+        place = "/"  # it is on another site, or too long for a login
+    is_refused, status = bool(request.field("refused")), 200
+    if request.method == "POST":
+        if answer := _enter(request, (request.field("token") or "").strip(), place):
+            return answer
+        is_refused, status = True, 403
+    elif request.app_state.users.of_session(request.session_id) and not is_refused:
+        return RedirectResponse(place, 303)
     # A browser that follows a link of another site does not show its session: it shall ask again.
     is_led = request.headers.get("sec-fetch-site") == "cross-site"
-    content = {"error": error}
-    return request.answer("login.html", content, status, next=_next(request), is_led=is_led)
+    content = {"error": "Unknown or expired token." if is_refused else None}
+    return request.answer("login.html", content, status, next=place, is_led=is_led)
 
 
-def _next(request: ConsoleRequest) -> str:
-    """Return what was asked for before the login; none of another site, or too long for a login."""
-    place = request.field("next") or "/"
-    return place if re.fullmatch(r"/(?![/\\]).{,2000}", place, re.DOTALL) else "/"
-
-
-def leave(request: ConsoleRequest) -> Response:
+def logout(request: ConsoleRequest) -> Response:
     users, console = request.app_state.users, request.app_state.console
     if user := users.of_session(request.session_id):
         log.info("logged out", visitor=user.name, address=request.address)
     users.end(request.session_id)
     answer = RedirectResponse("/login", 303)
-    answer.delete_cookie(console.cookie, console.path or "/", httponly=True, samesite="strict")
+    answer.delete_cookie(console.cookie, path=console.path or "/", **_COOKIE)
     return answer
 
 
@@ -222,12 +208,7 @@ def _enter(request: ConsoleRequest, secret: str, place: str) -> Response | None:
     # Another team may see no other page.
     answer = RedirectResponse("/catalogue" if user.roles == {CATALOGUE} else place, 303)
     origin = request.headers.get("origin", "").partition(":")[0]
-    answer.set_cookie(
-        console.cookie,
-        users.begin(secret),
-        path=console.path or "/",
-        httponly=True,
-        samesite="strict",
-        secure="https" in (request.url.scheme, origin, console.public.scheme),
-    )
+    secure = "https" in (request.url.scheme, origin, console.public.scheme)
+    session = users.begin(secret)
+    answer.set_cookie(console.cookie, session, path=console.path or "/", secure=secure, **_COOKIE)
     return answer

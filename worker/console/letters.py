@@ -1,31 +1,38 @@
 """Dead letters and commands that wait: looked at, sent again, ended."""
 
-from collections.abc import Callable
+from asyncio import Semaphore
+from collections.abc import AsyncIterator, Callable, Iterator
 from dataclasses import replace
 from functools import partial
-from itertools import chain
+from itertools import chain, islice
+from threading import Event, Thread
 from typing import Any
 from uuid import UUID
 
 import click
+from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response, StreamingResponse
 
 from domain.messages import CancelCommand
+from persistence.engine.errors import PersistenceError
 from persistence.messages.dead_letters import DeadLetterView, fill_in
 from persistence.operations.commands import Waiting
 from persistence.operations.groups import Selection
 from worker.console.request import NUMBER, ConsoleRequest, wrong_field
+from worker.console.state import Replay
 from worker.console.visitors import BODIES, PURGE, REPLAY, SEND, Refusal
-from worker.operations.actions import chosen
+from worker.operations.actions import Actions, chosen
 from worker.operations.letters import content, corrected, find_letter, hit_by, owner_of, preview
 from worker.operations.sending import described, why_left
-from worker.runtime.exceptions import NotReplayable
+from worker.runtime.exceptions import NotReplayable, Stopped
+from worker.runtime.logs import log
 from worker.runtime.showing import AGO, MOMENT
 
 PAGE = 100
 SAMPLES = 10  # letters on the page of a cause
 MOST = 200  # groups on a page
 READ = 2000  # letters that a preview reads at most
+BATCH = 10  # lines, each of up to a megabyte, of an export that are read in one turn
 
 # What of a letter needs no role bodies.
 OPEN = {"id", "kind", "command_id", "type", "attempts", "body_bytes", "died_at", "group"}
@@ -45,8 +52,8 @@ class Filters:
         options = {name: parse(name, kind) for name, kind in FILTERS.items()}
         ids = tuple(request.parse_all("id", NUMBER))
         self.selection = chosen(request.app_state.reader, ids, **options)
-        self.given = {name: request.field(name) or "" for name in FILTERS}
-        self.fields = [(name, text) for name, text in self.given.items() if text]
+        self.texts = {name: request.field(name) or "" for name in FILTERS}
+        self.fields = [(name, text) for name, text in self.texts.items() if text]
         self.fields += [("id", str(letter_id)) for letter_id in ids]
 
 
@@ -79,7 +86,7 @@ def cause(request: ConsoleRequest) -> Response:
     return request.answer("cause.html", page)
 
 
-def say(request: ConsoleRequest) -> Response:
+def annotate(request: ConsoleRequest) -> Response:
     """Keep a note, an owner, or that the group is on hold, and until when."""
     group_id, fields = request.path_params["id"], dict(request.fields)
     changes: dict[str, Any] = {name: fields[name] for name in ("note", "owner") if name in fields}
@@ -104,7 +111,7 @@ def letters(request: ConsoleRequest) -> Response:
         "count": state.letters.count(filters.selection),
         "more": more,
     }
-    group = state.groups.find(filters.given["group"]) if filters.given["group"] else None
+    group = state.groups.find(filters.texts["group"]) if filters.texts["group"] else None
     group, kinds = group and request.cause(group), state.groups.kinds()
     return request.answer("letters.html", page, filters=filters, group=group, kinds=kinds)
 
@@ -134,24 +141,34 @@ def export(request: ConsoleRequest) -> Response:
     first = next(lines, "")  # what is wrong is told by a status, which is sent before the rest
     request.log_look(letters="those of the export in the audit")
     return StreamingResponse(
-        request.app_state.searches.lines(chain([first], lines)),
+        in_batches(chain([first], lines), request.app_state.search_turns),
         media_type="application/jsonl",
         headers={"Content-Disposition": 'attachment; filename="dead-letters.jsonl"'},
     )
+
+
+async def in_batches(lines: Iterator[str], turns: Semaphore) -> AsyncIterator[str]:
+    """Give lines that are found one after the other, with a turn for each batch of them."""
+    more = True
+    while more:
+        async with turns:
+            batch = await run_in_threadpool(lambda: list(islice(lines, BATCH)))
+        more = len(batch) == BATCH
+        yield "".join(batch)
 
 
 def choice(request: ConsoleRequest) -> Response:
     """Show what a replay would send, and what it would leave; nothing is changed."""
     filters, state = Filters(request), request.app_state
     selection, ids = request.actions().replayable(filters.selection, request.number("up_to"))
-    seen = preview(state.component, state.letters, ids[:READ])
+    outlook = preview(state.component, state.letters, ids[:READ])
     page = {
         "count": len(ids),
         "everything": state.letters.count(selection),
         "up_to": selection.up_to,
         "read": min(len(ids), READ),
-        "readable": seen.readable,
-        "reasons": [(request.outline(reason), count) for reason, count in seen.reasons[:10]],
+        "readable": outlook.readable,
+        "reasons": [(request.outline(reason), count) for reason, count in outlook.reasons[:10]],
     }
     return request.answer("chosen.html", page, filters=filters)
 
@@ -161,13 +178,42 @@ def replay(request: ConsoleRequest) -> Response:
     selection, rate = Filters(request).selection, request.parse("rate", click.FLOAT)
     if rate is not None and not 0.1 <= rate <= 1e6:
         raise wrong_field("rate", "Enter a number from 0.1 to 1,000,000.")
-    state = request.app_state
-    fill_in(state.component.database, state.name)
+    fill_in(request.app_state.component.database, request.app_state.name)
     selection, ids = request.actions().replayable(selection, request.number("up_to"))
     first = request.number("first", least=1)
     _require_letters(request, len(ids), first)
-    ids = ids[:first]
-    number = state.replays.start(request.actor, selection, ids, rate)
+    return _begin_replay(request, selection, ids[:first], rate)
+
+
+def _begin_replay(
+    request: ConsoleRequest, selection: Selection, ids: list[int], rate: float | None
+) -> Response:
+    """Replay in a thread, with a database of its own."""
+    state = request.app_state
+    state.replays = {n: replay for n, replay in state.replays.items() if replay.thread.is_alive()}
+    if len(state.replays) >= 3:
+        raise Refusal(409, "Three replays go on already: wait for one, or stop one.")
+    component, stop = state.compose(), Event()
+
+    def watch(*_: object) -> None:
+        if stop.is_set():
+            raise Stopped
+
+    def run() -> None:
+        with component.database:
+            try:
+                replaying.finish()
+            except PersistenceError as error:  # the operation's row says so, too
+                log.warning("A replay was broken off", error=str(error))
+
+    try:
+        number, replaying = Actions(component, request.actor).replay(selection, ids, watch, rate)
+    except PersistenceError:
+        component.database.dispose()
+        raise
+    thread = Thread(target=run, name="replay", daemon=True)
+    thread.start()
+    state.replays[number] = Replay(thread, stop)
     return request.done(f"/operations/{number}", operation=number, letters=len(ids))
 
 

@@ -11,9 +11,9 @@ from urllib.parse import parse_qsl
 import click
 from jinja2.filters import make_attrgetter
 from starlette.concurrency import run_in_threadpool
-from starlette.requests import Request
+from starlette.requests import Request, empty_receive
 from starlette.responses import RedirectResponse, Response
-from starlette.types import Scope
+from starlette.types import Receive, Scope
 
 from persistence.engine.masking import without_secrets
 from persistence.engine.project import program
@@ -48,16 +48,14 @@ def wrong_field(name: str, sentence: str, status: int = 422) -> Refusal:
 class ConsoleRequest(Request):
     """A request with its user and its fields, whose names may come again."""
 
-    def __init__(self, scope: Scope, sent: Sequence[tuple[str, str]] = ()) -> None:
-        """`sent`: the fields of a form or a JSON body; only a POST has them."""
-        super().__init__(scope)
-        self._sent = sent
+    def __init__(self, scope: Scope, receive: Receive = empty_receive) -> None:
+        super().__init__(scope, receive)
+        self.app_state: AppState = self.app.state.console
+        # Behind a proxy that is not known as one, this is the address of the proxy.
+        self.address = self.client.host if self.client else ""
+        self.wants_json = JSON in self.headers.get("accept", "")
+        self.wants_html = "text/html" in self.headers.get("accept", "")
         self.wrong: dict[str, str] = {}  # fields of the page's filter, and what is wrong with them
-
-    @property
-    def app_state(self) -> AppState:
-        state: AppState = self.app.state.console
-        return state
 
     @property
     def user(self) -> Token:
@@ -69,21 +67,26 @@ class ConsoleRequest(Request):
         return self.user.name or audit.user()
 
     @property
-    def address(self) -> str:
-        """Where the request comes from; behind a proxy that is not known as one, its address."""
-        return self.client.host if self.client else ""
-
-    @property
     def session_id(self) -> str:
         return self.cookies.get(self.app_state.console.cookie, "")
 
-    @property
-    def wants_json(self) -> bool:
-        return JSON in self.headers.get("accept", "")
-
     @cached_property
     def fields(self) -> Sequence[tuple[str, str]]:
-        return self._sent if self.method == "POST" else self.query_params.multi_items()
+        """Those of the address; a POST has only those that `read_fields` finds in its body."""
+        return () if self.method == "POST" else self.query_params.multi_items()
+
+    async def read_fields(self, *, is_open: bool) -> None:
+        """Read a form or a JSON body; `is_open`: the page needs no token. Raises `Refusal`."""
+        body, declared = bytearray(), int(self.headers.get("content-length", 0))
+        if is_open and "transfer-encoding" in self.headers:  # it costs the most to read
+            raise Refusal(411, "Say how long it is, with Content-Length.")
+        async for chunk in self.stream():
+            body += chunk
+            if max(declared, len(body)) > (LOGIN if is_open else LARGEST):
+                raise Refusal(413, "That is too large.")
+        is_json = self.headers.get("content-type", "").partition(";")[0].strip() == JSON
+        read = _json_fields if is_json else _form_fields
+        self.fields = await run_in_threadpool(read, bytes(body), FEW if is_open else MOST)
 
     def field(self, name: str) -> str | None:
         """Return a field; None where it is empty, as a form sends what nobody filled in."""
@@ -214,24 +217,14 @@ class ConsoleRequest(Request):
         return RedirectResponse(place, 303)
 
 
-async def sent_fields(request: Request, roles: Sequence[str]) -> list[tuple[str, str]]:
-    """Return what a form or a program has sent; `roles`: of the page. Raises `Refusal`."""
-    body, length = bytearray(), int(request.headers.get("content-length", 0))
-    if not roles and "transfer-encoding" in request.headers:  # it costs the most to read
-        raise Refusal(411, "Say how long it is, with Content-Length.")
-    async for chunk in request.stream():
-        body += chunk
-        if max(length, len(body)) > (LARGEST if roles else LOGIN):
-            raise Refusal(413, "That is too large.")
-    return await run_in_threadpool(_fields, request, bytes(body), MOST if roles else FEW)
+def _form_fields(body: bytes, most: int) -> list[tuple[str, str]]:
+    try:
+        return parse_qsl(body.decode(), keep_blank_values=True, max_num_fields=most)
+    except ValueError as error:
+        raise Refusal(422, "The form cannot be read.") from error
 
 
-def _fields(request: Request, body: bytes, most: int) -> list[tuple[str, str]]:
-    if request.headers.get("content-type", "").partition(";")[0].strip() != JSON:
-        try:
-            return parse_qsl(body.decode(), keep_blank_values=True, max_num_fields=most)
-        except ValueError as error:
-            raise Refusal(422, "The form cannot be read.") from error
+def _json_fields(body: bytes, most: int) -> list[tuple[str, str]]:
     pairs: list[tuple[str, str]] = []
     for name, value in parse(body).items():
         for one in value if isinstance(value, list) else [value]:
@@ -249,15 +242,12 @@ def with_prefix(path: str, page: str) -> str:
     return re.sub(links, rf"\g<1>{path}/", page) if path else page
 
 
-def lines(value: Any) -> str:
-    return harmless_lines(without_secrets(str(value)))
-
-
-def split_at_own_line(traceback: str) -> tuple[str, str, str]:
+def split_at_own_line(traceback: str) -> list[str]:
     """Return what stands before the last line of the author's code, that line, and the rest."""
     frame = own_frame(traceback)
     line = "\n".join(traceback[frame.start() :].split("\n", 2)[:2]) if frame else ""
-    return traceback.rpartition(line) if line else (traceback, "", "")
+    parts = traceback.rpartition(line) if line else (traceback, "", "")
+    return [harmless_lines(without_secrets(part)) for part in parts]
 
 
 def moment(time: datetime) -> str:
@@ -274,19 +264,7 @@ def ahead(time: datetime) -> str:
     return f"in {length(seconds)}{date}" if seconds >= 1 else "now"
 
 
-_FILTERS = (
-    ago,
-    ahead,
-    at_work,
-    counted,
-    holders,
-    json_text,
-    lines,
-    moment,
-    pretty,
-    shown,
-    split_at_own_line,
-)
-TEMPLATES = templates_of("worker.console", *_FILTERS)
+_SHARED_FILTERS = at_work, counted, holders, json_text, pretty, shown
+TEMPLATES = templates_of("worker.console", ago, ahead, moment, split_at_own_line, *_SHARED_FILTERS)
 TEMPLATES.filters["span"] = length  # by this name, Jinja has a filter of its own
 TEMPLATES.globals["program"] = program

@@ -25,7 +25,7 @@ from persistence.engine.errors import PersistenceError, StorageUnavailable, TooS
 from persistence.engine.masking import without_secrets
 from schemas.message import Undecodable
 from worker.console import guard, letters, sending, visitors, watching
-from worker.console.request import JSON, ConsoleRequest, sent_fields
+from worker.console.request import JSON, ConsoleRequest
 from worker.console.state import AppState
 from worker.console.visitors import BODIES, PURGE, READ, REPLAY, SEND, ConsoleSettings, Refusal
 from worker.runtime import exceptions
@@ -33,7 +33,23 @@ from worker.runtime.logs import log
 from worker.runtime.showing import json_text
 from worker.settings import Settings
 
-PROXIES = "FORWARDED_ALLOW_IPS"  # uvicorn's: whose word is taken for where a visitor comes from
+PROXIES = "FORWARDED_ALLOW_IPS"  # uvicorn's: whose word is taken for where a user comes from
+QUEUE = 20  # searches that go on or wait
+MOST = 60  # connections at a time that keep us waiting
+LONGEST = 30.0  # seconds that one may do so
+LINES = 100  # of an address and its headers
+STATUS: dict[type[Exception], int] = {
+    ClientDisconnect: 400,  # which nobody hears
+    NotFound: 404,
+    Undecodable: 422,
+    exceptions.NotReplayable: 409,
+    exceptions.Missing: 404,
+    exceptions.Unusable: 422,
+    exceptions.QueueMissing: 503,
+    exceptions.BrokerUnavailable: 503,
+    exceptions.Unsendable: 422,
+    PersistenceError: 503,
+}
 
 
 class Page(NamedTuple):
@@ -54,9 +70,9 @@ class Page(NamedTuple):
 IN_BODIES = ("text", "aggregate")
 # A new page also belongs in the menu of templates/parts.html, and in the table of docs/console.md.
 PAGES = (
-    Page("GET", "/login", (), guard.page),
-    Page("POST", "/login", (), guard.enter),
-    Page("POST", "/logout", (), guard.leave),
+    Page("GET", "/login", (), guard.login),
+    Page("POST", "/login", (), guard.login),
+    Page("POST", "/logout", (), guard.logout),
     Page("GET", "/", (READ,), watching.overview),
     Page("GET", "/doctor", (READ,), watching.doctor, is_slow=True),
     Page("GET", "/processes", (READ,), watching.processes),
@@ -64,7 +80,7 @@ PAGES = (
     Page("GET", "/command", (READ,), watching.command, is_slow=True),
     Page("GET", "/groups", (READ,), letters.groups, IN_BODIES),
     Page("GET", "/groups/{id}", (READ,), letters.cause),
-    Page("POST", "/groups/{id}", (REPLAY,), letters.say),
+    Page("POST", "/groups/{id}", (REPLAY,), letters.annotate),
     Page("GET", "/letters", (READ,), letters.letters, IN_BODIES),
     Page("GET", "/letters/chosen", (READ,), letters.choice, IN_BODIES),
     Page("GET", "/letters/export", (READ, BODIES), letters.export, IN_BODIES),
@@ -90,7 +106,6 @@ PAGES = (
     Page("GET", "/catalogue.json", (visitors.CATALOGUE,), sending.document),
     Page("GET", "/audit", (READ,), watching.audit),
 )
-OPEN = frozenset(page.path for page in PAGES if not page.roles)
 
 
 def make_app(state: AppState) -> Starlette:
@@ -100,14 +115,11 @@ def make_app(state: AppState) -> Starlette:
         yield
         await run_in_threadpool(state.close)
 
-    static = StaticFiles(packages=[("worker.console", "static")])
-    routes = [
-        Mount("/static", static),  # for everybody, too
-        *(Route(page.path, partial(_answer, page), methods=[page.method]) for page in PAGES),
-    ]
+    static = Mount("/static", StaticFiles(packages=[("worker.console", "static")]))
+    routes = [Route(page.path, partial(_answer, page), methods=[page.method]) for page in PAGES]
     app = Starlette(
-        routes=routes,
-        middleware=[Middleware(guard.Guard, open=OPEN)],
+        routes=[static, *routes],
+        middleware=[Middleware(guard.Guard, {page.path for page in PAGES if not page.roles})],
         exception_handlers=dict.fromkeys((Refusal, *STATUS), _refuse),
         lifespan=lifespan,
     )
@@ -116,48 +128,47 @@ def make_app(state: AppState) -> Starlette:
 
 
 async def _answer(page: Page, received: Request) -> Response:
-    request = ConsoleRequest(received.scope)
+    request = ConsoleRequest(received.scope, received.receive)
     request.require(*page.roles)
     if request.method == "POST":
-        request = ConsoleRequest(received.scope, await sent_fields(received, page.roles))
+        await request.read_fields(is_open=not page.roles)
     is_search = any(map(request.field, page.searches))
     request.require(*([BODIES] if is_search else []))
     if not page.roles:  # the thread of the event loop alone knows the sessions
         return page.handler(request)
-    run = request.app_state.searches.run if is_search or page.is_slow else run_in_threadpool
-    return await run(partial(page.handler, request))
+    if is_search or page.is_slow:
+        return await search(request.app_state, partial(page.handler, request))
+    return await run_in_threadpool(page.handler, request)
 
 
-STATUS: dict[type[Exception], int] = {
-    ClientDisconnect: 400,  # which nobody hears
-    NotFound: 404,
-    Undecodable: 422,
-    exceptions.NotReplayable: 409,
-    exceptions.Missing: 404,
-    exceptions.Unusable: 422,
-    exceptions.QueueMissing: 503,
-    exceptions.BrokerUnavailable: 503,
-    exceptions.Unsendable: 422,
-    PersistenceError: 503,
-}
+async def search(state: AppState, answer: Callable[[], Response]) -> Response:
+    """Let a few at a time look into bodies; a search that waits for its turn holds no thread."""
+    if state.searches >= QUEUE:
+        raise Refusal(503, "Too many searches go on: try again soon.")
+    state.searches += 1
+    try:
+        async with state.search_turns:
+            return await run_in_threadpool(answer)
+    finally:
+        state.searches -= 1
 
 
-def _refuse(request: Request, error: Exception) -> Response:
+def _refuse(received: Request, error: Exception) -> Response:
     """Say why something is not done, as a page or as JSON; the error is no bug."""
-    is_away = False
+    request, is_away = ConsoleRequest(received.scope), False
     if isinstance(error, TooSlow):
         error = Refusal(503, "The database takes too long for this: choose less, by kind or time.")
     elif isinstance(error, StorageUnavailable):
-        since = request.app.state.console.samples.away_since
+        since = request.app_state.samples.away_since
         away = f"has been away since {since:%H:%M} UTC" if since else "is away"
         error, is_away = Refusal(503, f"The database {away}: {without_secrets(str(error))}"), True
     elif not isinstance(error, Refusal):
         status = next(STATUS[kind] for kind in type(error).__mro__ if kind in STATUS)
         errors = error.errors if isinstance(error, Undecodable) else None
         error = Refusal(status, without_secrets(str(error)), errors)
-    if "text/html" in request.headers.get("accept", ""):
+    if request.wants_html:
         content = {"error": str(error), "fields": [*error.errors], "is_away": is_away}
-        return ConsoleRequest(request.scope).answer("sorry.html", content, error.status)
+        return request.answer("sorry.html", content, error.status)
     answer = {"error": str(error), **({"errors": error.errors} if error.errors else {})}
     return Response(json_text(answer), error.status, media_type=JSON)
 
@@ -193,11 +204,6 @@ def warn_of(console: ConsoleSettings) -> None:
         log.warning("whoever is on this machine may do everything here: set CONSOLE_TOKEN")
     if not console.is_local:
         log.warning("others come by plain HTTP: put a proxy with TLS before it", host=console.host)
-
-
-MOST = 60  # connections at a time that keep us waiting
-LONGEST = 30.0  # seconds that one may do so
-LINES = 100  # of an address and its headers
 
 
 class Protocol(H11Protocol, BufferedProtocol):

@@ -2,60 +2,56 @@
 
 from asyncio import Semaphore
 from collections import deque
-from collections.abc import AsyncIterator, Callable, Iterator, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime, timedelta
-from functools import cached_property
-from itertools import islice
+from functools import cached_property, partial
 from threading import Event, Lock, Thread
 from time import monotonic
-from typing import Any, TypeVar
+from typing import Any, NamedTuple
 from uuid import UUID
-
-from starlette.concurrency import run_in_threadpool
 
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.engine.masking import without_secrets
 from persistence.engine.project import package, release
 from persistence.operations.commands import SMALL, Waiting
-from persistence.operations.groups import Groups, Selection
+from persistence.operations.groups import Groups
 from persistence.operations.letters import DeadLetterViews
-from persistence.operations.replays import Operation, Operations
+from persistence.operations.replays import Operations
 from persistence.operations.server import DIED, ENDED, Work, look_at_work, past
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import declarations
 from worker.amqp.publisher import tail
 from worker.amqp.topology import Management, see
-from worker.component import Aggregate, Component
+from worker.component import Aggregate
 from worker.composition import compose
-from worker.console.visitors import ConsoleSettings, Refusal, Users
+from worker.console.visitors import ConsoleSettings, Users
 from worker.contract.document import document
 from worker.doctor import database, topology, work
 from worker.doctor.report import BROKER, DATABASE, PROCESSES, TOPOLOGY, WORK, Finding, Report
-from worker.operations.actions import Actions
-from worker.operations.sending import Event as Heard
-from worker.operations.sending import is_of_interest
-from worker.runtime.exceptions import BrokerUnavailable, NotAnswered, Stopped
-from worker.runtime.logs import log
+from worker.operations import sending
+from worker.runtime.exceptions import BrokerUnavailable, NotAnswered
 from worker.runtime.showing import json_text
 from worker.settings import Settings
 
 LEAVE = 5.0  # seconds for a thread to end
-
-T = TypeVar("T")
-
-
-def _connected(settings: Settings) -> Broker:
-    return Broker(settings.amqp_url, f"{settings.component_name} console", settings.heartbeat)
-
-
 PAUSE = 5.0  # seconds between looks
 FRESH = timedelta(seconds=2)  # for who opens the overview, an older look is taken again
 HOUR = int(3600 / PAUSE)
 ASK_AGAIN = 60.0  # seconds without the management API, after it has not answered
 DAILY = 24  # looks of which a day keeps one: two minutes
+KEPT = 50  # events that wait for a page, the latest: nobody reads more at a time
+LISTENERS = 50  # at a time
+CONNECTIONS = 8  # of the database that pages read from
+SLOWEST = 5.0  # seconds that one of their queries may take at most
+SEARCHES = CONNECTIONS // 2  # at a time: so the other pages always have a connection
+SAME_LOOK = 60.0  # seconds within which the same page is no other look
+
+
+def _connected(settings: Settings) -> Broker:
+    return Broker(settings.amqp_url, f"{settings.component_name} console", settings.heartbeat)
 
 
 @dataclass
@@ -130,14 +126,12 @@ class Samples(Thread):
         if is_plotted:
             self.hour.append(sample)
         if not self.day or sample.at - self.day[-1].at >= timedelta(seconds=PAUSE * DAILY):
-            self.day.append(replace(sample, rates=self.mean()))
+            # The day keeps the mean of the latest looks: one alone would miss what came between.
+            latest = list(self.hour)[-DAILY:]
+            endings = {ending for s in latest for ending in s.rates}
+            rates = {e: sum(s.rates.get(e, 0.0) for s in latest) / len(latest) for e in endings}
+            self.day.append(replace(sample, rates=rates))
         self.last = sample
-
-    def mean(self) -> dict[str, float]:
-        """Return the rates of the latest looks together: one alone would miss what came between."""
-        latest = list(self.hour)[-DAILY:]
-        endings = {ending for sample in latest for ending in sample.rates}
-        return {e: sum(s.rates.get(e, 0.0) for s in latest) / len(latest) for e in endings}
 
     def _remember(self, dead: int) -> None:
         """Begin the plots with what the tables know of the time before; `dead`: letters now."""
@@ -157,15 +151,15 @@ class Samples(Thread):
         try:
             ended = past(self._database, name, ENDED, PAUSE, 1)[0]
             report.take(DATABASE, [database.schema(self._database)])
-            seen = look_at_work(self._database, name)
-            report.take(WORK, work.examine(seen, report.queue, groups, self._settings))
-            dead = sum(seen.dead_letters.values())
+            backlog = look_at_work(self._database, name)
+            report.take(WORK, work.examine(backlog, report.queue, groups, self._settings))
+            dead = sum(backlog.dead_letters.values())
             if not self.hour:
                 with suppress(PersistenceError):  # if it is away, the next query tells
                     self._remember(dead)
             sample.oldest_waiting = Waiting(self._database, name).oldest()
             sample.rates = {ending: count / PAUSE for ending, count in ended.items()}
-            sample.work, sample.dead, sample.relay = seen, dead, seen.relay_works
+            sample.work, sample.dead, sample.relay = backlog, dead, backlog.relay_works
         except PersistenceError as error:
             report.take(DATABASE, [database.refused(self._database, error, report.queue)])
             sample.database_error = without_secrets(str(error))
@@ -175,20 +169,20 @@ class Samples(Thread):
         try:
             self._broker = self._broker or _connected(settings)
             self._broker.step()
-            seen = {one.name: see(self._broker, one) for one in declarations(settings)}
+            parts = {one.name: see(self._broker, one) for one in declarations(settings)}
         except BrokerUnavailable as error:
             self._leave_broker()
             report.take(BROKER, [topology.refused(settings, error)])
             sample.broker_error = without_secrets(str(error))
             return
-        for one in seen.values():
-            report.take(TOPOLOGY, work.queues(one, settings))
+        for part in parts.values():
+            report.take(TOPOLOGY, work.queues(part, settings))
         management = self._management if monotonic() >= self._ask_at else None
         try:
-            report.queue = topology.queue_of(seen[settings.command_queue], management)
+            report.queue = topology.queue_of(parts[settings.command_queue], management)
         except NotAnswered:
             self._ask_at = monotonic() + ASK_AGAIN
-            report.queue = topology.queue_of(seen[settings.command_queue], None)
+            report.queue = topology.queue_of(parts[settings.command_queue], None)
         if report.queue:
             sample.queued, sample.consumers, sample.held = report.queue
 
@@ -198,10 +192,6 @@ class Samples(Thread):
             broker.close()
 
 
-KEPT = 50  # events that wait for a page, the latest: nobody reads more at a time
-PAGES = 50  # at a time
-
-
 @dataclass(eq=False)
 class Listener:
     """A page that looks. `missed`: how many events it was too slow for."""
@@ -209,12 +199,12 @@ class Listener:
     types: tuple[str, ...] = ()
     aggregate: UUID | None = None
     correlation: str | None = None
-    events: deque[Heard] = field(default_factory=lambda: deque(maxlen=KEPT))
+    events: deque[sending.Event] = field(default_factory=lambda: deque(maxlen=KEPT))
     missed: int = 0
     trouble: str | None = None
 
-    def hear(self, event: Heard) -> None:
-        if is_of_interest(event, self.types, self.aggregate, self.correlation):
+    def hear(self, event: sending.Event) -> None:
+        if sending.is_of_interest(event, self.types, self.aggregate, self.correlation):
             self.missed += len(self.events) == KEPT
             if len(event.body) > SMALL:
                 event = event._replace(body="null")  # type: ignore[arg-type]  # JSON as text, too
@@ -234,7 +224,7 @@ class Live:
     def join(self, listener: Listener) -> bool:
         """Let a page hear; False if there are too many."""
         with self._lock:
-            if len(self._listeners) >= PAGES or self.closed.is_set():
+            if len(self._listeners) >= LISTENERS or self.closed.is_set():
                 return False
             self._listeners = self._listeners | {listener}
             if self.thread is None:
@@ -271,97 +261,14 @@ class Live:
         for listener in self._listeners:
             listener.trouble = trouble
 
-    def _hear(self, event: Heard) -> None:
+    def _hear(self, event: sending.Event) -> None:
         for listener in self._listeners:
             listener.hear(event)
 
 
-class Replays:
-    """The replays that this console has begun and that still go on."""
-
-    def __init__(self, make: Callable[[], Component]) -> None:
-        self._make = make
-        self._running: dict[int, tuple[Thread, Event]] = {}  # by operation, with what stops it
-
-    def start(
-        self, actor: str, selection: Selection, ids: Sequence[int], rate: float | None
-    ) -> int:
-        """Begin, and return the operation's number."""
-        self._running = {n: one for n, one in self._running.items() if one[0].is_alive()}
-        if len(self._running) >= 3:
-            raise Refusal(409, "Three replays go on already: wait for one, or stop one.")
-        component, stop = self._make(), Event()
-
-        def watch(operation: Operation, quiet: float) -> None:
-            if stop.is_set():
-                raise Stopped
-
-        def run() -> None:
-            with component.database:
-                try:
-                    replaying.finish()
-                except PersistenceError as error:  # the operation's row says so, too
-                    log.warning("A replay was broken off", error=str(error))
-
-        try:
-            number, replaying = Actions(component, actor).replay(selection, ids, watch, rate)
-        except PersistenceError:
-            component.database.dispose()
-            raise
-        thread = Thread(target=run, name="replay", daemon=True)
-        thread.start()
-        self._running[number] = thread, stop
-        return number
-
-    def stop(self, operation_id: int) -> bool:
-        """Ask an operation to stop; False if it does not go on here."""
-        replay = self._running.get(operation_id)
-        if replay is None or not replay[0].is_alive():
-            return False
-        replay[1].set()
-        return True
-
-    def close(self) -> None:
-        until = monotonic() + LEAVE
-        for _, stop in self._running.values():
-            stop.set()
-        for thread, _ in self._running.values():
-            thread.join(max(0, until - monotonic()))
-
-
-CONNECTIONS = 8  # of the database that pages read from
-SLOWEST = 5.0  # seconds that one of their queries may take at most
-SEARCHES = CONNECTIONS // 2  # at a time: so the other pages always have a connection
-SAME_LOOK = 60.0  # seconds within which the same page is no other look
-QUEUE = 20  # searches that go on or wait
-BITE = 10  # lines, each of up to a megabyte, of an export that are read in one turn
-
-
-class Searches:
-    """Lets a few at a time look into bodies; a search that waits for its turn holds no thread."""
-
-    def __init__(self) -> None:
-        self._turns = Semaphore(SEARCHES)
-        self._count = 0
-
-    async def run(self, search: Callable[[], T]) -> T:
-        if self._count >= QUEUE:
-            raise Refusal(503, "Too many searches go on: try again soon.")
-        self._count += 1
-        try:
-            async with self._turns:
-                return await run_in_threadpool(search)
-        finally:
-            self._count -= 1
-
-    async def lines(self, lines: Iterator[str]) -> AsyncIterator[str]:
-        """Give lines that are found one after the other, with a turn for each bite of them."""
-        more = True
-        while more:
-            async with self._turns:
-                bite = await run_in_threadpool(lambda: list(islice(lines, BITE)))
-            more = len(bite) == BITE
-            yield "".join(bite)
+class Replay(NamedTuple):
+    thread: Thread
+    stop: Event
 
 
 class AppState:
@@ -376,7 +283,8 @@ class AppState:
         self.settings = settings
         self.console = console
         self.name = settings.component_name
-        self.component = compose(settings, aggregates)
+        self.compose = partial(compose, settings, aggregates)
+        self.component = self.compose()
         self.users = Users(console)
         slowest = min(SLOWEST, settings.database_deadline)
         self.reader = Database(
@@ -386,8 +294,9 @@ class AppState:
         self.groups = Groups(self.reader, self.name)
         self.waiting = Waiting(self.reader, self.name)
         self.operations = Operations(self.reader, self.name)
-        self.searches = Searches()
-        self.replays = Replays(lambda: compose(settings, aggregates))
+        self.search_turns = Semaphore(SEARCHES)
+        self.searches = 0  # that go on, or wait for a turn
+        self.replays: dict[int, Replay] = {}  # that this console has begun, by operation
         self.samples = Samples(settings)
         self.live = Live(settings)
         self._looks: dict[tuple[str, str], float] = {}  # when each user last asked for an address
@@ -410,7 +319,12 @@ class AppState:
 
     def close(self) -> None:
         """End the threads, and close the databases."""
-        for threads in (self.replays, self.samples, self.live):
-            threads.close()
+        until = monotonic() + LEAVE
+        for replay in self.replays.values():
+            replay.stop.set()
+        for replay in self.replays.values():
+            replay.thread.join(max(0, until - monotonic()))
+        self.samples.close()
+        self.live.close()
         self.component.database.dispose()
         self.reader.dispose()

@@ -1,11 +1,9 @@
 """Who may come: by a token, or by the session that a login has begun with one."""
 
 import re
-from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
-from functools import lru_cache
 from hashlib import sha256
 from hmac import compare_digest
 from ipaddress import ip_address
@@ -13,7 +11,7 @@ from pathlib import Path
 from secrets import token_urlsafe
 from stat import S_IROTH
 from time import monotonic
-from urllib.parse import SplitResult, urlsplit
+from urllib.parse import urlsplit
 
 from environs import validate
 
@@ -28,6 +26,12 @@ READ, BODIES, REPLAY, PURGE, SEND = "read", "bodies", "replay", "purge", "send"
 CATALOGUE = "catalogue"  # for other teams, who see nothing else; READ includes it
 ALL = frozenset({READ, BODIES, REPLAY, PURGE, SEND, CATALOGUE})
 LEAST = 16  # characters of a token: nobody guesses so many
+SESSION = 12 * 3600.0  # seconds from a login to the next
+SESSIONS = 1000  # at a time; the oldest go first
+_URL = re.compile(r"(https?://[\w.-]+(:\d+)?(/[\w.~-]+)*/?)?\Z", re.ASCII)
+_NO_URL = "Must be such as https://ops.example/console."
+_SECRET = re.compile(rf"([ -~\xa0-\xff]{{{LEAST},}})?\Z")
+_GOOD = f"at least {LEAST} characters, all of which HTTP headers can carry (Latin-1, best ASCII)"
 
 
 class Refusal(Exception):
@@ -72,7 +76,7 @@ def _token(line: str) -> Token:
     return Token(name, granted | {CATALOGUE} if READ in granted else granted, secret, until)
 
 
-@dataclass(frozen=True, kw_only=True)
+@dataclass(kw_only=True)
 class ConsoleSettings:
     """`tokens`: who may come, besides those of a file; with neither, whoever is on this machine."""
 
@@ -83,28 +87,12 @@ class ConsoleSettings:
     url: str = ""  # where browsers find it behind a proxy
     has_public_catalogue: bool = False  # whoever reaches the console may read it without a token
 
-    @property
-    def public(self) -> SplitResult:
-        return urlsplit(self.url)
-
-    @property
-    def path(self) -> str:
-        """What stands before the path of each page in the browser's address."""
-        return self.public.path.rstrip("/")
-
-    @property
-    def cookie(self) -> str:
-        """A name of this console's own: cookies are shared by all ports of a host."""
-        return f"console-{self.port}"
-
-    @property
-    def is_open(self) -> bool:
-        return not (self.tokens or self.tokens_file)
-
-    @property
-    def is_local(self) -> bool:
-        """Tell whether nobody but who is on this machine can come."""
-        return is_loopback(self.host)
+    def __post_init__(self) -> None:
+        self.is_open = not (self.tokens or self.tokens_file)
+        self.is_local = is_loopback(self.host)  # nobody can come from another machine
+        self.cookie = f"console-{self.port}"  # all ports of a host share their cookies
+        self.public = urlsplit(self.url)
+        self.path = self.public.path.rstrip("/")  # before the path of each page, in the browser
 
     @property
     def address(self) -> str:
@@ -113,17 +101,17 @@ class ConsoleSettings:
         return f"http://{'localhost' if _is(self.host, 'unspecified') else host}:{self.port}"
 
 
+@naming_variables()
 def read_console_settings() -> ConsoleSettings:
     """Return the settings, or raise `SettingsError` with one line that names the variable."""
     env = Environment()
-    with naming_variables():
-        host = env.str("CONSOLE_HOST", "127.0.0.1")
-        port = env.int("CONSOLE_PORT", 8088, validate=validate.Range(1, 65535))
-        good = validate.Regexp(_SECRET, error=f"Must have {_GOOD}.")
-        token = env.str("CONSOLE_TOKEN", "", validate=good)
-        path = env.str("CONSOLE_TOKENS_FILE", "")
-        url = env.str("CONSOLE_URL", "", validate=validate.Regexp(_URL, error=_NO_URL))
-        public = env.bool("CONSOLE_PUBLIC_CATALOGUE", False)
+    host = env.str("CONSOLE_HOST", "127.0.0.1")
+    port = env.int("CONSOLE_PORT", 8088, validate=validate.Range(1, 65535))
+    good = validate.Regexp(_SECRET, error=f"Must have {_GOOD}.")
+    token = env.str("CONSOLE_TOKEN", "", validate=good)
+    path = env.str("CONSOLE_TOKENS_FILE", "")
+    url = env.str("CONSOLE_URL", "", validate=validate.Regexp(_URL, error=_NO_URL))
+    public = env.bool("CONSOLE_PUBLIC_CATALOGUE", False)
     if path:
         tokens_of(path)
     tokens = (Token("console", ALL, token),) if token else ()
@@ -136,12 +124,6 @@ def read_console_settings() -> ConsoleSettings:
             " set CONSOLE_TOKEN or CONSOLE_TOKENS_FILE."
         )
     return settings
-
-
-_URL = re.compile(r"(https?://[\w.-]+(:\d+)?(/[\w.~-]+)*/?)?\Z", re.ASCII)
-_NO_URL = "Must be such as https://ops.example/console."
-_SECRET = re.compile(rf"([ -~\xa0-\xff]{{{LEAST},}})?\Z")
-_GOOD = f"at least {LEAST} characters, all of which HTTP headers can carry (Latin-1, best ASCII)"
 
 
 def is_loopback(host: str) -> bool:
@@ -182,12 +164,6 @@ def tokens_of(path: str) -> tuple[Token, ...]:
     return tuple(tokens)
 
 
-SESSION = 12 * 3600.0  # seconds from a login to the next
-SESSIONS = 1000  # at a time; the oldest go first
-
-Ask = Callable[[], Token | None]
-
-
 class Users:
     """The tokens as they are now, and the sessions.
 
@@ -196,7 +172,8 @@ class Users:
 
     def __init__(self, settings: ConsoleSettings) -> None:
         self._settings = settings
-        self._read = lru_cache(maxsize=1)(_read)  # again whenever the file has changed
+        self._file_version: tuple[int, ...] | None = None
+        self._file_tokens: tuple[Token, ...] = ()
         self._tokens()
         # Until when each goes on, and the token that began it: its roles and end are the session's.
         self._sessions: dict[str, tuple[float, str]] = {}
@@ -211,6 +188,7 @@ class Users:
         return user
 
     def _tokens(self) -> tuple[Token, ...]:
+        """Read the file again if it has changed. While it is of no use, it lets nobody in."""
         path = self._settings.tokens_file
         if not path:
             return self._settings.tokens
@@ -218,7 +196,17 @@ class Users:
         with suppress(OSError):  # reading it tells why, once
             stat = Path(path).stat()
             version = stat.st_ino, stat.st_ctime_ns, stat.st_size, stat.st_mode
-        return self._settings.tokens + self._read(path, version)
+        if version != self._file_version:
+            try:
+                self._file_tokens = tokens_of(path)
+                log.info("the tokens were read", file=path, tokens=len(self._file_tokens))
+            except SettingsError as error:
+                self._file_tokens = ()
+                log.error("nobody of the tokens' file may come in", error=str(error))
+            self._file_version = version
+            if version and version[-1] & S_IROTH:
+                log.warning("others on this machine may read the tokens", file=path)
+        return self._settings.tokens + self._file_tokens
 
     def of_session(self, session: str) -> Token | None:
         """Return who has logged in; where nobody needs a token, whoever comes."""
@@ -246,16 +234,3 @@ class Users:
 def _lasting(secret: str) -> str:
     """Return the id of a session that is valid as long as its token."""
     return sha256(f"session of {secret}".encode()).hexdigest()
-
-
-def _read(path: str, version: tuple[int, ...]) -> tuple[Token, ...]:
-    """Return the tokens of this version of a file; while it is of no use, it lets nobody in."""
-    tokens: tuple[Token, ...] = ()
-    try:
-        tokens = tokens_of(path)
-        log.info("the tokens were read", file=path, tokens=len(tokens))
-    except SettingsError as error:
-        log.error("nobody of the tokens' file may come in", error=str(error))
-    if version and version[-1] & S_IROTH:
-        log.warning("others on this machine may read the tokens", file=path)
-    return tokens

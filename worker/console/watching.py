@@ -2,7 +2,7 @@
 
 import json
 from asyncio import sleep
-from collections.abc import AsyncIterator, Sequence
+from collections.abc import AsyncIterator, Callable, Sequence
 from contextlib import suppress
 from dataclasses import fields, replace
 from datetime import UTC, datetime
@@ -23,15 +23,18 @@ from persistence.operations.replays import RUNNING, Operation, Operations, settl
 from schemas.codec import uuid_or_none
 from worker.console.request import ConsoleRequest, wrong_field
 from worker.console.state import HOUR, Listener, Live, Sample
-from worker.console.visitors import BODIES, READ, REPLAY, Ask, Refusal
+from worker.console.visitors import BODIES, READ, REPLAY, Refusal, Token
 from worker.doctor import examine
 from worker.doctor.report import PROCESSES
 from worker.operations import history, sending
 from worker.runtime.showing import PAST, json_text, length, time_before
 
+PAGE = 50  # operations, or entries of the audit
 SILENT = 60.0  # seconds without a look, after which nothing is known any more
-Values = Sequence[float | None]
 ENDINGS = "applied", "rejected", "failed", "retrying"
+
+Values = Sequence[float | None]
+Ask = Callable[[], Token | None]
 
 
 def _findings(request: ConsoleRequest) -> list[dict[str, Any]]:
@@ -51,18 +54,18 @@ def overview(request: ConsoleRequest) -> Response:
     if span not in ("hour", "day"):
         raise Refusal(422, "The span is hour or day.")
     samples.renew()
-    chosen = list(samples.hour if span == "hour" else samples.day)
+    plotted = list(samples.hour if span == "hour" else samples.day)
     page = {
         "now": samples.last and _known(request, samples.last),
         "findings": _findings(request),
-        "samples": [_known(request, one) for one in chosen] if request.field("span") else None,
+        "samples": [_known(request, s) for s in plotted] if request.field("span") else None,
     }
-    return request.answer("overview.html", page, plots=_plots(chosen), span=span, places=HOUR)
+    return request.answer("overview.html", page, plots=_plots(plotted), span=span, places=HOUR)
 
 
 def processes(request: ConsoleRequest) -> Response:
-    known = known_processes(request.app_state.reader, request.app_state.name)
-    return request.answer("processes.html", {"processes": [*map(history.describe_process, known)]})
+    rows = known_processes(request.app_state.reader, request.app_state.name)
+    return request.answer("processes.html", {"processes": [*map(history.describe_process, rows)]})
 
 
 def handover(request: ConsoleRequest) -> Response:
@@ -95,16 +98,15 @@ def _known(request: ConsoleRequest, sample: Sample) -> Sample:
 
 def _plots(samples: list[Sample]) -> list[dict[str, Any]]:
     """Return each plot with its lines by their kind, and the value at its top."""
-    seen = [(s, s.work) for s in samples]  # of the time before the first look there is no work
     plots: dict[str, dict[str, Values]] = {
         "Commands a second": {
             ending: [None if s.database_error else s.rates.get(ending, 0.0) for s in samples]
             for ending in ENDINGS
         },
-        "Messages that wait": {
+        "Messages that wait": {  # of the time before the first look there is no work
             "queued": [None if s.queued is None else s.queued + (s.held or 0) for s in samples],
-            "waiting": [work.retries if work else None for _, work in seen],
-            "outbox": [work.outbox if work else None for _, work in seen],
+            "waiting": [s.work.retries if s.work else None for s in samples],
+            "outbox": [s.work.outbox if s.work else None for s in samples],
         },
         "Dead letters": {"dead": [s.dead for s in samples]},
     }
@@ -130,8 +132,8 @@ def path(values: Values, top: float) -> str:
 
 def events(request: ConsoleRequest) -> Response:
     request.parse_filter("aggregate", click.UUID)
-    given = {name: request.field(name) or "" for name in ("type", "aggregate", "correlation")}
-    return request.answer("events.html", {"given": given})
+    texts = {name: request.field(name) or "" for name in ("type", "aggregate", "correlation")}
+    return request.answer("events.html", {"given": texts})
 
 
 def stream(request: ConsoleRequest) -> Response:
@@ -145,10 +147,10 @@ def stream(request: ConsoleRequest) -> Response:
     if not state.live.join(listener):
         raise Refusal(503, "Too many pages look at events.")
     request.record_look(events=[*listener.types, listener.aggregate or "all"])
-    return EventSourceResponse(_bites(state.live, listener, request.state.ask_again))
+    return EventSourceResponse(_follow(state.live, listener, request.state.ask_again))
 
 
-async def _bites(live: Live, listener: Listener, ask: Ask) -> AsyncIterator[dict[str, str]]:
+async def _follow(live: Live, listener: Listener, ask: Ask) -> AsyncIterator[dict[str, str]]:
     """Give news as long as the user may read them: `ask` tells who that is by now."""
     try:
         while not live.closed.is_set() and (user := ask()) and READ in user.roles:
@@ -171,12 +173,9 @@ def _news(listener: Listener, *, bodies: bool) -> dict[str, Any]:
 
 def without_body(event: dict[str, Any]) -> dict[str, Any]:
     """Return what is known of an event but for what senders may have written."""
-    known = ("aggregate-type", "aggregate-id", "aggregate-version", "causation-id")
-    headers = {n: v for n, v in event["headers"].items() if n in known}
+    open_headers = "aggregate-type", "aggregate-id", "aggregate-version", "causation-id"
+    headers = {name: value for name, value in event["headers"].items() if name in open_headers}
     return event | {"body": None, "correlation_id": None, "headers": headers}
-
-
-PAGE = 50
 
 
 def operations(request: ConsoleRequest) -> Response:
@@ -191,15 +190,11 @@ def operations(request: ConsoleRequest) -> Response:
 def operation(request: ConsoleRequest) -> Response:
     state, operation_id = request.app_state, request.id()
     settle_all(state.component.database, state.name)
-    for row in state.operations.latest(1, operation_id + 1):
-        if row.id == operation_id:
-            page = {
-                "operation": _without_bodies(request, row),
-                "goes_on": row.state == RUNNING,
-                "may": {"replay": request.may(REPLAY)},
-            }
-            return request.answer("operation.html", page)
-    raise Refusal(404, f"There is no operation {operation_id}.")
+    rows = state.operations.latest(1, operation_id + 1)
+    if not rows or rows[0].id != operation_id:
+        raise Refusal(404, f"There is no operation {operation_id}.")
+    page = {"operation": _without_bodies(request, rows[0]), "goes_on": rows[0].state == RUNNING}
+    return request.answer("operation.html", page | {"may": {"replay": request.may(REPLAY)}})
 
 
 def snapshot(request: ConsoleRequest) -> Response:
@@ -212,22 +207,21 @@ def snapshot(request: ConsoleRequest) -> Response:
 
 def stop(request: ConsoleRequest) -> Response:
     """Have an operation send no more; what was sent stays sent."""
-    request.actions().record("dead replay stop", operation=request.id())
-    state = request.app_state
-    snapshots = Operations(state.component.database, state.name)
-    if not (state.replays.stop(request.id()) or snapshots.stop(request.id())):
+    state, number = request.app_state, request.id()
+    request.actions().record("dead replay stop", operation=number)
+    if (replay := state.replays.get(number)) and replay.thread.is_alive():
+        replay.stop.set()
+    elif not Operations(state.component.database, state.name).stop(number):  # a snapshot
         raise Refusal(409, "It does not go on here; who has begun it elsewhere can stop it.")
-    return request.done(f"/operations/{request.id()}", stopped=request.id())
+    return request.done(f"/operations/{number}", stopped=number)
 
 
 def audit(request: ConsoleRequest) -> Response:
     state = request.app_state
     since = request.parse_filter("since", PAST)
     since = since and time_before(state.reader.now(), since)
-    chosen = AuditEntries(
-        state.reader, state.name, request.field("by"), request.field("action"), since
-    )
-    rows, more = request.page(chosen.newest, PAGE)
+    filters = request.field("by"), request.field("action"), since
+    rows, more = request.page(AuditEntries(state.reader, state.name, *filters).newest, PAGE)
     entries = [replace(row, parameters=_shown(request, row.parameters)) for row in rows]
     return request.answer("audit.html", {"entries": entries, "more": more})
 

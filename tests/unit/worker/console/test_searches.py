@@ -15,7 +15,9 @@ from persistence.engine.database import Database
 from tests.support.component import settings
 from tests.support.console import bury, console, console_of, serving, wrong
 from tests.support.waiting import wait_for
-from worker.console.state import BITE, QUEUE, SLOWEST, Searches
+from worker.console.letters import BATCH, in_batches
+from worker.console.server import QUEUE, search
+from worker.console.state import SLOWEST
 from worker.console.visitors import Refusal
 
 
@@ -49,8 +51,8 @@ def test_other_pages_are_answered_while_searches_wait(postgresql: Database, monk
             wait_for(lambda: waiting(postgresql) > 0, "a search")
             for page in ("/audit", "/events", "/operations/1"):
                 assert httpx.get(f"{address}{page}", timeout=20).status_code in (200, 404)
-            assert not any(search.done() for search in asked)
-        assert {search.result().status_code for search in asked} == {200}
+            assert not any(request.done() for request in asked)
+        assert {request.result().status_code for request in asked} == {200}
 
 
 @pytest.mark.server
@@ -62,28 +64,28 @@ def test_a_search_that_takes_too_long_is_told_how_to_be_faster(postgresql: Datab
 
 
 def test_one_too_many_is_told_so_at_once():
-    release = Event()
+    release, state = Event(), console_of(settings())
 
-    def search() -> bool:
+    def answer() -> bool:
         return release.wait(20)
 
     async def ask() -> None:
-        searches = Searches()
-        begun = [asyncio.create_task(searches.run(search)) for _ in range(QUEUE)]
+        begun = [asyncio.create_task(search(state, answer)) for _ in range(QUEUE)]
         await asyncio.sleep(0)
         with pytest.raises(Refusal, match="Too many searches"):
-            await searches.run(search)
+            await search(state, answer)
         release.set()
         assert all(await asyncio.gather(*begun))
 
     asyncio.run(ask())
+    state.close()
 
 
-@pytest.mark.parametrize("length", [0, 1, BITE, BITE + 1, 3 * BITE])
-def test_an_export_comes_whole_in_bites(length):
+@pytest.mark.parametrize("length", [0, 1, BATCH, BATCH + 1, 3 * BATCH])
+def test_an_export_comes_whole_in_batches(length):
     async def all_lines() -> str:
         lines = (f"{number}\n" for number in islice(count(), length))
-        return "".join([bite async for bite in Searches().lines(lines)])
+        return "".join([batch async for batch in in_batches(lines, asyncio.Semaphore())])
 
     assert asyncio.run(all_lines()) == "".join(f"{number}\n" for number in range(length))
 

@@ -213,7 +213,7 @@ def test_what_events_show_follows_the_roles_as_they_are_now():
         return Token("ann", roles.pop(0))
 
     async def seen() -> int:
-        return len([news async for news in watching._bites(Live(settings()), listener, ask)])
+        return len([news async for news in watching._follow(Live(settings()), listener, ask)])
 
     assert asyncio.run(seen()) == 2
     assert roles == []

@@ -86,7 +86,9 @@ def test_the_day_keeps_what_came_between_its_looks(database: Database):
     samples = Samples(settings(url))
     rates = [3.0, *[0.0] * (DAILY - 1)]
     samples.hour.extend(Sample(datetime(2000, 1, 1, tzinfo=UTC), {"applied": r}) for r in rates)
-    assert samples.mean() == {"applied": 3.0 / DAILY}
+    samples.look(is_plotted=False)
+    samples._database.dispose()
+    assert samples.day[-1].rates == {"applied": 3.0 / DAILY}
 
 
 def test_a_plot_has_a_gap_where_nothing_was_seen():
