@@ -16,6 +16,10 @@ from persistence.engine.marks import EVER, LowWater, Mark
 from persistence.messages.outbox import EVENT, REPLY, RETRYING, OutgoingMessage, relay_name
 from persistence.tables import inbox, outbox, processes, retries
 
+SILENCE = timedelta(minutes=2)  # without news of an operation, after which its process has ended
+LONG = timedelta(seconds=60)
+CLOCKS_APART = timedelta(hours=1)  # a difference between two clocks that shows that one is wrong
+
 
 class OutboxRow(NamedTuple):
     id: int
@@ -36,6 +40,8 @@ OLDEST = {
     REPLY: first_rows(outbox, outbox.c.id, outbox.c.reply_to.is_not(None), _ABOVE),
 }
 LOWEST = own(outbox, sa.func.min(outbox.c.id))
+_removal = outbox.delete().where(OneOf(outbox.c.id))
+_message_fields = attrgetter(*OutgoingMessage._fields)
 WRITING = sa.text(
     "SELECT virtualtransaction FROM pg_locks WHERE relation = CAST('outbox' AS regclass)"
     " AND database = (SELECT oid FROM pg_database WHERE datname = current_database())"
@@ -59,8 +65,6 @@ _consumes = (
 )
 # Since when a command has been due that no consumer takes. Those of older releases take none.
 UNTAKEN = own(retries, sa.func.min(retries.c.due_at)).where(~_consumes)
-
-SILENCE = timedelta(minutes=2)  # without news of an operation, after which its process has ended
 
 
 class Ending(NamedTuple):
@@ -91,6 +95,12 @@ FORGETTING = (
 OLD_COMMANDS = Ending((FORGETTING,), lowest=EVER)
 
 
+def all_old_rows(moment: sa.Column[Any]) -> Ending:
+    """Delete all rows of a small table at once whose `moment` is old."""
+    old = moment.table.c.component == sa.bindparam("own"), moment < sa.bindparam("border")
+    return Ending((moment.table.delete().where(*old).returning(moment),), lowest=EVER)
+
+
 def old_ids(table: sa.Table, moment: sa.Column[Any]) -> sa.Select[Any]:
     """Choose the first rows of a component from a mark on, as far as they are old."""
     # Ids rise with the time, or nearly so; thus no more rows are looked at than may go.
@@ -98,12 +108,6 @@ def old_ids(table: sa.Table, moment: sa.Column[Any]) -> sa.Select[Any]:
     query = sa.select(table.c.id, moment.label("moment")).where(*conditions).order_by(table.c.id)
     first = query.limit(sa.bindparam("limit")).subquery()
     return sa.select(first.c.id).where(first.c.moment < sa.bindparam("border"))
-
-
-_removal = outbox.delete().where(OneOf(outbox.c.id))
-_message_fields = attrgetter(*OutgoingMessage._fields)
-LONG = timedelta(seconds=60)
-CLOCKS_APART = timedelta(hours=1)  # a difference between two clocks that shows that one is wrong
 
 
 class Doubt(NamedTuple):
@@ -151,16 +155,15 @@ class RelaySession(LockSession):
 
     def oldest(self, limit: int, kind: str = EVENT) -> Sequence[OutboxRow]:
         """Return the oldest rows of a kind: at most `limit`, and not much above `BITE_BYTES`."""
-        query, mark = OLDEST[kind], self._marks[kind]
+        rows = self._marks[kind].rows(lambda mark: self._rows(OLDEST[kind], limit=limit, mark=mark))
         return [
             OutboxRow(r.id, r.reply_to, r.aggregate_id, OutgoingMessage._make(_message_fields(r)))
-            for r in mark.rows(lambda lowest: self._rows(query, limit=limit, mark=lowest))
+            for r in rows
         ]
 
-    def _rows(self, query: sa.Executable, **parameters: object) -> Sequence[Any]:
-        parameters["component"] = self._component
+    def _rows(self, query: sa.Executable, **values: object) -> Sequence[Any]:
         with self._asking():
-            return self._connection.execute(query, parameters).all()
+            return self._connection.execute(query, {"component": self._component, **values}).all()
 
     def _writers(self) -> set[str]:
         """Return the open transactions that have written to the outbox."""
@@ -234,6 +237,6 @@ def require_relaying(database: Database, component: str) -> None:
             ids = set(connection.scalars(waiting, parameters))
             connection.execute(_removal, {"ids": ids})
             # Another relay may remove them, too; so what counts is whether any is still there.
-            if stay := ids.intersection(connection.scalars(waiting, parameters)):
-                raise Refused(f"{len(stay)} rows of outbox stay where they are deleted.")
+            if remaining := ids.intersection(connection.scalars(waiting, parameters)):
+                raise Refused(f"{len(remaining)} rows of outbox stay where they are deleted.")
         connection.rollback()

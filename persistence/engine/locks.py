@@ -4,11 +4,11 @@ import fcntl
 import os
 from abc import ABC, abstractmethod
 from collections.abc import Iterator
-from contextlib import AbstractContextManager, contextmanager
+from contextlib import contextmanager, suppress
 from hashlib import sha256
 from pathlib import Path
 from time import sleep
-from typing import IO, Any, Self
+from typing import IO, Self
 
 from sqlalchemy import Connection, func, select, text
 
@@ -38,6 +38,10 @@ class Lock(ABC):
         """Take the lock if it is free, and tell whether it was."""
 
     @abstractmethod
+    def is_held(self) -> bool:
+        """Take it for a moment, shared with others who ask: who wants it for himself asks again."""
+
+    @abstractmethod
     def release(self) -> None: ...
 
 
@@ -48,46 +52,21 @@ def lock(database: Database, connection: Connection, name: str) -> Lock:
     """
     if database.is_postgresql:
         return _AdvisoryLock(connection, name)
-    return FileLock(_path(connection, name))
-
-
-def is_held(database: Database, connection: Connection, name: str) -> bool:
-    """Tell whether somebody holds the lock of that name."""
-    # It is taken for a moment, and shared with others who ask: who wants it for himself asks again.
-    if database.is_postgresql:
-        key = _key(connection, name)
-        return not connection.scalar(select(func.pg_try_advisory_xact_lock_shared(key)))
-    path = _path(connection, name)
-    if not path.exists():
-        return False
-    with os.fdopen(os.open(path, os.O_RDONLY | _ITSELF), "rb") as file:
-        try:
-            fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
-        except BlockingIOError:
-            return True
-    return False
-
-
-def _key(connection: Connection, name: str) -> int:
-    """Return the first 8 bytes of the SHA-256 of the name, with the schema if it has another one.
-
-    The locks of PostgreSQL are the whole database's.
-    """
-    schema = connection.scalar(select(func.current_schema()))
-    full_name = name if schema in (None, "public") else f"{schema}.{name}"
-    return int.from_bytes(sha256(full_name.encode()).digest()[:8], signed=True)
-
-
-def _path(connection: Connection, name: str) -> Path:
-    return Path(f"{database_file(connection)}.{name}.lock")
+    return FileLock(Path(f"{database_file(connection)}.{name}.lock"))
 
 
 class _AdvisoryLock(Lock):
-    """Held by a PostgreSQL session."""
+    """Held by a PostgreSQL session. Its key: the first 8 bytes of the SHA-256 of its name."""
 
     def __init__(self, connection: Connection, name: str) -> None:
         self._connection = connection
-        self._key = _key(connection, name)
+        # The locks of PostgreSQL are the whole database's, so another schema is part of the name.
+        schema = connection.scalar(select(func.current_schema()))
+        full_name = name if schema in (None, "public") else f"{schema}.{name}"
+        self._key = int.from_bytes(sha256(full_name.encode()).digest()[:8], signed=True)
+
+    def is_held(self) -> bool:
+        return not self._connection.scalar(select(func.pg_try_advisory_xact_lock_shared(self._key)))
 
     def _take(self) -> bool:
         return bool(self._connection.scalar(select(func.pg_try_advisory_lock(self._key))))
@@ -110,11 +89,13 @@ class FileLock(Lock):
             if os.fstat(file).st_uid == os.geteuid():
                 os.fchmod(file, 0o600)  # earlier releases left it to the umask
             self._file = os.fdopen(file, "ab")
-        try:
-            fcntl.flock(self._file, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
+        return _try_flock(self._file, fcntl.LOCK_EX)
+
+    def is_held(self) -> bool:
+        if not self._path.exists():
             return False
-        return True
+        with os.fdopen(os.open(self._path, os.O_RDONLY | _ITSELF), "rb") as file:
+            return not _try_flock(file, fcntl.LOCK_SH)
 
     def release(self) -> None:
         if self._file is not None:
@@ -122,7 +103,14 @@ class FileLock(Lock):
             self._file = None
 
 
-class LockSession(AbstractContextManager[Any]):
+def _try_flock(file: IO[bytes], mode: int) -> bool:
+    with suppress(BlockingIOError):
+        fcntl.flock(file, mode | fcntl.LOCK_NB)
+        return True
+    return False
+
+
+class LockSession:
     """A database session of its own, without transactions, that holds locks: all end together.
 
     Every method may raise a `PersistenceError`; the session is of no use after that.

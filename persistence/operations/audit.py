@@ -16,28 +16,24 @@ from uuid import UUID
 
 import sqlalchemy as sa
 
+from persistence import tables
 from persistence.columns import metadata
 from persistence.engine.database import Database
 from persistence.engine.errors import driver_errors
 from persistence.operations.letters import pages
 from persistence.operations.texts import FORGOTTEN, Sought
 from persistence.relay import Ending, old_ids
-from persistence.tables import (
-    MACHINERY,
-    PERSONAL,
-    audit,
-    dead_letter_groups,
-    dead_letters,
-    inbox,
-    operations,
-    outbox,
-    removed,
-    retries,
-    senders,
-)
+from persistence.tables import MACHINERY, PERSONAL, audit, inbox
 
 READ = "read"  # the action of somebody who looks at what senders wrote
 PAGE = 100  # rows that are read at a time: each may have a megabyte
+
+# What goes whole. Of commands, ids, digests and states stay in the inbox.
+_CONTENTS = tables.dead_letters, inbox, tables.senders
+_REMARKS = tables.dead_letter_groups, tables.operations, audit  # lose only the texts that say it
+ON_THEIR_WAY = tables.retries, tables.outbox  # wait to be sent, and are deleted then
+_SEARCHED = *ON_THEIR_WAY, *_CONTENTS, *_REMARKS
+
 _old = audit.c.id.in_(old_ids(audit, audit.c.at))
 _of_ending: list[Any] = [sa.bindparam(name) for name in ("own", "since", "border", "limit")]
 # The table lets only go what has lost its action. On PostgreSQL, a function of its owner does that.
@@ -83,11 +79,10 @@ def record(
 
 def user() -> str:
     """Return the name of the operating system's user, whom no variable can rename."""
-    number = os.getuid()
     try:
-        return getpwuid(number).pw_name
+        return getpwuid(os.getuid()).pw_name
     except KeyError:  # as in a container
-        return f"user {number}"
+        return f"user {os.getuid()}"
 
 
 class AuditEntries:
@@ -123,13 +118,6 @@ class AuditEntries:
             yield from (AuditEntry(*row) for row in page)
 
 
-# What goes whole. Of commands, ids, digests and states stay in the inbox.
-_CONTENTS = dead_letters, inbox, senders
-_REMARKS = dead_letter_groups, operations, audit  # lose only the texts that say it
-ON_THEIR_WAY = retries, outbox  # wait to be sent, and are deleted then
-_SEARCHED = *ON_THEIR_WAY, *_CONTENTS, *_REMARKS
-
-
 class Traces:
     """What the tables say of one person, who is known by a text or an id.
 
@@ -144,9 +132,9 @@ class Traces:
         self._component = component
         self._sought = Sought(text)
 
-    def count(self, tables: Iterable[sa.Table] = _SEARCHED) -> Counter[str]:
+    def count(self, searched: Iterable[sa.Table] = _SEARCHED) -> Counter[str]:
         """Return how many rows of these tables say it, by the name of the table."""
-        counts = Counter({table.name: sum(map(len, self._matches(table))) for table in tables})
+        counts = Counter({table.name: sum(map(len, self._matches(table))) for table in searched})
         return +counts  # without zeros
 
     def count_of_aggregates(self) -> Counter[str]:
@@ -154,49 +142,53 @@ class Traces:
         with driver_errors(), self._reader.engine.connect() as connection:
             existing = sa.inspect(connection).get_table_names()
         others = [t for t in metadata.sorted_tables if t not in MACHINERY and t.name in existing]
-        return self.count([*others, removed])
+        return self.count([*others, tables.removed])
 
     def waiting(self) -> list[UUID]:
         """Return the ids of the commands that say it and may wait."""
-        ids = (row.command_id for rows in self._matches(retries) for row in rows)
+        ids = (row.command_id for rows in self._matches(tables.retries) for row in rows)
         return [*dict.fromkeys(UUID(text) for text in ids if text)]
 
     def erase(self) -> None:
         """Take away what says it, but for messages on their way."""
         for table in (*_CONTENTS, *_REMARKS):
-            own = [table.c.component == self._component] if table.c.component.primary_key else []
             for rows in self._matches(table):
                 with driver_errors(), self._database.engine.begin() as connection:
                     for row in rows:  # in the order of their keys, as everybody changes them
-                        this = [*own, *(c == row._mapping[f"key_{c.name}"] for c in _key(table))]
-                        change: sa.Update | sa.Delete = table.delete()
-                        if table is inbox:
-                            change = table.update().values(outcome=sa.null())
-                        elif table in _REMARKS:
-                            change = table.update().values(self._remarks_without(table, row))
-                        if table is audit and self._database.is_postgresql:
-                            masked = self._remarks_without(table, row)["parameters"]
-                            masking = sa.func.audit_masked(row.key_id, sa.cast(masked, sa.JSON))
-                            connection.execute(sa.select(masking))
-                        else:
-                            connection.execute(change.where(*this))
+                        connection.execute(self._erasure(table, row))
+
+    def _erasure(self, table: sa.Table, row: sa.Row[Any]) -> sa.Executable:
+        key = {"key_component": self._component, **row._asdict()}
+        is_row = [column == key[f"key_{column.name}"] for column in table.primary_key]
+        if table is inbox:
+            return table.update().values(outcome=sa.null()).where(*is_row)
+        if table in _CONTENTS:
+            return table.delete().where(*is_row)
+        values = self._remarks_without(table, row)
+        if table is audit and self._database.is_postgresql:
+            masked = sa.cast(values["parameters"], sa.JSON)
+            return sa.select(sa.func.audit_masked(row.key_id, masked))
+        return table.update().values(values).where(*is_row)
 
     def _matches(self, table: sa.Table) -> Iterator[Sequence[sa.Row[Any]]]:
         """Give the rows that say it: what is personal as text or bytes, and behind it the key."""
         personal = [c for c in table.c if c.info == PERSONAL or table not in MACHINERY]
-        key = [column.label(f"key_{column.name}") for column in _key(table)]
+        # The rows of one component differ in the rest of the key.
+        rest = (c for c in table.primary_key if table not in MACHINERY or c.name != "component")
+        key = [column.label(f"key_{column.name}") for column in rest]
         searched = (
             c if isinstance(c.type, sa.LargeBinary) else sa.cast(c, sa.Text).label(c.key)
             for c in personal
         )
         query = sa.select(*searched, *key)
         if table in MACHINERY:
-            own = table.c.component
+            column = table.c.component
             # Where it is no part of the key, an index of it would have the rows sorted each time.
-            query = query.where((own if own.primary_key else own.concat("")) == self._component)
+            owner = column if column.primary_key else column.concat("")
+            query = query.where(owner == self._component)
         if table is inbox:
             query = query.where(inbox.c.outcome.is_not(sa.null()))
-        for rows in pages(self._reader, query, PAGE, *key) if key else self._bites(query):
+        for rows in pages(self._reader, query, PAGE, *key) if key else self._streamed(query):
             if table in _REMARKS:
                 matches = [row for row in rows if self._remarks_without(table, row)]
             else:
@@ -204,11 +196,10 @@ class Traces:
             if matches:
                 yield matches
 
-    def _bites(self, query: sa.Select[Any]) -> Iterator[Sequence[sa.Row[Any]]]:
+    def _streamed(self, query: sa.Select[Any]) -> Iterator[Sequence[sa.Row[Any]]]:
         """Give the rows of a table without a key, of which none says where the next begin."""
         with driver_errors(), self._reader.engine.connect() as connection:
-            some = connection.execution_options(yield_per=PAGE)
-            yield from some.execute(query).partitions()
+            yield from connection.execution_options(yield_per=PAGE).execute(query).partitions()
 
     def _remarks_without(self, table: sa.Table, row: sa.Row[Any]) -> dict[str, Any]:
         """Return new values for the columns that say it.
@@ -222,8 +213,3 @@ class Traces:
                 if (new := self._sought.without(old)) != old:
                     values[column.key] = new
         return values
-
-
-def _key(table: sa.Table) -> list[sa.Column[Any]]:
-    """Return the columns of the key in which the rows of one component differ."""
-    return [c for c in table.primary_key if table not in MACHINERY or c.name != "component"]

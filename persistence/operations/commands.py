@@ -1,41 +1,35 @@
 """Commands as people ask for them: those that wait, and what the tables know of all others."""
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from functools import lru_cache
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from sqlalchemy import ColumnElement, Select, bindparam, case, func, null, or_, select
+from sqlalchemy import Select, Subquery, case, func, null, or_, select
 from sqlalchemy.dialects import postgresql, sqlite
 
 from domain.messages import CommandRejected
 from persistence.engine.bulk import OneOf
 from persistence.engine.database import Database
 from persistence.engine.errors import driver_errors
-from persistence.engine.marks import EVER
+from persistence.messages import retries as waiting
 from persistence.messages.dead_letters import fingerprint
 from persistence.messages.outbox import RETRYING, OutgoingMessage, StoredCommand
-from persistence.messages.retries import (
-    ATTEMPT,
-    DATE,
-    NEVER,
-    awaited,
-    awaits,
-    has_no_date,
-    in_microseconds,
-    unlocked,
-)
 from persistence.operations.groups import EVERY, by_another_index
 from persistence.operations.letters import DeadLetterViews, in_batches, pages
 from persistence.operations.texts import says
-from persistence.relay import Ending
+from persistence.relay import all_old_rows
 from persistence.tables import inbox, outbox, retries, senders
 
 SEARCHED = 20_000  # of the latest commands, or of the events to send: no index leads to them
+BATCH = 1000  # commands moved in one transaction
+ERRORS = 10_000  # the most frequent ones, which are put together to causes
+SMALL = 4096  # bytes of a body that a list reads: it has only to tell whose the command is
 AGGREGATE, CAUSE = "aggregate-id", "causation-id"  # headers that name whose an event is
 _KNOWN = inbox.c.command_id, inbox.c.status, inbox.c.recorded_at, inbox.c.attempt, inbox.c.outcome
+OLD_SENDERS = all_old_rows(senders.c.last_seen)  # at once: a process tells only a few apart
 
 # An event as it was published, and when its command had ended; None: it waits to be sent.
 KnownEvent = tuple[OutgoingMessage, datetime | None]
@@ -55,15 +49,12 @@ class KnownCommand(NamedTuple):
     aggregate_id: str | None = None
 
 
-def _is_event_of(outcome: Any, aggregate: str) -> Any:
-    return outcome[("headers", AGGREGATE)].as_string() == aggregate
-
-
-def _newest_first(columns: Any) -> tuple[Any, ...]:
+def _newest_first(commands: Subquery) -> Select[Any]:
     """Order by time. The commands of one batch have the same, so the version decides there."""
-    headers = (columns.outcome[("headers", name)] for name in ("new-version", "aggregate-version"))
+    c = commands.c
+    headers = (c.outcome[("headers", name)] for name in ("new-version", "aggregate-version"))
     version = func.coalesce(*(header.as_integer() for header in headers), 0)
-    return columns.recorded_at.desc(), version.desc(), columns.status.desc()
+    return select(commands).order_by(c.recorded_at.desc(), version.desc(), c.status.desc())
 
 
 class Commands:
@@ -72,47 +63,33 @@ class Commands:
     def __init__(self, database: Database, component: str) -> None:
         self._database = database
         self._known = select(*_KNOWN).where(inbox.c.component == component)
-        is_own = by_another_index(database.engine.dialect, inbox.c.component) == component
-        self._newest = select(*_KNOWN).where(is_own).order_by(inbox.c.recorded_at.desc())
+        of_component = by_another_index(database.engine.dialect, inbox.c.component) == component
+        self._newest = select(*_KNOWN).where(of_component).order_by(inbox.c.recorded_at.desc())
+        self._searched = self._newest.limit(SEARCHED).subquery()
+        self._aggregate = self._searched.c.outcome[("headers", AGGREGATE)].as_string()
         self._unsent = select(outbox).where(outbox.c.component == component)
 
     def find(self, command_id: UUID) -> KnownCommand | None:
         return next(iter(self._read(self._known.where(inbox.c.command_id == command_id))), None)
 
     def newest(self, limit: int) -> list[KnownCommand]:
-        latest = self._newest.limit(limit).subquery()
-        return self._read(select(latest).order_by(*_newest_first(latest.c)))
-
-    def ended(self, limit: int, aggregate: str) -> list[KnownCommand]:
-        """Return those whose outcome is an event of the aggregate, the newest first.
-
-        This and `naming` search the latest `SEARCHED`.
-        """
-        return self._among_latest(limit, lambda outcome: _is_event_of(outcome, aggregate))
+        return self._read(_newest_first(self._newest.limit(limit).subquery()))
 
     def naming(self, limit: int, text: str, *, is_id: bool) -> list[KnownCommand]:
-        """Return those of an aggregate or a correlation id, whatever their outcome.
+        """Return those of an aggregate or a correlation id among the latest `SEARCHED`.
 
         A text that is no id may also stand anywhere in the outcome, as an order number does.
         """
-
-        def names(outcome: Any) -> ColumnElement[bool]:
-            body = func.lower(outcome["body"].as_string())
-            is_in_body = body.contains(text.lower(), autoescape=True)
-            # Earlier releases name the aggregate only in the reason of a rejection.
-            is_rejection = outcome["type"].as_string() == CommandRejected.__name__
-            return or_(
-                _is_event_of(outcome, text),
-                *(outcome[key].as_string() == text for key in ("aggregate_id", "correlation_id")),
-                is_rejection & is_in_body if is_id else is_in_body,
-            )
-
-        return self._among_latest(limit, names)
-
-    def _among_latest(self, limit: int, condition: Callable[[Any], Any]) -> list[KnownCommand]:
-        latest = self._newest.limit(SEARCHED).subquery()
-        ended = select(latest).where(condition(latest.c.outcome))
-        return self._read(ended.order_by(*_newest_first(latest.c)).limit(limit))
+        outcome = self._searched.c.outcome
+        is_in_body = func.lower(outcome["body"].as_string()).contains(text.lower(), autoescape=True)
+        # Earlier releases name the aggregate only in the reason of a rejection.
+        is_rejection = outcome["type"].as_string() == CommandRejected.__name__
+        is_named = or_(
+            self._aggregate == text,
+            *(outcome[key].as_string() == text for key in ("aggregate_id", "correlation_id")),
+            is_rejection & is_in_body if is_id else is_in_body,
+        )
+        return self._read(_newest_first(self._searched).where(is_named).limit(limit))
 
     def unsent_events(self, header: str, id: UUID, limit: int) -> list[OutgoingMessage]:
         """Return events that the relay has yet to send, the newest first.
@@ -129,8 +106,9 @@ class Commands:
         """Return events of the aggregate, the newest first: unsent, or the first of a command."""
         events = self.unsent_events(AGGREGATE, aggregate_id, limit)
         unsent = {event.message_id: event for event in events}
-        known = ((one.outcome, one.at) for one in self.ended(limit, str(aggregate_id)))
-        sent = [(event, at) for event, at in known if event and event.message_id not in unsent]
+        ended = _newest_first(self._searched).where(self._aggregate == str(aggregate_id))
+        outcomes = ((command.outcome, command.at) for command in self._read(ended.limit(limit)))
+        sent = [(event, at) for event, at in outcomes if event and event.message_id not in unsent]
         return [*((event, None) for event in unsent.values()), *sent][:limit]
 
     def _read(self, query: Any) -> list[KnownCommand]:
@@ -142,9 +120,6 @@ class Commands:
             )
             for id, status, at, attempt, outcome in self._database.read(query)
         ]
-
-
-BATCH = 1000  # commands moved in one transaction
 
 
 class WaitingRow(NamedTuple):
@@ -175,22 +150,15 @@ class WaitingCause(NamedTuple):
     since: datetime  # of the first
 
 
-ERRORS = 10_000  # the most frequent ones, which are put together to causes
-
-why = func.coalesce(retries.c.reason, ATTEMPT)  # older releases write none
-_has_time = retries.c.due_at != NEVER
+why = func.coalesce(retries.c.reason, waiting.ATTEMPT)  # older releases write none
+_has_time = retries.c.due_at != waiting.NEVER
 _ROW = (
     *(retries.c.command_id, retries.c.attempt, why, retries.c.sends),
-    case((_has_time, retries.c.due_at)),
-    *(inbox.c.recorded_at, retries.c.error),
+    *(case((_has_time, retries.c.due_at)), inbox.c.recorded_at, retries.c.error),
 )
-SMALL = 4096  # bytes of a body that a list reads: it has only to tell whose the command is
 _small = case((func.length(retries.c.body) <= SMALL, retries.c.body), else_=b"")
-_CAUSE = (
-    retries.c.properties["type"].as_string().label("type"),
-    why.label("reason"),
-    retries.c.error,
-)
+_type = retries.c.properties["type"].as_string()
+_CAUSE = _type.label("type"), why.label("reason"), retries.c.error
 
 
 @lru_cache(ERRORS)
@@ -213,7 +181,7 @@ class Waiting:
         `skip`: how many that are due before were seen already; `naming`: a text that stands
         in the body, or their correlation id.
         """
-        query = self._chosen()
+        query = self._select(*_ROW, _small, retries.c.properties)
         if naming is not None:
             is_correlated = retries.c.properties["correlation_id"].as_string() == naming
             has_it = says(self.database.engine.dialect, retries.c.body, naming)
@@ -222,19 +190,17 @@ class Waiting:
 
     def oldest(self) -> float | None:
         """Return for how many seconds the one waits that has waited longest, but for a date."""
-        query = self._chosen().where(has_no_date).with_only_columns(func.min(inbox.c.recorded_at))
+        query = self._select(func.min(inbox.c.recorded_at)).where(waiting.has_no_date)
         ((since,),) = self.database.read(query)
         return (self.database.now() - since).total_seconds() if since else None
 
     def count(self) -> int:
-        distinct = func.count(retries.c.command_id.distinct())
-        query = self._chosen().with_only_columns(distinct)
+        query = self._select(func.count(retries.c.command_id.distinct()))
         return int(self.database.read(query)[0][0])
 
     def causes(self) -> list[WaitingCause]:
         """Return why they wait, the most frequent cause first."""
-        columns = retries.c.command_id, inbox.c.recorded_at, *_CAUSE
-        c = self._chosen().with_only_columns(*columns).subquery().c
+        c = self._select(retries.c.command_id, inbox.c.recorded_at, *_CAUSE).subquery().c
         facts, count = (c.type, c.reason, c.error), func.count(c.command_id.distinct())
         query = select(*facts, count, func.min(c.recorded_at)).group_by(*facts)
         causes: dict[str, WaitingCause] = {}
@@ -246,21 +212,20 @@ class Waiting:
         return sorted(causes.values(), key=lambda cause: -cause.commands)
 
     def find(self, command_id: UUID) -> WaitingRow | None:
-        query = self._chosen().where(retries.c.command_id == command_id).limit(1)
-        return next(iter(self._read(query, retries.c.body)), None)
+        query = self._select(*_ROW, retries.c.body, retries.c.properties).limit(1)
+        return next(iter(self._read(query.where(retries.c.command_id == command_id))), None)
 
     def ids(self, cause: str | None = None) -> list[UUID]:
         """Return the ids of all, or of one cause, in the order in which they began to wait."""
-        query = self._chosen().with_only_columns(retries.c.command_id, *_CAUSE)
+        query = self._select(retries.c.command_id, *_CAUSE)
         rows = self.database.read(query.order_by(retries.c.id))
-        return list(
-            dict.fromkeys(id for id, *facts in rows if cause is None or _cause(*facts) == cause)
-        )
+        ids = (id for id, *facts in rows if cause is None or _cause(*facts) == cause)
+        return list(dict.fromkeys(ids))
 
     def bites(self, ids: Sequence[UUID]) -> Iterator[list[UUID]]:
         """Give the ids in their order, so many at a time as memory can hold the commands of."""
-        is_own = retries.c.component == self.component
-        return in_batches(self.database, ids, retries.c.command_id, is_own)
+        of_component = retries.c.component == self.component
+        return in_batches(self.database, ids, retries.c.command_id, of_component)
 
     def move(self, command_ids: Sequence[UUID], to: datetime | None = None) -> set[UUID]:
         """Have them applied then, or at once; return those that were waiting for a time.
@@ -269,12 +234,12 @@ class Waiting:
         at this moment is left alone: it waits no more, or anew.
         """
         of_component = retries.c.component == self.component
-        movable = why.in_((ATTEMPT, DATE)) if to else _has_time
+        movable = why.in_((waiting.ATTEMPT, waiting.DATE)) if to else _has_time
         now = self.database.now()
         then = max(to or now, now)
-        place = case((why == DATE, in_microseconds(then)), else_=retries.c.place)
-        named = OneOf(retries.c.command_id)
-        change = retries.update().where(unlocked(of_component, awaited, named, movable))
+        place = case((why == waiting.DATE, waiting.in_microseconds(then)), else_=retries.c.place)
+        chosen = of_component, waiting.awaited, OneOf(retries.c.command_id), movable
+        change = retries.update().where(waiting.unlocked(*chosen))
         due = change.values(due_at=then, place=place).returning(retries.c.command_id)
         moved: set[UUID] = set()
         for start in range(0, len(command_ids), BATCH):
@@ -283,19 +248,19 @@ class Waiting:
                 moved.update(connection.execute(due, {"ids": ids}).scalars())
         return moved
 
-    def _chosen(self) -> Select[Any]:
-        query = select(*_ROW).join(inbox, awaits).where(retries.c.component == self.component)
+    def _select(self, *columns: Any) -> Select[Any]:
+        query = select(*columns).join_from(retries, inbox, waiting.awaits)
+        query = query.where(retries.c.component == self.component)
         if self.type is not None:
-            query = query.where(retries.c.properties["type"].as_string() == self.type)
+            query = query.where(_type == self.type)
         if self.within is not None:
             query = query.where(inbox.c.recorded_at >= self.database.now() - self.within)
         return query
 
-    def _read(self, query: Select[Any], body: Any = _small) -> list[WaitingRow]:
-        rows = self.database.read(query.add_columns(body, retries.c.properties))
+    def _read(self, query: Select[Any]) -> list[WaitingRow]:
         return [
-            WaitingRow._make((*known, StoredCommand(body, properties)))
-            for *known, body, properties in rows
+            WaitingRow._make((*row, StoredCommand(body, properties)))
+            for *row, body, properties in self.database.read(query)
         ]
 
 
@@ -306,17 +271,10 @@ def sent_again(database: Database, component: str) -> Iterator[Any]:
     """
     of_letters = null().label("kind"), null().label("body_bytes")
     query = select(retries.c.id, retries.c.body, retries.c.properties, *of_letters)
-    own = query.where(retries.c.component == component)
-    for page in pages(database, own, 50, retries.c.id):  # each row may have a megabyte
+    query = query.where(retries.c.component == component)
+    for page in pages(database, query, 50, retries.c.id):  # each row may have a megabyte
         yield from page
     yield from DeadLetterViews(database, component).walk(EVERY)
-
-
-_silent = senders.c.component == bindparam("own"), senders.c.last_seen < bindparam("border")
-# All at once: a process tells only a few apart.
-OLD_SENDERS = Ending(
-    (senders.delete().where(*_silent).returning(senders.c.last_seen),), lowest=EVER
-)
 
 
 class Sender(NamedTuple):
@@ -343,6 +301,6 @@ def add_senders(
 
 def seen_senders(database: Database, component: str) -> Sequence[Any]:
     """Return the rows of a component's senders, by type, version and name."""
-    known = [column for column in senders.c if column.name != "component"]
-    query = select(*known).where(senders.c.component == component)
+    columns = [column for column in senders.c if column.name != "component"]
+    query = select(*columns).where(senders.c.component == component)
     return database.read(query.order_by(*senders.primary_key))

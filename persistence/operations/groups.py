@@ -19,6 +19,34 @@ from persistence.tables import dead_letter_groups, dead_letters
 
 NAMED = 10  # ids that are told, as in the audit, of those that were chosen
 LONGEST = 200  # characters of a text that was searched for
+HOURS = 24  # that the trend looks back
+SAMPLES = 3  # letters of a group that are named, the newest
+
+_c, _group = dead_letters.c, dead_letter_groups.c
+_is_of_group = sa.and_(_c.component == _group.component, _c.fingerprint == _group.fingerprint)
+_hold_lasts = _group.held_until.is_(None) | (_group.held_until > sa.func.current_timestamp())
+is_held = sa.and_(_group.on_hold.is_(True), _hold_lasts)
+_AS_THEY_ARE = "kind", "type", "first_at", "last_at", "note", "owner", "held_until", "held_count"
+_REMARKS = _group.note, _group.owner, is_held.label("on_hold"), _group.held_until, _group.held_count
+
+# What each field asks of a letter.
+_CONDITIONS: dict[str, Callable[[sa.Dialect, Any], sa.ColumnElement[bool]]] = {
+    "ids": lambda _, ids: _c.id.in_(ids),
+    "kind": lambda _, kind: _c.kind == kind,
+    "type": lambda _, type: _c.type == type,
+    "command": lambda _, id: _c.command_id == id,
+    "group": lambda _, group: _c.fingerprint == group,
+    "since": lambda _, since: _c.died_at >= since,
+    "until": lambda _, until: _c.died_at < until,
+    "up_to": lambda _, up_to: _c.id <= up_to,
+    "after": lambda _, after: _c.id > after,
+    "aggregate": lambda dialect, id: sa.or_(  # a command has it in its body, an event beside it
+        says(dialect, _c.body, str(id)), sa.cast(_c.properties, sa.Text).contains(str(id))
+    ),
+    "text": lambda dialect, text: sa.or_(
+        *(says(dialect, column, text) for column in (_c.reason, _c.traceback, _c.body))
+    ),
+}
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -49,9 +77,8 @@ class Selection:
         chosen = [make(dialect, value) for make, value in values if value not in (None, ())]
         awake = [is_awake(component)] if self.but_held else []
         if self.but_held and not self.kind:
-            awake.append(dead_letters.c.kind != CANCELLED)
-        column = dead_letters.c.component
-        owner = column if self.group else by_another_index(dialect, column)
+            awake.append(_c.kind != CANCELLED)
+        owner = _c.component if self.group else by_another_index(dialect, _c.component)
         return [owner == component, *awake, *chosen]
 
     def described(self) -> dict[str, Any]:
@@ -61,50 +88,18 @@ class Selection:
         return {name: value for name, value in values.items() if value not in (None, (), False)}
 
 
+EVERY = Selection()
+
+
 def by_another_index(dialect: sa.Dialect, component: sa.Column[str]) -> sa.ColumnElement[str]:
     """Return the column so that SQLite does not take its index, and sort all that it finds."""
     return component.concat("") if dialect.name == "sqlite" else component
-
-
-EVERY = Selection()
-
-_c, _group = dead_letters.c, dead_letter_groups.c
-_is_of_group = sa.and_(_c.component == _group.component, _c.fingerprint == _group.fingerprint)
-_hold_lasts = _group.held_until.is_(None) | (_group.held_until > sa.func.current_timestamp())
-is_held = sa.and_(_group.on_hold.is_(True), _hold_lasts)
 
 
 def is_awake(component: str | sa.BindParameter[str]) -> sa.ColumnElement[bool]:
     """Tell whether the letter is in no group on hold."""
     held = sa.select(_group.fingerprint).where(_group.component == component, is_held)
     return sa.or_(_c.fingerprint.is_(None), _c.fingerprint.not_in(held))
-
-
-# What each field asks of a letter.
-_CONDITIONS: dict[str, Callable[[sa.Dialect, Any], sa.ColumnElement[bool]]] = {
-    "ids": lambda _, ids: _c.id.in_(ids),
-    "kind": lambda _, kind: _c.kind == kind,
-    "type": lambda _, type: _c.type == type,
-    "command": lambda _, id: _c.command_id == id,
-    "group": lambda _, group: _c.fingerprint == group,
-    "since": lambda _, since: _c.died_at >= since,
-    "until": lambda _, until: _c.died_at < until,
-    "up_to": lambda _, up_to: _c.id <= up_to,
-    "after": lambda _, after: _c.id > after,
-    "aggregate": lambda dialect, id: sa.or_(  # a command has it in its body, an event beside it
-        says(dialect, _c.body, str(id)), sa.cast(_c.properties, sa.Text).contains(str(id))
-    ),
-    "text": lambda dialect, text: sa.or_(
-        *(says(dialect, column, text) for column in (_c.reason, _c.traceback, _c.body))
-    ),
-}
-
-
-HOURS = 24  # that the trend looks back
-SAMPLES = 3  # letters of a group that are named, the newest
-
-_AS_THEY_ARE = "kind", "type", "first_at", "last_at", "note", "owner", "held_until", "held_count"
-_REMARKS = _group.note, _group.owner, is_held.label("on_hold"), _group.held_until, _group.held_count
 
 
 @dataclass(frozen=True)
@@ -159,8 +154,8 @@ class Groups:
         )
         place = sa.func.row_number().over(partition_by=_c.fingerprint, order_by=_c.id.desc())
         first, last = sa.func.min(_c.died_at), sa.func.max(_c.died_at)
-        all_of_it = {"letters": sa.func.count(), "first_at": first, "last_at": last}
-        numbers = (n.over(partition_by=_c.fingerprint).label(name) for name, n in all_of_it.items())
+        of_group = {"letters": sa.func.count(), "first_at": first, "last_at": last}
+        numbers = (n.over(partition_by=_c.fingerprint).label(name) for name, n in of_group.items())
         in_largest = *conditions, _c.fingerprint.in_(largest)
         placed = sa.select(_c.id, place.label("place"), *numbers).where(*in_largest).subquery()
         newest = (
@@ -207,8 +202,8 @@ class Groups:
     def say(self, fingerprint: str, **remarks: Any) -> None:
         """Keep what somebody says of a group: values of its columns; the rest stays."""
         key = {"component": self._component, "fingerprint": fingerprint}
-        is_it = _group.component == self._component, _group.fingerprint == fingerprint
-        if not self._database.write(dead_letter_groups.update().where(*is_it).values(remarks)):
+        has_key = _group.component == self._component, _group.fingerprint == fingerprint
+        if not self._database.write(dead_letter_groups.update().where(*has_key).values(remarks)):
             self._database.write(dead_letter_groups.insert().values(key | remarks))
 
     def _trends(self, condition: sa.ColumnElement[bool]) -> dict[str, list[int]]:

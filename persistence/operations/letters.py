@@ -17,6 +17,7 @@ from persistence.tables import dead_letters
 
 PAGE = 200  # letters read at a time
 BATCH_BYTES = 16 * 2**20  # of their bodies, unless a single one has more
+PURGED_PAGE = 2000  # letters looked at in one transaction of a purge
 _KEYS = 5000  # letters of which only the place in the order is read at a time
 
 _id, _body = dead_letters.c.id, dead_letters.c.body
@@ -140,9 +141,6 @@ def _place(header: object, letter: Any) -> tuple[datetime, int]:
     return letter.died_at, letter.id
 
 
-PURGED_PAGE = 2000  # letters looked at in one transaction of a purge
-
-
 def bites(database: Database, component: str, chosen: Selection) -> Iterator[int]:
     """Remove these letters; give how many went in each transaction.
 
@@ -177,18 +175,16 @@ def import_letters(
         try:
             while batch := list(islice(remaining, 200)):
                 with database.engine.begin() as writing:
-                    stored += sum(_store(writing, component, letter) for letter in batch)
+                    stored += sum(_store_if_new(writing, component, letter) for letter in batch)
                 seen += len(batch)
         finally:
             turn.release()
     return stored, seen
 
 
-def _store(connection: sa.Connection, component: str, letter: DeadLetterView) -> bool:
-    """Store a letter unless it is there."""
+def _store_if_new(connection: sa.Connection, component: str, letter: DeadLetterView) -> bool:
     names = {column.name for column in dead_letters.c} - {"id", "component", "fingerprint"}
-    row = {name: getattr(letter, name) for name in names} | words(letter)
-    row["component"] = component
+    row = {name: getattr(letter, name) for name in names} | words(letter) | {"component": component}
     identity = "component", "died_at", "kind", "command_id", "body"
     same = sa.select(_id).where(*(dead_letters.c[name] == row[name] for name in identity)).limit(1)
     if connection.execute(same).first():

@@ -13,13 +13,12 @@ from time import time
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from sqlalchemy import bindparam, select
 from sqlalchemy.dialects import postgresql, sqlite
 
+from persistence.engine.bulk import own
 from persistence.engine.database import Database
 from persistence.engine.errors import driver_errors
-from persistence.engine.marks import EVER
-from persistence.relay import Ending
+from persistence.relay import all_old_rows
 from persistence.tables import processes as table
 
 ROLES = CONSUMER, RELAY = "consumer", "relay"
@@ -35,10 +34,7 @@ SILENCE = 30.0  # seconds without a sign, after which a process has gone without
 LATELY = 3600.0  # seconds for which one that has gone is worth a word
 HUNG = timedelta(days=1)  # for which it is known that a command has hung
 KEPT = 7.0  # days
-
-_own = table.c.component == bindparam("own")
-_old = _own, table.c.seen_at < bindparam("border")
-OLD_PROCESSES = Ending((table.delete().where(*_old).returning(table.c.seen_at),), lowest=EVER)
+OLD_PROCESSES = all_old_rows(table.c.seen_at)
 
 
 class Span(NamedTuple):
@@ -108,7 +104,7 @@ def say(database: Database, component: str, sign: Sign) -> None:
     """Say that a process lives, and what it does."""
     if sign.command and not database.is_postgresql:
         note = json.dumps([str(sign.id), str(sign.command), sign.spans, sign.held])
-        _write(_file(database, component, "stuck"), note, "w")
+        _write(_file(database, component, "stuck"), note, os.O_TRUNC)
     now = database.now()
     insert = (postgresql if database.is_postgresql else sqlite).insert(table)
     news = vars(sign) | {"spans": [*map(list, sign.spans)], "seen_at": now}
@@ -126,7 +122,7 @@ def end_term(database: Database, component: str) -> None:
 def note_hung(database: Database, component: str, id: UUID, command_id: UUID) -> None:
     """Note whose handler hangs in a process that is being ended."""
     if not database.is_postgresql:
-        _write(_file(database, component, "hung"), f"{command_id}\n", "a")
+        _write(_file(database, component, "hung"), f"{command_id}\n", os.O_APPEND)
         return
     news = {"hung_command": command_id, "seen_at": database.now()}
     database.write(table.update().where(table.c.id == id).values(news))
@@ -140,17 +136,17 @@ def hung_commands(database: Database, component: str) -> set[UUID]:
             is_new = file.exists() and time() - file.stat().st_mtime < HUNG.total_seconds()
             return set(map(UUID, file.read_text().split())) if is_new else set()
     lately = table.c.seen_at > database.now() - HUNG
-    query = select(table.c.hung_command).where(_own, table.c.hung_command.is_not(None), lately)
-    return {row.hung_command for row in database.read(query, {"own": component})}
+    query = own(table, table.c.hung_command).where(table.c.hung_command.is_not(None), lately)
+    return {row.hung_command for row in database.read(query, {"component": component})}
 
 
 def processes(database: Database, component: str, within: float = LATELY) -> list[Process]:
     """Return who gave a sign within so many seconds, by role and name."""
     now = database.now()
-    known = [column for column in table.c if column.name != "component"]
-    query = select(*known).where(_own, table.c.seen_at > now - timedelta(seconds=within))
+    columns = [column for column in table.c if column.name != "component"]
+    query = own(table, *columns).where(table.c.seen_at > now - timedelta(seconds=within))
     ordered = query.order_by(table.c.role, table.c.name, table.c.began_at)
-    rows = {row.id: row._asdict() for row in database.read(ordered, {"own": component})}
+    rows = {row.id: row._asdict() for row in database.read(ordered, {"component": component})}
     if not database.is_postgresql:
         with suppress(OSError, ValueError, KeyError):  # nobody is stuck, or it is being written
             _add_stuck(rows, _file(database, component, "stuck"))
@@ -171,11 +167,9 @@ def _file(database: Database, component: str, kind: str) -> Path:
     return Path(f"{database.url.database}.{component}.{kind}")
 
 
-def _write(path: Path, text: str, mode: str) -> None:
-    def opener(path: str, flags: int) -> int:
-        return os.open(path, flags | os.O_NOFOLLOW | os.O_NONBLOCK, 0o600)
-
-    with driver_errors(), open(path, mode, opener=opener) as file:
+def _write(path: Path, text: str, mode: int) -> None:
+    flags = mode | os.O_WRONLY | os.O_CREAT | os.O_NOFOLLOW | os.O_NONBLOCK
+    with driver_errors(), os.fdopen(os.open(path, flags, 0o600), "w") as file:
         file.write(text)
 
 

@@ -24,7 +24,7 @@ CANCELLED: Final = "cancelled"  # somebody wanted no more
 BROKEN_OFF: Final = "broken off"  # its process has ended, nobody knows how
 NO_MORE = "Somebody wanted no more."
 
-_sent = operation_commands.c
+_sent, _letter = operation_commands.c, dead_letters.c
 _IS_SENDING = operations.c.snapshot.is_not(None), operations.c.state == RUNNING  # a snapshot
 
 # Somebody may still work on what was seen lately, however short the time for which it is kept.
@@ -48,21 +48,38 @@ _replaying = exists().where(
     operations.c.snapshot.is_(None),
     operations.c.seen_at > bindparam("lately"),
 )
-_died_at = dead_letters.c.died_at
 _dead = (
-    select(dead_letters.c.id)
+    select(_letter.id)
     # Not the index of the component's groups: by that, all letters would be sorted each time.
-    .where(dead_letters.c.component.concat("") == bindparam("own"), ~_replaying)
-    .where(_died_at >= bindparam("since"), _died_at < bindparam("border"))
-    .order_by(_died_at)
+    .where(_letter.component.concat("") == bindparam("own"), ~_replaying)
+    .where(_letter.died_at >= bindparam("since"), _letter.died_at < bindparam("border"))
+    .order_by(_letter.died_at)
     .limit(bindparam("limit"))
     .with_for_update(skip_locked=True)
     .cte("dead")
 )
 OLD_LETTERS = Ending(
-    (dead_letters.delete().where(dead_letters.c.id.in_(select(_dead.c.id))).returning(_died_at),),
+    (dead_letters.delete().where(_letter.id.in_(select(_dead.c.id))).returning(_letter.died_at),),
     lowest=EVER,
     limit=100,  # each may have a megabyte
+)
+
+# The fingerprint of the newest letter that a command has left tells why it failed again.
+_failure = (
+    select(_letter.fingerprint)
+    .where(_letter.component == bindparam("component"), _letter.command_id == _sent.command_id)
+    .order_by(_letter.id.desc())
+    .limit(1)
+    .label("failure")
+)
+_in_inbox = (inbox.c.component == bindparam("component")) & (inbox.c.command_id == _sent.command_id)
+# The inbox forgets after a while; what nobody has asked for until then is known no more.
+_ENDED = (
+    select(_sent.command_id, inbox.c.status, _failure)
+    .outerjoin(inbox, _in_inbox)
+    .where(_sent.operation_id == bindparam("operation"))
+    .where(or_(inbox.c.status != RETRYING, inbox.c.status.is_(None)))
+    .limit(500)  # in one transaction
 )
 
 
@@ -178,14 +195,19 @@ class Operations:
 
     def latest(self, limit: int, before: int | None = None) -> list[Operation]:
         """Return the operations, the newest first; `before`: only those of a smaller id."""
-        of = _sent.operation_id == operations.c.id
-        waiting = select(func.count()).where(of).scalar_subquery().label("waiting")
+        waiting = select(func.count()).where(_sent.operation_id == operations.c.id).label("waiting")
         query = select(operations, waiting).where(operations.c.component == self._component)
         if before is not None:
             query = query.where(operations.c.id < before)
         rows = self._database.read(query.order_by(operations.c.id.desc()).limit(limit))
-        silent = self._database.now() - SILENCE
-        return [_operation(row, silent) for row in rows]
+        silent, latest = self._database.now() - SILENCE, []
+        for row in rows:
+            values = {name: getattr(row, name) for name in Operation.__dataclass_fields__}
+            # The process of a silent replay has ended; a snapshot goes on with the next relay.
+            if row.state == RUNNING and row.snapshot is None and row.seen_at < silent:
+                values["state"] = BROKEN_OFF
+            latest.append(Operation(**values))
+        return latest
 
     def next_snapshot(self) -> tuple[int, Request, Progress] | None:
         """Return the running snapshot of which nothing was sent for the longest time."""
@@ -206,7 +228,7 @@ class Operations:
 
 def keep_sent(session: Session, operation_id: int, replayed: Collection[Replayed | None]) -> None:
     """Note what is sent, in the transaction that sends it; None is what is no command."""
-    rows = [{"operation_id": operation_id, **one._asdict()} for one in replayed if one]
+    rows = [{"operation_id": operation_id, **each._asdict()} for each in replayed if each]
     with driver_errors():
         if rows:
             session.execute(operation_commands.insert(), rows)
@@ -218,14 +240,6 @@ def keep_sent(session: Session, operation_id: int, replayed: Collection[Replayed
 def _begin(connection: Connection | Session, now: datetime, row: dict[str, Any]) -> int:
     insert = operations.insert().values(row | {"began_at": now, "seen_at": now, "state": RUNNING})
     return int(connection.execute(insert.returning(operations.c.id)).scalar_one())
-
-
-def _operation(row: Any, silent: datetime) -> Operation:
-    values = {name: getattr(row, name) for name in Operation.__dataclass_fields__}
-    # The process of a silent replay has ended; a snapshot goes on with the next relay.
-    if row.state == RUNNING and row.snapshot is None and row.seen_at < silent:
-        values["state"] = BROKEN_OFF
-    return Operation(**values)
 
 
 def _change(operation_id: int, **values: Any) -> Update:
@@ -273,24 +287,3 @@ def settle_all(database: Database, component: str) -> None:
     query = select(operations.c.id).where(operations.c.component == component, *unwatched)
     for (operation_id,) in database.read(query):
         settle(database, component, operation_id)
-
-
-# The fingerprint of the newest letter that a command has left tells why it failed again.
-_failure = (
-    select(dead_letters.c.fingerprint)
-    .where(dead_letters.c.component == bindparam("component"))
-    .where(dead_letters.c.command_id == _sent.command_id)
-    .order_by(dead_letters.c.id.desc())
-    .limit(1)
-    .scalar_subquery()
-    .label("failure")
-)
-_in_inbox = (inbox.c.component == bindparam("component")) & (inbox.c.command_id == _sent.command_id)
-# The inbox forgets after a while; what nobody has asked for until then is known no more.
-_ENDED = (
-    select(_sent.command_id, inbox.c.status, _failure)
-    .outerjoin(inbox, _in_inbox)
-    .where(_sent.operation_id == bindparam("operation"))
-    .where(or_(inbox.c.status != RETRYING, inbox.c.status.is_(None)))
-    .limit(500)  # in one transaction
-)

@@ -18,25 +18,83 @@ from persistence.columns import metadata
 from persistence.engine.bulk import own
 from persistence.engine.database import Database
 from persistence.engine.errors import Conflict, Doubtful, driver_errors
-from persistence.engine.locks import is_held
+from persistence.engine.locks import lock
 from persistence.engine.sessions import APPLICATION
+from persistence.messages import retries as waiting
 from persistence.messages.dead_letters import CANCELLED, KINDS, normal
 from persistence.messages.outbox import RETRYING, relay_name
-from persistence.messages.retries import (
-    ATTEMPT,
-    LOCK,
-    NEXT_DUE,
-    REASONS,
-    has_no_date,
-    in_microseconds,
-    is_attempt,
-)
 from persistence.operations.commands import why
 from persistence.operations.groups import Group, Groups, Selection, by_another_index, is_awake
 from persistence.operations.processes import Process, processes
 from persistence.tables import MACHINERY, dead_letters, inbox, outbox, retries
 
 LONG = 300.0  # seconds that a transaction may take before it keeps others' rubbish too long
+CAUSES = 3  # groups of dead letters that are named
+NEW = 600.0  # seconds that a dead letter is new, as for the alert of them
+MOST = 1_000_000  # rows that are counted of a table: more take too long, and say nothing more
+PAST = 100_000  # rows of a table, the latest, that tell of the past
+ENDED, DIED = (inbox.c.recorded_at, inbox.c.status), (dead_letters.c.died_at, dead_letters.c.kind)
+
+
+def _count_some(table: sa.Table, *conditions: sa.ColumnElement[bool]) -> sa.Select[Any]:
+    some = own(table, table.c.id).where(*conditions).limit(sa.bindparam("most")).subquery()
+    return sa.select(sa.func.count()).select_from(some)
+
+
+def _in_one_row(*queries: sa.Select[Any]) -> sa.Select[Any]:
+    return sa.select(*(query.scalar_subquery() for query in queries))
+
+
+_events = own(outbox, outbox.c.timestamp).where(outbox.c.reply_to.is_(None))
+_WAITING = _in_one_row(
+    _count_some(outbox),
+    _events.order_by(outbox.c.id).limit(1),
+    _count_some(retries, waiting.is_attempt, waiting.has_no_date),
+)
+_facts = own(retries, why.label("reason"), sa.func.length(retries.c.body))
+_of_all = _facts.where(waiting.is_attempt).limit(sa.bindparam("most")).subquery().c
+_BY_REASON = sa.select(_of_all[0], sa.func.count(), sa.func.sum(_of_all[1])).group_by(_of_all[0])
+_failed = retries.c.error.is_not(None) & (why == waiting.ATTEMPT)
+_MOMENTS = _in_one_row(
+    waiting.NEXT_DUE,
+    own(dead_letters, sa.func.max(dead_letters.c.died_at)),
+    own(inbox, sa.func.min(inbox.c.recorded_at)).where(inbox.c.status != RETRYING),
+    own(inbox, sa.func.max(inbox.c.recorded_at)),
+    _count_some(retries, _failed),
+    _count_some(retries, _failed, retries.c.place > sa.bindparam("minute")),
+)
+_ERRORS = own(retries, retries.c.error).where(_failed).order_by(retries.c.id.desc()).limit(200)
+_awake = sa.case((is_awake(sa.bindparam("component")), 1), else_=0).label("awake")
+_some = own(dead_letters, dead_letters.c.kind, _awake).limit(sa.bindparam("most")).subquery()
+_DEAD = sa.select(_some.c.kind, sa.func.count(), sa.func.sum(_some.c.awake)).group_by(_some.c.kind)
+# Readers count only if somebody waits for them; sessions that wait themselves only if they change a
+# table, because all others queue up behind those. Our own transactions are short as a rule.
+_HOLDERS = sa.text("""
+    WITH waits AS (SELECT pid, relation, mode FROM pg_locks WHERE NOT granted)
+    SELECT pid, usename::text, application_name, xact_start, array_agg(DISTINCT relname::text),
+        backend_xid::text
+    FROM pg_locks JOIN pg_class ON pg_class.oid = relation JOIN pg_stat_activity USING (pid)
+    WHERE database = datid AND datname = current_database() AND usename IS NOT NULL
+        AND relkind IN ('r', 'p') AND relnamespace <> 'pg_catalog'::regnamespace
+        AND pg_table_is_visible(relation)
+        AND (mode <> 'AccessShareLock' OR relation IN (SELECT relation FROM waits))
+        AND pid NOT IN (SELECT pid FROM waits WHERE mode <> 'AccessExclusiveLock')
+        AND coalesce(xact_start < now() - interval '2 s', application_name NOT LIKE :ours)
+    GROUP BY pid, usename, application_name, xact_start, backend_xid::text ORDER BY xact_start, pid
+""").bindparams(ours=f"{APPLICATION} %")
+_locked = own(retries, retries.c.line).where(why == waiting.LOCK).correlate(None)
+_LOCKED_LINES = (
+    own(retries, retries.c.line, sa.func.count(), sa.func.min(retries.c.place))
+    .where(retries.c.line.in_(_locked))
+    .group_by(retries.c.line)
+    .order_by(sa.func.count().desc())
+    .limit(1000)
+)
+# The sequences of the tables that we see, and which share of each is `used`.
+SEQUENCES = sa.text("""
+    SELECT sequencename, CAST(last_value AS float8) / max_value AS used FROM pg_sequences
+    WHERE schemaname = ANY (current_schemas(false)) AND last_value IS NOT NULL ORDER BY used DESC
+""")
 
 
 def settings(database: Database) -> dict[str, str]:
@@ -48,8 +106,7 @@ def settings(database: Database) -> dict[str, str]:
 
 def long_transactions(database: Database) -> Sequence[Any]:
     """Return who has held back vacuum for long, and for how many seconds, as far as we may see."""
-    holders = sa.text(
-        """
+    holders = sa.text("""
         SELECT who, CAST(lasts AS float8) FROM (
             SELECT 'session ' || pid || ' ('
                 || concat_ws(', ', usename, nullif(application_name, '')) || ')' AS who,
@@ -62,8 +119,7 @@ def long_transactions(database: Database) -> Sequence[Any]:
             FROM pg_prepared_xacts WHERE database = current_database()
         ) AS holders
         WHERE lasts > :seconds ORDER BY lasts DESC LIMIT 5
-        """
-    )
+    """)
     return database.read(holders, {"seconds": LONG})
 
 
@@ -89,23 +145,12 @@ def rows(database: Database) -> list[Any]:
 
     By the server's own estimates; indexes and all count for the size.
     """
-    estimates = sa.text(
-        """
+    estimates = sa.text("""
         SELECT relname AS "table", n_live_tup AS live, n_dead_tup AS dead,
             pg_total_relation_size(relid) AS size FROM pg_stat_user_tables
         WHERE schemaname = ANY (current_schemas(false)) ORDER BY relname
-        """
-    )
+    """)
     return [row for row in database.read(estimates) if row.table in metadata.tables]
-
-
-# The sequences of the tables that we see, and which share of each is `used`.
-SEQUENCES = sa.text(
-    """
-    SELECT sequencename, CAST(last_value AS float8) / max_value AS used FROM pg_sequences
-    WHERE schemaname = ANY (current_schemas(false)) AND last_value IS NOT NULL ORDER BY used DESC
-    """
-)
 
 
 class Holder(NamedTuple):
@@ -127,39 +172,13 @@ class LockedLine(NamedTuple):
     since: datetime
 
 
-# Readers count only if somebody waits for them; sessions that wait themselves only if they change a
-# table, because all others queue up behind those. Our own transactions are short as a rule.
-_HOLDERS = sa.text(
-    """
-    WITH waits AS (SELECT pid, relation, mode FROM pg_locks WHERE NOT granted)
-    SELECT pid, usename::text, application_name, xact_start, array_agg(DISTINCT relname::text),
-        backend_xid::text
-    FROM pg_locks JOIN pg_class ON pg_class.oid = relation JOIN pg_stat_activity USING (pid)
-    WHERE database = datid AND datname = current_database() AND usename IS NOT NULL
-        AND relkind IN ('r', 'p') AND relnamespace <> 'pg_catalog'::regnamespace
-        AND pg_table_is_visible(relation)
-        AND (mode <> 'AccessShareLock' OR relation IN (SELECT relation FROM waits))
-        AND pid NOT IN (SELECT pid FROM waits WHERE mode <> 'AccessExclusiveLock')
-        AND coalesce(xact_start < now() - interval '2 s', application_name NOT LIKE :ours)
-    GROUP BY pid, usename, application_name, xact_start, backend_xid::text ORDER BY xact_start, pid
-    """
-).bindparams(ours=f"{APPLICATION} %")
-_LOCKED_LINES = (
-    own(retries, retries.c.line, sa.func.count(), sa.func.min(retries.c.place))
-    .where(retries.c.line.in_(own(retries, retries.c.line).where(why == LOCK).correlate(None)))
-    .group_by(retries.c.line)
-    .order_by(sa.func.count().desc())
-    .limit(1000)
-)
-
-
 def _holders(database: Database, lines: Sequence[LockedLine]) -> list[Holder]:
     """Return the sessions that keep locks: those on the rows of these lines, if that is known."""
     if not database.is_postgresql:
         return []
     holders = [Holder(*row) for row in database.read(_HOLDERS)]
     lockers: set[str] = set()
-    names = {name for one in holders for name in one.tables} - {table.name for table in MACHINERY}
+    names = {name for holder in holders for name in holder.tables} - {t.name for t in MACHINERY}
     for name in names if lines and len(holders) > 1 else ():
         with suppress(Conflict, Doubtful), driver_errors():  # all of it is locked, or not ours
             key = sa.Table(name, sa.MetaData(), autoload_with=database.engine).primary_key
@@ -167,11 +186,7 @@ def _holders(database: Database, lines: Sequence[LockedLine]) -> list[Holder]:
                 named = column.in_([line.aggregate_id for line in lines])
                 rows = database.read(sa.select(sa.literal_column("xmax::text")).where(named))
                 lockers.update(locker for (locker,) in rows)
-    return [one for one in holders if one.transaction in lockers] or holders
-
-
-CAUSES = 3  # groups of dead letters that are named
-NEW = 600.0  # seconds that a dead letter is new, as for the alert of them
+    return [holder for holder in holders if holder.transaction in lockers] or holders
 
 
 @dataclass(frozen=True)
@@ -204,7 +219,7 @@ class Work:
 
 def look_at_work(database: Database, component: str) -> Work:
     counts, now = backlog(database, component), database.now()
-    minute = in_microseconds(now - timedelta(minutes=1))
+    minute = waiting.in_microseconds(now - timedelta(minutes=1))
     parameters = {"component": component, "most": MOST, "minute": minute}
     ((due, newest, oldest, latest, failing, newly_failing),) = database.read(_MOMENTS, parameters)
     errors = [error for (error,) in database.read(_ERRORS, parameters)] if failing else []
@@ -213,10 +228,10 @@ def look_at_work(database: Database, component: str) -> Work:
     new = {g.id: g.count for g in groups.largest(CAUSES, Selection(but_held=True, since=lately))}
     largest = {group.id: group for group in groups.largest(CAUSES, Selection(but_held=True))}
     causes = [largest.pop(id, None) or groups.find(id) for id in new] + [*largest.values()]
-    rows = database.read(_LOCKED_LINES, parameters) if counts.waiting[LOCK] else ()
+    rows = database.read(_LOCKED_LINES, parameters) if counts.waiting[waiting.LOCK] else ()
     lines = [LockedLine(id, n, datetime.fromtimestamp((at or 0) / 1e6, UTC)) for id, n, at in rows]
     with driver_errors(), database.autocommit_connection() as connection:
-        relay_works = is_held(database, connection, relay_name(component))
+        relay_works = lock(database, connection, relay_name(component)).is_held()
     kinds = sorted(counts.dead_letters.items(), key=lambda kind: -kind[1])
     return Work(
         outbox=counts.outbox_messages,
@@ -241,10 +256,6 @@ def look_at_work(database: Database, component: str) -> Work:
     )
 
 
-ENDED, DIED = (inbox.c.recorded_at, inbox.c.status), (dead_letters.c.died_at, dead_letters.c.kind)
-PAST = 100_000  # rows of a table, the latest, that tell of the past
-
-
 def past(
     database: Database, component: str, of: tuple[Any, Any], step: float, steps: int
 ) -> dict[int, Counter[str]]:
@@ -253,8 +264,8 @@ def past(
     A command that failed and waits is `retrying`.
     """
     (time, kind), now = of, database.now()
-    is_own = by_another_index(database.engine.dialect, time.table.c.component) == component
-    lately = is_own, time > now - timedelta(seconds=step * steps)
+    of_component = by_another_index(database.engine.dialect, time.table.c.component) == component
+    lately = of_component, time > now - timedelta(seconds=step * steps)
     latest = sa.select(time, kind).where(*lately).order_by(time.desc()).limit(PAST).subquery().c
     ago = sa.func.floor((now.timestamp() - sa.extract("epoch", latest[0])) / step)
     counted: dict[int, Counter[str]] = defaultdict(Counter)
@@ -262,9 +273,6 @@ def past(
     for place, name, count in map(tuple, database.read(counts)):
         counted[min(max(int(place), 0), steps - 1)][name] += count
     return counted
-
-
-MOST = 1_000_000  # rows that are counted of a table: more take too long, and say nothing more
 
 
 class Backlog(NamedTuple):
@@ -288,47 +296,13 @@ class Backlog(NamedTuple):
 def backlog(database: Database, component: str) -> Backlog:
     """Return what waits."""
     parameters = {"component": component, "most": MOST}
-    ((messages, oldest, waiting),) = database.read(_WAITING, parameters)
+    ((messages, oldest, undated),) = database.read(_WAITING, parameters)
     # Without its 0, the first one of a kind would be no increase.
     letters, alerting = dict.fromkeys(KINDS, 0), dict.fromkeys(KINDS, 0)
     for kind, count, awake in database.read(_DEAD, parameters):
         letters[kind], alerting[kind] = count, awake
-    known = [one for one in processes(database, component) if not one.has_stopped]
-    counts, sizes = (dict.fromkeys(REASONS, 0) for _ in range(2))
+    unstopped = [process for process in processes(database, component) if not process.has_stopped]
+    counts, sizes = (dict.fromkeys(waiting.REASONS, 0) for _ in range(2))
     for reason, count, size in database.read(_BY_REASON, parameters):
         counts[reason], sizes[reason] = count, int(size)
-    return Backlog(messages, oldest, waiting, letters, alerting, known, counts, sizes)
-
-
-def _count_some(table: sa.Table, *conditions: sa.ColumnElement[bool]) -> Any:
-    some = own(table, table.c.id).where(*conditions).limit(sa.bindparam("most")).subquery()
-    return sa.select(sa.func.count()).select_from(some).scalar_subquery()
-
-
-_WAITING = sa.select(
-    _count_some(outbox),
-    own(outbox, outbox.c.timestamp)
-    .where(outbox.c.reply_to.is_(None))
-    .order_by(outbox.c.id)
-    .limit(1)
-    .scalar_subquery(),
-    _count_some(retries, is_attempt, has_no_date),
-)
-_facts = own(retries, why.label("reason"), sa.func.length(retries.c.body))
-_of_all = _facts.where(is_attempt).limit(sa.bindparam("most")).subquery().c
-_BY_REASON = sa.select(_of_all[0], sa.func.count(), sa.func.sum(_of_all[1])).group_by(_of_all[0])
-_failed = retries.c.error.is_not(None) & (why == ATTEMPT)
-_MOMENTS = sa.select(
-    NEXT_DUE.scalar_subquery(),
-    own(dead_letters, sa.func.max(dead_letters.c.died_at)).scalar_subquery(),
-    own(inbox, sa.func.min(inbox.c.recorded_at))
-    .where(inbox.c.status != RETRYING)
-    .scalar_subquery(),
-    own(inbox, sa.func.max(inbox.c.recorded_at)).scalar_subquery(),
-    _count_some(retries, _failed),
-    _count_some(retries, _failed, retries.c.place > sa.bindparam("minute")),
-)
-_ERRORS = own(retries, retries.c.error).where(_failed).order_by(retries.c.id.desc()).limit(200)
-_awake = sa.case((is_awake(sa.bindparam("component")), 1), else_=0).label("awake")
-_some = own(dead_letters, dead_letters.c.kind, _awake).limit(sa.bindparam("most")).subquery()
-_DEAD = sa.select(_some.c.kind, sa.func.count(), sa.func.sum(_some.c.awake)).group_by(_some.c.kind)
+    return Backlog(messages, oldest, undated, letters, alerting, unstopped, counts, sizes)

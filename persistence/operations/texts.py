@@ -51,15 +51,14 @@ def says(dialect: sa.Dialect, column: sa.ColumnElement[Any], text: str) -> sa.Co
     written = sa.func.encode(data, "escape", type_=sa.Text)
     # Most say nothing of it, as what has no other form tells much faster.
     quick = sa.func.lower(sa.collate(column if is_text else written, "C"))
-    near: list[sa.ColumnElement[bool]] = [
-        quick.like(sa.any_(sa.literal(_signs(text), sa.ARRAY(sa.Text))))
-    ]
+    signs = sa.literal(_signs(text), sa.ARRAY(sa.Text))
+    near: list[sa.ColumnElement[bool]] = [quick.like(sa.any_(signs))]
     if not is_text:  # JSON that escapes even letters, and UTF-16
         near += (sa.func.bytealike(data, form) for form in (rb"%u00__\\%u00__%", b"%\0%"))
     pattern = pattern.replace(_ESCAPES, r"\\*")
     octal = re.sub("[\0\x80-\xff]", lambda byte: rf"\\{ord(byte[0]):03o}", pattern)
-    is_it = sa.func.replace(written, r"\000", "").regexp_match(octal)
-    return sa.case((sa.or_(*near), is_it), else_=False)
+    matches = sa.func.replace(written, r"\000", "").regexp_match(octal)
+    return sa.case((sa.or_(*near), matches), else_=False)
 
 
 def _signs(text: str) -> list[str]:
@@ -85,7 +84,7 @@ def _pattern(text: str, between: str = _ESCAPES) -> str:
 
 def _forms(character: str) -> str:
     """Return a pattern whose parts all begin with a byte: so Python finds quickly where to look."""
-    alike = next((those for those in _ALIKE if character in those), character)
+    alike = next((group for group in _ALIKE if character in group), character)
     cases = {case for one in alike for case in (one, one.lower(), one.upper())}
     cases |= {"ss", "sS", "Ss"} if character == "ß" else set()
     forms = {normalize(form, case) for case in cases for form in ("NFC", "NFD")}
