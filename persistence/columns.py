@@ -6,7 +6,8 @@ from collections.abc import Callable
 from dataclasses import fields, is_dataclass
 from datetime import UTC, date, datetime
 from decimal import Context, Decimal, DecimalException, Inexact, InvalidOperation
-from typing import Any, Generic, NamedTuple, TypeVar, get_args, get_origin, get_type_hints
+from functools import partial
+from typing import Any, NamedTuple, TypeVar, get_args, get_origin, get_type_hints
 from uuid import UUID
 
 import orjson
@@ -31,6 +32,19 @@ metadata = sa.MetaData(
 # SQLite numbers rows itself only where the key is exactly INTEGER.
 SerialKey = sa.BigInteger().with_variant(sa.Integer, "sqlite")
 
+T = TypeVar("T")
+E = TypeVar("E", bound=enum.Enum)
+
+MAX_DIGITS = 18  # as many as an integer of 64 bits has for certain
+_encode = json.JSONEncoder(ensure_ascii=False, separators=(",", ":"), allow_nan=False).encode
+_PLAIN: dict[type, tuple[Callable[[Any], Any], Callable[[Any], Any]]] = {
+    **{kind: (kind, kind) for kind in (str, int, bool)},
+    Decimal: (str, Decimal),
+    UUID: (str, UUID),
+    date: (date.isoformat, date.fromisoformat),
+    datetime: (datetime.isoformat, datetime.fromisoformat),
+}
+
 
 class Timestamp(sa.TypeDecorator[datetime]):
     """An aware time in UTC, also where the database knows no time zones."""
@@ -42,9 +56,7 @@ class Timestamp(sa.TypeDecorator[datetime]):
         return value and value.astimezone(UTC)
 
     def process_result_value(self, value: datetime | None, dialect: sa.Dialect) -> datetime | None:
-        if value is None:
-            return None
-        return value.replace(tzinfo=UTC) if value.tzinfo is None else value.astimezone(UTC)
+        return value and (value.astimezone(UTC) if value.tzinfo else value.replace(tzinfo=UTC))
 
 
 class OwnJSON(sa.TypeDecorator[Any]):
@@ -57,13 +69,6 @@ class OwnJSON(sa.TypeDecorator[Any]):
         if dialect.name != "postgresql":
             return super().bind_processor(dialect)
         return lambda value: None if value is None else Json(value, orjson.dumps)
-
-
-T = TypeVar("T")
-E = TypeVar("E", bound=enum.Enum)
-
-MAX_DIGITS = 18  # as many as an integer of 64 bits has for certain
-_encode = json.JSONEncoder(ensure_ascii=False, separators=(",", ":"), allow_nan=False).encode
 
 
 class Form(NamedTuple):
@@ -86,50 +91,38 @@ class Form(NamedTuple):
         return None if value is None and self.is_optional else self.from_json(value)
 
 
-_PLAIN: dict[type, tuple[Callable[[Any], Any], Callable[[Any], Any]]] = {
-    **{kind: (kind, kind) for kind in (str, int, bool)},
-    Decimal: (str, Decimal),
-    UUID: (str, UUID),
-    date: (date.isoformat, date.fromisoformat),
-    datetime: (datetime.isoformat, datetime.fromisoformat),
-}
-
-
 def form_of(hint: Any) -> Form:
     """Return the form of a type; raise `TypeError` where it has none that is exact."""
     kind, meta, is_optional = kind_of(hint)
-    return _form_of(kind, meta)._replace(is_optional=is_optional)
-
-
-def _form_of(kind: Any, meta: dict[str, Any]) -> Form:
+    form = partial(Form, is_optional=is_optional)
     if kind is Decimal and {"digits", "places"} <= meta.keys():
         exact = ExactDecimal(meta["digits"], meta["places"])
-        return Form(Decimal, lambda value: str(exact.fitting(value)), Decimal)
+        return form(Decimal, lambda value: str(exact.fitting(value)), Decimal)
     if kind in _PLAIN:
-        return Form(kind, *_PLAIN[kind])
+        return form(kind, *_PLAIN[kind])
     if isinstance(kind, type) and issubclass(kind, enum.Enum):
         if all(isinstance(member.value, str) for member in kind):
-            return Form(kind, lambda member: member.value, kind)
+            return form(kind, lambda member: member.value, kind)
     elif isinstance(kind, type) and is_dataclass(kind):
         hints = get_type_hints(kind, include_extras=True)
         forms = {field.name: form_of(hints[field.name]) for field in fields(kind) if field.init}
-        return Form(
+        return form(
             kind,
-            lambda value: {n: form.write(getattr(value, n)) for n, form in forms.items()},
+            lambda value: {n: f.write(getattr(value, n)) for n, f in forms.items()},
             # A part that was added later is filled by its default.
             lambda value: kind(**{n: f.read(value[n]) for n, f in forms.items() if n in value}),
         )
     origin, arguments = get_origin(kind), get_args(kind)
     if (origin is tuple and arguments[1:] == (...,)) or origin is list:
         inner = form_of(arguments[0])
-        return Form(
+        return form(
             origin,
             lambda value: [inner.write(item) for item in value],
             lambda value: origin(inner.read(item) for item in value),
         )
     if origin is dict and arguments[0] is str:
         name, inner = form_of(str), form_of(arguments[1])
-        return Form(
+        return form(
             dict,
             lambda value: {name.write(n): inner.write(item) for n, item in value.items()},
             lambda value: {n: inner.read(item) for n, item in value.items()},
@@ -141,7 +134,7 @@ def _form_of(kind: Any, meta: dict[str, Any]) -> Form:
     )
 
 
-class Choice(sa.TypeDecorator[E], Generic[E]):
+class Choice(sa.TypeDecorator[E]):
     """A member of an enumeration, kept as its value, which is a text."""
 
     impl = sa.Text
@@ -167,7 +160,7 @@ class Choice(sa.TypeDecorator[E], Generic[E]):
         return None if value is None else self.members(value)
 
 
-class ValueObject(sa.TypeDecorator[T], Generic[T]):
+class ValueObject(sa.TypeDecorator[T]):
     """A value of several parts in one column of JSON text: a dataclass, or a tuple of them, say.
 
     The same value is the same text, so that SQL finds it by `==`.
@@ -219,6 +212,7 @@ class ExactDecimal(sa.TypeDecorator[Decimal]):
 
     impl = sa.Numeric
     cache_ok = True
+    comparator_factory = _Exactly
 
     def __init__(self, digits: int, places: int) -> None:
         if not 0 <= places <= digits <= MAX_DIGITS:
@@ -232,11 +226,6 @@ class ExactDecimal(sa.TypeDecorator[Decimal]):
         self.digits, self.places = digits, places
         self._unit = Decimal(1).scaleb(-places)
         self._exact = Context(digits, traps=[Inexact, InvalidOperation])
-
-    @property
-    # Where SQLAlchemy keeps a class, a decorator of types has a property.
-    def comparator_factory(self) -> type[_Exactly]:  # type: ignore[override]
-        return _Exactly
 
     def __repr__(self) -> str:
         return f"ExactDecimal({self.digits}, {self.places})"

@@ -54,8 +54,8 @@ def check_mapping(dto_class: type[Any]) -> None:
 def _check_fields(mapper: Mapper[Any], *, is_part: bool) -> None:
     if not is_dataclass(mapper.class_):
         return  # what it should have is nowhere written down
-    dto, known = name_of(mapper.class_), {field.name: field.type for field in fields(mapper.class_)}
-    for name, kind in known.items():
+    dto, types = name_of(mapper.class_), {field.name: field.type for field in fields(mapper.class_)}
+    for name, kind in types.items():
         if kind in (float, float | None, "float", "float | None"):
             raise MappingError(f"{dto}.{name} is a float: {_ROUNDED}")
     if mapper.composites or mapper.inherits or mapper.polymorphic_on is not None:
@@ -63,7 +63,7 @@ def _check_fields(mapper: Mapper[Any], *, is_part: bool) -> None:
     may_refer = is_part or mapper.relationships
     for name, column in _mapped_columns(mapper):
         is_database_s = column.computed is not None or (may_refer and column.foreign_keys)
-        if name not in known and not is_database_s:
+        if name not in types and not is_database_s:
             raise MappingError(f"{dto} has no field {name!r} for a column of {mapper.local_table}")
 
 
@@ -196,7 +196,7 @@ class SQLViews(Views[V]):
         self._database = database
         self._view = view
         self._mapping = mapping
-        self._columns = {f.name: mapping.column(f.name) for f in fields(view)}  # type: ignore[arg-type]
+        self._columns = {f.name: mapping.column(f.name) for f in fields(view)}  # type: ignore[arg-type]  # a view is a dataclass
 
     def list(self, *, after: UUID | None = None, limit: int = 100, **equal: Any) -> Sequence[V]:
         return [self._view(**row) for row in self._read(self._columns, after, limit, **equal)]

@@ -19,6 +19,8 @@ from persistence.engine.database import Transaction
 from persistence.engine.errors import Collision, driver_errors
 from persistence.tables import removed
 
+IMMUTABLE = (str, int, UUID, type(None), bool, float, bytes, date, Decimal, time, timedelta, Enum)
+
 _versions = removed.c.aggregate_id, removed.c.version
 _of_ids = (
     removed.c.component == bindparam("component"),
@@ -52,9 +54,6 @@ class Removed:
                 for each in sorted(deleted, key=by_uuid)
             ]
             insert_rows(self._transaction, removed, rows)
-
-
-IMMUTABLE = (str, int, UUID, type(None), bool, float, bytes, date, Decimal, time, timedelta, Enum)
 
 
 class SavedEvent(NamedTuple):
@@ -217,9 +216,7 @@ class IdentityMap(ABC, Generic[D]):
     def _count(self, dto: D, events: Sequence[Event]) -> Row[D]:
         """Give events their versions: one more each than the last of this id, also of one gone."""
         row = self._touch(dto.id)
-        version = dto.version
-        if row.dto is None and row.last:
-            version = row.last
+        version = row.last if row.dto is None and row.last else dto.version
         for event in events:
             version += 1
             self._saved.append(SavedEvent(event, self._type, row.key, version))

@@ -88,7 +88,7 @@ class ObjectsMap(IdentityMap[D]):
     def __init__(self, session: OwnSession, *more: Any) -> None:
         super().__init__(session.shared, *more)
         self._session = session
-        session.parts |= _parts(self._class)
+        session.parts |= _class_and_parts(self._class)
 
     @property
     def is_undoable(self) -> bool:
@@ -150,8 +150,7 @@ def _mutable(state: InstanceState[Any]) -> Iterator[str]:
 
 
 @cache
-def _parts(dto_class: type[Any]) -> frozenset[type[Any]]:
-    """Return the class and all classes that are mapped as parts of it."""
+def _class_and_parts(dto_class: type[Any]) -> frozenset[type[Any]]:
     return frozenset(mapper.class_ for mapper in mappers(inspect(dto_class), set()))
 
 

@@ -18,6 +18,11 @@ _QUOTES = "\"'`\xab\xbb\u2018-\u201f"  # a word processor's, too
 _QUOTED = re.compile(f"[{_QUOTES}].*[{_QUOTES}]", re.DOTALL)
 _COMMENT = re.compile(r"(?:^|\s)#")
 _SERVICE = re.compile(r"(?:tcp|udp|sctp)://")
+_INVALID = 'Environment variable "{}" invalid: {}'
+_DRIVERS = "sqlite", "sqlite+pysqlite", "postgresql", "postgresql+psycopg"
+_OF_SQLITE = {
+    *("timeout", "isolation_level", "detect_types", "check_same_thread", "cached_statements", "uri")
+}
 
 
 class WrongVariable(ValueError):
@@ -30,7 +35,7 @@ def naming(variable: str) -> Iterator[None]:
     try:
         yield
     except ValueError as error:
-        raise WrongVariable(f'Environment variable "{variable}" invalid: {error}') from error
+        raise WrongVariable(_INVALID.format(variable, error)) from error
 
 
 def variable(name: str) -> str | None:
@@ -83,38 +88,25 @@ def secret(
     def read() -> str:
         nonlocal last, problem
         try:
-            with naming(f"{name}_FILE"):
-                last = _url_of_file(path, check)
-        except WrongVariable as error:
+            url = _as_meant(text_of(Path(path)).strip())
+            check(url)
+            last = url
+        except (OSError, ValueError) as error:
+            why = error.strerror if isinstance(error, OSError) else error
+            why = "It is not UTF-8." if isinstance(error, UnicodeError) else why
+            message = _INVALID.format(f"{name}_FILE", f"{path}: {why}")
             if not last:
-                raise
-            if problem != str(error):
-                tell(str(error))
-            problem = str(error)
+                raise WrongVariable(message) from error
+            if problem != message:
+                tell(message)
+            problem = message
         return last
 
     return ReloadableUrl.read_by(read)
 
 
-def _url_of_file(path: str, check: Callable[[str], None]) -> str:
-    try:
-        url = _as_meant(text_of(Path(path)).strip())
-        check(url)
-    except (OSError, ValueError) as error:
-        why = error.strerror if isinstance(error, OSError) else error
-        why = "It is not UTF-8." if isinstance(error, UnicodeError) else why
-        raise ValueError(f"{path}: {why}") from error
-    return url
-
-
 def database_url(name: str, default: str, tell: Callable[[str], None]) -> str:
-    def check(url: str) -> None:
-        if not url.startswith("sqlite"):
-            require_one_at(url)
-        check_url(url)
-        hide_password(url)
-
-    return secret(name, default, check, tell)
+    return secret(name, default, check_url, tell)
 
 
 def require_one_at(url: str) -> None:
@@ -152,29 +144,25 @@ def as_utf8(chunks: Iterable[bytes]) -> Iterator[bytes]:
         yield from (decode(chunk).encode() for chunk in chain([start], rest))
 
 
-_DRIVERS = "sqlite", "sqlite+pysqlite", "postgresql", "postgresql+psycopg"
-_OF_SQLITE = {
-    *("timeout", "isolation_level", "detect_types", "check_same_thread", "cached_statements", "uri")
-}
-
-
 def check_url(url: str) -> None:
-    """Raise `ValueError` unless the URL names a database that we can use."""
+    """Raise `ValueError` unless the URL names a database that we can use; mask its password."""
+    if not url.startswith("sqlite"):
+        require_one_at(url)
     try:
         parsed = sa.make_url(url)
     except (sa.exc.ArgumentError, ValueError):
         parsed = None
     if parsed is None or parsed.drivername not in _DRIVERS:
         raise ValueError("Must be sqlite:///file or postgresql+psycopg://user:password@host/name.")
-    known = {default.keyword.decode() for default in pq.Conninfo.get_defaults()}
+    allowed = {default.keyword.decode() for default in pq.Conninfo.get_defaults()}
     if parsed.get_backend_name() == "sqlite":
-        known = _OF_SQLITE
+        allowed = _OF_SQLITE
         if (parsed.database or ":memory:").startswith((":memory:", "file:")):
             raise ValueError(
                 "Must name a file by its path, and no memory, which processes cannot share."
             )
     # SQLite's driver overlooks an unknown one; with libpq's, no connection ever comes about.
-    if unknown := parsed.query.keys() - known:
+    if unknown := parsed.query.keys() - allowed:
         raise ValueError(
             f"Its parameter {min(unknown)!r} is another program's, and means nothing here."
         )
@@ -182,3 +170,4 @@ def check_url(url: str) -> None:
         parsed.get_dialect()().create_connect_args(parsed)
     except (sa.exc.ArgumentError, ValueError):  # whose words may hold the password
         raise ValueError("A parameter behind its ? cannot be used.") from None
+    hide_password(url)

@@ -128,6 +128,27 @@ _OF_CONNECTIONS = (
     *(psycopg.OperationalError, psycopg.InterfaceError, sqlite3.OperationalError),
 )
 
+# The server's own words for these SQLSTATEs name no values: connections, rights, locks, disks.
+_NO_VALUES = "08", "25", "28", "3D", "3F", "40", "42501", "53", "55", "57", "58"
+# SQLite's words for these hold a piece of the statement, or what a trigger says.
+_MAY_HOLD_VALUES = "SQLITE_ERROR", "SQLITE_CONSTRAINT_TRIGGER"
+
+_MISSING_TABLE = "a table is missing: has this database been migrated?"
+# What a person can do, by the SQLSTATE or by words of PostgreSQL, SQLite or a library.
+_HINTS = {
+    "42P01": _MISSING_TABLE,
+    "no such table": _MISSING_TABLE,
+    "certificate verify failed": "sslrootcert must name its authority, and its certificate may"
+    " have expired",
+    "does not match host name": "the URL must name the host as the certificate does",
+    "requires a valid client certificate": "name one of ours by sslcert and sslkey",
+    "alert unknown ca": "it does not accept ours, sslcert",
+    "permission denied for schema": "migrations need GRANT CREATE ON SCHEMA for their user",
+    "row-level security": "our role needs BYPASSRLS, or the table no row-level security",
+    "no schema has been selected": "search_path must name one that exists",
+    "no encryption": "it may want TLS, sslmode=verify-full",
+}
+
 
 @contextmanager
 def driver_errors() -> Iterator[None]:
@@ -174,28 +195,6 @@ def meaning(error: Exception) -> type[PersistenceError]:
 
 def _code(error: Exception) -> str | None:
     return getattr(error, "sqlstate", None) or getattr(error, "sqlite_errorname", None)
-
-
-# The server's own words for these SQLSTATEs name no values: connections, rights, locks, disks.
-_NO_VALUES = "08", "25", "28", "3D", "3F", "40", "42501", "53", "55", "57", "58"
-# SQLite's words for these hold a piece of the statement, or what a trigger says.
-_MAY_HOLD_VALUES = "SQLITE_ERROR", "SQLITE_CONSTRAINT_TRIGGER"
-
-_MISSING_TABLE = "a table is missing: has this database been migrated?"
-# What a person can do, by the SQLSTATE or by words of PostgreSQL, SQLite or a library.
-_HINTS = {
-    "42P01": _MISSING_TABLE,
-    "no such table": _MISSING_TABLE,
-    "certificate verify failed": "sslrootcert must name its authority, and its certificate may"
-    " have expired",
-    "does not match host name": "the URL must name the host as the certificate does",
-    "requires a valid client certificate": "name one of ours by sslcert and sslkey",
-    "alert unknown ca": "it does not accept ours, sslcert",
-    "permission denied for schema": "migrations need GRANT CREATE ON SCHEMA for their user",
-    "row-level security": "our role needs BYPASSRLS, or the table no row-level security",
-    "no schema has been selected": "search_path must name one that exists",
-    "no encryption": "it may want TLS, sslmode=verify-full",
-}
 
 
 def _translated(error: Exception) -> PersistenceError:

@@ -59,6 +59,19 @@ _PREPARE = """
     WHERE found <> value OR found IS NOT NULL
     AND (name <> 'session_replication_role' OR current_setting('is_superuser') = 'on')
 """
+_OPTION = re.compile(r"(?:-c\s*|--)([\w.-]+)=((?:\\.|\S)*)")
+_SET = """
+    SELECT set_config(name, value, false) FROM (VALUES (%s, %s)) AS asked (name, value)
+    WHERE current_setting(name, true) <> value
+"""
+
+# Where there is no deadline, a server that has vanished is noticed within a minute or so.
+_KEEPALIVES = {"keepalives_idle": 30, "keepalives_interval": 10, "keepalives_count": 3}
+
+# Found in the words with which a pooler refuses options, and a server a setting that is younger.
+_NO_OPTIONS = "options", "idle_session_timeout"
+PLANS_KEPT = 1.0  # seconds until all statements are planned anew
+_OPEN = {pq.TransactionStatus.IDLE, pq.TransactionStatus.INTRANS}
 
 
 def options_of_postgresql(deadline: float | None) -> str:
@@ -76,18 +89,11 @@ def _prepare(session: "Session") -> None:
         )
     try:
         session.ask(_PREPARE, json.dumps(_POSTGRESQL | _timeouts(session.deadline)))
-    except psycopg.errors.InsufficientPrivilege as error:
+    except errors.InsufficientPrivilege as error:
         raise Unsuitable(
             f"A setting of the role or the database is against our promises, and stays: {error}.",
             "Let an administrator take it back: ALTER ROLE … RESET, ALTER DATABASE … RESET.",
         ) from error
-
-
-_OPTION = re.compile(r"(?:-c\s*|--)([\w.-]+)=((?:\\.|\S)*)")
-_SET = """
-    SELECT set_config(name, value, false) FROM (VALUES (%s, %s)) AS asked (name, value)
-    WHERE current_setting(name, true) <> value
-"""
 
 
 def _timeouts(deadline: float | None) -> dict[str, str]:
@@ -101,15 +107,6 @@ def _timeouts(deadline: float | None) -> dict[str, str]:
         # may take three deadlines: the watchdog ends who hangs, and the server only whom it missed.
         seconds = deadline * 0.9, deadline / 3, 4 * deadline, 0.0
     return {name: f"{int(s * 1000)}" for name, s in zip(names, seconds, strict=True)}
-
-
-# Where there is no deadline, a server that has vanished is noticed within a minute or so.
-_KEEPALIVES = {"keepalives_idle": 30, "keepalives_interval": 10, "keepalives_count": 3}
-
-# Found in the words with which a pooler refuses options, and a server a setting that is younger.
-_NO_OPTIONS = "options", "idle_session_timeout"
-PLANS_KEPT = 1.0  # seconds until all statements are planned anew
-_OPEN = {pq.TransactionStatus.IDLE, pq.TransactionStatus.INTRANS}
 
 
 class NoAddress(psycopg.OperationalError):

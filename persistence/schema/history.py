@@ -23,6 +23,10 @@ from persistence.engine.errors import MigrationMissing, Unsuitable, driver_error
 from persistence.tables import MACHINERY, dead_letters, inbox, outbox, retries, senders
 
 MIGRATIONS = Path(__file__).parents[1] / "migrations"
+# What may harm rows that are there, such as all SQL but CREATE, or leaves somebody a choice.
+_HARMS = re.compile(
+    r"\b(drop_\w+|alter_column|rename_table|get_bind|execute(?!\(\W*CREATE ))\(|: choose it\."
+)
 
 
 @dataclass(frozen=True)
@@ -188,9 +192,8 @@ def load_all_tables() -> None:
     """Import the aggregates, and every module that defines tables of a project or a clone."""
     project.module()
     package = f"{project.package()}.persistence" if project.migrations() else "persistence"
-    if find_spec(package) is None:
-        return
-    for module in walk_packages(import_module(package).__path__, f"{package}."):
+    folders = import_module(package).__path__ if find_spec(package) else []
+    for module in walk_packages(folders, f"{package}."):
         if ".migrations" not in module.name:
             import_module(module.name)
 
@@ -221,19 +224,13 @@ def leftovers(database: Database, tables: Sequence[sa.Table], types: Collection[
         (dead_letters, "dead letters", dead_letters.c.type.in_(types)),
     ]
     with driver_errors(), database.engine.connect() as connection:
-        there = sa.inspect(connection).get_table_names()
+        existing = sa.inspect(connection).get_table_names()
         return [
             words
             for table, words, condition in questions
-            if table.name in there
+            if table.name in existing
             and connection.scalar(sa.select(sa.select(table).where(condition).exists()))
         ]
-
-
-# What may harm rows that are there, such as all SQL but CREATE, or leaves somebody a choice.
-_HARMS = re.compile(
-    r"\b(drop_\w+|alter_column|rename_table|get_bind|execute(?!\(\W*CREATE ))\(|: choose it\."
-)
 
 
 def require_additions(database: Database) -> None:
@@ -287,8 +284,7 @@ def all_missing(connection: sa.Connection, tables: Iterable[sa.Table]) -> list[s
     for table in tables:
         quoted = dialect.identifier_preparer.format_table(table)
         name = quoted if dialect.name == "postgresql" else table.name
-        query = sa.text(names_of_columns[dialect.name])
-        present = set(connection.scalars(query, {"table": name}))
+        present = set(connection.scalars(sa.text(names_of_columns[dialect.name]), {"table": name}))
         absent = [f"{table.name}.{column.name}" for column in table.c if column.name not in present]
         missing += absent if present else [table.name]
     return missing

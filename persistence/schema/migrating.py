@@ -50,8 +50,7 @@ def migrate(database: Database, tell: Callable[..., object] = lambda **_: None) 
     Raises `MigrationMissing` where all of them together do not make what the program has.
     """
     with database:  # nothing of it stays open
-        is_ours = apply(database, tell)
-        if is_ours:
+        if is_ours := apply(database, tell):
             check_tables(database)
     return is_ours
 
@@ -107,12 +106,12 @@ def _name_blockers(
         LEFT JOIN pg_stat_activity AS session ON session.pid = other
         WHERE lock.pid = :pid AND waitstart < clock_timestamp() - interval '1 s'
     """)
-    known: set[Any] = set()
+    reported: set[Any] = set()
     with suppress(PersistenceError), database:
         while not is_over.wait(LOCK_WAIT / 4):
-            for blocker in {*database.read(query, {"pid": pid})} - known:
+            for blocker in {*database.read(query, {"pid": pid})} - reported:
                 tell(**blocker._mapping)
-                known.add(blocker)
+                reported.add(blocker)
 
 
 def _leave_clone(connection: Connection) -> None:
@@ -140,9 +139,16 @@ def _take(state: State, migration: Script) -> None:
             return _try(state, migration)
         except Exception as error:  # code of a migration can raise anything
             cause = getattr(error, "orig", None) or error
-            if commits or getattr(cause, "sqlstate", 0) not in LOCKED:
-                raise Unsuitable(_failure(migration, error, cause)) from None
-            sleep(LOCK_WAIT)
+            if not commits and getattr(cause, "sqlstate", 0) in LOCKED:
+                sleep(LOCK_WAIT)
+                continue
+            path, frames = Path(migration.path), extract_tb(error.__traceback__)
+            lines = [frame.lineno for frame in frames if frame.filename == str(path)]
+            place = f"{path.name}, line {lines[-1]}" if lines else path.name
+            # Their SQL holds nothing that a sender wrote, so the driver's words may be told.
+            message = str(cause).strip().partition("\n")[0]
+            why = f"{type(cause).__name__}: {message}"
+            raise Unsuitable(f"The migration {place}, has failed: {why}.") from None
 
 
 def _try(state: State, migration: Script) -> None:
@@ -160,13 +166,3 @@ def _try(state: State, migration: Script) -> None:
             if connection.dialect.name == "postgresql":  # until it commits
                 connection.execute(text(f"SET LOCAL lock_timeout = '{LOCK_WAIT}s'"))
             environment.run_migrations()
-
-
-def _failure(migration: Script, error: Exception, cause: Exception) -> str:
-    path = Path(migration.path)
-    frames = extract_tb(error.__traceback__)
-    lines = [frame.lineno for frame in frames if frame.filename == str(path)]
-    place = f"{path.name}, line {lines[-1]}" if lines else path.name
-    # Their SQL holds nothing that a sender wrote, so the driver's words may be told.
-    message = str(cause).strip().partition("\n")[0]
-    return f"The migration {place}, has failed: {type(cause).__name__}: {message}."

@@ -7,7 +7,7 @@ from dataclasses import MISSING
 from datetime import date, datetime
 from decimal import Decimal
 from pathlib import Path
-from tempfile import TemporaryDirectory
+from tempfile import NamedTemporaryFile, TemporaryDirectory
 from typing import Any, Literal, get_origin
 from uuid import UUID
 
@@ -99,12 +99,12 @@ def _migrated(database: Database) -> Iterator[Database]:
 
 def comparison() -> dict[str, Any]:
     """Return the settings by which Alembic compares what our own migrations make, and no more."""
-    known = {table.name for table in histories()[-1].tables}
+    names = {table.name for table in histories()[-1].tables}
     return {
         "target_metadata": metadata,
         "render_item": render_item,
-        "include_name": lambda name, kind, _: kind != "table" or name in known,
-        "include_object": lambda _, name, kind, *__: kind != "table" or name in known,
+        "include_name": lambda name, kind, _: kind != "table" or name in names,
+        "include_object": lambda _, name, kind, *__: kind != "table" or name in names,
     }
 
 
@@ -181,10 +181,10 @@ class NextMigration:
 
     def creating(self, tables: Sequence[Table]) -> str:
         """Return the text of a migration that makes the tables of an aggregate."""
-        return self.written(f"Create the table {tables[0]}", _creating(tables), _dropping(tables))
+        return self.written(f"Create the table {tables[0]}", *_creation_and_removal(tables))
 
     def dropping(self, tables: Sequence[Table]) -> str:
-        return self.written(f"Drop the table {tables[0]}", _dropping(tables), _creating(tables))
+        return self.written(f"Drop the table {tables[0]}", *_creation_and_removal(tables)[::-1])
 
     def written(self, message: str, up: _Steps, down: _Steps, *remarks: str) -> str:
         """Return the text of the migration. `remarks`: what stands before its steps up and down."""
@@ -192,11 +192,10 @@ class NextMigration:
         upgrades = _python(up)
         if re.search(r"\bdrop_(table|column)\(", upgrades):
             before_up += _BEFORE_A_DROP
-        with TemporaryDirectory() as folder:
-            draft = Path(folder) / "draft.py"
+        with NamedTemporaryFile() as draft:
             template_to_file(
-                str(MIGRATIONS / "script.py.mako"),
-                str(draft),
+                MIGRATIONS / "script.py.mako",
+                draft.name,
                 "utf-8",
                 message=message,
                 up_revision=self.name,
@@ -207,7 +206,7 @@ class NextMigration:
                 upgrades=before_up + upgrades,
                 downgrades=before_down + _python(down),
             )
-            return draft.read_text()
+            return Path(draft.name).read_text()
 
 
 def _python(operations: _Steps) -> str:
@@ -228,9 +227,9 @@ def render_item(kind: str, item: object, autogenerate: AutogenContext) -> str | 
 def tables_of(mapping: Mapping, files: Iterable[Path]) -> list[Table]:
     """Return the tables of an aggregate and of its files, each behind those it refers to."""
     texts = (path.read_text() for path in files)
-    known = {name for text in texts for name in re.findall(r"""\bTable\(\s*["'](\w+)""", text)}
+    names = {name for text in texts for name in re.findall(r"""\bTable\(\s*["'](\w+)""", text)}
     load_all_tables()
-    return [t for t in metadata.sorted_tables if t is mapping.table or t.name in known]
+    return [t for t in metadata.sorted_tables if t is mapping.table or t.name in names]
 
 
 def referring_to(tables: Sequence[Table]) -> list[str]:
@@ -239,13 +238,10 @@ def referring_to(tables: Sequence[Table]) -> list[str]:
     return sorted(t.name for t in others if any(k.column.table in tables for k in t.foreign_keys))
 
 
-def _creating(tables: Sequence[Table]) -> _Steps:
+def _creation_and_removal(tables: Sequence[Table]) -> tuple[_Steps, _Steps]:
     steps: list[ops.MigrateOperation] = []
     for table in tables:
         indexes = sorted(table.indexes, key=lambda index: str(index.name))
         steps += [ops.CreateTableOp.from_table(table), *map(ops.CreateIndexOp.from_index, indexes)]
-    return ops.UpgradeOps(steps)
-
-
-def _dropping(tables: Sequence[Table]) -> _Steps:
-    return ops.UpgradeOps([ops.DropTableOp.from_table(table) for table in reversed(tables)])
+    drops = [ops.DropTableOp.from_table(table) for table in reversed(tables)]
+    return ops.UpgradeOps(steps), ops.UpgradeOps(drops)
