@@ -155,7 +155,7 @@ class Retries(Inserts):
 
     def lock(self, row_ids: Iterable[int]) -> dict[int, list[Asker]]:
         """Lock these rows; return who asks for the outcomes, of those that are still there."""
-        rows = self._transaction.read(_locking, {"component": self._component, "ids": [*row_ids]})
+        rows = self._transaction.read(_locking, {"ids": [*row_ids]})
         self._askers |= {row_id: askers or [] for row_id, askers in rows}
         return self._askers
 
@@ -265,12 +265,9 @@ _firsts = (
     .where(OneOf(retries.c.line), ~OneOf(retries.c.id, "others"))
     .where(_is_first(~OneOf(_earlier.c.id, "others")))
 )
-_locking = (
-    own(retries, retries.c.id, retries.c.askers)
-    .where(OneOf(retries.c.id))
-    .order_by(retries.c.id)
-    .with_for_update()
-)
+# Not by the component: without fresh statistics, PostgreSQL would read all rows that it has.
+_chosen_rows = sa.select(retries.c.id, retries.c.askers).where(OneOf(retries.c.id))
+_locking = _chosen_rows.order_by(retries.c.id).with_for_update()
 _next_in_line = (
     retries.update()
     .where(_of_component_in_update, retries.c.line.is_not(None))
@@ -293,7 +290,8 @@ NEXT_DUE = own(retries, sa.func.min(retries.c.due_at)).where(_since)
 _LAST = own(retries, sa.func.max(retries.c.place)).where(retries.c.line.is_not(None))
 LATE = timedelta(seconds=10)  # in which a transaction commits after it has set when a row is due
 
-_joins = OneOf(retries.c.joins) & _is_due
+# `IS TRUE` keeps PostgreSQL from the index of times, by which it would read all that are due.
+_joins = OneOf(retries.c.joins) & _is_due.is_(sa.true())
 _joining = first_rows(retries, _position, _joins)
 _has_joined = retries.c.joins.is_(None)
 _turn = sa.case((_has_joined, _position), else_=_position + sa.literal(_BEHIND, sa.BigInteger))

@@ -1,5 +1,6 @@
 """PostgreSQL finds rows by their keys, also in tables that have grown since their first query."""
 
+from datetime import UTC, datetime
 from uuid import uuid4
 
 import pytest
@@ -8,6 +9,7 @@ from sqlalchemy import text
 from persistence.engine import sessions
 from persistence.engine.database import Database
 from persistence.engine.errors import StorageUnavailable, driver_errors
+from persistence.messages import retries
 from persistence.messages.inbox import InboxEntry
 from persistence.messages.outbox import APPLIED
 from persistence.unit_of_work import UnitOfWork
@@ -70,3 +72,31 @@ def test_an_outage_that_is_met_while_plans_are_dropped_is_an_outage(postgresql, 
         with pytest.raises(StorageUnavailable), driver_errors():
             ours.execute(text("SELECT 1"))
     assert postgresql.read(text("SELECT 1"))
+
+
+def rows_read(connection, statement, **parameters):
+    before = connection.execute(text(READ)).scalar_one()
+    connection.execute(statement, {"component": "plans", **parameters}).all()
+    return connection.execute(text(READ)).scalar_one() - before
+
+
+@pytest.fixture
+def many(postgresql_copies):
+    """A transaction in a new database, in which many commands of 500 aggregates wait."""
+    with Database(postgresql_copies().url) as database, database.engine.connect() as connection:
+        connection.execute(text(FILL), {"many": MANY})
+        connection.execute(text("UPDATE retries SET joins = md5((id % 500)::text)::uuid"))
+        yield connection
+
+
+def test_rows_are_locked_by_their_keys_before_there_are_statistics(many):
+    many.execute(text("UPDATE retries SET body = repeat('x', 1000)::bytea"))
+    many.execute(text("REINDEX TABLE retries"))  # as a vacuum, it only tells how many there are
+    assert rows_read(many, retries._locking, ids=range(1, 201)) < 1000
+
+
+def test_due_commands_of_aggregates_are_found_by_these_whatever_the_statistics_say(many):
+    many.execute(text("ANALYZE retries"))  # by which none is due
+    many.execute(text("UPDATE retries SET due_at = now() - interval '1 hour'"))
+    parameters = {"now": datetime.now(UTC), "limit": 500, "ids": [uuid4() for _ in range(8)]}
+    assert rows_read(many, retries._joining, **parameters) < 100
