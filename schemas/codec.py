@@ -5,7 +5,6 @@ import re
 from codecs import BOM_UTF8
 from collections.abc import Iterator, Mapping
 from difflib import get_close_matches
-from functools import partial
 from hashlib import sha256
 from itertools import combinations
 from json import JSONDecodeError
@@ -176,6 +175,7 @@ _BEGINNINGS: dict[bytes | tuple[bytes, ...], str] = {
 }
 
 
+SEARCHED = 2**16  # characters of JSON that are written at most to try more than two ways
 _SAME = {str, bool}
 _canonical = json.JSONEncoder(sort_keys=True, separators=(",", ":")).encode
 _UPPER = re.compile('"[0-9a-f-]*+[A-F]')  # how a UUID begins that is not in lower case
@@ -183,7 +183,7 @@ _UUID = re.compile('"[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}"')
 
 
 def digest(type: str, content: Mapping[str, Any], *, as_written: bool = False) -> str:
-    """Return the fingerprint; `timestamp` and whatever is null count as left out."""
+    """Return the fingerprint without `timestamp` and nulls. `as_written`: as the first release."""
     content = {name: value for name, value in content.items() if name != "timestamp"}
     try:
         text = _quick(content) or _canonical(content)
@@ -194,13 +194,6 @@ def digest(type: str, content: Mapping[str, Any], *, as_written: bool = False) -
     if not as_written and _UPPER.search(text):
         text = _UUID.sub(lambda uuid: uuid[0].lower(), text)
     return sha256(f"{type}\n{text}".encode()).hexdigest()
-
-
-digest_as_written = partial(digest, as_written=True)  # the fingerprint that the first release made
-
-
-# How many characters of JSON are written at most to try more than two ways.
-SEARCHED = 2**16
 
 
 def digests_of_equals(type: str, content: Mapping[str, Any]) -> Iterator[str]:

@@ -9,7 +9,7 @@ from uuid import UUID
 import sqlalchemy as sa
 
 from persistence.columns import Timestamp
-from persistence.engine.bulk import Change, Inserts, OneOf, first_rows, own
+from persistence.engine.bulk import Change, Inserts, OneOf, Row, first_rows, own
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import driver_errors
 from persistence.engine.marks import EVER, Mark
@@ -119,23 +119,11 @@ class Retries(Inserts):
         `place`: its position in the line; without one, it is the last. `joins`: the aggregate whose
         line it joins when it is due.
         """
-        self._rows.append(
-            {
-                "component": self._component,
-                "due_at": due_at,
-                "body": command.body,
-                "properties": command.properties,
-                "command_id": command_id,
-                "attempt": attempt,
-                "error": error and without_secrets(error),
-                "reason": reason,
-                "line": line,
-                "place": self._transaction.database.moment() if place is None else place,
-                "joins": joins,
-                "starts": starts,
-                "askers": askers or None,
-            }
-        )
+        row: Row = {"component": self._component, "command_id": command_id, "attempt": attempt}
+        place = self._transaction.database.moment() if place is None else place
+        row |= {"body": command.body, "properties": command.properties, "askers": askers or None}
+        row |= {"due_at": due_at, "reason": reason, "error": error and without_secrets(error)}
+        self._rows.append(row | {"line": line, "place": place, "joins": joins, "starts": starts})
 
     def settled(self, command_id: UUID) -> None:
         """Delete the rows of the command's attempts. The next one must be added after this."""
@@ -196,13 +184,10 @@ class Retries(Inserts):
         parameters = {"own": self._component, "ids": list(self._settled)}
         return [Change(_ended, parameters, lambda lines: self._lines.update(filter(None, lines)))]
 
-    def write_moves(self) -> None:
-        """Set when existing rows are due."""
+    def write_times(self) -> None:
+        """Set when rows are due, the first of each line too, once all other rows are written."""
         if self._moved:
             self._transaction.execute(_move, self._moved)
-
-    def write_turns(self) -> None:
-        """Make the first command of each line due, once all other rows are written."""
         if self._lines:
             now = self._transaction.database.now()
             parameters = {"own": self._component, "ids": list(self._lines), "due": now}

@@ -16,6 +16,7 @@ from persistence.engine.marks import EVER
 from persistence.messages.outbox import APPLIED, FAILED, REJECTED, RETRYING
 from persistence.relay import SILENCE, Ending, old_ids
 from persistence.tables import dead_letters, inbox, operation_commands, operations, removed
+from persistence.unit_of_work import UnitOfWork
 
 RUNNING: Final = "running"
 DONE: Final = "done"
@@ -144,21 +145,13 @@ class Request(NamedTuple):
     correlation_id: str
     headers: dict[str, Any]
 
-    def begin(
-        self,
-        session: Session,
-        now: datetime,
-        component: str,
-        actor: str,
-        command_id: UUID,
-        kinds: Sequence[str],
-    ) -> int:
+    def begin(self, unit: UnitOfWork, actor: str, command_id: UUID, kinds: Sequence[str]) -> int:
         """Have the relay send a snapshot after the commit; return the operation's number."""
         progress = Progress(str(command_id), [*kinds], dict.fromkeys(kinds, 0))
         selection = {"aggregates": [*kinds], **self._asdict()}
-        row = {"component": component, "actor": actor, "selection": selection, "asked": 0}
+        row = {"component": unit.component, "actor": actor, "selection": selection, "asked": 0}
         with driver_errors():
-            return _begin(session, now, row | {"snapshot": progress._asdict()})
+            return _begin(unit.session, unit.now(), row | {"snapshot": progress._asdict()})
 
 
 class Operations:
@@ -188,10 +181,10 @@ class Operations:
 
     def find(self, operation_id: int) -> Operation:
         """Raises a `PersistenceError` where it is gone."""
-        for operation in self.latest(1, operation_id + 1):
-            if operation.id == operation_id:
-                return operation
-        raise _gone(operation_id)
+        operation = next(iter(self.latest(1, operation_id + 1)), None)
+        if operation is None or operation.id != operation_id:
+            raise _gone(operation_id)
+        return operation
 
     def latest(self, limit: int, before: int | None = None) -> list[Operation]:
         """Return the operations, the newest first; `before`: only those of a smaller id."""

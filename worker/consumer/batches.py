@@ -80,29 +80,14 @@ class Locks:
     """Remembers locks that other transactions hold for long."""
 
     def __init__(self) -> None:
-        self._known_until = 0.0
+        self.held_until = 0.0  # so long, locked aggregates are left out instead of waited for
         self.closed: dict[str, float] = {}  # until when a table is locked, by kind of aggregate
         self._conflicts = 0  # since the last batch that passed
         self._limit = FEW
 
-    @property
-    def are_held(self) -> bool:
-        """Tell whether to leave out locked aggregates instead of waiting for them."""
-        return monotonic() < self._known_until
-
     def hold(self) -> None:
         """Note that a lock is held for long."""
-        self._known_until = monotonic() + KNOWN_FOR
-
-    @property
-    def seconds(self) -> float:
-        """Return how long it is until a locked table is tried again."""
-        return max(0.0, min(self.closed.values(), default=0.0) - monotonic())
-
-    def close(self, kind: str | None) -> None:
-        """Note that the table of this kind of aggregate is locked."""
-        if kind:
-            self.closed[kind] = monotonic() + CLOSED_FOR
+        self.held_until = monotonic() + KNOWN_FOR
 
     def reopen(self) -> None:
         """Have the tables tried again whose time has come."""
@@ -184,7 +169,8 @@ class Batches:
         until_due = self._due.seconds if self._due else inf
         if self.all_wait:
             least = LOOK if self._left[0].row else 0.0  # one that is kept here stays due
-            return min(self._locks.seconds, max(least, until_due))
+            until_open = max(0.0, min(self._locks.closed.values()) - monotonic())
+            return min(until_open, max(least, until_due))
         return 0.0 if self.unsettled else until_due
 
     @property
@@ -218,7 +204,7 @@ class Batches:
             self._put_back(batch)
             self._forget(earlier)
             batch = earlier
-        began, wait = monotonic(), not self._locks.are_held
+        began, wait = monotonic(), monotonic() >= self._locks.held_until
         try:
             endings = self._way(batch)(batch, wait=wait)
         except Behind as error:
@@ -298,8 +284,8 @@ class Batches:
     def _locked(self, batch: Sequence[Received], error: Locked, *, waited: bool) -> Endings:
         """Stop waiting for locks: leave out aggregates that are locked, or a whole locked table."""
         self._tried_again = True
-        if not waited:
-            self._locks.close(error.kind)
+        if error.kind and not waited:
+            self._locks.closed[error.kind] = monotonic() + CLOSED_FOR
         self._locks.hold()
         self._put_back(batch)
         if self.all_wait:

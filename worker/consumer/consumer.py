@@ -248,18 +248,14 @@ class Storage(Patience):
                 self.back()
                 self._wait(LOOK)
             require_write(self._database)
-            if self._failed:
-                self._rehearse()
+            if self._failed:  # repeat one on a new session, another each time, and roll it back
+                self._failed.rotate(-1)
+                # With these the database refuses only this batch: a test write has just succeeded.
+                with suppress(errors.Refused, errors.Collision, errors.TooSlow):
+                    self._processor.apply(self._failed[-1], is_rehearsal=True)
         except errors.Unsuitable as error:
             # Only at the start does an unsuitable database end the process.
             raise errors.StorageUnavailable(str(error)) from error
-
-    def _rehearse(self) -> None:
-        """Repeat a failed batch on a new session, another one each time, and roll it back."""
-        self._failed.rotate(-1)
-        # With these errors the database refuses only this batch: a test write has just succeeded.
-        with suppress(errors.Refused, errors.Collision, errors.TooSlow):
-            self._processor.apply(self._failed[-1], is_rehearsal=True)
 
     def lost(self, error: Exception) -> None:
         self._health.trouble = f"the database does not take our work: {error}"

@@ -11,7 +11,7 @@ from typing import Any
 from uuid import UUID
 
 from domain.exceptions import DomainError, NotFound
-from domain.messages import CommandFailed, Event
+from domain.messages import Event
 from persistence.aggregates.identity_map import SavedEvent
 from persistence.engine.masking import without_secrets
 from persistence.messages.dead_letters import CANCELLED
@@ -154,7 +154,6 @@ def letter(
 
 
 def letter_of_fault(received: Received, fault: Undecodable) -> DeadLetter:
-    """Return the dead letter of a message that is refused because of this fault."""
     return letter(received, fault.kind, fault.reason, errors=fault.errors, error=fault.bug)
 
 
@@ -183,16 +182,6 @@ def find_waiting(unit: UnitOfWork, command_id: UUID, reader: Reader) -> tuple[Re
     reason = f"Cancelled while it waited for attempt {known.attempt}.{before}"
     history = str(received.message.headers.get(wire.HISTORY_HEADER) or "").split()
     return received, letter(received, CANCELLED, reason, attempts=history)
-
-
-def failure(letter: DeadLetter, received: Received, reason: str | None = None) -> CommandFailed:
-    """Return the `CommandFailed`; `reason` replaces the letter's if that must stay internal."""
-    return CommandFailed(
-        command_id=received.command_id,
-        command_type=received.message.type or "",
-        code=letter.kind,
-        reason=reason or letter.reason,
-    )
 
 
 def reason_of(error: Exception) -> str:

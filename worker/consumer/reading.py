@@ -15,18 +15,12 @@ from typing import Any, NamedTuple
 from domain.messages import Command, CommandID
 from persistence.messages.outbox import StoredCommand
 from persistence.messages.retries import RetryRow
-from schemas.codec import Codec, digest, digest_as_written, digests_of_equals, parse, uuid_or_none
+from schemas.codec import Codec, digest, digests_of_equals, parse, uuid_or_none
 from schemas.fields import Timestamp
 from schemas.fields.numbers import whole
 from schemas.message import Undecodable
-from worker.amqp.wire import (
-    CAUSATION_HEADER,
-    EXPECTED_HEADER,
-    UNREADABLE,
-    VERSION_HEADER,
-    Message,
-    from_store,
-)
+from worker.amqp import wire
+from worker.amqp.wire import EXPECTED_HEADER, Message, from_store
 from worker.runtime.exceptions import Quit
 
 # A body above the limit is refused. Up to this many times the limit, it is still parsed, so that
@@ -76,7 +70,7 @@ class Received(NamedTuple):
         if known == self.digest or self.command is None:
             return known == self.digest
         content = self.message.type or "", parse(self.message.body)
-        return known == digest_as_written(*content) or known in digests_of_equals(*content)
+        return known == digest(*content, as_written=True) or known in digests_of_equals(*content)
 
 
 class Reader:
@@ -137,7 +131,7 @@ class Reader:
                 " 'type'; from AMQP 1.0, the application property of that name."
             )
             raise Undecodable("unknown-type", reason)
-        version = whole(message.headers.get(VERSION_HEADER, 1))
+        version = whole(message.headers.get(wire.VERSION_HEADER, 1))
         if not isinstance(version, int) or isinstance(version, bool):
             raise Undecodable("unknown-type", "The schema-version is not an integer, such as 1.")
         return self._codec.decode(message.type, content, version)
@@ -170,7 +164,8 @@ def _is_event(message: Message, content: dict[str, Any]) -> bool:
     """Tell whether the message has the form of a component's event, which no command has."""
     event_id, cause = content.get("event_id"), content.get("command_id")
     has_id = event_id is not None and event_id == message.message_id
-    return has_id and cause == message.headers.get(CAUSATION_HEADER) and message.app_id is not None
+    has_cause = cause == message.headers.get(wire.CAUSATION_HEADER)
+    return has_id and has_cause and message.app_id is not None
 
 
 # Content types that client libraries set for JSON. Only parsing shows whether the body is JSON.
@@ -185,7 +180,7 @@ _USUAL = (None, "", "application/json")
 
 def wrong_format(message: Message) -> str | None:
     """Return what to change if the properties name another format than plain JSON in UTF-8."""
-    if UNREADABLE in message.headers:
+    if wire.UNREADABLE in message.headers:
         return "The headers cannot be decoded."
     if message.content_encoding and _normal(message.content_encoding) not in _PLAIN:
         return (

@@ -5,14 +5,9 @@ from datetime import datetime, timedelta
 from typing import Any
 from uuid import UUID
 
+from domain import messages as ours
 from domain.exceptions import DomainError, VersionConflict
-from domain.messages import (
-    CancelCommand,
-    CommandCancelled,
-    CommandRejected,
-    SendSnapshot,
-    SnapshotBegun,
-)
+from domain.messages import CancelCommand, SendSnapshot
 from persistence.engine.errors import PersistenceError
 from persistence.messages import outbox
 from persistence.messages.inbox import InboxEntry
@@ -64,7 +59,7 @@ class Settlement:
             return self.fail(outcomes.letter_of_fault(received, fault), received)
         except DomainError as rejection:
             assert received.command_id is not None
-            event = CommandRejected(
+            event = ours.CommandRejected(
                 command_id=received.command_id,
                 command_type=received.message.type or "",
                 code=rejection.code,
@@ -138,7 +133,7 @@ class Settlement:
             return self._wait_in_line(received)
         if isinstance(command, CancelCommand):
             self.cancel(command.cancels, received.message)
-            event = CommandCancelled(command_id=command.command_id, cancelled=command.cancels)
+            event = ours.CommandCancelled(command_id=command.command_id, cancelled=command.cancels)
             answer = self._outcomes.of_ending(event, received.message)
             return self._announce(received, outbox.APPLIED, answer)
         if isinstance(command, SendSnapshot):
@@ -170,11 +165,10 @@ class Settlement:
         message, kinds = received.message, self._component.kinds_in_snapshots(command.aggregates)
         if not message.reply_to or self._outcomes.is_ours(message.reply_to):
             raise Undecodable("invalid", "reply_to: Name your queue, which gets the snapshot.")
-        event = SnapshotBegun(command_id=command.command_id, aggregates=kinds)
+        event = ours.SnapshotBegun(command_id=command.command_id, aggregates=kinds)
         answer = self._outcomes.of_ending(event, message)
         request = Request(message.reply_to, answer.correlation_id, answer.headers)
-        about = self._settings.component_name, message.user_id or "unknown", event.command_id, kinds
-        request.begin(self._unit.session, self._unit.now(), *about)
+        request.begin(self._unit, message.user_id or "unknown", event.command_id, kinds)
         return self._announce(received, outbox.APPLIED, answer)
 
     def cancel(self, command_id: UUID, request: Message | None = None) -> None:
@@ -271,7 +265,12 @@ class Settlement:
         has or may use.
         """
         self._unit.dead_letters.add(dead)
-        failure = outcomes.failure(dead, received, reason)
+        failure = ours.CommandFailed(
+            command_id=received.command_id,
+            command_type=received.message.type or "",
+            code=dead.kind,
+            reason=reason or dead.reason,
+        )
         outcome = self._outcomes.of_ending(failure, received.message)
         known = self._unit.inbox.get(received.command_id)
         is_its_own = waiting.is_its_attempt(received, known) if known else dead.kind != NOT_ALLOWED

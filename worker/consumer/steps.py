@@ -224,15 +224,18 @@ class Processor:
         """Settle one command after the other, until the time of the batch is over."""
         settled: list[tuple[Received, Ending]] = []
         until = monotonic() + self._seconds
-        if self._component.tracing.is_on:
-            settle = self._traced(settle)
+        tracing, activity = self._component.tracing, self._component.activity
         is_logged = log.is_enabled_for(DEBUG)
-        activity = self._component.activity
         try:
             for received in batch:
                 self._component.alive()
                 activity.command = received.command_id
-                ending = settle(received)
+                if tracing.is_on:
+                    message = received.message
+                    with tracing.command(self._queue, message.headers, message.message_id):
+                        ending = settle(received)
+                else:  # even an empty block takes time
+                    ending = settle(received)
                 settled.append((received, ending))
                 if is_logged:
                     line = line_about(self._component, received, "command settled", ending=ending)
@@ -242,11 +245,3 @@ class Processor:
         finally:
             activity.command = None
         return Endings(settled)
-
-    def _traced(self, settle: Callable[[Received], Ending]) -> Callable[[Received], Ending]:
-        def traced(received: Received) -> Ending:
-            headers, message_id = received.message.headers, received.message.message_id
-            with self._component.tracing.command(self._queue, headers, message_id):
-                return settle(received)
-
-        return traced

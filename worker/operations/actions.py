@@ -151,8 +151,7 @@ class Actions:
         self.record("snapshot", queue=queue, aggregates=kinds)
         request = Request(queue, str(command_id), {CAUSATION_HEADER: str(command_id)})
         with self.component.unit_of_work() as unit:
-            about = self._name, self.actor, command_id, kinds
-            number = request.begin(unit.session, unit.now(), *about)
+            number = request.begin(unit, self.actor, command_id, kinds)
             unit.commit()
         return number
 

@@ -12,7 +12,7 @@ from marshmallow.fields import Integer, Raw
 
 from domain.messages import Command
 from schemas import fields
-from schemas.codec import Codec, digest, digest_as_written
+from schemas.codec import Codec, digest
 from schemas.message import Catalogue, CommandSchema
 from tests.sample.thing import Create, UpdateValue
 from tests.support.messages import CREATE, MAX_BYTES, UPDATE, create, message, read, update
@@ -319,7 +319,7 @@ def test_a_release_that_does_not_know_a_command_finds_the_same_digest(type, head
 
 def test_the_digest_of_an_older_release_is_known_as_that_of_the_same_command():
     content = {n: v.upper() for n, v in update(uuid4(), "BLUE").items()}
-    assert read(UPDATE, content).has_digest(digest_as_written(UPDATE, content))
+    assert read(UPDATE, content).has_digest(digest(UPDATE, content, as_written=True))
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -393,7 +393,7 @@ def test_the_digest_of_another_content_is_not():
     content = update(uuid4(), "blue")
     other = {**content, "value": "green"}
     assert not read(UPDATE, content).has_digest(digest(UPDATE, other))
-    assert not read(UPDATE, content).has_digest(digest_as_written(UPDATE, other))
+    assert not read(UPDATE, content).has_digest(digest(UPDATE, other, as_written=True))
 
 
 def event(**fields: object) -> tuple[dict, dict]:
