@@ -211,7 +211,7 @@ class Component:
         # Called between the steps of a batch, each of which may be slow; what it raises ends it.
         self.alive: Callable[[], None] = lambda: None
         self.activity = Activity()
-        self.database = Database(settings.database_url, settings.database_deadline)
+        self.database = settings.open_database()
 
     @cached_property
     def ruled(self) -> frozenset[str]:

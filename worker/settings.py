@@ -14,7 +14,9 @@ from environs import Env, EnvError, validate
 
 from domain.messages import SendSnapshot
 from persistence.engine import environment, project
+from persistence.engine.database import Database
 from persistence.engine.masking import hide, hide_password
+from worker.amqp.broker import Broker
 from worker.amqp.declarations import BrokerSettings
 from worker.amqp.url import check_nodes, first_node, nodes
 from worker.amqp.wire import header_names
@@ -68,6 +70,12 @@ class Settings(BrokerSettings):
     def batch_seconds(self) -> float:
         """Seconds a batch should take: less than a wait for any lock, far from any deadline."""
         return self.database_deadline / 8
+
+    def open_database(self, **options: Any) -> Database:
+        return Database(self.database_url, self.database_deadline, **options)
+
+    def open_broker(self, role: str, **options: Any) -> Broker:
+        return Broker(self.amqp_url, f"{self.component_name} {role}", self.heartbeat, **options)
 
 
 class Environment(Env):

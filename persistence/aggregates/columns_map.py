@@ -141,23 +141,17 @@ class ColumnsMap(IdentityMap[D]):
 def is_columns_only(dto_class: type[Any]) -> bool:
     """Tell whether the class is mapped to plain columns of one table, and to nothing else."""
     mapper: Mapper[Any] = sa.inspect(dto_class)
+    columns = [column for attribute in mapper.column_attrs for column in attribute.columns]
+    # By these a column gets a value where the DTO has none; which, the ORM knows.
+    filled_in = "default", "server_default", "onupdate", "server_onupdate"
     return (
         isinstance(mapper.local_table, sa.Table)
         and list(mapper.self_and_descendants) == [mapper]
-        and mapper.inherits is None
-        and mapper.polymorphic_on is None
-        and mapper.version_id_col is None
-        and len(mapper.attrs) == len(mapper.column_attrs)
-        and all(_is_plain(attribute) for attribute in mapper.column_attrs)
-    )
-
-
-def _is_plain(attribute: Any) -> bool:
-    (column, *more) = attribute.columns
-    # By these a column gets a value where the DTO has none; which, the ORM knows.
-    filled_in = "default", "server_default", "onupdate", "server_onupdate"
-    return isinstance(column, sa.Column) and not (
-        more or attribute.deferred or any(getattr(column, name) is not None for name in filled_in)
+        and mapper.inherits is mapper.polymorphic_on is mapper.version_id_col is None
+        and len(mapper.attrs) == len(mapper.column_attrs) == len(columns)
+        and not any(attribute.deferred for attribute in mapper.column_attrs)
+        and all(isinstance(column, sa.Column) for column in columns)
+        and all(getattr(column, name) is None for column in columns for name in filled_in)
     )
 
 

@@ -221,24 +221,19 @@ def _text(value: object) -> str:
 
 def _values(table: sa.Table, rows: Sequence[Row]) -> list[tuple[Any, ...]]:
     """Return the values as the driver takes them; raise `Refused` where one is none."""
-    processors = _processors(table, tuple(rows[0])).items()
-    columns = [_values_of_column(table, name, process, rows) for name, process in processors]
-    return list(zip(*columns, strict=True))
-
-
-def _values_of_column(table: sa.Table, name: str, process: Any, rows: Sequence[Row]) -> list[Any]:
-    if process is None:
+    columns = []
+    for name, process in _processors(table, tuple(rows[0])).items():
         values = [row[name] for row in rows]
         # JSON would take an enumeration's value, a COPY its name, and neither comes back as it was.
-        enums = (kind for kind in set(map(type, values)) if issubclass(kind, Enum))
-        if any(not issubclass(kind, str | int) for kind in enums):
+        kinds = () if process else set(map(type, values))
+        if any(issubclass(kind, Enum) and not issubclass(kind, str | int) for kind in kinds):
             raise Refused(f"Column {table.name}.{name} cannot take an enumeration: use Choice.")
-        return values
-    try:
-        return [process(row[name]) for row in rows]
-    except Exception as error:  # a type of anybody's own can raise anything
-        why = f"{type(error).__name__}: {error}"
-        raise Refused(f"Column {table.name}.{name} cannot take a value: {why}.") from error
+        try:
+            columns.append([*map(process, values)] if process else values)
+        except Exception as error:  # a type of anybody's own can raise anything
+            why = f"{type(error).__name__}: {error}"
+            raise Refused(f"Column {table.name}.{name} cannot take a value: {why}.") from error
+    return list(zip(*columns, strict=True))
 
 
 # Built once a table: to build them takes longer than to run them for a single row.

@@ -84,8 +84,7 @@ def actor_name() -> str:
 def reading(settings: Settings | None = None) -> Iterator[tuple[Database, str]]:
     """Give the component's own database, to read, and the name by which its rows are known."""
     settings = settings or prepare()
-    url, deadline = settings.database_url, settings.database_deadline
-    with Database(url, deadline, read_only=True) as database:
+    with settings.open_database(read_only=True) as database:
         check_schema(database)
         yield database, settings.component_name
 

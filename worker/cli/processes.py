@@ -16,7 +16,6 @@ from persistence.operations.processes import CONSUMER, RELAY
 from persistence.schema import migrating
 from persistence.schema.history import require_additions, revisions
 from worker.amqp import topology
-from worker.amqp.broker import Broker
 from worker.cli.common import actor_name, extra, prepare, reading
 from worker.composition import compose
 from worker.consumer.consumer import Consumer
@@ -40,7 +39,7 @@ READY_DEADLINE = 5.0  # seconds that the database has to answer who asks whether
 def migrate() -> None:
     settings, actor = prepare(), actor_name()
     tell = partial(log.warning, "a migration waits for another session")
-    with Database(settings.database_url, settings.database_deadline) as database:
+    with settings.open_database() as database:
         before = sorted(revisions(database))
         if IN_DEV:
             require_additions(database)
@@ -62,8 +61,8 @@ def declare() -> None:
     settings, actor = prepare(), actor_name()
     if settings.declare:
         record_if_reachable(settings, "declare", {}, actor)
-    with Broker(settings.amqp_url, f"{settings.component_name} declare", settings.heartbeat) as b:
-        topology.declare(b, settings)
+    with settings.open_broker("declare") as broker:
+        topology.declare(broker, settings)
     names = f"{settings.command_queue} and {settings.event_exchange}"
     checked = f"Checked {names}; DECLARE is false, so nothing was declared."
     click.echo(f"Declared {names}." if settings.declare else checked)
@@ -149,10 +148,9 @@ def _refuse_what_no_child_could_mend(settings: Settings) -> None:
     compose(settings)
     tracing_of(settings.component_name).finish()
     away = suppress(StorageUnavailable, BrokerUnavailable)
-    with Database(settings.database_url, settings.database_deadline) as database, away:
+    with settings.open_database() as database, away:
         require_schema(database)
-    name = f"{settings.component_name} run"
-    with away, Broker(settings.amqp_url, name, settings.heartbeat) as broker:
+    with away, settings.open_broker("run") as broker:
         topology.declare(broker, settings)
 
 

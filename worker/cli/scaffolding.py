@@ -12,7 +12,6 @@ from urllib.request import url2pathname
 
 import click
 
-from persistence.engine.database import Database
 from persistence.engine.project import program, release
 from persistence.schema.writing import Differences
 from worker.cli.common import prepare, require_yes
@@ -49,21 +48,18 @@ def init(name: str, component: str | None) -> None:
             raise Unusable(f"{package} is the name of {what} already: {way_out}.")
     if renamed(package, Name("other")) != package:
         raise Unusable(f"{package} has the name of the sample in it, entity: take another name.")
-    files = files_of_project(called, address(component) if component else source() or _asked())
+    try:  # others could not install the project without the URL
+        url = address(component) if component else source()
+        url = url or address(click.prompt("Which git repository has ddd-component? URL"))
+    except click.Abort:
+        click.echo(err=True)
+        way_out = "say by --component URL which git repository has ddd-component"
+        raise click.ClickException(f"Nothing was done: {way_out}.") from None
+    files = files_of_project(called, url)
     changes.show(folder, files)
     changes.make(folder, files)
     (folder / package / ".env").chmod(0o600)
     click.echo(f'Next: `cd {package}`, `pip install -e ".[dev]"`, and read README.md.')
-
-
-def _asked() -> str:
-    """Ask for the URL: others could not install the project without it."""
-    try:
-        return address(click.prompt("Which git repository has ddd-component? URL"))
-    except click.Abort:
-        click.echo(err=True)
-    way_out = "say by --component URL which git repository has ddd-component"
-    raise click.ClickException(f"Nothing was done: {way_out}.")
 
 
 def files_of_project(name: Name, component: str) -> dict[str, str]:
@@ -119,7 +115,7 @@ def address(remote: str, commit: str | None = None) -> str:
 
 def new_migration(text: str, dry_run: bool) -> None:
     root, settings = changes.root(), prepare()
-    with Database(settings.database_url, settings.database_deadline) as database:
+    with settings.open_database() as database:
         differences = Differences(database)
     if not differences.steps:
         click.echo("The migrations make all that the tables of the aggregates have.")
@@ -154,7 +150,7 @@ def _write(root: Path, texts: dict[str, str], advice: str, dry_run: bool) -> Non
 
 def remove_aggregate(name: str, dry_run: bool) -> None:
     called, root, settings = parse(name), changes.root(), prepare()
-    with Database(settings.database_url, settings.database_deadline, read_only=True) as database:
+    with settings.open_database(read_only=True) as database:
         removal = Removal(called, database)
     changes.show(root, removal.texts)
     for path in removal.users:

@@ -24,7 +24,6 @@ from persistence.engine.project import program
 from persistence.operations.commands import seen_senders
 from schemas.codec import Codec, parse
 from schemas.message import Undecodable
-from worker.amqp.broker import Broker
 from worker.amqp.wire import Message
 from worker.cli.common import actor_name, extra, option, prepare, progress, reading, show_list
 from worker.cli.showing import show_event
@@ -128,7 +127,7 @@ def send(
     command_id = one.command_id if one else None
     record_if_reachable(settings, "send", {"type": type, "command_id": command_id}, actor)
     talk = Talk(many=many, wait=wait, as_json=option("as_json"))
-    with Broker(settings.amqp_url, f"{settings.component_name} send", settings.heartbeat) as broker:
+    with settings.open_broker("send") as broker:
         answered = talk.answered if wait else None
         sender = Sender(broker, settings.command_queue, talk.settled, answered)
         if one:

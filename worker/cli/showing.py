@@ -19,7 +19,6 @@ from persistence.operations.audit import AuditEntries, Traces
 from persistence.operations.commands import Waiting
 from persistence.operations.processes import processes as known_processes
 from persistence.schema.migrating import check_schema
-from worker.amqp.broker import Broker
 from worker.amqp.declarations import Declaration, declarations, definitions, topology_operator
 from worker.amqp.publisher import tail
 from worker.amqp.url import first_node
@@ -107,8 +106,7 @@ def watch(types: tuple[str, ...], aggregate: UUID | None, correlation: str | Non
         if sending.is_of_interest(event, types, aggregate, correlation):
             show_event(event)
 
-    name = f"{settings.component_name} watch"
-    with Broker(settings.amqp_url, name, settings.heartbeat) as broker:
+    with settings.open_broker("watch") as broker:
         tail(broker, settings.event_exchange, hear)
         common.record_look(types=types, aggregate=aggregate)
         stop.install()  # nobody looks at it before, however long the broker takes

@@ -11,7 +11,6 @@ from starlette.responses import Response
 
 from domain.messages import CancelCommand
 from schemas.codec import parse
-from worker.amqp.broker import Broker
 from worker.amqp.url import first_node
 from worker.console.guard import POLICY
 from worker.console.request import JSON, TEMPLATES, ConsoleRequest, with_prefix
@@ -89,7 +88,7 @@ def send(request: ConsoleRequest) -> Response:
     parameters = {"type": command.type, "command_id": command.command_id}
     record_if_reachable(settings, "send", parameters, request.actor)
     confirms: list[bool] = []
-    with Broker(settings.amqp_url, f"{settings.component_name} send", settings.heartbeat) as broker:
+    with settings.open_broker("send") as broker:
         sender = Sender(broker, settings.command_queue, lambda _, ok: confirms.append(ok))
         sender.send(command)
         sender.finish()

@@ -50,10 +50,6 @@ SEARCHES = CONNECTIONS // 2  # at a time: so the other pages always have a conne
 SAME_LOOK = 60.0  # seconds within which the same page is no other look
 
 
-def _connected(settings: Settings) -> Broker:
-    return Broker(settings.amqp_url, f"{settings.component_name} console", settings.heartbeat)
-
-
 @dataclass
 class Sample:
     """What was seen; None where it could not be. `rates`: commands a second, by ending."""
@@ -167,7 +163,7 @@ class Samples(Thread):
     def _look_at_broker(self, report: Report, sample: Sample) -> None:
         settings = self._settings
         try:
-            self._broker = self._broker or _connected(settings)
+            self._broker = self._broker or settings.open_broker("console")
             self._broker.step()
             parts = {one.name: see(self._broker, one) for one in declarations(settings)}
         except BrokerUnavailable as error:
@@ -248,7 +244,7 @@ class Live:
                     self.thread = None
                     return
             try:
-                with _connected(self._settings) as broker:
+                with self._settings.open_broker("console") as broker:
                     tail(broker, self._settings.event_exchange, self._hear)
                     self._tell(None)
                     while self._listeners and not self.closed.is_set():

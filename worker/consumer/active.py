@@ -4,7 +4,6 @@ from contextlib import suppress
 from hashlib import sha256
 from time import monotonic
 
-from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.engine.locks import LockSession
 from persistence.engine.sessions import SILENCE
@@ -35,7 +34,7 @@ class ActiveLock:
         self._settings = settings
         self._pause = pause
         # Not the sessions of the batches: their pool may close them at any time.
-        self._database = Database(settings.database_url, settings.database_deadline, connections=1)
+        self._database = settings.open_database(connections=1)
         queue = sha256(settings.command_queue.encode(errors="surrogateescape")).hexdigest()[:8]
         self._name = f"{settings.component_name}.consumer.{queue}"
         self._waiting = f"{settings.component_name}.waiting"

@@ -35,14 +35,10 @@ class Counting:
         self._settled_at = 0.0
         health.activity.held = lambda: intake.held if (intake := self.intake) is not None else 0
         health.activity.held_for = self._held_for
-        self._metrics.ask_gauge(
-            "consumer_attached", "1 while the broker has this consumer.", lambda: health.has_broker
-        )
-        self._metrics.ask_gauge(
-            "oldest_waiting_command_seconds",
-            "Time since the oldest command was published that this consumer has not settled.",
-            self._oldest,
-        )
+        about = "1 while the broker has this consumer."
+        self._metrics.ask_gauge("consumer_attached", about, lambda: health.has_broker)
+        about = "Time since the oldest command was published that this consumer has not settled."
+        self._metrics.ask_gauge("oldest_waiting_command_seconds", about, self._oldest)
 
     def settled(self, endings: Endings, seconds: float) -> None:
         """Count the commands of a batch, which took so many seconds."""

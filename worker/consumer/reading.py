@@ -151,21 +151,17 @@ def _faulty(
         # reference cycle would keep it in memory.
         error.__cause__ = error.__context__ = error.__traceback__ = None
         beginning = None if content else _EVENT.match(message.body)
-        if _is_event(message, parse(beginning[0] + b"}") if beginning else content):
+        ids = parse(beginning[0] + b"}") if beginning else content
+        # It has the form of a component's event, which no command has.
+        has_id = message.message_id is not None and ids.get("event_id") == message.message_id
+        has_cause = ids.get("command_id") == message.headers.get(wire.CAUSATION_HEADER)
+        if has_id and has_cause and message.app_id is not None:
             return Received(message, None, fingerprint)
     message_id = (message.message_id or "").removeprefix("urn:uuid:")  # from AMQP 1.0
     command_id = uuid_or_none(content.get("command_id")) or uuid_or_none(message_id)
     if command_id is None and not isinstance(error, Undecodable):  # without an id, no other attempt
         error = Undecodable("invalid", "The program could make no command of it.", bug=error)
     return Received(message, command_id, fingerprint, fault=error)
-
-
-def _is_event(message: Message, content: dict[str, Any]) -> bool:
-    """Tell whether the message has the form of a component's event, which no command has."""
-    event_id, cause = content.get("event_id"), content.get("command_id")
-    has_id = event_id is not None and event_id == message.message_id
-    has_cause = cause == message.headers.get(wire.CAUSATION_HEADER)
-    return has_id and has_cause and message.app_id is not None
 
 
 # Content types that client libraries set for JSON. Only parsing shows whether the body is JSON.

@@ -87,8 +87,10 @@ class Settlement:
             return ending
         kind = CRASH
         reason = "Every worker that took this command died, up to the queue's delivery limit."
-        if _has_expired(received.message, self._settings.command_queue):
-            kind, reason = "expired", "It waited longer than its sender allowed."
+        match received.message.headers.get("x-death"):
+            # The broker puts the latest entry first. Senders and other queues can add entries.
+            case [{"queue": self._settings.command_queue, "reason": "expired"}, *_]:
+                kind, reason = "expired", "It waited longer than its sender allowed."
         self.failures.add("command given up", received, 1, reason)
         return self.fail(outcomes.letter(received, kind, reason), received)
 
@@ -305,15 +307,3 @@ class Settlement:
         whose = None if status == outbox.APPLIED else self._lines.of(received)
         self._unit.inbox.record(InboxEntry(command_id, digest, status, attempt, outcome, whose))
         return status
-
-
-def _has_expired(message: Message, queue: str) -> bool:
-    """Tell whether the broker has dead-lettered the message because it expired in this queue.
-
-    The broker puts the latest entry of `x-death` first. Senders and other queues can add entries.
-    """
-    deaths = message.headers.get("x-death")
-    latest = deaths[0] if isinstance(deaths, list) and deaths else None
-    if not isinstance(latest, dict):
-        return False
-    return latest.get("queue") == queue and latest.get("reason") == "expired"

@@ -9,7 +9,6 @@ from persistence.operations.groups import Groups
 from persistence.operations.processes import LATE
 from persistence.operations.server import look_at_work
 from schemas.message import CatalogueError
-from worker.amqp.broker import Broker
 from worker.amqp.declarations import declarations
 from worker.composition import compose
 from worker.doctor import database, topology, work
@@ -23,7 +22,7 @@ def examine(settings: Settings) -> Report:
     report, deadline = Report(), settings.database_deadline
     report.take(SETTINGS, examine_settings(settings))
     report.take(BROKER, _broker(settings, report))
-    with Database(settings.database_url, deadline, read_only=True) as reader:
+    with settings.open_database(read_only=True) as reader:
         report.take(DATABASE, _database(settings, reader, report))
     if settings.read_database_url != settings.database_url:
         with Database(settings.read_database_url, deadline, read_only=True) as replica:
@@ -34,7 +33,7 @@ def examine(settings: Settings) -> Report:
 
 def _broker(settings: Settings, report: Report) -> Iterator[Finding]:
     try:
-        broker = Broker(settings.amqp_url, f"{settings.component_name} doctor", settings.heartbeat)
+        broker = settings.open_broker("doctor")
     except BrokerUnavailable as error:
         yield topology.refused(settings, error)
         return
@@ -64,7 +63,7 @@ def _database(settings: Settings, reader: Database, report: Report) -> Iterator[
     except PersistenceError as error:
         yield database.refused(reader, error, report.queue)
         return
-    with Database(settings.database_url, settings.database_deadline) as writer:
+    with settings.open_database() as writer:
         yield database.writing(writer)
     name = settings.component_name
     seen = look_at_work(reader, name)

@@ -6,14 +6,12 @@ from dataclasses import dataclass, field
 from random import uniform
 from time import monotonic
 
-from persistence.engine.database import Database
 from persistence.engine.errors import Conflict, PersistenceError, Refused, StorageUnavailable
 from persistence.operations.audit import OLD_ENTRIES
 from persistence.operations.commands import OLD_SENDERS
 from persistence.operations.processes import KEPT, OLD_PROCESSES
 from persistence.operations.replays import OLD_LETTERS, OLD_OPERATIONS
 from persistence.relay import OLD_COMMANDS, Ending, RelaySession, require_relaying
-from worker.amqp.broker import Broker
 from worker.amqp.topology import OUTAGES, Topology
 from worker.component import Component
 from worker.consumer.outcomes import reason_of
@@ -50,9 +48,8 @@ class Relay:
         days = self._settings.inbox_retention_days
         self._purging = Purging(self._open_session, days, kept(self._settings))
         self._may_have_news = True
-        health.metrics.ask_gauge(
-            "relay_leader", "1 while this relay is the one that works.", lambda: health.has_broker
-        )
+        about = "1 while this relay is the one that works."
+        health.metrics.ask_gauge("relay_leader", about, lambda: health.has_broker)
         self._topology = Topology(self._settings, "exchange")
         kinds = Events, Replies, Snapshots
         self._publishers = [kind(component, health.metrics) for kind in kinds]
@@ -106,9 +103,8 @@ class Relay:
         self._patience_with_database.back()
 
     def _lead(self, session: RelaySession) -> None:
-        settings, name = self._settings, f"{self._settings.component_name} relay"
         self._health.working(False)  # until we are connected
-        broker = Broker(settings.amqp_url, name, settings.heartbeat, alive=self._pause.look)
+        broker = self._settings.open_broker("relay", alive=self._pause.look)
         with broker.unless_ready():
             self._topology.declare(broker)
         with self._pause.serving(broker.step), broker, ExitStack() as stack:
@@ -121,7 +117,7 @@ class Relay:
             stack.callback(self._purging.leave)
             self._patience_with_broker.back()
             self._health.working(True)
-            log.info("relaying", exchange=settings.event_exchange)
+            log.info("relaying", exchange=self._settings.event_exchange)
             while not self._stop:
                 self._take_turns(session)
             while any(publisher.is_waiting for publisher in self._publishers):
@@ -167,9 +163,8 @@ class Relay:
 
     def _open_session(self) -> RelaySession:
         """Open another session, with a connection pool of its own."""
-        settings = self._settings
-        database = Database(settings.database_url, settings.database_deadline, connections=1)
-        return RelaySession(database, settings.component_name)
+        database = self._settings.open_database(connections=1)
+        return RelaySession(database, self._settings.component_name)
 
 
 INTERVAL = 60.0  # seconds between two searches for old rows

@@ -21,6 +21,6 @@ from worker.cli import processes
 )
 def test_it_says_whether_it_has_declared_or_only_checked(monkeypatch, declares, said):
     monkeypatch.setattr(processes, "prepare", lambda: settings(declare=declares))
-    monkeypatch.setattr(processes, "Broker", lambda *arguments: nullcontext())
+    monkeypatch.setattr("worker.settings.Broker", lambda *arguments: nullcontext())
     monkeypatch.setattr(processes.topology, "declare", lambda *arguments: None)
     assert worker("declare").output == said
