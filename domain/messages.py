@@ -19,6 +19,9 @@ _now = partial(datetime.now, UTC)
 # processes shall not go on with the same numbers.
 _random = Random()  # noqa: S311 - an id is no secret
 os.register_at_fork(after_in_child=_random.seed)
+CommandType = Annotated[str, Meta(description="The type of the command; empty where it had none.")]
+_CODE, _REASON = "Why, for programs. Expect codes that you do not know.", "Why, for people."
+Kinds = Annotated[tuple[str, ...], Meta(description="Kinds of aggregates.")]
 
 
 def _event_id() -> EventID:
@@ -40,10 +43,6 @@ class Event:
     command_id: CommandID
     event_id: EventID = field(default_factory=_event_id)
     timestamp: datetime = field(default_factory=_now)
-
-
-CommandType = Annotated[str, Meta(description="The type of the command; empty where it had none.")]
-_CODE, _REASON = "Why, for programs. Expect codes that you do not know.", "Why, for people."
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -80,9 +79,6 @@ class CommandCancelled(Event):
     """A waiting command has ended as failed."""
 
     cancelled: Annotated[CommandID, Meta(description="The command that has ended.")]
-
-
-Kinds = Annotated[tuple[str, ...], Meta(description="Kinds of aggregates.")]
 
 
 @dataclass(frozen=True, kw_only=True)

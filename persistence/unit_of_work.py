@@ -25,6 +25,7 @@ from persistence.messages.outbox import RETRYING, Outbox, OutgoingMessage, relay
 from persistence.messages.retries import Retries
 
 A = TypeVar("A", bound=Any)
+LOCK_WAIT = 0.5  # seconds that a test write waits for a lock
 
 
 class UnitOfWork(AbstractContextManager["UnitOfWork"]):
@@ -230,9 +231,6 @@ class ORMRepository(Repository[A]):
 
     def remove(self, aggregate: A, events: Sequence[Event]) -> None:
         self._dtos.remove(aggregate.dto, events)
-
-
-LOCK_WAIT = 0.5  # seconds
 
 
 def require_write(database: Database) -> None:

@@ -16,6 +16,8 @@ from schemas.fields import Timestamp, Uuid
 from schemas.fields.base import said
 from schemas.fields.parts import FastSchema, derived, with_all_fields
 
+_ONCE = "Made by the sender, one for each command. Sent again under its id, it is applied once."
+
 
 class CatalogueError(Exception):
     """The schemas do not fit each other or the domain: a mistake in the program, found at start."""
@@ -44,9 +46,6 @@ class Undecodable(Exception):
 def too_deep() -> Undecodable:
     """Return the fault of a body whose objects and lists are more than Python can follow."""
     return Undecodable("malformed", "The body is nested too deeply.")
-
-
-_ONCE = "Made by the sender, one for each command. Sent again under its id, it is applied once."
 
 
 class MessageSchema(FastSchema):

@@ -29,6 +29,8 @@ T = TypeVar("T")
 
 _NAME = re.compile(r"(?!amq(\.|\Z))[A-Za-z0-9][A-Za-z0-9._-]{0,47}")
 _DAYS = validate.Range(0, 36_500)
+NOT_ALLOWED = "not-allowed"  # the code of the failure, and the kind of the dead letter
+_EVERY = "*"  # in the place of a type
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -218,10 +220,6 @@ def _delays(text: str) -> tuple[float, ...]:
         if all(0 <= delay < 1e6 for delay in delays):
             return delays
     raise ValueError("Must be seconds, separated by commas, such as 1,5,30,120.")
-
-
-NOT_ALLOWED = "not-allowed"  # the code of the failure, and the kind of the dead letter
-_EVERY = "*"  # in the place of a type
 
 
 def allowed_senders(text: str) -> Senders:

@@ -147,7 +147,7 @@ def is_columns_only(dto_class: type[Any]) -> bool:
     return (
         isinstance(mapper.local_table, sa.Table)
         and list(mapper.self_and_descendants) == [mapper]
-        and mapper.inherits is mapper.polymorphic_on is mapper.version_id_col is None
+        and all(v is None for v in (mapper.inherits, mapper.polymorphic_on, mapper.version_id_col))
         and len(mapper.attrs) == len(mapper.column_attrs) == len(columns)
         and not any(attribute.deferred for attribute in mapper.column_attrs)
         and all(isinstance(column, sa.Column) for column in columns)

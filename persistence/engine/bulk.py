@@ -36,6 +36,9 @@ Row = dict[str, Any]  # values by the keys of their columns
 _POSTGRESQL = sa.create_engine("postgresql+psycopg://").dialect
 
 Returning = ReturningInsert[Any] | ReturningUpdate[Any] | ReturningDelete[Any]
+BITE_BYTES = 8 * 2**20  # of bodies read at a time
+# Sorts UUIDs as PostgreSQL does; their own comparison is written in Python.
+by_uuid = attrgetter("int")
 
 
 class Part(NamedTuple):
@@ -52,10 +55,6 @@ class Change(NamedTuple):
     statement: Returning
     parameters: dict[str, Any]
     take: Callable[[Sequence[Any]], None]
-
-
-# Sorts UUIDs as PostgreSQL does; their own comparison is written in Python.
-by_uuid = attrgetter("int")
 
 
 def insert_rows(transaction: Transaction, table: sa.Table, rows: Sequence[Row]) -> None:
@@ -336,9 +335,6 @@ def _compile_for_postgresql(condition: OneOf, compiler: SQLCompiler, **options: 
 def own(table: sa.Table, *columns: Any) -> sa.Select[Any]:
     """Select columns of the rows of a component, which is a parameter."""
     return sa.select(*columns).where(table.c.component == sa.bindparam("component"))
-
-
-BITE_BYTES = 8 * 2**20  # of bodies read at a time
 
 
 def first_rows(

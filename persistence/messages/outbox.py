@@ -10,6 +10,23 @@ from persistence.tables import outbox
 
 # Header of a replayed command: the time of its first attempt, and the id of its first dead letter.
 ORIGIN_HEADER = "retry-origin"
+EVENT, REPLY = "event", "reply"  # what the relay sends
+RETRY = "retry"  # in metrics: a waiting command
+# The status of a command in the inbox.
+Status = Literal["applied", "rejected", "failed", "retrying"]
+# Besides these: `duplicate`, a command that the inbox knew already; `dead`, a dead letter without a
+# command id; `ignored`, an event that arrived because a `reply_to` named the command queue.
+Ending = Literal[Status, "duplicate", "dead", "ignored"]
+
+APPLIED: Final = "applied"
+REJECTED: Final = "rejected"
+FAILED: Final = "failed"
+RETRYING: Final = "retrying"
+DUPLICATE: Final = "duplicate"
+DEAD: Final = "dead"
+IGNORED: Final = "ignored"
+
+ENDINGS: tuple[Ending, ...] = (*get_args(Status), DUPLICATE, DEAD, IGNORED)
 
 
 class OutgoingMessage(NamedTuple):
@@ -51,30 +68,9 @@ class DeadLetter:
     is_too_large: bool = False  # so that only the beginning of its body is kept
 
 
-# The status of a command in the inbox.
-Status = Literal["applied", "rejected", "failed", "retrying"]
-# Besides these: `duplicate`, a command that the inbox knew already; `dead`, a dead letter without a
-# command id; `ignored`, an event that arrived because a `reply_to` named the command queue.
-Ending = Literal[Status, "duplicate", "dead", "ignored"]
-
-APPLIED: Final = "applied"
-REJECTED: Final = "rejected"
-FAILED: Final = "failed"
-RETRYING: Final = "retrying"
-DUPLICATE: Final = "duplicate"
-DEAD: Final = "dead"
-IGNORED: Final = "ignored"
-
-ENDINGS: tuple[Ending, ...] = (*get_args(Status), DUPLICATE, DEAD, IGNORED)
-
-
 def relay_name(component: str) -> str:
     """Return the name of the relay's lock, and of the notifications that wake it."""
     return f"{component}.outbox"
-
-
-EVENT, REPLY = "event", "reply"  # what the relay sends
-RETRY = "retry"  # in metrics: a waiting command
 
 
 class Outbox(Inserts):

@@ -38,18 +38,16 @@ awaits = sa.and_(
 )
 # The offset makes PostgreSQL look up each key. Else it may read all that wait, for each command.
 awaited = sa.exists(sa.select(inbox.c.command_id).where(awaits).offset(0))
+MOST_ASKERS = 10  # who are told the outcome of one command, besides its first sender
+
+# The `reply_to` and `correlation_id` with which a sender asks for the outcome.
+Asker = list[str | None]
 
 
 def unlocked(*conditions: sa.ColumnElement[bool]) -> sa.ColumnElement[bool]:
     """Select and lock those of these rows that no other transaction has locked."""
     query = sa.select(retries.c.id).where(*conditions)
     return retries.c.id.in_(query.with_for_update(skip_locked=True))
-
-
-MOST_ASKERS = 10  # who are told the outcome of one command, besides its first sender
-
-# The `reply_to` and `correlation_id` with which a sender asks for the outcome.
-Asker = list[str | None]
 
 
 class RetryRow(NamedTuple):

@@ -7,6 +7,10 @@ from typing import Any
 
 from schemas.fields.base import Field
 
+INT64 = 2**63
+MAX_DIGITS = 18  # as many as an integer of 64 bits has for certain
+_quiet = decimal.Context(traps=[])  # makes NaN of an exponent that no Decimal can have
+
 
 def pattern_between(low: decimal.Decimal, high: decimal.Decimal, places: int) -> str:
     """Return what matches a number from `low` to `high`, without leading zeros or needless sign."""
@@ -74,11 +78,6 @@ def _times(least: int, most: int) -> str:
     if least == most:
         return "" if least == 1 else f"{{{least}}}"
     return "?" if (least, most) == (0, 1) else f"{{{least},{most}}}"
-
-
-INT64 = 2**63
-MAX_DIGITS = 18  # as many as an integer of 64 bits has for certain
-_quiet = decimal.Context(traps=[])  # makes NaN of an exponent that no Decimal can have
 
 
 class Rounded(float):

@@ -18,6 +18,7 @@ from schemas.fields.numbers import Boolean, Decimal, Integer, whole
 from schemas.fields.text import STORABLE, Date, Enum, Text, Timestamp, Uuid
 
 S = TypeVar("S", bound="FastSchema")
+_METHODS = ("deserialize", "_deserialize", "serialize", "_serialize", "get_value")
 
 
 class _Several(Field[Any]):
@@ -158,9 +159,6 @@ class FastSchema(Schema):
             }
         result: dict[str, Any] = self.dump(message)
         return result
-
-
-_METHODS = ("deserialize", "_deserialize", "serialize", "_serialize", "get_value")
 
 
 def _is_plain(field: fields.Field[Any]) -> bool:

@@ -27,6 +27,13 @@ ACCESS_REFUSED, NOT_FOUND, PRECONDITION_FAILED, INTERNAL_ERROR = 403, 404, 406, 
 # AMQP codes that no single message causes: the connection lost, a broker that shuts down, no such
 # host, a missing right, no such exchange, locked, out of resources, too many connections.
 OUTAGES = {None, 320, 402, ACCESS_REFUSED, NOT_FOUND, 405, 506, 530}
+TIMEOUT = 2.0  # seconds for an answer of the management API
+_PORTS = {"amqp": ("http", 15672), "amqps": ("https", 15671)}
+DEFAULT_EXCHANGE = "amq.default"  # as permissions name it; on the wire its name is empty
+_INVALID_ARGUMENT: dict[str, dict[str, Any]] = {
+    "queue": {"x-expires": "no number"},
+    "exchange": {"alternate-exchange": 0},  # no name
+}
 
 
 class Seen(NamedTuple):
@@ -186,12 +193,6 @@ def _advise(queue: str, amqp_url: str) -> None:
 # The broker checks rights before arguments. So it always refuses an invalid argument, and the
 # refusal tells whether we have the right.
 
-DEFAULT_EXCHANGE = "amq.default"  # as permissions name it; on the wire its name is empty
-_INVALID_ARGUMENT: dict[str, dict[str, Any]] = {
-    "queue": {"x-expires": "no number"},
-    "exchange": {"alternate-exchange": 0},  # no name
-}
-
 
 def may_configure(broker: Broker, declaration: Declaration) -> bool:
     """Try to declare it with an invalid argument."""
@@ -222,10 +223,6 @@ def _may(trial: Callable[[], object]) -> bool:
             raise
         return error.code != ACCESS_REFUSED
     return True
-
-
-TIMEOUT = 2.0  # seconds for an answer
-_PORTS = {"amqp": ("http", 15672), "amqps": ("https", 15671)}
 
 
 class Management:

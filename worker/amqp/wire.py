@@ -4,6 +4,7 @@ import re
 import struct
 from collections.abc import Sequence
 from datetime import UTC, datetime
+from functools import partial
 from itertools import islice
 from math import isfinite
 from typing import Any, NamedTuple
@@ -35,6 +36,18 @@ _MEANINGFUL = (
 _NO_TYPE = (None, "", "amqp-1.0", "binary")
 # What AMQP 1.0 and STOMP put before a queue's name, percent-encoded; RabbitMQ hands it on so.
 _ADDRESS = re.compile(r"/queues/|(/amq)?/queue/")
+_NAMES = (
+    *("type", "content_type", "content_encoding", "message_id"),
+    *("correlation_id", "reply_to", "app_id", "user_id"),
+)
+MOST = 20  # names in CORRELATION_HEADERS: they are in every event
+_properties = partial(BasicProperties, "application/json", delivery_mode=DeliveryMode.Persistent)
+_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,127}", re.ASCII)
+# Headers with a meaning of their own, and names that no field of a log can have.
+_RESERVED = re.compile(
+    r"x-.*|retry-.*|aggregate-.*|causation-id|schema-version|type|CC|BCC|traceparent|tracestate"
+    r"|new-version|self|exc_info|stack_info"
+)
 
 
 class Message(NamedTuple):
@@ -69,12 +82,6 @@ class Message(NamedTuple):
             and (self.is_stored or not name.startswith("retry-"))
         }
         return StoredCommand(self.body, {**properties, "headers": {**kept, **headers}})
-
-
-_NAMES = (
-    *("type", "content_type", "content_encoding", "message_id"),
-    *("correlation_id", "reply_to", "app_id", "user_id"),
-)
 
 
 def received(
@@ -123,10 +130,8 @@ def _scalars(value: object) -> object:
 
 
 def properties_of_message(message: OutgoingMessage, app_id: str) -> BasicProperties:
-    return BasicProperties(
+    return _properties(
         type=message.type,
-        content_type="application/json",
-        delivery_mode=DeliveryMode.Persistent,
         message_id=message.message_id,
         correlation_id=message.correlation_id,
         timestamp=message.timestamp,
@@ -139,15 +144,8 @@ def properties_of_new_command(
     type: str, command_id: str, version: int, reply_to: str | None, user_id: str | None = None
 ) -> BasicProperties:
     """`user_id`: who logged in; the broker refuses any other."""
-    return BasicProperties(
-        type=type,
-        content_type="application/json",
-        delivery_mode=DeliveryMode.Persistent,
-        message_id=command_id,
-        headers={VERSION_HEADER: version},
-        reply_to=reply_to,
-        user_id=user_id,
-    )
+    who: dict[str, Any] = {"reply_to": reply_to, "user_id": user_id}
+    return _properties(type=type, message_id=command_id, headers={VERSION_HEADER: version}, **who)
 
 
 def now_text() -> str:
@@ -171,15 +169,6 @@ def scalar(value: object) -> object:
     if value is None or (isinstance(value, int) and -(2**63) <= value < 2**63):
         return value
     return printable(value)
-
-
-MOST = 20  # names: they are in every event
-_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,127}", re.ASCII)
-# Headers with a meaning of their own, and names that no field of a log can have.
-_RESERVED = re.compile(
-    r"x-.*|retry-.*|aggregate-.*|causation-id|schema-version|type|CC|BCC|traceparent|tracestate"
-    r"|new-version|self|exc_info|stack_info"
-)
 
 
 def header_names(text: str) -> tuple[str, ...]:

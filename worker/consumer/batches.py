@@ -19,6 +19,14 @@ from worker.consumer.waiting import LOOK, Behind, Due, in_order
 
 FIRST = 256  # commands of the first batch at most
 PARTS = 32  # parts in which a batch is repeated after it has exceeded a deadline
+KNOWN_FOR = 30.0  # seconds without waiting for locks, after one was held for too long
+CLOSED_FOR = 2.0  # seconds until a locked table is tried again
+FEW = 8  # successive conflicts that are not yet an outage
+Settle = Callable[..., Endings]  # as `Processor.apply`
+REMEMBERED = 1000  # commands that are applied alone
+# The server cancels our statements at 0.9 of our deadline. One that was cancelled before this share
+# of the deadline was therefore cancelled by somebody else.
+_CANCELLED = 0.8
 
 
 class Pace:
@@ -71,11 +79,6 @@ class Pace:
         return max(1, int(commands * self._seconds / max(seconds, 1e-6)))
 
 
-KNOWN_FOR = 30.0  # seconds without waiting for locks, after one was held for too long
-CLOSED_FOR = 2.0  # seconds until a locked table is tried again
-FEW = 8  # successive conflicts that are not yet an outage
-
-
 class Locks:
     """Remembers locks that other transactions hold for long."""
 
@@ -107,13 +110,6 @@ class Locks:
     def passed(self) -> None:
         """Note that a batch was applied."""
         self._conflicts = 0
-
-
-Settle = Callable[..., Endings]  # as `Processor.apply`
-REMEMBERED = 1000  # commands that are applied alone
-# The server cancels our statements at 0.9 of our deadline. One that was cancelled before this share
-# of the deadline was therefore cancelled by somebody else.
-_CANCELLED = 0.8
 
 
 class Remedy(NamedTuple):

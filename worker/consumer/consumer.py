@@ -32,6 +32,7 @@ BREATH = 0.1  # seconds between two reads while `BATCH_BYTES` are held
 GIVE_BACK_AFTER = 300.0
 
 _ALL_WAIT = "every command waits for a lock, or for what the database refuses"
+REMEMBERED = 16  # batches that failed in an outage, to be rehearsed before more are taken
 
 
 class Consumer:
@@ -207,9 +208,6 @@ class Consumer:
 
     def _holds_any(self, commands: Batches) -> bool:
         return commands.unsettled or self._dead_letter_queue.unsettled
-
-
-REMEMBERED = 16  # batches that failed in an outage, to be rehearsed before more are taken
 
 
 class Storage(Patience):

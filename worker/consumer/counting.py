@@ -23,6 +23,13 @@ _ENDED = {APPLIED, REJECTED, FAILED}  # so the command has an outcome
 # Seconds by which a command's timestamp may be ahead of our clock, or behind. Others are ignored:
 # they have another unit, or were never set.
 AHEAD, LONG_AGO = 3600.0, 365 * 86_400.0
+INTERVAL = 5.0  # seconds at least between two writes of the senders
+KNOWN = 200  # senders that a process counts one by one: they can choose any number of names
+OTHERS = "(others)"
+NAMELESS = "(says no name)"
+MAX_NAME = 100  # bytes of the name of a sender
+
+_Key = tuple[str | None, object, str | None, str | None]
 
 
 class Counting:
@@ -74,15 +81,6 @@ class Counting:
         """Return the age in seconds, or None if there is no timestamp that is plausible."""
         age = self._database.now().timestamp() - (published or 0)
         return max(0.0, age) if -AHEAD < age < LONG_AGO else None
-
-
-INTERVAL = 5.0  # seconds at least between two writes
-KNOWN = 200  # senders that a process counts one by one: they can choose any number of names
-OTHERS = "(others)"
-NAMELESS = "(says no name)"
-MAX_NAME = 100  # bytes
-
-_Key = tuple[str | None, object, str | None, str | None]
 
 
 class Senders:

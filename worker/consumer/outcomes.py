@@ -27,6 +27,15 @@ from worker.component import Component
 from worker.consumer.reading import TOO_LARGE, Reader, Received
 from worker.runtime.logs import log
 
+IN_DEV = "STARTED_BY_DEV" in os.environ  # who reads the log is who writes the program
+MAX_TRACEBACK = 8192  # bytes of a traceback that a dead letter keeps
+_MOST_CAUSES = 10  # exceptions of a chain of causes that are logged
+_MASKED = 2 * MAX_TRACEBACK  # bytes of a text that are searched for secrets, before it is cut
+_TRACEPARENT = re.compile(
+    r"(?!ff)[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}", re.ASCII
+)
+_TRACESTATE = re.compile(r"[ -~\t]{1,512}")
+
 
 class Outcomes:
     """Turns events into messages, and adds outcomes to the outbox of one unit of work."""
@@ -108,12 +117,6 @@ def _warn_of_own_queue(queue: str) -> None:
     log.warning("a sender's reply_to is our own queue; no replies go there", queue=queue)
 
 
-_TRACEPARENT = re.compile(
-    r"(?!ff)[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}", re.ASCII
-)
-_TRACESTATE = re.compile(r"[ -~\t]{1,512}")
-
-
 def _trace(headers: dict[str, Any]) -> dict[str, str]:
     """Return the sender's W3C trace context, if it is valid."""
     if not headers:
@@ -124,11 +127,6 @@ def _trace(headers: dict[str, Any]) -> dict[str, str]:
     if not isinstance(state, str) or not _TRACESTATE.fullmatch(state):
         return {"traceparent": parent}
     return {"traceparent": parent, "tracestate": state}
-
-
-MAX_TRACEBACK = 8192  # bytes of a traceback that a dead letter keeps
-_MOST_CAUSES = 10  # exceptions of a chain of causes that are logged
-_MASKED = 2 * MAX_TRACEBACK  # bytes of a text that are searched for secrets, before it is cut
 
 
 def letter(
@@ -209,9 +207,6 @@ def frames_of(error: BaseException | None) -> str:
 
 def _end(text: str, size: int) -> str:
     return text.encode()[-size:].decode(errors="ignore")
-
-
-IN_DEV = "STARTED_BY_DEV" in os.environ  # who reads the log is who writes the program
 
 
 def line_about(

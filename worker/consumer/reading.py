@@ -32,6 +32,13 @@ CRASH = "crash"  # the code and the kind of dead letter of a command that ends i
 # The beginning of an event that a component has published. It shows that a body is an event if the
 # body is too large to be parsed.
 _EVENT = re.compile(rb'\{\s*"event_id":\s*"[\w-]{36}",\s*"command_id":\s*(null|"[\w-]{36}")')
+PATIENCE = 10.0  # seconds in which a child process has to read one message
+LOOK = 0.5  # seconds between two signs of life of ours meanwhile
+DELIVER_AT = "deliver-at"
+DELAY = "x-delay"  # milliseconds, as senders to RabbitMQ's delayed-message plugin set it
+LONGEST = timedelta(days=3653)  # that a command may wait for its date
+_MILLISECONDS = 10**11  # an AMQP timestamp above this is in milliseconds, not in seconds
+_NUMBER = re.compile(r"[+-]?\d{1,30}", re.ASCII)
 
 
 class Received(NamedTuple):
@@ -210,13 +217,6 @@ def expected_version(headers: Mapping[str, Any]) -> int | None:
     raise Undecodable("invalid", f"{EXPECTED_HEADER}: Not an integer, such as 3.")
 
 
-DELIVER_AT = "deliver-at"
-DELAY = "x-delay"  # milliseconds, as senders to RabbitMQ's delayed-message plugin set it
-LONGEST = timedelta(days=3653)  # that a command may wait for its date
-_MILLISECONDS = 10**11  # an AMQP timestamp above this is in milliseconds, not in seconds
-_NUMBER = re.compile(r"[+-]?\d{1,30}", re.ASCII)
-
-
 def date_of(headers: Mapping[str, Any], now: Callable[[], datetime]) -> datetime | None:
     """Return the date in the headers, or None if there is none or it has passed.
 
@@ -254,16 +254,10 @@ def _delay(value: Any) -> timedelta:
     return timedelta(milliseconds=min(max(number, 0), 10**13))  # no timedelta has all numbers
 
 
-# To read a poison message may end the process. So a child process reads such messages first.
-
-PATIENCE = 10.0  # seconds for one message
-LOOK = 0.5  # seconds between two signs of life of ours
-
-
 def deadly(
     messages: Sequence[Message], read: Callable[[Message], object], alive: Callable[[], None]
 ) -> set[int]:
-    """Return the places of the messages that end the process that reads them, or hang it."""
+    """Return the places of the messages that end or hang the child process that reads them."""
     places: set[int] = set()
     begin = 0
     while begin < len(messages):

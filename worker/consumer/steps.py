@@ -72,9 +72,7 @@ class Processor:
             deliveries = [delivery for delivery in deliveries if delivery.tag not in tags]
         batch = [self._reader.read(d.message, d.tag, d.maybe_poison) for d in deliveries]
         if hanging := self._component.activity.hanging:
-            batch = [
-                r._replace(maybe_poison=r.maybe_poison or r.command_id in hanging) for r in batch
-            ]
+            batch = [r._replace(maybe_poison=True) if r.command_id in hanging else r for r in batch]
         return due + refused + batch
 
     def apply(
@@ -138,9 +136,8 @@ class Processor:
 
     def postpone(self, received: Received, error: PersistenceError) -> Endings:
         """Add a command that could not be applied to the line of its aggregate."""
-        return self._process(
-            [received], Settlement.settle, error=f"{type(error).__name__}: {error}"
-        )
+        reason = f"{type(error).__name__}: {error}"
+        return self._process([received], Settlement.settle, error=reason)
 
     def _process(
         self,

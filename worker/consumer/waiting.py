@@ -18,6 +18,14 @@ from worker.consumer.active import ActiveLock
 from worker.consumer.reading import Reader, Received
 from worker.settings import Settings
 
+FEW = 7  # latest attempts whose times are kept, besides the first three
+# Thousands may be due at once. While new commands arrive, a batch takes so many of them along, or
+# as many as it has new ones. More would delay the new commands.
+SHARE = 16
+QUIET = 1.0  # seconds without a new command, after which whole batches are taken
+LOOK = 0.5  # seconds between two looks for what others have made due
+LINES_INTERVAL = 2.0  # seconds between two looks for lines that nobody has continued
+
 
 class Behind(Exception):
     """Waiting commands of the same aggregates have to be applied before this batch."""
@@ -82,9 +90,6 @@ class Lines:
     def _is_behind(self, received: Received, line: UUID) -> bool:
         first, row = self._firsts.get(line), received.row
         return line in self._held or (first is not None and (not row or first.place < row.place))
-
-
-FEW = 7  # latest attempts whose times are kept, besides the first three
 
 
 class Attempt(NamedTuple):
@@ -154,14 +159,6 @@ def ask(unit: UnitOfWork, received: Received, known: InboxEntry) -> None:
         # For one release: a relay of the release before publishes what is due, and then makes its
         # row due later. This may be that message, so the row is due now.
         unit.retries.postpone(row.id, unit.now())
-
-
-# Thousands may be due at once. While new commands arrive, a batch takes so many of them along, or
-# as many as it has new ones. More would delay the new commands.
-SHARE = 16
-QUIET = 1.0  # seconds without a new command, after which whole batches are taken
-LOOK = 0.5  # seconds between two looks for what others have made due
-LINES_INTERVAL = 2.0  # seconds between two looks for lines that nobody has continued
 
 
 class Due:

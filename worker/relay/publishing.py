@@ -36,6 +36,7 @@ LONGEST_PAUSE = 5.0  # seconds
 REPORT_INTERVAL = 60.0  # seconds between two log lines about messages that no queue takes
 
 Sent = list[tuple[OutboxRow, Sending]]  # in the order of publishing
+SENT_AS = "sent-as"  # property of the dead letter: `event` or `reply`; absent for a command
 
 
 class OutboxPublisher(ABC):
@@ -309,9 +310,6 @@ def deletable(sent: Sent) -> list[int]:
         elif sending.confirmed and row.aggregate_id not in waiting:
             ids.append(row.id)
     return ids
-
-
-SENT_AS = "sent-as"  # property of the dead letter: `event` or `reply`; absent for a command
 
 
 def give_up_message(component: Component, row: OutboxRow, kind: str, reason: str) -> bool:

@@ -29,6 +29,8 @@ TOUCH_INTERVAL = 10.0  # seconds between two queries that keep the session alive
 STUCK_AFTER = 30.0  # seconds with the same lowest row in the outbox that mean a stuck leader
 WATCH_INTERVAL = 5.0  # seconds between two searches for that row
 _STUCK = "the relay that works leaves messages in the outbox"
+INTERVAL = 60.0  # seconds between two searches for old rows
+REFLECTION = 3600.0  # seconds until a doubt is logged again or dropped, or a failure is retried
 
 
 class Relay:
@@ -165,10 +167,6 @@ class Relay:
         """Open another session, with a connection pool of its own."""
         database = self._settings.open_database(connections=1)
         return RelaySession(database, self._settings.component_name)
-
-
-INTERVAL = 60.0  # seconds between two searches for old rows
-REFLECTION = 3600.0  # seconds until a doubt is logged again or dropped, or a failure is retried
 
 
 def kept(settings: Settings) -> dict[Ending, float]:
