@@ -19,9 +19,9 @@ from worker.consumer.reading import Reader, Received
 from worker.settings import Settings
 
 FEW = 7  # latest attempts whose times are kept, besides the first three
-# Thousands may be due at once. While new commands arrive, a batch takes so many of them along, or
-# as many as it has new ones. More would delay the new commands.
-SHARE = 16
+# Thousands may be due at once. While new commands arrive, a batch takes so many of them along every
+# so many seconds, or as many as have arrived meanwhile. The batches between are as fast as usual.
+SHARE, PERIOD = 50, 0.05
 QUIET = 1.0  # seconds without a new command, after which whole batches are taken
 LOOK = 0.5  # seconds between two looks for what others have made due
 LINES_INTERVAL = 2.0  # seconds between two looks for lines that nobody has continued
@@ -169,14 +169,16 @@ class Due:
         self._commands = DueCommands(component.database, component.settings.component_name)
         self._reader = Reader(component.codec, component.settings.max_message_bytes)
         self._active = active
-        self._look_at = self._look_for_lines_at = self._busy_until = 0.0
+        self._look_at = self._look_for_lines_at = self._busy_until = self._share_at = 0.0
+        self._arrived = 0  # new commands since the last share
         self._has_begun = self._is_stopped = self._is_ours = False
         self._had_turn: Set[UUID] = frozenset()
 
     @property
     def seconds(self) -> float:
         """Return how long it is until the next look."""
-        return inf if self._is_stopped else max(0.0, self._look_at - monotonic())
+        look_at = max(self._look_at, min(self._share_at, self._busy_until))
+        return inf if self._is_stopped else max(0.0, look_at - monotonic())
 
     def news(self) -> None:
         """Look again at once: a batch has changed what waits."""
@@ -196,6 +198,7 @@ class Due:
             self._has_begun = True
         if arrived:
             self._busy_until = monotonic() + QUIET
+            self._arrived += arrived
         if self.seconds:
             return []
         self._is_ours = self._active.takes_waiting()
@@ -205,8 +208,9 @@ class Due:
         if monotonic() > self._look_for_lines_at:
             self._commands.go_on()
             self._look_for_lines_at = monotonic() + LINES_INTERVAL
-        share = min(max(SHARE, arrived), (most + 1) // 2)
-        due = self._commands.first(share if monotonic() < self._busy_until else most)
+        share, began = min(max(SHARE, self._arrived), (most + 1) // 2), monotonic()
+        due = self._commands.first(share if began < self._busy_until else most)
+        self._share_at, self._arrived = began + PERIOD * (len(due) >= SHARE), 0
         if not due:
             seconds = self._commands.seconds_to_next()
             self._look_at = monotonic() + min(LOOK, LOOK if seconds is None else max(0.0, seconds))
