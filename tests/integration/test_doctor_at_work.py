@@ -3,26 +3,18 @@
 import json
 import signal
 import subprocess
-import sys
 
 from persistence.engine.database import Database
 from persistence.operations.processes import processes
+from tests.support import warm
 from tests.support.foreign import create
-from tests.support.system import ROOT, System
+from tests.support.system import System
 from tests.support.waiting import wait_for
 from worker.dev.processes import free_port
 
 
 def doctor(system: System, *options: str, **settings: str) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(
-        [sys.executable, "-m", "worker", "doctor", *options],
-        env={**system._environment, **settings},
-        cwd=ROOT,
-        capture_output=True,
-        text=True,
-        timeout=60,
-        check=False,
-    )
+    return warm.run(["worker", "doctor", *options], {**system._environment, **settings})
 
 
 def test_all_is_well_while_it_works_and_a_missing_relay_is_not(system):

@@ -6,7 +6,6 @@ import re
 import signal
 import socket
 import subprocess
-import sys
 from collections.abc import Iterator
 from contextlib import closing
 from math import isfinite
@@ -26,16 +25,20 @@ from tests.support.health import get
 from tests.support.pipes import fill
 from tests.support.postgresql import PostgreSQLServer
 from tests.support.proxy import Proxy
-from tests.support.system import ROOT, Process, System
+from tests.support.system import Process, System
 from tests.support.waiting import wait_for
 from worker.dev.processes import free_port
 from worker.runtime.watchdog import HUNG, Child
 
 
-@pytest.fixture(autouse=True)
+@pytest.fixture
 def new_processes(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Start each process as everybody does: no test of this file is to know a fork."""
+    """Start each process as everybody does, and none as a fork."""
     monkeypatch.setattr(warm, "can_be", lambda *_: False)
+
+
+# For what depends on how a process begins. The children of `run` are always new.
+from_the_start = pytest.mark.usefixtures("new_processes")
 
 
 def children_of(pid: int) -> list[int]:
@@ -125,6 +128,7 @@ def inner(pid: int) -> int:
 @pytest.mark.parametrize(
     ("command", "code"), [("run", 0), ("consume", 0), ("relay", 0), ("migrate", 143)]
 )
+@from_the_start
 def test_a_stop_in_the_first_moment_ends_at_once(
     system: System, command: str, code: int, module: str
 ) -> None:
@@ -134,6 +138,7 @@ def test_a_stop_in_the_first_moment_ends_at_once(
     assert process.log() == ""
 
 
+@from_the_start
 def test_what_our_parent_has_done_with_signals_changes_nothing(system: System) -> None:
     supervisor = system.start("run", module="tests.support.deaf")
     wait_for(lambda: '"relaying"' in supervisor.log(), "the relay")
@@ -150,6 +155,7 @@ def listens_to(pid: int, number: int) -> bool:
 
 
 @as_process_1_too
+@from_the_start
 def test_a_migration_that_waits_for_its_turn_ends_at_once(system: System, module: str) -> None:
     database = Database(system.database_url)
     ours = "datname = current_database() AND backend_type = 'client backend'"  # no autovacuum
@@ -222,6 +228,7 @@ def broken_log(request: pytest.FixtureRequest) -> Path:
 
 
 @pytest.mark.long
+@from_the_start
 def test_a_log_that_takes_nothing_costs_nothing(system: System, broken_log: Path) -> None:
     supervisor = system.start("run", output=broken_log, LOG_LEVEL="debug")
     wait_for(lambda: len(children_of(supervisor.pid)) == 2, "a consumer and a relay")
@@ -277,6 +284,7 @@ def test_commands_that_come_one_by_one_leave_no_lines_of_their_own(system: Syste
     assert told.count("summary") < 5
 
 
+@from_the_start
 def test_a_thread_of_a_handler_keeps_no_process_that_has_drained(system: System) -> None:
     thing = str(uuid4())
     system.sender().send([create(thing), update(thing, "thread")])
@@ -286,6 +294,7 @@ def test_a_thread_of_a_handler_keeps_no_process_that_has_drained(system: System)
     assert "in the middle of something" not in consumer.log()
 
 
+@from_the_start
 def test_a_process_that_a_handler_forks_does_not_go_on_with_our_work(system: System) -> None:
     thing = str(uuid4())
     system.sender().send([create(thing), update(thing, "fork"), *(create() for _ in range(10))])
@@ -421,15 +430,7 @@ def fails(*arguments: str, **settings: str) -> str:
     """Run a command of the worker that must fail, and return its single line of error."""
     ours = {"AGGREGATES": "tests.sample.things", "DATABASE_URL": "", "PYTHONWARNINGS": "error"}
     environment = {**os.environ, **ours, **settings}
-    result = subprocess.run(
-        [sys.executable, "-m", "worker", *arguments],
-        env=environment,
-        cwd=ROOT,
-        capture_output=True,
-        text=True,
-        timeout=60,
-        check=False,
-    )
+    result = warm.run(["worker", *arguments], environment, seconds=60)
     assert result.returncode == 1, result
     assert len(result.stderr.strip().splitlines()) == 1, result.stderr
     return result.stderr
@@ -495,6 +496,7 @@ def test_a_queue_with_other_arguments_is_refused_with_a_sentence(system: System)
     assert "Traceback" not in consumer.log()
 
 
+@from_the_start
 def test_watch_and_send_and_show_work_together(either_system: System) -> None:
     system = either_system
     watch = system.start("watch")

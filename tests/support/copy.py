@@ -3,6 +3,7 @@
 import re
 import shutil
 import subprocess
+from importlib.util import cache_from_source
 from pathlib import Path
 
 from tests.support.project import ROOT
@@ -17,12 +18,13 @@ def copy_repository(folder: Path) -> None:
     """Copy what git would commit, as it is now, without what a team has added for itself."""
     listing = ["git", "ls-files", "-coz", "--exclude-standard"]
     listed = subprocess.run(listing, cwd=ROOT, check=True, capture_output=True, text=True).stdout
-    for name in filter(None, listed.split("\0")):
+    names = [*filter(None, listed.split("\0"))]
+    # What is compiled here need not be compiled there; git ignores it.
+    compiled = [cache_from_source(name) for name in names if name.endswith(".py")]
+    for name in (*names, *compiled):
         if (ROOT / name).is_file():
             (folder / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy2(ROOT / name, folder / name, follow_symlinks=False)
-    if (ROOT / ".mypy_cache").is_dir():  # most is as mypy knows it from `make lint`
-        shutil.copytree(ROOT / ".mypy_cache", folder / ".mypy_cache")
     for package in Entries((folder / FILE).read_text()).packages:
         if package != SAMPLE:
             _remove_aggregate(folder, package)

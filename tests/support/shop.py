@@ -1,13 +1,10 @@
 """A project of one's own, run by Python on the folders of its packages and of the component's."""
 
-import os
-import subprocess
 from pathlib import Path
-from shutil import copytree, ignore_patterns
-from tempfile import TemporaryFile
+from shutil import copytree
 
-from tests.support.project import PACKAGES, PYTHON, ROOT, environment
-from tests.support.warm import WarmProcess, can_be
+from tests.support import warm
+from tests.support.project import PACKAGES, ROOT, environment
 
 ORDER = "shop/domain/order.py"
 
@@ -48,23 +45,14 @@ class Shop:
 
 
 def _run(folder: Path, *words: str, **variables: str) -> str:
-    settings = environment(**variables)
-    with TemporaryFile() as out, TemporaryFile() as err:
-        process: subprocess.Popen[bytes] | WarmProcess
-        if can_be(PYTHON, ROOT, settings):
-            process = WarmProcess([*words], settings, out, err, folder=folder)
-        else:
-            command = [PYTHON, "-m", *words]
-            process = subprocess.Popen(command, cwd=folder, env=settings, stdout=out, stderr=err)
-        code = process.wait()
-        said, complained = (os.pread(f.fileno(), 10**9, 0).decode() for f in (out, err))
-    assert code == 0, said + complained
-    return said
+    done = warm.run(words, environment(**variables), folder)
+    assert done.returncode == 0, done.stdout + done.stderr
+    return done.stdout
 
 
 def later_component(folder: Path, migration: str) -> Path:
     """Copy the component's packages, with one more migration; return the folder."""
     for package in PACKAGES:
-        copytree(ROOT / package, folder / package, ignore=ignore_patterns("__pycache__"))
+        copytree(ROOT / package, folder / package)
     (folder / "persistence/migrations/versions/c999_later.py").write_text(migration)
     return folder

@@ -2,13 +2,10 @@
 
 import os
 import signal
-import subprocess
 import sys
 from collections.abc import Iterator
 from contextlib import ExitStack, closing, contextmanager, suppress
 from pathlib import Path
-from tempfile import TemporaryFile
-from typing import IO, TypeAlias
 from uuid import uuid4
 
 import pika
@@ -22,7 +19,6 @@ from tests.support.waiting import wait_for
 
 ROOT = Path(__file__).parents[2]
 AS_OWNER = ("migrate", "new")  # commands that change tables
-Started: TypeAlias = "subprocess.Popen[bytes] | warm.WarmProcess"
 
 
 class System:
@@ -60,16 +56,9 @@ class System:
         environment = {**self._environment, **settings}
         if arguments[0] in AS_OWNER and "DATABASE_URL" not in settings:
             environment["DATABASE_URL"] = self.database_url
-        words = [self.module, *arguments]
-        with TemporaryFile() as out, TemporaryFile() as err:
-            process = self._start(words, root, environment, out, err)
-            try:
-                code = process.wait(60)
-            finally:
-                process.send_signal(signal.SIGKILL)
-            said, complained = (os.pread(f.fileno(), 10**9, 0).decode() for f in (out, err))
-        subprocess.CompletedProcess(words, code, said, complained).check_returncode()
-        return said
+        done = warm.run([self.module, *arguments], environment, root, self.python, seconds=60)
+        done.check_returncode()
+        return done.stdout
 
     def migrate(self) -> str:
         """Migrate, and make the table of the aggregate; return what was printed."""
@@ -107,22 +96,9 @@ class System:
         log.touch()
         words, environment = [module or self.module, *arguments], {**self._environment, **settings}
         with (output or log).open("wb") as file:
-            popen = self._start(words, root, environment, file, file)
+            popen = warm.start(words, environment, root, file, file, self.python)
         self._processes.append(Process(arguments[0], popen, log))
         return self._processes[-1]
-
-    def _start(
-        self,
-        words: list[str],
-        root: Path,
-        environment: dict[str, str],
-        out: IO[bytes],
-        err: IO[bytes],
-    ) -> Started:
-        if warm.can_be(self.python, root, environment):
-            return warm.WarmProcess(words, environment, out, err, folder=ROOT)
-        command = [self.python, "-m", *words]
-        return subprocess.Popen(command, env=environment, cwd=root, stdout=out, stderr=err)
 
     def work(self, **settings: str) -> "Process":
         """Start a relay and a consumer, as `run` does, which watches them, too; return the second.
@@ -290,7 +266,7 @@ class System:
 class Process:
     """A process under test."""
 
-    def __init__(self, role: str, popen: Started, log: Path) -> None:
+    def __init__(self, role: str, popen: warm.Started, log: Path) -> None:
         self.role = role
         self._popen = popen
         self._log = log

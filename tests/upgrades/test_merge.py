@@ -10,6 +10,7 @@ from uuid import uuid4
 import pytest
 
 from persistence.schema.history import History
+from tests.support import warm
 from tests.support.foreign import Sent
 from tests.support.project import PYTHON, ROOT, environment
 from tests.support.system import System
@@ -80,9 +81,12 @@ def component_ends(clone: Path) -> tuple[str, ...]:
 def run(folder: Path, *command: str) -> str:
     variables = environment(**AUTHOR, DATABASE_URL=f"sqlite:///{folder.parent / 'none.db'}")
     variables |= {"PYTHONPATH": str(folder), "PYTHONWARNINGS": ""}
-    result = subprocess.run(
-        command, cwd=folder, env=variables, capture_output=True, text=True, check=False
-    )
+    if command[:2] == (PYTHON, "-m"):
+        result = warm.run(command[2:], variables, folder)
+    else:
+        result = subprocess.run(
+            command, cwd=folder, env=variables, capture_output=True, text=True, check=False
+        )
     assert result.returncode == 0, result.stdout + result.stderr
     return result.stdout
 

@@ -4,13 +4,13 @@ import ast
 import gc
 import subprocess
 import sys
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from contextlib import contextmanager
 from datetime import UTC, datetime
 from enum import Enum
 from io import StringIO
 from pathlib import Path
-from shutil import copy, copytree, ignore_patterns
+from shutil import copy, copytree
 from textwrap import dedent, indent
 from threading import Thread, Timer
 from time import monotonic, sleep
@@ -42,6 +42,7 @@ from persistence.messages.retries import retries
 from persistence.schema import migrating
 from persistence.schema.history import History, load_all_tables
 from persistence.schema.migrating import check_schema, migrate
+from tests.support import warm
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, create, read
 from tests.support.postgresql import connect
@@ -253,7 +254,7 @@ def test_a_table_of_an_author_s_own_is_migrated_by_what_the_sentence_says(
     empty_database_url, tmp_path
 ):
     for package in PACKAGES:
-        copytree(ROOT / package, tmp_path / package, ignore=ignore_patterns("__pycache__"))
+        copytree(ROOT / package, tmp_path / package)
     copy(ROOT / "pyproject.toml", tmp_path)
     (tmp_path / "persistence" / "sample_account").mkdir()
     (tmp_path / "persistence" / "sample_account" / "table.py").write_text(TABLE)
@@ -261,7 +262,7 @@ def test_a_table_of_an_author_s_own_is_migrated_by_what_the_sentence_says(
 
     def run(*arguments: str) -> subprocess.CompletedProcess[str]:
         variables = {"DATABASE_URL": empty_database_url, "PYTHONPATH": str(tmp_path)}
-        return _run(arguments, environment(**variables), tmp_path)
+        return warm.run(arguments, environment(**variables), tmp_path)
 
     first = run("worker", "migrate")
     assert first.returncode == 1
@@ -282,10 +283,10 @@ def test_a_table_of_an_author_s_own_is_migrated_by_what_the_sentence_says(
 def test_the_program_may_be_in_a_folder_with_a_percent_sign(tmp_path):
     folder = tmp_path / "100%" / "%(here)s"
     for package in PACKAGES:
-        copytree(ROOT / package, folder / package, ignore=ignore_patterns("__pycache__"))
+        copytree(ROOT / package, folder / package)
     url = f"sqlite:///{folder / 'component.db'}"
     variables = environment(DATABASE_URL=url, PYTHONPATH=str(folder))
-    result = _run(("worker", "migrate"), variables, folder)
+    result = warm.run(("worker", "migrate"), variables, folder)
     assert result.returncode == 0, result.stderr
 
 
@@ -465,21 +466,7 @@ def test_migrations_that_do_not_fit_are_told_as_ours(empty, monkeypatch):
 
 
 def worker(program: str, url: str) -> subprocess.CompletedProcess[str]:
-    return _run(["worker", program], environment(DATABASE_URL=url), ROOT)
-
-
-def _run(
-    arguments: Sequence[str], variables: dict[str, str], folder: Path
-) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(
-        [PYTHON, "-m", *arguments],
-        env=variables,
-        cwd=folder,
-        capture_output=True,
-        text=True,
-        timeout=60,
-        check=False,
-    )
+    return warm.run(["worker", program], environment(DATABASE_URL=url))
 
 
 @pytest.mark.slow

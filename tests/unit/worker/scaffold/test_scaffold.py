@@ -1,6 +1,7 @@
 # This goes with the sample aggregate.
 """`new aggregate` and `remove aggregate` in a copy of the repository, as a person calls them."""
 
+import os
 import re
 import shutil
 import sqlite3
@@ -12,12 +13,14 @@ from uuid import uuid4
 
 import pytest
 
+from tests.support import warm
 from tests.support.copy import copy_repository
-from tests.support.project import PYTHON, environment
+from tests.support.project import ROOT, environment
 
 pytestmark = pytest.mark.slow
 
 LONGEST = "the-longest-name-that-is-taken"
+OF_TOOLS = r"\.git|__pycache__|\.\w+_cache"
 AUTHOR = {
     f"GIT_{who}_{what}": f"author@{what}.test"
     for who in ("AUTHOR", "COMMITTER")
@@ -51,7 +54,7 @@ class Copy:
 
     def python(self, *arguments: str, **settings: str) -> subprocess.CompletedProcess[str]:
         settings.setdefault("DATABASE_URL", f"sqlite:///{self.database}")
-        return self._run(PYTHON, "-m", *arguments, **settings)
+        return warm.run(arguments, self._environment(**settings), self.folder, seconds=300)
 
     def worker(self, *arguments: str) -> str:
         """Return what a command said that went well."""
@@ -70,11 +73,12 @@ class Copy:
 
     def files(self) -> dict[str, bytes]:
         """Return the files, but what tools leave there."""
-        return {
-            str(path.relative_to(self.folder)): path.read_bytes()
-            for path in self.folder.rglob("*")
-            if path.is_file() and not re.search(r"/(\.git|__pycache__|\.\w+_cache)/", str(path))
-        }
+        found = {}
+        for place, folders, names in os.walk(self.folder):
+            folders[:] = [name for name in folders if not re.fullmatch(OF_TOOLS, name)]
+            for path in filter(Path.is_file, (Path(place, name) for name in names)):
+                found[str(path.relative_to(self.folder))] = path.read_bytes()
+        return found
 
     def execute(self, sql: str, *values: object) -> None:
         connection = sqlite3.connect(self.database)
@@ -82,11 +86,14 @@ class Copy:
             connection.execute(sql, values)
         connection.close()
 
+    def _environment(self, **settings: str) -> dict[str, str]:
+        return {**environment(**settings), "PYTHONPATH": str(self.folder), "PYTHONWARNINGS": ""}
+
     def _run(self, *command: str, **settings: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run(
             command,
             cwd=self.folder,
-            env={**environment(**settings), "PYTHONPATH": str(self.folder), "PYTHONWARNINGS": ""},
+            env=self._environment(**settings),
             capture_output=True,
             text=True,
             timeout=300,
@@ -119,6 +126,8 @@ def with_account(copy: Copy) -> Copy:
 
 def lint(copy: Copy) -> str:
     """Return what `make lint` complains of."""
+    if (ROOT / ".mypy_cache").is_dir():  # most is as mypy knows it from `make lint`
+        shutil.copytree(ROOT / ".mypy_cache", copy.folder / ".mypy_cache", dirs_exist_ok=True)
     said = ""
     for arguments in (
         ("ruff", "format", "--check", "--quiet"),
