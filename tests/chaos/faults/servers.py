@@ -8,7 +8,7 @@ from uuid import UUID
 from sqlalchemy import make_url
 
 from tests.chaos.scene import CONSUMERS, RELAYS, Scene
-from tests.support.health import get
+from tests.support.health import get, metric
 from tests.support.postgresql import connect
 from tests.support.waiting import hold, wait_for
 
@@ -142,8 +142,8 @@ def kill_the_leader_of_the_queue(scene: Scene) -> None:
 
 
 def _relay_is_blocked(scene: Scene) -> bool:
-    lines = scene.broker.ctl("list_connections", "client_properties", "state").splitlines()
-    return any(f"{scene.system.name} relay" in x and x.endswith("\tblocked") for x in lines)
+    """Tell whether the broker has told a relay so; rabbitmqctl may hang during the alarm."""
+    return any(metric(scene.ports[role], "broker_blocked") == 1 for role in RELAYS)
 
 
 def _leader(scene: Scene) -> str:
