@@ -10,7 +10,7 @@ from time import monotonic
 
 from tests.chaos.faults import FAULTS, Fault
 from tests.chaos.faults.servers import fill_the_disk
-from tests.chaos.scene import Scene, staged
+from tests.chaos.scene import RATE, Scene, staged
 from tests.support.checker import Report
 from tests.support.system import ROOT
 from tests.support.waiting import wait_for
@@ -27,6 +27,7 @@ class Plan:
     minutes: float
     each: int
     done: Mapping[str, float]
+    rate: float = RATE
 
     @classmethod
     def of(cls, minutes: float) -> "Plan":
@@ -62,7 +63,7 @@ def run(
     """
     injected: Counter[str] = Counter()
     noticed: Counter[str] = Counter()
-    with staged(nodes=nodes, beside=beside) as scene:
+    with staged(nodes=nodes, beside=beside, rate=plan.rate) as scene:
         wait_for(lambda: scene.subscriber.distinct() > 100, "the traffic", 60)
         possible = [f for f in faults if scene.disk or f.inject is not fill_the_disk]
         for fault in _schedule(plan, possible, injected, scene.done):

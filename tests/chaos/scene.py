@@ -24,6 +24,7 @@ from tools.servers import install_programs, server_folder
 from worker.dev.processes import free_port
 
 HEARTBEAT = 6  # seconds: short, so that silence is noticed soon; the watchdog gives 8 at least
+RATE = 400  # commands a second, at most
 CONSUMERS = ("consume 1", "consume 2", "consume 3")  # one works, the others stand by
 RELAYS = ("relay 1", "relay 2")
 
@@ -42,6 +43,7 @@ class Scene:
         database: PostgreSQLCluster,
         worker: str,
         beside: Path = ROOT,
+        rate: float = RATE,
     ) -> None:
         self.system = system
         self.nodes = nodes
@@ -53,7 +55,7 @@ class Scene:
         self.database_proxy = Proxy(database.port)
         self._keeps_order = beside == ROOT  # a consumer of an older release knows of no others
         self._roots = dict.fromkeys((CONSUMERS[1], RELAYS[1]), beside)
-        self.sender = Sender(entrance, system.queue, rate=400, dates=beside == ROOT)
+        self.sender = Sender(entrance, system.queue, rate, dates=beside == ROOT)
         self.subscriber = Subscriber(entrance, system.exchange)
         url = make_url(system.database_url).set(port=self.database_proxy.port)
         self._behind = {
@@ -223,12 +225,12 @@ class Scene:
 
 @contextmanager
 def staged(
-    worker: str = "tests.chaos.worker", nodes: int = 1, beside: Path = ROOT
+    worker: str = "tests.chaos.worker", nodes: int = 1, beside: Path = ROOT, rate: float = RATE
 ) -> Iterator[Scene]:
     """Start everything on private servers; `worker` is the module that the processes run.
 
     `nodes`: how many RabbitMQ nodes make up the broker; `beside`: the folder of another release,
-    which runs one of the consumers and one of the relays.
+    which runs one of the consumers and one of the relays; `rate`: of the sender.
     """
     install_programs()
     with ExitStack() as stack:
@@ -246,7 +248,7 @@ def staged(
             entrance = entrance.replace(str(cluster[0].port), str(proxy.port))
         system = stack.enter_context(running_system(entrance, url, logs))
         system.migrate()
-        scene = Scene(system, entrance, cluster, database, worker, beside)
+        scene = Scene(system, entrance, cluster, database, worker, beside, rate)
         stack.enter_context(closing(scene))
         scene.disk = disk
         scene.subscriber.start()

@@ -1,5 +1,7 @@
 """The short version of `make chaos`: every fault once, on private servers, under load."""
 
+from dataclasses import replace
+
 import pytest
 
 from tests.chaos.run import Plan, run
@@ -17,7 +19,8 @@ QUIET = {
 @pytest.mark.server
 @pytest.mark.timeout(900)
 def test_every_fault_costs_time_only() -> None:
-    outcome = run(Plan.of(0), say=print)
+    # Each fault meets commands under way at this rate, too; `make chaos` has the full one.
+    outcome = run(replace(Plan.of(0), rate=100), say=print)
     assert outcome.report.problems == []
     assert outcome.restarted == 0, "a process of ours ended without being killed"
     assert outcome.commands > 1000
