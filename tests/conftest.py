@@ -16,6 +16,7 @@ from persistence.engine import masking
 from persistence.engine.database import Database
 from persistence.schema.migrating import migrate
 from tests.sample.things import make_table
+from tests.support.compiled import share_compiled
 from tests.support.postgresql import Migrated, PostgreSQLServer
 from worker.dev.processes import ServerProcess
 
@@ -32,7 +33,9 @@ settings.register_profile(
 settings.load_profile("fast")
 
 # The fixtures that start a server. A test that starts one itself says so by the mark.
-_SERVERS = ("amqp_url", "postgresql_url", "servers", "node", "ward")
+_SERVERS = ("amqp_url", "postgresql_url", "servers", "node", "hospital")
+# Servers that take ten seconds to start, in each process that runs one of their tests.
+_COSTLY = ("hospital", "servers")
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
@@ -43,12 +46,29 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
         fixtures = getattr(item, "fixturenames", ())
         if "postgresql" in parameters or any(name in fixtures for name in _SERVERS):
             item.add_marker(pytest.mark.server)
+    _bring_together(items)
+
+
+def _bring_together(items: list[pytest.Item]) -> None:
+    """Let the tests of a costly server follow the first of them: processes take neighbours."""
+    groups: dict[object, list[pytest.Item]] = {}
+    for item in items:
+        costly = (name for name in _COSTLY if name in getattr(item, "fixturenames", ()))
+        groups.setdefault(next(costly, item), []).append(item)
+    items[:] = [item for group in groups.values() for item in group]
+
+
+def pytest_collection() -> None:
+    """Look for no garbage while tests are imported: they leave none."""
+    gc.disable()
 
 
 def pytest_collection_finish() -> None:
-    """Spare the garbage collector the thousands of tests, which stay."""
+    """Spare the garbage collector the thousands of tests, which stay; and let it come seldom."""
     gc.collect()
     gc.freeze()
+    gc.set_threshold(10_000)
+    gc.enable()
 
 
 @pytest.hookimpl(wrapper=True)
@@ -170,6 +190,7 @@ def migrated_sqlite_url(sqlite_database: str, sqlite_template: Path) -> str:
 @pytest.fixture
 def postgresql(migrated_postgresql_url: str) -> Iterator[Database]:
     database = Database(migrated_postgresql_url)
+    share_compiled(database.engine)
     yield database
     database.dispose()
 
@@ -177,6 +198,7 @@ def postgresql(migrated_postgresql_url: str) -> Iterator[Database]:
 @pytest.fixture
 def sqlite(migrated_sqlite_url: str) -> Iterator[Database]:
     database = Database(migrated_sqlite_url)
+    share_compiled(database.engine)
     event.listen(database.engine, "connect", _write_at_leisure)
     yield database
     database.dispose()

@@ -2,7 +2,7 @@
 
 import os
 import shutil
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -13,6 +13,7 @@ from worker.dev import servers
 from worker.dev.processes import ServerFailed, ServerProcess, ended_by_signals, free_port, run
 from worker.dev.servers import NO_EPMD_OF_ITS_OWN, PrivateRabbitMQ, rabbitmq_scripts, version
 
+_ADVANCED = "advanced.config"
 _COOKIE = ".erlang.cookie"  # who knows it belongs to the cluster
 
 
@@ -34,6 +35,7 @@ def rabbitmq(say: Say = in_silence) -> Iterator[str]:
 class RabbitMQNode(PrivateRabbitMQ):
     """One node; `config` is added to rabbitmq.conf, `plugins` are enabled.
 
+    `advanced`: settings of the application `rabbit` for which rabbitmq.conf has no name.
     With a `peer`, a node that has been started, it belongs to the same cluster, and ends before it.
     """
 
@@ -44,11 +46,13 @@ class RabbitMQNode(PrivateRabbitMQ):
         config: str = "",
         peer: "RabbitMQNode | None" = None,
         plugins: Sequence[str] = (),
+        advanced: Mapping[str, int] | None = None,
     ) -> None:
         super().__init__(folder, port or free_port())
         self._any_port = port is None
         self._config += config + "\n"
         self._plugins = ",".join(plugins)
+        self._advanced = ",".join(f"{{{k},{v}}}" for k, v in (advanced or {}).items())
         self._peer = peer
         self._server: ServerProcess | None = None
         self._epmd: ServerProcess | None = None
@@ -96,6 +100,8 @@ class RabbitMQNode(PrivateRabbitMQ):
     def _start(self, timeout: float) -> None:
         is_new = not any((self._folder / "data").glob("*"))
         self._folder.mkdir(parents=True, exist_ok=True)
+        if self._advanced:
+            (self._folder / _ADVANCED).write_text(f"[{{rabbit,[{self._advanced}]}}].\n")
         if self._peer and not (self._folder / _COOKIE).exists():
             shutil.copy(self._peer._folder / _COOKIE, self._folder)
         try:
@@ -113,6 +119,7 @@ class RabbitMQNode(PrivateRabbitMQ):
     def _environment(self) -> dict[str, str]:
         return {
             **super()._environment(),
+            "RABBITMQ_ADVANCED_CONFIG_FILE": str(self._folder / _ADVANCED),
             "RABBITMQ_CTL_ERL_ARGS": NO_EPMD_OF_ITS_OWN,
             "RABBITMQ_CTL_DIST_PORT_MIN": str(self._ctl_port),
             "RABBITMQ_CTL_DIST_PORT_MAX": str(self._ctl_port + 10),

@@ -2,7 +2,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.support.doctor import Hospital, hospital
+from tests.support.doctor import Hospital, open_hospital
 from tests.support.fixtures import either_system, make_system, system
 from tests.support.secured import PASSWORD, Servers
 from tools.servers import install_programs, server_folder
@@ -10,10 +10,16 @@ from tools.servers import install_programs, server_folder
 __all__ = ["either_system", "make_system", "system"]
 
 
-@pytest.fixture(scope="module")
-def ward() -> Iterator[Hospital]:
-    with hospital() as it:
+@pytest.fixture(scope="session")
+def hospital() -> Iterator[Hospital]:
+    with open_hospital() as it:
         yield it
+
+
+@pytest.fixture
+def ward(hospital: Hospital) -> Iterator[Hospital]:
+    with hospital.visit():
+        yield hospital
 
 
 @pytest.fixture(scope="session")

@@ -86,10 +86,13 @@ def test_a_direct_reply_that_was_heard_does_not_count_as_returned(amqp_url: str)
         assert not any(reply.returned for reply in replies)
 
 
+@pytest.mark.skipif(
+    [] < rabbitmq_version() < [4], reason="quorum queues have priorities from RabbitMQ 4.0 on"
+)
 def test_the_doctor_counts_commands_of_other_priorities(
     ward: Hospital, migrated_sqlite_url: str
 ) -> None:
-    if version(ward) < (4, 0):
+    if version(ward) < (4, 0):  # it was installed after the tests were collected
         pytest.skip("quorum queues have priorities from RabbitMQ 4.0 on")
     who = declared(ward.component(migrated_sqlite_url))
     with closing(pika.BlockingConnection(pika.URLParameters(who.amqp_url))) as connection:

@@ -1,6 +1,7 @@
 """What whoever is woken at night is told: each trouble in one line, with the way out."""
 
 import json
+from collections.abc import Iterator
 from dataclasses import replace
 from threading import Timer
 
@@ -194,8 +195,13 @@ HARMS = [
 
 
 @pytest.fixture(scope="module")
-def sick(ward: Hospital) -> list[Settings]:
-    """A component for each of `HARMS`.
+def sick(hospital: Hospital) -> Iterator[list[Settings]]:
+    with hospital.visit():
+        yield made_ill(hospital)
+
+
+def made_ill(ward: Hospital) -> list[Settings]:
+    """Return a component for each of `HARMS`.
 
     The management API tells of all that only after seconds: so they are made ill together.
     """

@@ -1,23 +1,22 @@
 """Queues that others have declared, users with few rights, and policies not meant for us."""
 
-import json
 import shlex
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
-from uuid import uuid4
 
 import pika
 import pytest
 from structlog.testing import capture_logs
 
 from tests.support.component import settings
+from tests.support.doctor import Hospital
 from tests.support.foreign import create
 from tests.support.system import System
 from tests.support.waiting import wait_for
-from tools.rabbitmq import RabbitMQNode, private_rabbitmq
+from tools.rabbitmq import RabbitMQNode
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import dead_letter_queue
 from worker.amqp.topology import Topology, declare
@@ -30,35 +29,23 @@ EARLIER = {"on RabbitMQ 3": QUORUM, "on RabbitMQ 4": {**QUORUM, "x-delivery-limi
 ALL, NONE = ".*", "^$"
 
 
-@pytest.fixture(scope="module")
-def node() -> Iterator[RabbitMQNode]:
+@pytest.fixture
+def node(ward: Hospital) -> RabbitMQNode:
     """A RabbitMQ whose users and policies are ours to set."""
-    with private_rabbitmq() as broker:
-        # What a full backstop queue has refused is offered again after this time (3 minutes).
-        key = "dead_letter_worker_publisher_confirm_timeout"
-        broker.ctl("eval", f"application:set_env(rabbit, {key}, 200).")
-        yield broker
+    return ward.node
 
 
 @pytest.fixture
-def ours(node: RabbitMQNode) -> Settings:
-    """The settings of a component with a name of its own, as the node's administrator."""
-    name = f"t{uuid4().hex[:10]}"
-    names = {"command_queue": f"{name}.commands", "event_exchange": f"{name}.events"}
-    return settings(component_name=name, amqp_url=node.url, **names)
+def ours(ward: Hospital) -> Settings:
+    """A component with a name of its own, as the administrator, and without a management API."""
+    usual = settings()
+    return ward.component(usual.database_url, management_url=usual.management_url)
 
 
 @pytest.fixture
-def user(node: RabbitMQNode) -> Callable[..., str]:
+def user(ward: Hospital) -> Callable[..., str]:
     """Return what adds a user with these rights and returns his URL."""
-
-    def add(configure: str = ALL, write: str = ALL, read: str = ALL) -> str:
-        name = f"u{uuid4().hex[:10]}"
-        node.ctl("add_user", name, "secret")
-        node.ctl("set_permissions", "-p", "/", name, configure, write, read)
-        return node.url.replace("guest:guest", f"{name}:secret")
-
-    return add
+    return ward.user
 
 
 def declare_as(who: Settings, url: str | None = None, **changes: Any) -> None:
@@ -145,14 +132,14 @@ def test_what_somebody_changes_under_a_process_is_waited_for(
 
 
 def test_a_queue_that_there_is_no_room_for_is_not_taken_for_another_s(
-    node: RabbitMQNode, ours: Settings
+    ward: Hospital, ours: Settings
 ) -> None:
-    node.ctl("set_vhost_limits", json.dumps({"max-queues": 0}))
+    ward.put("vhost-limits/%2F/max-queues", {"value": 0})
     try:
         with pytest.raises(BrokerUnavailable, match="queue limit"):  # a reason to wait
             declare_as(ours)
     finally:
-        node.ctl("clear_vhost_limits")
+        ward.put("vhost-limits/%2F/max-queues", {}, "DELETE")
 
 
 def test_a_connection_with_too_few_channels_is_an_outage(ours: Settings) -> None:
@@ -194,15 +181,16 @@ def test_nothing_is_declared_where_we_are_told_so(ours: Settings) -> None:
 
 @pytest.mark.parametrize("limit", ["max-length", "max-length-bytes"])
 def test_a_limit_that_a_policy_sets_costs_no_message_of_the_backstop_queue(
-    node: RabbitMQNode, ours: Settings, limit: str
+    ward: Hospital, ours: Settings, limit: str
 ) -> None:
     declare_as(ours)
     with pika.BlockingConnection(pika.URLParameters(ours.amqp_url)) as connection:
         channel = connection.channel()
         for number in range(20):
             channel.basic_publish("", ours.command_queue, str(number).encode().rjust(100))
-        definition = json.dumps({limit: 3 if limit == "max-length" else 300})
-        node.ctl("set_policy", ours.component_name, f"^{ours.component_name}", definition)
+        definition = {limit: 3 if limit == "max-length" else 300}
+        policy = {"pattern": f"^{ours.component_name}", "definition": definition}
+        ward.put(f"policies/%2F/{ours.component_name}", policy)
         taken = []
         wait_for(lambda: _reject(channel, ours.command_queue, taken) == 20, "20 rejected")
         kept: set[bytes] = set()

@@ -20,6 +20,10 @@ from worker.doctor.report import Finding
 from worker.settings import Settings
 
 _GUEST = "Basic Z3Vlc3Q6Z3Vlc3Q="
+_SOON = {  # milliseconds
+    "quorum_tick_interval": 200,  # until the API tells of a queue
+    "dead_letter_worker_publisher_confirm_timeout": 200,  # until a full queue is tried again
+}
 
 
 class Hospital:
@@ -28,6 +32,19 @@ class Hospital:
     def __init__(self, node: RabbitMQNode, port: int) -> None:
         self.node = node
         self.management = f"http://127.0.0.1:{port}"
+        self._queues: list[str] = []
+
+    @contextmanager
+    def visit(self) -> Iterator[None]:
+        """Delete the queues of this block's components at its end: each keeps the node busy."""
+        before = len(self._queues)
+        yield
+        if queues := self._queues[before:]:
+            del self._queues[before:]
+            with pika.BlockingConnection(pika.URLParameters(self.node.url)) as connection:
+                channel = connection.channel()
+                for queue in queues:
+                    channel.queue_delete(queue)
 
     def put(self, path: str, content: Any, method: str = "PUT") -> None:
         body = json.dumps(content).encode()
@@ -46,6 +63,7 @@ class Hospital:
     def component(self, database_url: str, **changes: Any) -> Settings:
         """Return the settings of a component with a name of its own."""
         name = f"t{uuid4().hex[:10]}"
+        self._queues += f"{name}.commands", f"{name}.commands.dead"
         chosen = {
             "component_name": name,
             "command_queue": f"{name}.commands",
@@ -57,17 +75,15 @@ class Hospital:
 
 
 @contextmanager
-def hospital() -> Iterator[Hospital]:
+def open_hospital() -> Iterator[Hospital]:
     install_programs()
     with server_folder("rabbitmq") as folder:
         port = free_port()
         config = f"management.tcp.ip = 127.0.0.1\nmanagement.tcp.port = {port}\n"
         config += "collect_statistics_interval = 200"  # milliseconds until the API tells of it
-        node = RabbitMQNode(folder, config=config, plugins=["rabbitmq_management"])
+        node = RabbitMQNode(folder, config=config, plugins=["rabbitmq_management"], advanced=_SOON)
         try:
             node.start()
-            tick = "application:set_env(rabbit, quorum_tick_interval, 200)."  # the same, of queues
-            node.ctl("eval", tick)
             yield Hospital(node, port)
         finally:
             node.stop()
