@@ -3,13 +3,9 @@ from contextlib import contextmanager
 from typing import Any
 from uuid import uuid4
 
+import psycopg
 from sqlalchemy import Connection, NullPool, create_engine, make_url, text
 
-_TABLES = text("SELECT tablename FROM pg_tables WHERE schemaname = 'public' ORDER BY tablename")
-_END_SESSIONS = text(
-    "SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
-    " WHERE datname = current_database() AND pid <> pg_backend_pid()"
-)
 _VERSION = "alembic_version"
 
 
@@ -60,18 +56,31 @@ class PostgreSQLServer:
             connection.execute(text(statement))
 
 
-# Columns, triggers, functions, and settings of the database.
-_MORE = text(
-    """
-    SELECT concat_ws(' ', table_name, column_name, data_type, column_default) AS what
-    FROM information_schema.columns WHERE table_schema = 'public'
+_END_SESSIONS = """
+    SELECT pg_terminate_backend(pid) FROM pg_stat_get_activity(NULL) WHERE pid <> pg_backend_pid()
+    AND datid = (SELECT oid FROM pg_database WHERE datname = current_database())
+"""
+_TABLES = """
+    SELECT relname FROM pg_class
+    WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'p') ORDER BY relname
+"""
+# The versions of the schema, and all else that a test may leave behind: columns, triggers,
+# functions, settings of the database. The views of `information_schema` would take much longer.
+_STRUCTURE = f"""
+    SELECT version_num::text AS what FROM {_VERSION}
+    UNION ALL SELECT concat_ws(' ', attrelid::regclass, attname, atttypid) FROM pg_attribute
+    WHERE attnum > 0 AND NOT attisdropped AND attrelid = ANY (ARRAY(
+        SELECT oid FROM pg_class
+        WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'p', 'v', 'f')
+    ))
+    UNION ALL SELECT concat_ws(' ', adrelid::regclass, adnum, adbin) FROM pg_attrdef
     UNION ALL SELECT tgname FROM pg_trigger WHERE NOT tgisinternal
-    UNION ALL SELECT proname FROM pg_proc WHERE pronamespace = 'public'::regnamespace
+    UNION ALL SELECT proname FROM pg_proc
+    WHERE oid >= 16384 AND pronamespace = 'public'::regnamespace -- lower ones are built in
     UNION ALL SELECT setconfig::text FROM pg_db_role_setting
     WHERE setdatabase = (SELECT oid FROM pg_database WHERE datname = current_database())
     ORDER BY what
-    """
-)
+"""
 
 
 class Migrated:
@@ -82,27 +91,24 @@ class Migrated:
 
     def __init__(self, url: str) -> None:
         self.url = url
-        with connect(url) as connection:
-            self._migrated = _structure(connection)
+        with self._session() as session:
+            self._migrated = session.execute(_STRUCTURE).fetchall()
+            tables = [table for (table,) in session.execute(_TABLES) if table != _VERSION]
+        # What the audit's trigger forbids to everybody, a replica may do.
+        settings = "SET session_replication_role = replica", "SET synchronous_commit = off"
+        self._delete = "; ".join([*settings, *(f'DELETE FROM "{table}"' for table in tables)])
 
     def clean(self) -> bool:
         """Delete all rows; return False where a test has changed more than rows."""
-        with connect(self.url) as connection:
-            connection.execute(_END_SESSIONS)
-            if _structure(connection) != self._migrated:
+        with self._session() as session:
+            session.execute(_END_SESSIONS)
+            if session.execute(_STRUCTURE).fetchall() != self._migrated:
                 return False
-            tables = [f'"{table}"' for table in self._migrated[0] if table != _VERSION]
-            # What the audit's trigger forbids to everybody, a replica may do.
-            connection.execute(text("SET session_replication_role = replica"))
-            connection.execute(text("; ".join(f"DELETE FROM {table}" for table in tables)))
+            session.execute(self._delete)
             return True
 
-
-def _structure(connection: Connection) -> tuple[list[str], list[str], list[Any]]:
-    """Return the tables, the versions of the schema, and all else that a test may leave behind."""
-    versions = connection.execute(text(f"SELECT version_num FROM {_VERSION}")).scalars()
-    tables = list(connection.execute(_TABLES).scalars())
-    return tables, list(versions), list(connection.execute(_MORE).scalars())
+    def _session(self) -> psycopg.Connection[Any]:
+        return psycopg.connect(self.url.replace("+psycopg", "", 1), autocommit=True)
 
 
 @contextmanager
