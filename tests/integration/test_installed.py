@@ -24,8 +24,9 @@ RARELY = pytest.mark.long
 
 
 def test_each_file_of_our_packages_is_in_a_wheel_and_in_an_sdist(tmp_path: Path) -> None:
-    made = installed.packages(tmp_path)
-    ours = {*installed.run(tmp_path / "source", "git", "ls-files", *PACKAGES).splitlines()}
+    source = installed.repository(tmp_path)
+    made = {kind: installed.built(source, kind) for kind in ("sdist", "wheel")}
+    ours = {*installed.run(source, "git", "ls-files", *PACKAGES).splitlines()}
     with zipfile.ZipFile(made["wheel"]) as wheel:
         assert {name for name in wheel.namelist() if ".dist-info/" not in name} == ours
     with tarfile.open(made["sdist"]) as sdist:
@@ -77,7 +78,7 @@ def test_a_project_is_built_on_the_installed_component(
     package: str, amqp_url: str, sqlite_database: str, postgresql_database: str, tmp_path: Path
 ) -> None:
     environment = installed.Environment(tmp_path / "environment")
-    environment.install(installed.packages(tmp_path)[package])
+    environment.install(installed.package(installed.repository(tmp_path), package))
     # Who installed a file is asked where others get the component.
     asked = () if package == "git" else ("--component", str(tmp_path / "source"))
     project = installed.begin_project(environment, tmp_path, *asked)

@@ -42,11 +42,11 @@ def commit(folder: Path) -> str:
     return run(folder, "git", "rev-parse", "HEAD").strip()
 
 
-def packages(folder: Path) -> dict[str, str]:
-    """Return what pip can be given: the URL of a repository, a wheel, an sdist."""
-    source = repository(folder)
-    made = {kind: str(built(source, kind)) for kind in ("sdist", "wheel")}
-    return {**made, "git": f"git+file://{source}#egg=ddd-component[console]"}
+def package(source: Path, kind: str) -> str:
+    """Return what pip can be given: the URL of a repository (`git`), a wheel, an sdist."""
+    if kind == "git":
+        return f"git+file://{source}#egg=ddd-component[console]"
+    return str(built(source, kind))
 
 
 def built(source: Path, kind: str) -> Path:
