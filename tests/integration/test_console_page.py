@@ -346,12 +346,18 @@ def test_a_page_turns_grey_while_the_console_is_away(browser: Browser, world: Wo
 
 @pytest.mark.parametrize("page", [(1440, "light")], ids=["screen"], indirect=True)
 def test_a_list_renews_itself_and_keeps_what_was_chosen(page: Page, world: World) -> None:
+    def bury(count: int) -> None:
+        world.processor.apply([read(UPDATE, b"{") for _ in range(count)])
+        page.wait_for_load_state()
+        page.clock.fast_forward(10_000)  # the pause between two looks
+
+    page.clock.install()
     page.goto("/letters?kind=malformed")
     expect(page.locator("[data-row]")).to_have_count(MALFORMED)
-    world.processor.apply([read(UPDATE, b"{")])
+    bury(1)
     expect(page.locator("[data-row]")).to_have_count(MALFORMED + 1)
     page.get_by_role("checkbox").first.check()
-    world.processor.apply([read(UPDATE, b"{") for _ in range(2)])
+    bury(2)
     expect(page.get_by_text("2 new: show")).to_be_visible()
     expect(page.get_by_role("button", name="1 chosen")).to_be_visible()
     page.get_by_role("link", name="show", exact=True).click()
@@ -359,7 +365,7 @@ def test_a_list_renews_itself_and_keeps_what_was_chosen(page: Page, world: World
     page.locator("[data-row] a").first.click()
     page.get_by_role("link", name="Its cause").click()
     expect(page.get_by_role("heading", name=f"{MALFORMED + 3} dead letters")).to_be_visible()
-    world.processor.apply([read(UPDATE, b"{")])
+    bury(1)
     more = page.get_by_role("heading", name=f"{MALFORMED + 4} dead letters")
     expect(more).to_be_visible()
 
