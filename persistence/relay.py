@@ -154,7 +154,7 @@ class RelaySession(LockSession):
         return self._connection.connection.driver_connection
 
     def oldest(self, limit: int, kind: str = EVENT) -> Sequence[OutboxRow]:
-        """Return the oldest rows of a kind: at most `limit`, and not much above `BITE_BYTES`."""
+        """Return the oldest rows of a kind: at most `limit`, and not much above `PAGE_BYTES`."""
         rows = self._marks[kind].rows(lambda mark: self._rows(OLDEST[kind], limit=limit, mark=mark))
         return [
             OutboxRow(r.id, r.reply_to, r.aggregate_id, OutgoingMessage._make(_message_fields(r)))

@@ -18,7 +18,6 @@ def _numbered(name: str, *parts: Any, **options: Any) -> sa.Table:
 
 
 def _keyed(name: str, *parts: Any) -> sa.Table:
-    """Make a table whose key begins with the component."""
     return sa.Table(name, metadata, sa.Column("component", sa.Text, primary_key=True), *parts)
 
 

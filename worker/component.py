@@ -95,7 +95,6 @@ class Aggregate:
 
     @property
     def state(self) -> type[Snapshot] | None:
-        """Return the class of the message that a snapshot has of each aggregate."""
         view: Any = self.view
         return _state(view, self.name) if self.snapshot else None
 
@@ -133,7 +132,6 @@ def _state(view: Any, name: str) -> type[Snapshot]:
 
 
 def commands_of(module: ModuleType) -> list[type[Command]]:
-    """Return the commands that a module defines."""
     classes = (value for value in vars(module).values() if isinstance(value, type))
     return [c for c in classes if issubclass(c, Command) and c.__module__ == module.__name__]
 

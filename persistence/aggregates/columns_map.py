@@ -157,7 +157,6 @@ def is_columns_only(dto_class: type[Any]) -> bool:
 
 @cache
 def _columns(dto_class: type[Any]) -> dict[str, str]:
-    """Return the attributes with the keys of their columns."""
     mapper: Mapper[Any] = sa.inspect(dto_class)
     return {attribute.key: attribute.columns[0].key for attribute in mapper.column_attrs}
 

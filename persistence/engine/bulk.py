@@ -36,7 +36,7 @@ Row = dict[str, Any]  # values by the keys of their columns
 _POSTGRESQL = sa.create_engine("postgresql+psycopg://").dialect
 
 Returning = ReturningInsert[Any] | ReturningUpdate[Any] | ReturningDelete[Any]
-BITE_BYTES = 8 * 2**20  # of bodies read at a time
+PAGE_BYTES = 8 * 2**20  # of bodies read at a time
 # Sorts UUIDs as PostgreSQL does; their own comparison is written in Python.
 by_uuid = attrgetter("int")
 
@@ -340,14 +340,14 @@ def own(table: sa.Table, *columns: Any) -> sa.Select[Any]:
 def first_rows(
     table: sa.Table, order: sa.ColumnElement[Any], *conditions: sa.ColumnElement[bool]
 ) -> sa.Select[Any]:
-    """Return the first rows of a component, until their bodies fill `BITE_BYTES`; at least one."""
+    """Return the first rows of a component, until their bodies fill `PAGE_BYTES`; at least one."""
     query = own(table, table, order.label("position")).where(*conditions)
     rows = query.order_by(order, table.c.id).limit(sa.bindparam("limit")).subquery()
     before = sa.func.sum(sa.func.length(rows.c.body)).over(
         order_by=(rows.c.position, rows.c.id), rows=(None, -1)
     )
     sized = sa.select(rows, sa.func.coalesce(before, 0).label("before")).subquery()
-    return sa.select(sized).where(sized.c.before < BITE_BYTES).order_by("position", "id")
+    return sa.select(sized).where(sized.c.before < PAGE_BYTES).order_by("position", "id")
 
 
 class Inserts:

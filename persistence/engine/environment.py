@@ -117,7 +117,6 @@ def require_one_at(url: str) -> None:
 
 
 def text_of(path: Path, errors: str = "strict") -> str:
-    """Return the text of a person's file."""
     return whole_as_utf8(path.read_bytes()).decode(errors=errors)
 
 

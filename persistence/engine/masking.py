@@ -80,7 +80,6 @@ def hide(secret: str) -> None:
 
 
 def hide_password(url: str) -> None:
-    """Mask the password of this URL from now on."""
     # One that is its user's name, as `guest` is, is no secret: the name is shown everywhere.
     if (match := _OF_USER.match(url)) and match[1] != match[2]:
         hide(unquote(match[2]))

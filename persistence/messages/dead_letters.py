@@ -157,7 +157,6 @@ class DeadLetters(Inserts):
         self._rows.append(row | words(letter))
 
     def lock(self, letter_ids: Iterable[int]) -> dict[int, DeadLetterView]:
-        """Lock these letters, and return those that exist."""
         conditions = _letter.component == self._component, OneOf(_letter.id)
         query = select(dead_letters).where(*conditions).order_by(_letter.id).with_for_update()
         rows = self._transaction.read(query, {"ids": list(letter_ids)})

@@ -75,7 +75,6 @@ class Inbox:
         return outcome
 
     def record(self, entry: InboxEntry) -> None:
-        """Add the command, or replace what is known of it."""
         self._recorded.add(entry.command_id)
         self._entries[entry.command_id] = entry
 

@@ -80,7 +80,6 @@ class Outbox(Inserts):
 
     @property
     def kinds(self) -> set[str]:
-        """Return the kinds of the new messages."""
         return {EVENT if row["reply_to"] is None else REPLY for row in self._rows}
 
     def add(

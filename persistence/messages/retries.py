@@ -298,7 +298,6 @@ class DueCommands:
         self._database.moment(last or 0)
 
     def first(self, limit: int) -> list[tuple[RetryRow, StoredCommand]]:
-        """Return those that have been due for longest."""
         parameters = {"now": self._database.now(), "limit": limit}
         rows = self._mark.look(lambda since: self._execute(_first_due, since=since, **parameters))
         if rows:

@@ -113,7 +113,6 @@ class AuditEntries:
         return [AuditEntry(*row) for row in rows]
 
     def all(self) -> Iterator[AuditEntry]:
-        """Give every entry, the oldest first."""
         for page in pages(self._database, self._entries, PAGE, audit.c.id):
             yield from (AuditEntry(*row) for row in page)
 

@@ -222,7 +222,7 @@ class Waiting:
         ids = (id for id, *facts in rows if cause is None or _cause(*facts) == cause)
         return list(dict.fromkeys(ids))
 
-    def bites(self, ids: Sequence[UUID]) -> Iterator[list[UUID]]:
+    def batches(self, ids: Sequence[UUID]) -> Iterator[list[UUID]]:
         """Give the ids in their order, so many at a time as memory can hold the commands of."""
         of_component = retries.c.component == self.component
         return in_batches(self.database, ids, retries.c.command_id, of_component)

@@ -97,7 +97,6 @@ def by_another_index(dialect: sa.Dialect, component: sa.Column[str]) -> sa.Colum
 
 
 def is_awake(component: str | sa.BindParameter[str]) -> sa.ColumnElement[bool]:
-    """Tell whether the letter is in no group on hold."""
     held = sa.select(_group.fingerprint).where(_group.component == component, is_held)
     return sa.or_(_c.fingerprint.is_(None), _c.fingerprint.not_in(held))
 
@@ -194,7 +193,6 @@ class Groups:
         return next(iter(self.largest(1, Selection(group=fingerprint))), None)
 
     def held(self) -> list[Group]:
-        """Return the groups on hold."""
         held = sa.select(_group.fingerprint).where(_group.component == self._component, is_held)
         groups = (self.find(fingerprint) for (fingerprint,) in self._database.read(held))
         return [group for group in groups if group]

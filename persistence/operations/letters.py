@@ -85,11 +85,10 @@ class DeadLetterViews:
         return next(self.these([letter_id]), None)
 
     def these(self, ids: Sequence[int]) -> Iterator[DeadLetterView]:
-        """Give those of these letters that are there."""
-        for batch in self.bites(ids):
+        for batch in self.batches(ids):
             yield from self._read(self._of(Selection(ids=tuple(batch)), dead_letters).order_by(_id))
 
-    def bites(self, ids: Sequence[int]) -> Iterator[list[int]]:
+    def batches(self, ids: Sequence[int]) -> Iterator[list[int]]:
         return in_batches(self._database, ids, _id)
 
     def walk(self, chosen: Selection) -> Iterator[DeadLetterView]:

@@ -32,7 +32,6 @@ class Sought:
         self._pattern = re.compile(f"(?:{pattern}){behind}".encode("latin-1"))
 
     def is_in(self, *values: str | bytes | None) -> bool:
-        """Tell whether one of the values says it."""
         texts = (v.encode(errors="surrogatepass") if isinstance(v, str) else v for v in values if v)
         return any(map(self._pattern.search, texts))
 

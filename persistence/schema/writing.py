@@ -180,7 +180,6 @@ class NextMigration:
         self.path = str(history.folders[0].relative_to(project.root()) / f"{self.name}.py")
 
     def creating(self, tables: Sequence[Table]) -> str:
-        """Return the text of a migration that makes the tables of an aggregate."""
         return self.written(f"Create the table {tables[0]}", *_creation_and_removal(tables))
 
     def dropping(self, tables: Sequence[Table]) -> str:

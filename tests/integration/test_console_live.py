@@ -15,7 +15,7 @@ from tests.support.console import console_of, serving
 from tests.support.system import System
 from tests.support.waiting import wait_for
 from worker.amqp.broker import Broker
-from worker.amqp.publisher import Publisher
+from worker.amqp.channels import Publisher
 from worker.amqp.topology import declare
 from worker.amqp.wire import properties_of_new_command
 from worker.console import server

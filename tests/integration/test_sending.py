@@ -15,7 +15,7 @@ from tests.support.command_line import worker
 from tests.support.foreign import Sent
 from tests.support.system import System, running_system
 from worker.amqp.broker import Broker
-from worker.amqp.publisher import Publisher, Sending
+from worker.amqp.channels import Publisher, Sending
 from worker.cli import sending
 from worker.operations import sending as sender
 

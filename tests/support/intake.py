@@ -3,7 +3,7 @@
 from collections import deque
 from collections.abc import Sequence
 
-from worker.amqp.intake import Delivery
+from worker.amqp.channels import Delivery
 
 
 class FakeIntake:

@@ -17,7 +17,7 @@ from persistence.messages.inbox import Inbox
 from persistence.relay import RelaySession
 from persistence.unit_of_work import UnitOfWork
 from worker.amqp.broker import Broker
-from worker.amqp.intake import Intake
+from worker.amqp.channels import Intake
 from worker.cli import main
 from worker.consumer.steps import Processor
 from worker.relay.publishing import Events

@@ -105,7 +105,6 @@ def received(
 
 
 def from_store(command: StoredCommand) -> Message:
-    """Return the message of a stored command."""
     stored = command.properties if isinstance(command.properties, dict) else {}
     headers = stored["headers"] if isinstance(stored.get("headers"), dict) else {}
     texts = {name: stored.get(name) for name in _NAMES}

@@ -27,6 +27,8 @@ def call(module: str, function: str, /, **options: Any) -> None:
         if begin := click.get_current_context().obj:
             begin()
         run = getattr(import_module(f"worker.cli.{module}"), function)
+        if begin:
+            gc.freeze()  # nor need it look at them at the exit, which would take half a second
     finally:
         gc.enable()
     run(**{name: value for name, value in options.items() if name not in SHARED})

@@ -19,8 +19,8 @@ from persistence.operations.audit import AuditEntries, Traces
 from persistence.operations.commands import Waiting
 from persistence.operations.processes import processes as known_processes
 from persistence.schema.migrating import check_schema
+from worker.amqp.channels import tail
 from worker.amqp.declarations import Declaration, declarations, definitions, topology_operator
-from worker.amqp.publisher import tail
 from worker.amqp.url import first_node
 from worker.amqp.wire import Message
 from worker.cli import common

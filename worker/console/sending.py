@@ -98,7 +98,6 @@ def send(request: ConsoleRequest) -> Response:
 
 
 def _programs(request: ConsoleRequest, message: Schema, body: Schema) -> dict[str, str]:
-    """Return programs that send this body, by their language."""
     settings = request.app_state.settings
     broker = first_node(settings.amqp_url)
     url = f"{broker.scheme}://guest:guest@{broker.place}"  # the real password is nobody's business

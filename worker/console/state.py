@@ -22,8 +22,8 @@ from persistence.operations.letters import DeadLetterViews
 from persistence.operations.replays import Operations
 from persistence.operations.server import DIED, ENDED, Work, look_at_work, past
 from worker.amqp.broker import Broker
+from worker.amqp.channels import tail
 from worker.amqp.declarations import declarations
-from worker.amqp.publisher import tail
 from worker.amqp.topology import Management, see
 from worker.component import Aggregate
 from worker.composition import compose

@@ -198,7 +198,6 @@ def operation(request: ConsoleRequest) -> Response:
 
 
 def snapshot(request: ConsoleRequest) -> Response:
-    """Have the relay send the present state of aggregates to a queue."""
     if not (queue := (request.field("queue") or "").strip()):
         raise wrong_field("queue", "Enter the name of a queue.")
     number = request.actions().snapshot(queue, request.parse_all("aggregate", click.STRING))

@@ -99,7 +99,6 @@ class ActiveLock:
         self._touch_at = 0.0
 
     def release(self) -> None:
-        """End the session, and with it the lock."""
         session, self._session = self._session, None
         self._takes_waiting = False
         if session:

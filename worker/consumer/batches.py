@@ -11,7 +11,7 @@ from persistence.engine import errors
 from persistence.engine.errors import Locked, PersistenceError, StorageUnavailable
 from persistence.messages.retries import LOCK
 from persistence.unit_of_work import require_write
-from worker.amqp.intake import Intake
+from worker.amqp.channels import Intake
 from worker.component import Component
 from worker.consumer.reading import Received
 from worker.consumer.steps import Endings, Processor
@@ -89,7 +89,6 @@ class Locks:
         self._limit = FEW
 
     def hold(self) -> None:
-        """Note that a lock is held for long."""
         self.held_until = monotonic() + KNOWN_FOR
 
     def reopen(self) -> None:
@@ -108,7 +107,6 @@ class Locks:
         self._conflicts += 1
 
     def passed(self) -> None:
-        """Note that a batch was applied."""
         self._conflicts = 0
 
 
@@ -161,7 +159,6 @@ class Batches:
 
     @property
     def idle(self) -> float:
-        """Return for how many seconds there is nothing to do."""
         until_due = self._due.seconds if self._due else inf
         if self.all_wait:
             least = LOOK if self._left[0].row else 0.0  # one that is kept here stays due
@@ -176,7 +173,6 @@ class Batches:
         return all_left and not self._intake
 
     def stop(self) -> None:
-        """Take no more of the commands that wait."""
         if self._due:
             self._due.stop()
 
@@ -251,16 +247,13 @@ class Batches:
         return not any(item.command_id in self._alone or item.deaths for item in (first, other))
 
     def _is_closed(self, item: Received) -> bool:
-        """Tell whether the table of the command's aggregate is locked."""
         owner = self._component.owner(item.command) if self._locks.closed else None
         return owner is not None and owner.name in self._locks.closed
 
     def _way(self, batch: Sequence[Received]) -> Settle:
-        """Return the method that settles this batch."""
         return self._processor.set_aside if batch[0].maybe_poison else self._processor.apply
 
     def _put_back(self, items: Sequence[Received]) -> None:
-        """Keep these to be tried again."""
         self._left = deque(sorted([*items, *self._left], key=in_order))
 
     def _forget(self, items: Sequence[Received]) -> None:

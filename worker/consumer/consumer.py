@@ -11,7 +11,7 @@ from persistence.engine import errors
 from persistence.operations.processes import end_term, hung_commands
 from persistence.unit_of_work import require_write
 from worker.amqp.broker import Broker
-from worker.amqp.intake import BATCH_BYTES, Intake
+from worker.amqp.channels import BATCH_BYTES, Intake
 from worker.amqp.topology import Topology
 from worker.component import Component
 from worker.consumer.active import LOOK, ActiveLock, NotActive

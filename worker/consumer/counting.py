@@ -10,7 +10,7 @@ from persistence.engine.errors import PersistenceError
 from persistence.messages.outbox import APPLIED, FAILED, REJECTED, RETRY
 from persistence.operations.commands import Sender, add_senders
 from schemas.fields.numbers import whole
-from worker.amqp.intake import Intake
+from worker.amqp.channels import Intake
 from worker.amqp.wire import ATTEMPT_HEADER, VERSION_HEADER, printable
 from worker.consumer.reading import Received
 from worker.consumer.steps import Endings

@@ -8,8 +8,8 @@ from typing import NoReturn
 
 from persistence.engine.errors import PersistenceError, TooSlow
 from worker.amqp.broker import Broker
+from worker.amqp.channels import Intake
 from worker.amqp.declarations import dead_letter_queue
-from worker.amqp.intake import Intake
 from worker.component import Component
 from worker.consumer.batches import Batches, Locks, Pace, Settle
 from worker.consumer.reading import Received
@@ -64,7 +64,6 @@ class DeadLetterQueue:
 
     @property
     def idle(self) -> float:
-        """Return for how many seconds there is nothing to do."""
         return self._batches.idle if self._batches else inf
 
     def serve(self, main: Broker) -> None:

@@ -66,7 +66,6 @@ class Received(NamedTuple):
 
     @property
     def deaths(self) -> int:
-        """Return how many processes have ended while they applied this command."""
         return self.row.starts if self.row else 0
 
     def has_digest(self, known: str) -> bool:
@@ -205,7 +204,6 @@ def wrong_format(message: Message) -> str | None:
 
 
 def _normal(name: str) -> str:
-    """Return the name in lower case, without spaces, dashes and underscores."""
     return re.sub(r"[\s_-]", "", name).lower()
 
 

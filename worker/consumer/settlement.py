@@ -284,7 +284,6 @@ class Settlement:
     def _announce(
         self, received: Received, status: outbox.Status, outcome: outbox.OutgoingMessage
     ) -> outbox.Ending:
-        """Send the outcome to the event exchange, and to all who ask for it."""
         self._unit.outbox.add(outcome)
         self._outcomes.reply(received, outcome)
         return self._record(received, status, outcome=outcome)

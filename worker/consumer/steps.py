@@ -14,7 +14,7 @@ from persistence.engine.errors import NotUndone, PersistenceError
 from persistence.messages.outbox import Ending
 from persistence.messages.retries import RetryRow, count_starts
 from persistence.unit_of_work import UnitOfWork
-from worker.amqp.intake import Intake
+from worker.amqp.channels import Intake
 from worker.component import Component
 from worker.consumer.outcomes import line_about
 from worker.consumer.reading import Reader, Received, deadly
@@ -131,7 +131,6 @@ class Processor:
         return self._process(batch, Settlement.give_up, wait=wait)
 
     def count_failure(self, received: Received, error: PersistenceError) -> Endings:
-        """Count a failed attempt of a command whose changes the database refuses."""
         return self._process([received], partial(Settlement.count_failure, error=error))
 
     def postpone(self, received: Received, error: PersistenceError) -> Endings:

@@ -19,9 +19,10 @@ from worker.consumer.reading import Reader, Received
 from worker.settings import Settings
 
 FEW = 7  # latest attempts whose times are kept, besides the first three
-# Thousands may be due at once. While new commands arrive, a batch takes so many of them along every
-# so many seconds, or as many as have arrived meanwhile. The batches between are as fast as usual.
-SHARE, PERIOD = 50, 0.05
+# Thousands may be due at once. While new commands arrive, a batch now and then takes `SHARE` of
+# them along, `RATE` a second; or as many as have arrived, if that is more. The batches between are
+# as fast as usual. Smaller shares would slow down every batch, and need more time in all.
+SHARE, RATE = 250, 950
 QUIET = 1.0  # seconds without a new command, after which whole batches are taken
 LOOK = 0.5  # seconds between two looks for what others have made due
 LINES_INTERVAL = 2.0  # seconds between two looks for lines that nobody has continued
@@ -70,7 +71,6 @@ class Lines:
         return self._component.aggregate_id(received.command)
 
     def must_wait(self, received: Received) -> bool:
-        """Tell whether the command has to wait."""
         if self.error or not (self._held or self._locked or self._firsts):
             return bool(self.error)
         owner, command = self._component.owner(received.command), received.command
@@ -141,7 +141,6 @@ def not_begun(received: Received, known: InboxEntry | None) -> Attempt:
 
 
 def pause_after(tries: int, settings: Settings) -> timedelta:
-    """Return how long a command waits after so many attempts have failed."""
     delays = settings.retry_delays
     seconds = delays[min(tries, len(delays)) - 1]
     return timedelta(seconds=seconds * uniform(1, 1.25))  # noqa: S311
@@ -176,7 +175,6 @@ class Due:
 
     @property
     def seconds(self) -> float:
-        """Return how long it is until the next look."""
         look_at = max(self._look_at, min(self._share_at, self._busy_until))
         return inf if self._is_stopped else max(0.0, look_at - monotonic())
 
@@ -185,7 +183,6 @@ class Due:
         self._look_at = 0.0
 
     def stop(self) -> None:
-        """Take no more."""
         self._is_stopped = True
 
     def take(self, most: int, arrived: int) -> list[Received]:
@@ -210,7 +207,7 @@ class Due:
             self._look_for_lines_at = monotonic() + LINES_INTERVAL
         share, began = min(max(SHARE, self._arrived), (most + 1) // 2), monotonic()
         due = self._commands.first(share if began < self._busy_until else most)
-        self._share_at, self._arrived = began + PERIOD * (len(due) >= SHARE), 0
+        self._share_at, self._arrived = began + min(len(due), SHARE) / RATE, 0
         if not due:
             seconds = self._commands.seconds_to_next()
             self._look_at = monotonic() + min(LOOK, LOOK if seconds is None else max(0.0, seconds))

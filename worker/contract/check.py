@@ -83,7 +83,6 @@ def findings(old: Json, new: Json) -> Iterator[Finding]:
 
 
 def _messages(document: Json, side: str) -> dict[tuple[str, int], Json]:
-    """Return the commands or the events, by type and version."""
     keys = document["channels"][f"{side}s"]["messages"]
     messages = (document["components"]["messages"][key] for key in keys)
     return {(message["name"], message["x-schema-version"]): message for message in messages}

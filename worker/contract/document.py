@@ -26,7 +26,6 @@ OUTCOMES = {ours.CancelCommand: (ours.CommandCancelled,), ours.SendSnapshot: (ou
 
 
 def key(message: Described) -> str:
-    """Return the name of a message in the document."""
     name = re.sub(r"[^\w.-]", "-", message.type, flags=re.ASCII)
     return name if message.version == 1 else f"{name}.v{message.version}"
 

@@ -52,7 +52,6 @@ def rabbitmq_scripts() -> Path | None:
 
 
 def version(scripts: Path) -> list[int]:
-    """Return the version that the folder above is named after."""
     return [int(number) for number in re.findall(r"\d+", scripts.parent.name)]
 
 

@@ -63,7 +63,6 @@ def _trouble(one: Process) -> str:
 
 
 def holders(work: Work) -> str:
-    """Say which sessions keep locks on our tables."""
     return " ".join(
         f"Session {one.pid} ({', '.join(filter(None, (one.user, one.application)))}) has locks on"
         f" {', '.join(one.tables)}{f' for {length(work.age(one.since))}' if one.since else ''}."

@@ -171,7 +171,7 @@ class Actions:
         """End commands as failed, many in a transaction; return those that did not wait."""
         self.record("waiting cancel", **filters, ids=ids, commands=len(ids))
         left: list[UUID] = []
-        for batch in self.waiting.bites(ids):
+        for batch in self.waiting.batches(ids):
             ended: set[UUID] = set()
             with suppress(Collision, Conflict):  # a consumer is in the way: then one by one
                 ended = cancel_at_once(self.component, batch)

@@ -152,7 +152,6 @@ def corrected(
 
 
 def content(letter: DeadLetterView) -> dict[str, Any]:
-    """Return the letter as lists and programs see it."""
     values = asdict(letter)
     group, body = values.pop("fingerprint"), letter.body.decode(errors="backslashreplace")
     return {**values, "group": group, "body": body}

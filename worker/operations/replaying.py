@@ -94,7 +94,7 @@ class Replaying:
             if self._rate:
                 sleep(max(0, started + count / self._rate - monotonic()))
             count += len(ids)
-            for batch in self._letters.bites(ids):
+            for batch in self._letters.batches(ids):
                 self._causes |= {command.fingerprint for command in sending.send(batch)}
             self._operations.note(self._id, skipped=len(self.left))
             if cause := self._repeated():

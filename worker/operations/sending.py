@@ -18,7 +18,7 @@ from persistence.operations.commands import WaitingRow
 from schemas.codec import Codec
 from schemas.message import Undecodable
 from worker.amqp.broker import Broker
-from worker.amqp.publisher import Publisher, Sending
+from worker.amqp.channels import Publisher, Sending
 from worker.amqp.topology import PRECONDITION_FAILED
 from worker.amqp.wire import DIRECT_REPLY, Message, printable, properties_of_new_command
 from worker.component import Component
@@ -88,7 +88,6 @@ def is_of_interest(
 
 
 def content_of(event: Event) -> dict[str, Any]:
-    """Return what programs may want to know of it."""
     return {
         "type": event.type,
         "message_id": event.message_id,
@@ -202,7 +201,6 @@ def described(component: Component, row: WaitingRow) -> dict[str, Any]:
 
 
 def why_left(row: WaitingRow | None) -> str:
-    """Return why a command was not moved or cancelled."""
     if row is None:
         return "does not wait (any more)"
     return "waits behind another command" if row.reason == TURN else "cannot be moved"

@@ -9,14 +9,14 @@ from time import monotonic
 from typing import Any
 from uuid import UUID
 
-from persistence.engine.bulk import BITE_BYTES
+from persistence.engine.bulk import PAGE_BYTES
 from persistence.messages import outbox
 from persistence.messages.dead_letters import UNSENDABLE
 from persistence.relay import OutboxRow, RelaySession
 from persistence.unit_of_work import UnitOfWork
 from schemas.codec import uuid_or_none
 from worker.amqp.broker import Broker
-from worker.amqp.publisher import Publisher, Sending
+from worker.amqp.channels import Publisher, Sending
 from worker.amqp.topology import ACCESS_REFUSED, INTERNAL_ERROR, OUTAGES
 from worker.amqp.wire import CAUSATION_HEADER, printable, properties_of_message
 from worker.component import Component
@@ -83,7 +83,6 @@ class OutboxPublisher(ABC):
 
     @property
     def is_waiting(self) -> bool:
-        """Tell whether messages were sent and are not settled yet."""
         return bool(self._sent)
 
     @property
@@ -176,7 +175,7 @@ class OutboxPublisher(ABC):
     def _next(self, session: RelaySession) -> Sequence[OutboxRow]:
         """Read what is sent next. It is read again at once if it may be more, else with news."""
         rows = session.oldest(self._size, self.kind)
-        is_full = len(rows) == self._size or sum(len(r.message.body) for r in rows) >= BITE_BYTES
+        is_full = len(rows) == self._size or sum(len(r.message.body) for r in rows) >= PAGE_BYTES
         self._look_at = 0.0 if is_full else inf
         return rows
 

@@ -164,7 +164,6 @@ class Relay:
                 log.error("commands are due that no consumer takes", way_out=way_out)
 
     def _open_session(self) -> RelaySession:
-        """Open another session, with a connection pool of its own."""
         database = self._settings.open_database(connections=1)
         return RelaySession(database, self._settings.component_name)
 

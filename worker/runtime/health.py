@@ -68,7 +68,6 @@ class Health:
         self._outage = Outage("the database", "is not usable", "is usable again")
 
     def tick(self) -> None:
-        """Say that the main loop is turning."""
         self.ticked = monotonic()
         self.metrics.summary.tell_in_time()
 
@@ -86,7 +85,6 @@ class Health:
             self._broker = None
 
     def connected(self, broker: Connection) -> None:
-        """Watch this connection from now on."""
         if self._broker:
             self.metrics.reconnects.inc()
         self._broker = broker

@@ -85,7 +85,6 @@ class Metrics(Collector):
         self._asked.append((CounterMetricFamily, name, about, ask, label))
 
     def add(self, collector: Collector) -> None:
-        """Show what somebody else finds out."""
         self._unlabelled.register(collector)
 
     def collect(self) -> Iterator[Metric]:

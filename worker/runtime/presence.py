@@ -79,7 +79,6 @@ class Presence(Thread):
         self._ask(lambda: self._say(version))
 
     def leave(self) -> None:
-        """Say that the process ends in good order."""
         self._over.set()
         self.join(PATIENCE)
 

@@ -108,7 +108,6 @@ def root() -> Path:
 
 
 def listing() -> str:
-    """Return the path of the file that lists the aggregates."""
     return f"{project.module_name().replace('.', '/')}.py"
 
 

@@ -259,7 +259,6 @@ def backend(request: pytest.FixtureRequest) -> Iterator[Backend]:
 
 @pytest.fixture
 def world(kind: Aggregate, backend: Backend) -> World:
-    """What the scenario has done so far."""
     return World(Facade(kind, backend))
 
 
@@ -277,7 +276,6 @@ def wire(request: pytest.FixtureRequest, aggregates: str) -> Wire:
 
 @pytest.fixture(scope="session")
 def sqlite_template(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A migrated file to copy."""
     path = tmp_path_factory.mktemp("template") / "migrated.db"
     with Database(f"sqlite:///{path}") as database:
         migrate(database)
@@ -294,7 +292,6 @@ def sqlite(sqlite_template: Path, tmp_path: Path) -> Iterator[Database]:
 
 @pytest.fixture(scope="session")
 def postgresql_template() -> Iterator[str]:
-    """The name of a migrated database to copy."""
     with _new_postgresql("template0") as database:
         migrate(database)
         database.dispose()  # what somebody is connected to cannot be copied

@@ -10,7 +10,7 @@ import pytest
 from sqlalchemy import Select, text
 
 from persistence.engine import marks
-from persistence.engine.bulk import BITE_BYTES
+from persistence.engine.bulk import PAGE_BYTES
 from persistence.engine.database import Database
 from persistence.engine.marks import EVER
 from persistence.messages import retries as module
@@ -59,7 +59,7 @@ def test_no_more_are_taken_than_asked_for(database, commands):
 def test_no_more_is_read_than_a_bite_holds(database, commands, bites, read):
     with UnitOfWork(database, COMPONENT) as unit:
         for _ in range(4):
-            unit.retries.add(StoredCommand(b"x" * int(bites * BITE_BYTES)), LONG_AGO)
+            unit.retries.add(StoredCommand(b"x" * int(bites * PAGE_BYTES)), LONG_AGO)
         unit.commit()
     assert len(commands.first(100)) == read
 

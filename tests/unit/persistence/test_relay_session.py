@@ -12,7 +12,7 @@ from sqlalchemy import Select, func, select, text
 
 from persistence import relay
 from persistence.engine import locks, marks
-from persistence.engine.bulk import BITE_BYTES
+from persistence.engine.bulk import PAGE_BYTES
 from persistence.engine.database import Database
 from persistence.engine.errors import Refused, StorageUnavailable
 from persistence.messages.inbox import InboxEntry, inbox
@@ -67,7 +67,7 @@ def add(database: Database, messages: int, component: str = COMPONENT) -> None:
 
 @pytest.mark.parametrize(("bites", "read"), [(0.4, 3), (1.1, 1)])
 def test_no_more_is_read_than_a_bite_holds(database, session, bites, read):
-    body = "x" * int(bites * BITE_BYTES)
+    body = "x" * int(bites * PAGE_BYTES)
     for _ in range(4):
         with UnitOfWork(database, COMPONENT) as unit:
             unit.outbox.add(MESSAGE._replace(body=body))

@@ -15,7 +15,7 @@ from persistence.messages.outbox import outbox
 from persistence.relay import RelaySession
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, create, read
-from worker.amqp.publisher import Sending
+from worker.amqp.channels import Sending
 from worker.consumer.reading import Received
 from worker.consumer.steps import Processor
 from worker.relay.publishing import Events

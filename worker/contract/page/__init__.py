@@ -145,7 +145,6 @@ def snippets(message: Json, queue: str) -> dict[str, str]:
 def publishing(
     message: Json, queue: str, body: Json, url: str = "amqp://guest:guest@localhost:5672"
 ) -> dict[str, str]:
-    """Return programs that publish this body, by their language."""
     values = {"message": message, "queue": queue, "body": body, "url": url}
     return {name: _program(f"publish.{name}", values) for name in ("Python", "Node", "curl")}
 

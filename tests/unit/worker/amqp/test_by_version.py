@@ -5,8 +5,7 @@ from pika import BasicProperties
 
 from tests.unit.worker.amqp.test_intake import World
 from tests.unit.worker.amqp.test_publisher import FakeBroker
-from worker.amqp.intake import FEW
-from worker.amqp.publisher import Publisher
+from worker.amqp.channels import FEW, Publisher
 from worker.amqp.wire import MAX_HEADERS, received
 
 

@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 from pika import BasicProperties
 
-from worker.amqp import intake as module
-from worker.amqp.intake import Delivery, Intake
+from worker.amqp import channels as module
+from worker.amqp.channels import Delivery, Intake
 
 
 def tags(deliveries: Iterable[Delivery]) -> list[int]:

@@ -11,8 +11,8 @@ from pika import BasicProperties
 from pika.exceptions import ChannelWrongStateError, ShortStringTooLong
 from pika.spec import Basic
 
-from worker.amqp import publisher as module
-from worker.amqp.publisher import Publisher, Sending
+from worker.amqp import channels as module
+from worker.amqp.channels import Publisher, Sending
 from worker.runtime.exceptions import BrokerUnavailable, Unsendable
 
 

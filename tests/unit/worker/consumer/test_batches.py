@@ -14,7 +14,7 @@ import pytest
 from sqlalchemy import event, text
 from structlog.testing import capture_logs
 
-from persistence.engine.bulk import BITE_BYTES
+from persistence.engine.bulk import PAGE_BYTES
 from persistence.engine.database import Database
 from persistence.engine.errors import (
     Collision,
@@ -37,7 +37,7 @@ from tests.support.intake import FakeIntake
 from tests.support.messages import CREATE, UPDATE, create, message, update
 from tests.support.postgresql import connect
 from tests.support.retrying import LONG_AGO
-from worker.amqp.intake import Delivery
+from worker.amqp.channels import Delivery
 from worker.component import Handlers, Named
 from worker.consumer import batches as module
 from worker.consumer import settlement
@@ -45,7 +45,7 @@ from worker.consumer import waiting as due_module
 from worker.consumer.batches import CLOSED_FOR, FEW, Batches, Locks, Pace, Settle
 from worker.consumer.reading import Received
 from worker.consumer.steps import Endings, Processor
-from worker.consumer.waiting import QUIET, SHARE, Due
+from worker.consumer.waiting import QUIET, Due
 
 Objection = Callable[[list[int]], None]
 
@@ -114,6 +114,8 @@ class World:
     def go_on(self, objection: Objection, steps: int = 200) -> Counter[str]:
         self.batches.objection = objection
         for _ in range(steps):
+            if due_module.monotonic is monotonic:
+                self.due._share_at = 0.0  # no test waits for the next share
             if not self.batches.idle:
                 self.endings += self.batches.step()
         return self.endings
@@ -522,19 +524,19 @@ def test_a_start_is_counted_until_the_process_has_survived_it(world, monkeypatch
     assert waiting()[0] == starts
 
 
-def test_a_batch_of_new_commands_takes_a_share_of_those_that_are_due_along(world, monkeypatch):
+def test_batches_of_new_commands_take_shares_of_those_that_are_due_along(world, monkeypatch):
     now = monotonic()
     monkeypatch.setattr(due_module, "monotonic", lambda: now)
-    monkeypatch.setattr(Pace, "size", 20 * SHARE)
-    for _ in range(6 * SHARE):
+    monkeypatch.setattr(due_module, "SHARE", 4)
+    monkeypatch.setattr(due_module, "RATE", 10)
+    for _ in range(30):
         world.deliver(create(uuid4()), headers=IN_AN_HOUR)
     world.go_on(fine, steps=1)
     again(world)
-    world.settle(1, fine, steps=1)
-    world.settle(2 * SHARE, fine, steps=1)
-    now += QUIET + 0.1
-    world.go_on(fine, steps=1)
-    assert [len(tags) for tags in world.tried[1:]] == [SHARE + 1, 4 * SHARE, 3 * SHARE]
+    for seconds, new in ((0, 1), (0.3, 2), (0.2, 1), (0.3, 5), (0.2, 1), (QUIET + 0.1, 0)):
+        now += seconds
+        world.settle(new, fine, steps=1)
+    assert [len(tags) for tags in world.tried[1:]] == [4 + 1, 2, 4 + 1, 5, 6 + 1, 16]
 
 
 def test_due_and_new_commands_take_turns_in_batches_of_one(world, monkeypatch):
@@ -570,7 +572,7 @@ def test_a_new_command_comes_behind_a_date_for_which_a_bite_had_no_room(world):
     again(world)
     with world.component.unit_of_work() as unit:
         for _ in range(2):
-            unit.retries.add(StoredCommand(b" " * BITE_BYTES), LONG_AGO)
+            unit.retries.add(StoredCommand(b" " * PAGE_BYTES), LONG_AGO)
         unit.commit()
     world.deliver(update(thing, "new"))
     world.go_on(fine)

@@ -20,7 +20,7 @@ from persistence.operations.commands import seen_senders
 from tests.support.component import component
 from tests.support.intake import FakeIntake
 from tests.support.messages import CREATE, create, read
-from worker.amqp.intake import BATCH_BYTES
+from worker.amqp.channels import BATCH_BYTES
 from worker.consumer import consumer as module
 from worker.consumer.active import NotActive
 from worker.consumer.consumer import Consumer

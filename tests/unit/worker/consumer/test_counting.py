@@ -8,7 +8,7 @@ import pytest
 from persistence.engine.database import Database
 from persistence.messages.outbox import Ending
 from tests.support.messages import codec, message, read
-from worker.amqp.intake import Delivery
+from worker.amqp.channels import Delivery
 from worker.consumer import counting as module
 from worker.consumer.counting import Counting
 from worker.consumer.steps import Endings

@@ -13,7 +13,7 @@ from persistence.messages.dead_letters import dead_letters
 from tests.support.component import component, rows
 from tests.support.intake import FakeIntake
 from tests.support.messages import CREATE, create, message
-from worker.amqp.intake import Delivery
+from worker.amqp.channels import Delivery
 from worker.consumer import dead_letter_queue as module
 from worker.consumer.dead_letter_queue import LONGEST, DeadLetterQueue
 from worker.consumer.steps import Processor

@@ -15,8 +15,8 @@ from tests.sample.thing import Thing
 from tests.support.component import component
 from tests.support.messages import CREATE, create
 from tests.support.project import PACKAGES, ROOT
-from worker.amqp import intake as intake_module
-from worker.amqp.intake import Intake
+from worker.amqp import channels as intake_module
+from worker.amqp.channels import Intake
 from worker.consumer.batches import Batches, Locks, Pace
 from worker.consumer.consumer import Consumer
 from worker.runtime.health import Health

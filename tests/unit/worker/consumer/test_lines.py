@@ -29,7 +29,7 @@ from tests.support.messages import CREATE, UPDATE, create, message, read, update
 from tests.support.retrying import make_due
 from tests.support.triggers import leave_out
 from tests.support.waiting import wait_for
-from worker.amqp.intake import Delivery
+from worker.amqp.channels import Delivery
 from worker.amqp.wire import Message
 from worker.component import Handlers, Named
 from worker.consumer import outcomes
@@ -119,8 +119,10 @@ class World:
             return taken | lock(handlers, commands, wait=wait)
 
         with patch.object(Handlers, "lock", leave_out):
+            consumer._due._share_at = 0.0  # no test waits for the next share
             while consumer.unsettled or not consumer._due.seconds:
                 consumer.step()
+                consumer._due._share_at = 0.0
 
     def die(self, do: Callable[[], None]) -> None:
         """A consumer dies before its commit; another one begins, which has counted nothing."""

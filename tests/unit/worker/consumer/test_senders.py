@@ -22,7 +22,7 @@ from persistence.operations.commands import (
 from tests.support.component import component
 from tests.support.intake import FakeIntake
 from tests.support.messages import CREATE, UPDATE, create, message, read, update
-from worker.amqp.intake import Delivery
+from worker.amqp.channels import Delivery
 from worker.amqp.wire import ATTEMPT_HEADER
 from worker.cli import cli
 from worker.consumer.batches import Batches, Locks, Pace

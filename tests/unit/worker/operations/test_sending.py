@@ -12,7 +12,7 @@ from schemas.codec import Codec
 from schemas.message import Undecodable
 from tests.sample.aggregates import ORDER
 from tests.support.messages import CREATE, UPDATE, codec, message
-from worker.amqp.publisher import Sending
+from worker.amqp.channels import Sending
 from worker.amqp.wire import Message
 from worker.cli.sending import _draft_or_sentence
 from worker.composition import catalogue

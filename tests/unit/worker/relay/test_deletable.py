@@ -7,7 +7,7 @@ from hypothesis import strategies as st
 
 from persistence.messages.outbox import OutgoingMessage
 from persistence.relay import OutboxRow
-from worker.amqp.publisher import Sending
+from worker.amqp.channels import Sending
 from worker.relay.publishing import deletable
 
 A, B = UUID(int=1), UUID(int=2)

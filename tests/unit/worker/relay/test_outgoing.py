@@ -8,12 +8,12 @@ from uuid import UUID
 import pytest
 from structlog.testing import capture_logs
 
-from persistence.engine.bulk import BITE_BYTES
+from persistence.engine.bulk import PAGE_BYTES
 from persistence.engine.errors import StorageUnavailable
 from persistence.messages.outbox import EVENT, OutgoingMessage
 from persistence.relay import OutboxRow
 from tests.support.component import settings
-from worker.amqp.publisher import Sending
+from worker.amqp.channels import Sending
 from worker.amqp.topology import OUTAGES
 from worker.relay import publishing as module
 from worker.relay.publishing import (
@@ -240,7 +240,7 @@ def test_replies_look_for_replies_only(replies):
     [
         ([event(1)], False),
         ([*map(event, range(BATCH))], True),
-        ([event(1, body="x" * BITE_BYTES)], True),
+        ([event(1, body="x" * PAGE_BYTES)], True),
     ],
     ids=["a few", "many", "a large one"],
 )
