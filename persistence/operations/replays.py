@@ -10,13 +10,13 @@ from uuid import UUID
 from sqlalchemy import Connection, Update, bindparam, exists, func, or_, select
 from sqlalchemy.orm import Session
 
+from persistence.engine.bulk import Row
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, driver_errors
 from persistence.engine.marks import EVER
 from persistence.messages.outbox import APPLIED, FAILED, REJECTED, RETRYING
 from persistence.relay import SILENCE, Ending, old_ids
 from persistence.tables import dead_letters, inbox, operation_commands, operations, removed
-from persistence.unit_of_work import UnitOfWork
 
 RUNNING: Final = "running"
 DONE: Final = "done"
@@ -145,13 +145,12 @@ class Request(NamedTuple):
     correlation_id: str
     headers: dict[str, Any]
 
-    def begin(self, unit: UnitOfWork, actor: str, command_id: UUID, kinds: Sequence[str]) -> int:
-        """Have the relay send a snapshot after the commit; return the operation's number."""
+    def row(self, component: str, actor: str, command_id: UUID, kinds: Sequence[str]) -> Row:
+        """Return the operation for `begin`: the relay sends the snapshot after the commit."""
         progress = Progress(str(command_id), [*kinds], dict.fromkeys(kinds, 0))
         selection = {"aggregates": [*kinds], **self._asdict()}
-        row = {"component": unit.component, "actor": actor, "selection": selection, "asked": 0}
-        with driver_errors():
-            return _begin(unit.session, unit.now(), row | {"snapshot": progress._asdict()})
+        row = {"component": component, "actor": actor, "selection": selection, "asked": 0}
+        return row | {"snapshot": progress._asdict()}
 
 
 class Operations:
@@ -163,7 +162,7 @@ class Operations:
         now = self._database.now()
         row = {"component": self._component, "actor": actor, "selection": selection, "asked": asked}
         with driver_errors(), self._database.engine.begin() as connection:
-            return _begin(connection, now, row)
+            return begin(connection, now, row)
 
     def note(self, operation_id: int, **values: Any) -> None:
         """Keep values of the row: its `state`, the `reason` for it; and that somebody is there."""
@@ -230,9 +229,11 @@ def keep_sent(session: Session, operation_id: int, replayed: Collection[Replayed
             raise _gone(operation_id)
 
 
-def _begin(connection: Connection | Session, now: datetime, row: dict[str, Any]) -> int:
+def begin(connection: Connection | Session, now: datetime, row: Row) -> int:
+    """Store a new operation, and return its number."""
     insert = operations.insert().values(row | {"began_at": now, "seen_at": now, "state": RUNNING})
-    return int(connection.execute(insert.returning(operations.c.id)).scalar_one())
+    with driver_errors():
+        return int(connection.execute(insert.returning(operations.c.id)).scalar_one())
 
 
 def _change(operation_id: int, **values: Any) -> Update:

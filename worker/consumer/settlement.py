@@ -12,7 +12,7 @@ from persistence.engine.errors import PersistenceError
 from persistence.messages import outbox
 from persistence.messages.inbox import InboxEntry
 from persistence.messages.retries import ATTEMPT, DATE, LOCK, NEVER, TURN, in_microseconds
-from persistence.operations.replays import Request
+from persistence.operations import replays
 from persistence.unit_of_work import UnitOfWork
 from schemas.message import Undecodable
 from worker.amqp import wire
@@ -169,8 +169,10 @@ class Settlement:
             raise Undecodable("invalid", "reply_to: Name your queue, which gets the snapshot.")
         event = ours.SnapshotBegun(command_id=command.command_id, aggregates=kinds)
         answer = self._outcomes.of_ending(event, message)
-        request = Request(message.reply_to, answer.correlation_id, answer.headers)
-        request.begin(self._unit, message.user_id or "unknown", event.command_id, kinds)
+        request = replays.Request(message.reply_to, answer.correlation_id, answer.headers)
+        unit, user = self._unit, message.user_id or "unknown"
+        row = request.row(unit.component, user, event.command_id, kinds)
+        replays.begin(unit.session, unit.now(), row)
         return self._announce(received, outbox.APPLIED, answer)
 
     def cancel(self, command_id: UUID, request: Message | None = None) -> None:

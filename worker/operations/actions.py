@@ -18,7 +18,7 @@ from persistence.operations.audit import ON_THEIR_WAY, Traces, record, user
 from persistence.operations.commands import Waiting
 from persistence.operations.groups import NAMED, Groups, Selection
 from persistence.operations.letters import DeadLetterViews, bites, import_letters
-from persistence.operations.replays import Request
+from persistence.operations.replays import Request, begin
 from persistence.schema.history import is_no_file
 from schemas.codec import parse
 from schemas.message import Undecodable
@@ -150,8 +150,9 @@ class Actions:
         kinds, command_id = self.component.kinds_in_snapshots(names), uuid4()
         self.record("snapshot", queue=queue, aggregates=kinds)
         request = Request(queue, str(command_id), {CAUSATION_HEADER: str(command_id)})
+        row = request.row(self._name, self.actor, command_id, kinds)
         with self.component.unit_of_work() as unit:
-            number = request.begin(unit, self.actor, command_id, kinds)
+            number = begin(unit.session, unit.now(), row)
             unit.commit()
         return number
 

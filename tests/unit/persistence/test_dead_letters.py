@@ -358,5 +358,5 @@ def test_as_many_letters_are_read_at_a_time_as_memory_can_hold(database, monkeyp
     views = DeadLetterViews(database, "tests")
     ids = [letter.id for letter in views.walk(EVERY)]
     first, second, third, fourth, fifth = ids
-    assert list(views.bites(ids)) == [[first, second], [third], [fourth], [fifth]]
-    assert list(views.bites([0, fifth, third])) == [[0, fifth, third]]
+    assert list(views.batches(ids)) == [[first, second], [third], [fourth], [fifth]]
+    assert list(views.batches([0, fifth, third])) == [[0, fifth, third]]

@@ -324,7 +324,7 @@ def test_large_ones_are_cancelled_a_few_at_a_time(world, monkeypatch):
     commands = [world.failed() for _ in range(3)]
     monkeypatch.setattr(letters, "BATCH_BYTES", 2 * len(commands[0].message.body))
     ids = [command.command_id for command in commands]
-    assert list(world.waiting.bites(ids)) == [ids[:2], ids[2:]]
+    assert list(world.waiting.batches(ids)) == [ids[:2], ids[2:]]
 
 
 @pytest.mark.parametrize("error", [Collision, Conflict])
