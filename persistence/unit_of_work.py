@@ -39,7 +39,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
     ) -> None:
         """`alive` is called between two writes, as each may be slow. It may end the block."""
         self._database = database
-        self.component = component
+        self._component = component
         self._alive = alive
         self._transaction = Transaction(database)
         self._session: OwnSession | None = None
@@ -88,7 +88,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         """Return what a repository works with. `removable`: some may be removed."""
         if dto_class not in self._dtos:
             check_mapping(dto_class)
-            removed = Removed(self._transaction, self.component, name) if removable else None
+            removed = Removed(self._transaction, self._component, name) if removable else None
             self._dtos[dto_class] = (
                 ColumnsMap(self._transaction, dto_class, name, removed, self._saved)
                 if is_columns_only(dto_class)
@@ -167,10 +167,11 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         if self._session:
             yield self._session.flush
         new = [part.new for part in (self.inbox, self.outbox, self.retries, self.dead_letters)]
-        channel, news = relay_name(self.component), " ".join(self.outbox.kinds)
+        channel, news = relay_name(self._component), " ".join(self.outbox.kinds)
         writes: list[Change | Part] = [self.inbox.changed, *self.retries.changes, *new]
         yield from steps_to_write(self._transaction, writes, channel, news)
-        yield self.retries.write_times
+        yield self.retries.write_moves
+        yield self.retries.write_turns
 
 
 class _InMemory(AbstractContextManager[None]):

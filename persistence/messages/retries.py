@@ -182,10 +182,12 @@ class Retries(Inserts):
         parameters = {"own": self._component, "ids": list(self._settled)}
         return [Change(_ended, parameters, lambda lines: self._lines.update(filter(None, lines)))]
 
-    def write_times(self) -> None:
-        """Set when rows are due, the first of each line too, once all other rows are written."""
+    def write_moves(self) -> None:
         if self._moved:
             self._transaction.execute(_move, self._moved)
+
+    def write_turns(self) -> None:
+        """Make the first command of each line due, once all other rows are written."""
         if self._lines:
             now = self._transaction.database.now()
             parameters = {"own": self._component, "ids": list(self._lines), "due": now}

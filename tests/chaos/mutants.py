@@ -65,7 +65,7 @@ def publish_before_commit() -> None:
 
     def leak(self: Any) -> None:
         write(self)
-        if self.component:  # else it only asks whether the database takes something
+        if self._component:  # else it only asks whether the database takes something
             parameters = pika.URLParameters(os.environ["AMQP_URL"])
             with pika.BlockingConnection(parameters) as connection:
                 for row in self.outbox._rows:

@@ -316,6 +316,7 @@ def test_a_command_whose_table_is_locked_for_long_goes_back_once_and_is_applied(
 def start_impatient(rig: Rig) -> None:
     assert rig.consumer.stop() == 0
     rig.consumer = rig.start_consumer(module="tests.support.impatient")
+    rig.consumer.wait_for_log('"consuming"')  # it is ready before, while it waits for the queue
     rig.wait_until_ready()
 
 
@@ -325,9 +326,9 @@ def test_a_database_that_only_reads_is_away_until_a_new_session_may_write(
 ) -> None:
     start_impatient(rig)
     with rig.system.only_reading():
-        rig.wait_until_not_ready("the database is not usable", "the database is not usable")
         rig.send(20)
         wait_for(lambda: metric(rig.ports[0], "oldest_waiting_command_seconds") > 0, "an age")
+        rig.wait_until_not_ready("the database is not usable", "the database is not usable")
         hold(seconds, lambda: get(rig.ports[0], "/readyz")[0] == 503)
         assert "read-only" in rig.consumer.log()
         assert lines(rig.consumer, "gave back what was delivered") == 1

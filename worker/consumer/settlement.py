@@ -171,7 +171,7 @@ class Settlement:
         answer = self._outcomes.of_ending(event, message)
         request = replays.Request(message.reply_to, answer.correlation_id, answer.headers)
         unit, user = self._unit, message.user_id or "unknown"
-        row = request.row(unit.component, user, event.command_id, kinds)
+        row = request.row(self._settings.component_name, user, event.command_id, kinds)
         replays.begin(unit.session, unit.now(), row)
         return self._announce(received, outbox.APPLIED, answer)
 

@@ -230,7 +230,9 @@ class Wire:
     def send(self, type: str, *, version: int = 1, **fields: Any) -> list[Published]:
         """Send one command, and return the events that came of it; UUIDs may be given as such."""
         body = json.loads(json.dumps({"command_id": uuid4(), **fields}, default=str))
-        headers = {"schema-version": version}
+        return self._heard(type, body, {"schema-version": version})
+
+    def _heard(self, type: str, body: dict[str, Any], headers: dict[str, Any]) -> list[Published]:
         command = StoredCommand(json.dumps(body).encode(), {"type": type, "headers": headers})
         database, in_order = self.component.database, outbox.select().order_by(outbox.c.id)
         before = len(database.read(in_order))

@@ -532,6 +532,9 @@ def test_batches_of_new_commands_take_shares_of_those_that_are_due_along(world, 
     for _ in range(30):
         world.deliver(create(uuid4()), headers=IN_AN_HOUR)
     world.go_on(fine, steps=1)
+    world.takes_waiting = True
+    world.due.news()
+    world.go_on(fine, steps=1)  # a look, at which none is due
     again(world)
     for seconds, new in ((0, 1), (0.3, 2), (0.2, 1), (0.3, 5), (0.2, 1), (QUIET + 0.1, 0)):
         now += seconds

@@ -106,6 +106,6 @@ def test_a_command_makes_eleven_named_hops_from_the_callback_to_the_aggregate(
     properties = BasicProperties(type=CREATE, headers={})
     channel.deliver(channel, method, properties, json.dumps(create()).encode())
     assert consumer._work(batches)
-    assert way[0] == "intake._on_message"
+    assert way[0] == "channels._on_message"
     assert way[1] == "consumer._work"
     assert len(way) <= 11, "\n".join(way)
