@@ -213,10 +213,7 @@ def key_of(handler: type[CommandHandler[Any]]) -> str:
 
 
 def unpublished(aggregate: type[Any] | None, events: Sequence[type[Event]]) -> list[type[Any]]:
-    """Return the aggregate's own events that none of `events` extends.
-
-    They are the dataclasses in it that extend its class `Event`, or else all of them.
-    """
+    """Return the dataclasses in the aggregate (its `Event`s, if it has one) without an event."""
     marker = getattr(aggregate, "Event", NoneType if events else object)
     nested = [one for one in nested_in(aggregate) if one != marker]
     happened = [one for one in nested if is_dataclass(one) and issubclass(one, marker)]
@@ -264,10 +261,7 @@ class Views(ABC, Generic[V]):
 
     @abstractmethod
     def list(self, *, after: UUID | None = None, limit: int = 100, **equal: Any) -> Sequence[V]:
-        """Return at most so many whose fields equal these, in the order of their ids.
-
-        `after`: the id of the last one of the page before.
-        """
+        """Return those whose fields equal these, in the order of their ids, `after` an id."""
 
 
 class QueryHandler(Generic[V]):

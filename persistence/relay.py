@@ -166,14 +166,12 @@ class RelaySession(LockSession):
             return self._connection.execute(query, {"component": self._component, **values}).all()
 
     def _writers(self) -> set[str]:
-        """Return the open transactions that have written to the outbox."""
         if not self._database.is_postgresql:
             return set()  # One transaction writes at a time there, so ids come in their order.
         # A transaction locks the table before it takes a number for its row, and to its end.
         return {writer for (writer,) in self._rows(WRITING)}
 
     def lowest(self) -> int | None:
-        """Return the lowest id in the outbox, or None if it is empty."""
         lowest: int | None = self._rows(LOWEST)[0][0]
         return lowest
 

@@ -162,7 +162,6 @@ def _example(schema: Json, parts: dict[str, Json], whole: bool) -> Any:  # noqa:
 
 
 def describe(catalogue: Catalogue) -> Contract:
-    """Return the contract, in the order in which the schemas were listed."""
     reading, writing = Converter(written=False), Converter(written=True)
     commands = [reading.described(schema) for schema in catalogue.commands.values()]
     events = [writing.described(s) for versions in catalogue.events.values() for s in versions]

@@ -168,10 +168,7 @@ def schemas_of(
 
 
 def _check_message(schema: CommandSchema | EventSchema) -> None:
-    """Raise `CatalogueError` where the schema does not fit its class.
-
-    What a hook or an upcaster makes of the fields only its author knows: they are not compared.
-    """
+    """Raise `CatalogueError` where it does not fit its class; hooks and upcasters hide that."""
     way = "load" if isinstance(schema, CommandSchema) else "dump"
     has_hooks = schema._hooks[f"pre_{way}"] or schema._hooks[f"post_{way}"]
     if not (has_hooks or getattr(schema, "upcast", None)):

@@ -173,7 +173,6 @@ class Handlers:
         return taken
 
     def version(self, command: Command | None) -> int | None:
-        """Return the version of the aggregate that the command is for, if it is for one."""
         if command and (owner := self._owners.get(type(command))):
             return self._repositories[owner.name].version(owner.key(command))
         return None
@@ -217,10 +216,7 @@ class Component:
         return frozenset(self.codec.command_types()) - {CancelCommand.__name__}
 
     def _why_not_allowed(self, type: str, user: str | None) -> str | None:
-        """Return why this user may not send that; None if they may.
-
-        A type that no rule can name is for users who may send any other.
-        """
+        """Return why this user may not send that. Who may send any type may send unruled ones."""
         senders = self.settings.allowed_senders
         if type in self.ruled:
             return why_not_allowed(senders, type, user)

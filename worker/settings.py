@@ -131,6 +131,7 @@ def read_settings() -> Settings:
     headers = env.parsed("CORRELATION_HEADERS", "user-id,session-id", header_names)
     if os.environ.get("CORRELATION_HEADERS") == "":  # the one list that may be empty
         headers = ()
+    log_format = "console" if sys.stderr.isatty() else "json"
     return Settings(
         database_url=database_url,
         read_database_url=environment.database_url("READ_DATABASE_URL", database_url, _tell),
@@ -156,9 +157,7 @@ def read_settings() -> Settings:
         http_host=env.str("HTTP_HOST", "127.0.0.1", validate=validate.Length(min=1)),
         http_port=env.int("HTTP_PORT", None, validate=validate.Range(1, 65535)),
         log_level=env.one_of(("info", "debug", "warning", "error"), "LOG_LEVEL", "info"),
-        log_format=env.one_of(
-            ("console", "json"), "LOG_FORMAT", "console" if sys.stderr.isatty() else "json"
-        ),
+        log_format=env.one_of(("console", "json"), "LOG_FORMAT", log_format),
         correlation_headers=headers,
         allowed_senders=env.optional("ALLOWED_SENDERS", allowed_senders) or {},
         team=getattr(module, "read_team_settings", read_team_settings)(env),
@@ -166,7 +165,6 @@ def read_settings() -> Settings:
 
 
 def module_of_aggregates() -> ModuleType:
-    """Return the module that `AGGREGATES` names."""
     name = project.module_name()
     try:
         return project.module()

@@ -134,7 +134,6 @@ class IdentityMap(ABC, Generic[D]):
         return row.last if row.dto is None else row.dto.version
 
     def put(self, dto: D, events: Sequence[Event]) -> None:
-        """Keep the DTO as it is now, and give its events their versions."""
         self._count(dto, events).dto = dto
 
     def remove(self, dto: D, events: Sequence[Event]) -> None:
@@ -148,7 +147,6 @@ class IdentityMap(ABC, Generic[D]):
         row.dto, row.removed = None, dto
 
     def begin_command(self) -> None:
-        """Forget how to undo what was done so far."""
         for row in self._touched:
             row.before = None
         self._touched.clear()

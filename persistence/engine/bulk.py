@@ -248,7 +248,6 @@ def _types(table: sa.Table) -> dict[str, TypeEngine[Any]]:
 
 
 def _column_of(table: sa.Table, name: str) -> sa.Column[Any]:
-    """Return the column with which a part of a key is compared."""
     return table.c[name] if name in table.c else table.c[name.removeprefix(WAS)]
 
 

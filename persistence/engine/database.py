@@ -91,10 +91,7 @@ class Database(AbstractContextManager["Database"]):
             return connection.execute(query, values).all()
 
     def write(self, statement: sa.Executable, values: Any = None) -> int:
-        """Run a statement in a transaction of its own; return how many rows it has changed.
-
-        Raises a `PersistenceError`.
-        """
+        """Run a statement in a transaction; count the changed rows. Raises `PersistenceError`."""
         with driver_errors(), self.engine.begin() as connection:
             return connection.execute(statement, values).rowcount
 
@@ -159,9 +156,7 @@ class Database(AbstractContextManager["Database"]):
             connection.exec_driver_sql(self._begin)
 
 
-def _copy(
-    cursor: psycopg.Cursor[Any], statement: str, rows: Iterable[Any], context: object
-) -> bool:
+def _copy(cursor: psycopg.Cursor[Any], statement: str, rows: Iterable[Any], _: object) -> bool:
     """Run a COPY with its rows; leave any other statement with many parameters to SQLAlchemy."""
     if not statement.startswith("COPY "):
         return False

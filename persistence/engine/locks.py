@@ -46,10 +46,7 @@ class Lock(ABC):
 
 
 def lock(database: Database, connection: Connection, name: str) -> Lock:
-    """Return the lock of that name; on PostgreSQL it lives and dies with the connection.
-
-    The connection is one on which every statement is its own transaction.
-    """
+    """Return the lock of that name. On PostgreSQL it ends with this autocommit connection."""
     if database.is_postgresql:
         return _AdvisoryLock(connection, name)
     return FileLock(Path(f"{database_file(connection)}.{name}.lock"))

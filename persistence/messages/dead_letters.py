@@ -137,8 +137,6 @@ def own_frame(traceback: str) -> re.Match[str] | None:
 
 
 class DeadLetters(Inserts):
-    """The dead letters that are stored in this transaction."""
-
     _table = dead_letters
 
     def add(self, letter: DeadLetter) -> None:

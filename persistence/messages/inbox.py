@@ -31,8 +31,6 @@ class InboxEntry(NamedTuple):
 
 
 class Inbox:
-    """Reads and writes the inbox of one component in one transaction."""
-
     def __init__(self, transaction: Transaction, component: str) -> None:
         self._transaction = transaction
         self._component = component
@@ -41,10 +39,7 @@ class Inbox:
         self._recorded: set[UUID] = set()
 
     def read(self, command_ids: Iterable[UUID], aggregate_ids: Iterable[UUID] = ()) -> set[UUID]:
-        """Read what is known of these commands; return which aggregates have waiting ones.
-
-        One query does both, because almost always no command waits.
-        """
+        """Read these commands and, with the same query, return which aggregates have a line."""
         ids = {"ids": list(command_ids), "lines": list(aggregate_ids)}
         rows = self._transaction.read(_known_or_waiting, {"component": self._component, **ids})
         lines = set()
@@ -60,10 +55,7 @@ class Inbox:
         return self._entries.get(command_id) if command_id else None
 
     def outcome(self, entry: InboxEntry) -> OutgoingMessage | None:
-        """Return the outcome of a known command; this takes a query if it is not in memory yet.
-
-        Raises `Collision` if another transaction has changed the row since it was read.
-        """
+        """Return a known command's outcome. Raises `Collision` if its row has changed since."""
         if entry.outcome or entry.command_id in self._recorded:
             return entry.outcome
         rows = self._transaction.read(_outcome, {"component": self._component, **entry._asdict()})
@@ -80,7 +72,6 @@ class Inbox:
 
     @property
     def new(self) -> Part:
-        """The rows of new commands, in the order of their keys."""
         return Part(inbox, self._rows(self._recorded.difference(self._read)))
 
     @property

@@ -74,8 +74,6 @@ def relay_name(component: str) -> str:
 
 
 class Outbox(Inserts):
-    """Messages to publish once this transaction has committed."""
-
     _table = outbox
 
     @property

@@ -81,8 +81,6 @@ class RetryRow(NamedTuple):
 
 
 class Retries(Inserts):
-    """The waiting commands, as a transaction writes them."""
-
     _table = retries
 
     def __init__(self, transaction: Transaction, component: str) -> None:
@@ -171,7 +169,6 @@ class Retries(Inserts):
 
     @property
     def postponed(self) -> set[int]:
-        """Return the rows that stay for the same attempt."""
         return {move["row"] for move in self._moved}
 
     @property
@@ -284,10 +281,7 @@ _in_line = first_rows(retries, _turn, _joins | OneOf(retries.c.line))
 
 
 class DueCommands:
-    """The waiting commands of a component whose time has come. One consumer at a time takes them.
-
-    Every method may raise a `PersistenceError`.
-    """
+    """The due commands, which one consumer takes. Each method may raise a `PersistenceError`."""
 
     def __init__(self, database: Database, component: str) -> None:
         self._database = database
@@ -309,10 +303,7 @@ class DueCommands:
     def standing_in(
         self, lines: Iterable[UUID], *, by_date: bool = False
     ) -> list[tuple[RetryRow, StoredCommand]]:
-        """Return the first commands of these lines, with those that join them by now.
-
-        `by_date`: only those that join, because their date has come.
-        """
+        """Return the first rows of these lines and those that join; `by_date`: only those."""
         parameters = {"now": self._database.now(), "limit": LINE_BATCH, "ids": list(lines)}
         return [*map(_with_command, self._execute(_joining if by_date else _in_line, **parameters))]
 

@@ -23,10 +23,7 @@ from persistence.schema.writing import comparison
 
 
 def finish(_: object, __: object, drafts: list[MigrationScript]) -> None:
-    """Name the drafts of `alembic revision`, and let each follow its own branch.
-
-    Refuse one that would repeat what a migration makes by now.
-    """
+    """Name Alembic's drafts, each on its own branch; refuse one that repeats a migration."""
     if not all(ops.is_empty() for draft in drafts for ops in draft.upgrade_ops_list):
         with suppress(MigrationMissing):  # which is why there is a draft
             check_tables(database)

@@ -86,8 +86,6 @@ def user() -> str:
 
 
 class AuditEntries:
-    """Read access to what people have done to one component."""
-
     def __init__(
         self,
         database: Database,
@@ -144,7 +142,6 @@ class Traces:
         return self.count([*others, tables.removed])
 
     def waiting(self) -> list[UUID]:
-        """Return the ids of the commands that say it and may wait."""
         ids = (row.command_id for rows in self._matches(tables.retries) for row in rows)
         return [*dict.fromkeys(UUID(text) for text in ids if text)]
 
@@ -201,10 +198,7 @@ class Traces:
             yield from connection.execution_options(yield_per=PAGE).execute(query).partitions()
 
     def _remarks_without(self, table: sa.Table, row: sa.Row[Any]) -> dict[str, Any]:
-        """Return new values for the columns that say it.
-
-        In JSON only texts do: numbers are ids of ours, and the names are our own words.
-        """
+        """Return new values for the columns that say it. In JSON, only texts can."""
         values = {}
         for column in (column for column in table.c if column.info == PERSONAL):
             if self._sought.is_in(text := row._mapping[column.key]):

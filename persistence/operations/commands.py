@@ -76,10 +76,7 @@ class Commands:
         return self._read(_newest_first(self._newest.limit(limit).subquery()))
 
     def naming(self, limit: int, text: str, *, is_id: bool) -> list[KnownCommand]:
-        """Return those of an aggregate or a correlation id among the latest `SEARCHED`.
-
-        A text that is no id may also stand anywhere in the outcome, as an order number does.
-        """
+        """Search the latest `SEARCHED` for an aggregate, a correlation id, or other text."""
         outcome = self._searched.c.outcome
         is_in_body = func.lower(outcome["body"].as_string()).contains(text.lower(), autoescape=True)
         # Earlier releases name the aggregate only in the reason of a rejection.
@@ -92,10 +89,7 @@ class Commands:
         return self._read(_newest_first(self._searched).where(is_named).limit(limit))
 
     def unsent_events(self, header: str, id: UUID, limit: int) -> list[OutgoingMessage]:
-        """Return events that the relay has yet to send, the newest first.
-
-        As far as they are among the next `SEARCHED`. `header`: the one that has the `id`.
-        """
+        """Return those of the next `SEARCHED` events whose `header` has the id, newest first."""
         events = self._unsent.where(outbox.c.reply_to.is_(None)).order_by(outbox.c.id)
         first = events.limit(SEARCHED).subquery()
         named = select(first).where(first.c.headers[header].as_string() == str(id))
@@ -300,7 +294,6 @@ def add_senders(
 
 
 def seen_senders(database: Database, component: str) -> Sequence[Any]:
-    """Return the rows of a component's senders, by type, version and name."""
     columns = [column for column in senders.c if column.name != "component"]
     query = select(*columns).where(senders.c.component == component)
     return database.read(query.order_by(*senders.primary_key))

@@ -25,6 +25,7 @@ _glimpse = sa.func.substr(_body, 1, MAX_BODY_BYTES, type_=sa.LargeBinary).label(
 _IN_LISTS = [_glimpse if column.name == "body" else column for column in dead_letters.c]
 _ORIGIN = dead_letters.c.properties[("headers", ORIGIN_HEADER)].as_string().label("origin")
 Id = TypeVar("Id")
+Letters = list[DeadLetterView]
 
 
 def pages(
@@ -59,25 +60,16 @@ def in_batches(
 
 
 class DeadLetterViews:
-    """Read access to the dead letters of one component."""
-
     def __init__(self, database: Database, component: str) -> None:
         self._database = database
         self._component = component
 
-    def newest(
-        self, chosen: Selection, limit: int, before: int | None = None
-    ) -> list[DeadLetterView]:
-        """Return the newest letters, the newest first, of large bodies only the beginning.
-
-        `before`: only those of a smaller id.
-        """
+    def newest(self, chosen: Selection, limit: int, before: int | None = None) -> Letters:
+        """Return the newest letters `before` an id; of large bodies only the beginning."""
         query = self._of(chosen, *_IN_LISTS).order_by(_id.desc()).limit(limit)
         return self._read(query if before is None else query.where(_id < before))
 
-    def oldest(
-        self, chosen: Selection, limit: int, after: int | None = None
-    ) -> list[DeadLetterView]:
+    def oldest(self, chosen: Selection, limit: int, after: int | None = None) -> Letters:
         query = self._of(chosen, *_IN_LISTS).where(_id > (after or 0))
         return self._read(query.order_by(_id).limit(limit))
 
@@ -92,7 +84,6 @@ class DeadLetterViews:
         return in_batches(self._database, ids, _id)
 
     def walk(self, chosen: Selection) -> Iterator[DeadLetterView]:
-        """Give the letters in the order of their ids."""
         for page in pages(self._database, self._of(chosen, _id), _KEYS, _id):
             yield from self.these([row.id for row in page])
 
@@ -114,7 +105,7 @@ class DeadLetterViews:
         conditions = chosen.conditions(self._component, self._database.engine.dialect)
         return sa.select(*columns).select_from(dead_letters).where(*conditions)
 
-    def _read(self, query: sa.Select[Any]) -> list[DeadLetterView]:
+    def _read(self, query: sa.Select[Any]) -> Letters:
         return [view(row) for row in self._database.read(query)]
 
 

@@ -101,7 +101,6 @@ class Process(Sign):
 
 
 def say(database: Database, component: str, sign: Sign) -> None:
-    """Say that a process lives, and what it does."""
     if sign.command and not database.is_postgresql:
         note = json.dumps([str(sign.id), str(sign.command), sign.spans, sign.held])
         _write(_file(database, component, "stuck"), note, os.O_TRUNC)
@@ -129,7 +128,6 @@ def note_hung(database: Database, component: str, id: UUID, command_id: UUID) ->
 
 
 def hung_commands(database: Database, component: str) -> set[UUID]:
-    """Return the commands whose handlers hung in the last day."""
     if not database.is_postgresql:
         with driver_errors():
             file = _file(database, component, "hung")

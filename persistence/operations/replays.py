@@ -237,7 +237,6 @@ def begin(connection: Connection | Session, now: datetime, row: Row) -> int:
 
 
 def _change(operation_id: int, **values: Any) -> Update:
-    """Change values of an operation's row; expressions are values, too."""
     return operations.update().where(operations.c.id == operation_id).values(values)
 
 
@@ -246,10 +245,7 @@ def _gone(operation_id: int) -> PersistenceError:
 
 
 def settle(database: Database, component: str, operation_id: int) -> list[Any]:
-    """Note what has ended since the last time, and return it: rows of `_ENDED`.
-
-    Each command is settled once, whoever else does so at this moment.
-    """
+    """Note what has ended since the last time, once whoever else does; return rows of `_ENDED`."""
     results: list[Any] = []
     parameters = {"operation": operation_id, "component": component}
     # Most times nothing has, and a write would keep others waiting.

@@ -124,10 +124,7 @@ def long_transactions(database: Database) -> Sequence[Any]:
 
 
 def behind(database: Database) -> list[Any]:
-    """Return the sequences that would give out numbers that their tables have already.
-
-    With each, its last number and the largest one in its table.
-    """
+    """Return each sequence that is behind its table, with its last number and the largest id."""
     sequences: list[Any] = []
     with driver_errors(), database.engine.connect() as connection:
         quoted = connection.dialect.identifier_preparer.format_table
@@ -141,10 +138,7 @@ def behind(database: Database) -> list[Any]:
 
 
 def rows(database: Database) -> list[Any]:
-    """Return each of the component's tables with its `live` and `dead` rows, and `size` in bytes.
-
-    By the server's own estimates; indexes and all count for the size.
-    """
+    """Estimate the `live` and `dead` rows of our tables, and their `size` in bytes with indexes."""
     estimates = sa.text("""
         SELECT relname AS "table", n_live_tup AS live, n_dead_tup AS dead,
             pg_total_relation_size(relid) AS size FROM pg_stat_user_tables
@@ -259,10 +253,7 @@ def look_at_work(database: Database, component: str) -> Work:
 def past(
     database: Database, component: str, of: tuple[Any, Any], step: float, steps: int
 ) -> dict[int, Counter[str]]:
-    """Return how many `ENDED` or `DIED` so many steps of seconds ago, by status or kind.
-
-    A command that failed and waits is `retrying`.
-    """
+    """Count what `ENDED` or `DIED` so many steps ago, by status (`retrying`, too) or kind."""
     (time, kind), now = of, database.now()
     of_component = by_another_index(database.engine.dialect, time.table.c.component) == component
     lately = of_component, time > now - timedelta(seconds=step * steps)
@@ -294,7 +285,6 @@ class Backlog(NamedTuple):
 
 
 def backlog(database: Database, component: str) -> Backlog:
-    """Return what waits."""
     parameters = {"component": component, "most": MOST}
     ((messages, oldest, undated),) = database.read(_WAITING, parameters)
     # Without its 0, the first one of a kind would be no increase.

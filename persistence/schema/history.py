@@ -82,7 +82,6 @@ class History:
         return name[:32].rstrip("_")  # Alembic's table has room for no more
 
     def followed_by(self, later: Collection[str]) -> set[str]:
-        """Return all that these migrations follow."""
         followed: set[str] = set()
         for migration in self.script.walk_revisions():  # the newest first
             if migration.revision in later or migration.revision in followed:
@@ -114,10 +113,7 @@ def histories() -> list[History]:
 
 
 class State:
-    """A history as a database has it.
-
-    `missing`: those of our migrations that it lacks. `is_newer`: a later release has migrated.
-    """
+    """A history in a database, which lacks the `missing` ones; `is_newer`: of a later release."""
 
     def __init__(self, history: History, connection: sa.Connection) -> None:
         """Raise `Unsuitable` if it was somebody else who has migrated."""
@@ -178,7 +174,6 @@ def is_of_the_component(revision: str) -> bool:
 
 
 def is_ours(revision: str) -> bool:
-    """Tell whether it is a migration that the component brings along."""
     return bool(re.fullmatch(r"000\d|0010|c\d{3}", revision))
 
 

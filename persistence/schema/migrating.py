@@ -25,6 +25,7 @@ from persistence.schema.history import State, check_tables, histories, is_no_fil
 
 LOCK_WAIT = 2.0  # seconds for which a migration asks for a lock, and then lets others work
 LOCKED = "55P03", "40P01"  # it was not free in time; a deadlock
+Tell = Callable[..., object]
 
 
 def check_schema(database: Database) -> bool:
@@ -42,7 +43,7 @@ def check_schema(database: Database) -> bool:
     return not any(state.is_newer for state in states)
 
 
-def migrate(database: Database, tell: Callable[..., object] = lambda **_: None) -> bool:
+def migrate(database: Database, tell: Tell = lambda **_: None) -> bool:
     """Apply every migration that is missing; several at once take turns.
 
     `tell` hears of each session for whose lock a migration has to wait: its pid, and more.
@@ -55,7 +56,7 @@ def migrate(database: Database, tell: Callable[..., object] = lambda **_: None) 
     return is_ours
 
 
-def apply(database: Database, tell: Callable[..., object] = lambda **_: None) -> bool:
+def apply(database: Database, tell: Tell = lambda **_: None) -> bool:
     """Do the same, but for the check that the migrations make all that the program has."""
     if database.is_postgresql:
         check_database(database)  # before a lock of its sessions is relied on
@@ -96,9 +97,7 @@ def _errors() -> Iterator[None]:
         raise Unsuitable(f"The migrations cannot be applied: {error}.") from error
 
 
-def _name_blockers(
-    database: Database, pid: int, is_over: Event, tell: Callable[..., object]
-) -> None:
+def _name_blockers(database: Database, pid: int, is_over: Event, tell: Tell) -> None:
     """Tell once of each session for which the one that migrates has to wait."""
     query = text("""
         SELECT other AS pid, application_name AS application, xact_start::text AS since

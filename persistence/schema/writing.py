@@ -232,7 +232,6 @@ def tables_of(mapping: Mapping, files: Iterable[Path]) -> list[Table]:
 
 
 def referring_to(tables: Sequence[Table]) -> list[str]:
-    """Return the names of other tables that have a foreign key to one of these."""
     others = (table for table in metadata.sorted_tables if table not in tables)
     return sorted(t.name for t in others if any(k.column.table in tables for k in t.foreign_keys))
 

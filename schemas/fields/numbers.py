@@ -131,10 +131,7 @@ class Integer(Field[int]):
 
 
 class Decimal(Field[decimal.Decimal]):
-    """An exact number as text, such as "12.50": many programs make floats of JSON's numbers.
-
-    `digits` in all, `places` of them after the point.
-    """
+    """Exact, as text such as "12.50", never a float: `digits` in all, `places` after the point."""
 
     def __init__(
         self,
@@ -193,8 +190,6 @@ class Decimal(Field[decimal.Decimal]):
 
 
 class Boolean(Field[bool]):
-    """JSON's true or false."""
-
     invalid = "Not a boolean: true or false."
 
     def json_schema(self) -> dict[str, Any]:

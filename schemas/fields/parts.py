@@ -178,10 +178,7 @@ def _is_optional(field: fields.Field[Any]) -> bool:
 
 
 def normal(kind: Schema | fields.Field[Any] | None, value: Any) -> Any:
-    """Return JSON without null in optional fields, and with 7 for 7.0 in whole numbers.
-
-    At any depth, in fields of marshmallow's own too; `kind` describes the value.
-    """
+    """Return JSON of a `kind`, at any depth without null in optional fields and with 7 for 7.0."""
     kind = getattr(kind, "schema", kind)  # of an object inside
     if isinstance(kind, Schema) and isinstance(value, dict):
         named = {field.data_key or name: field for name, field in kind.fields.items()}

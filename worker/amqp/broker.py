@@ -61,10 +61,7 @@ class Connection(SelectConnection):
             super()._on_data_available(data[start:])
 
     def _deliver(self, data: bytes, start: int, header: int) -> int | None:
-        """Take a delivery whose method, header and body frame are all there; return where it ends.
-
-        That is faster than to let pika put it together, frame by frame.
-        """
+        """Take a whole delivery, faster than pika does frame by frame; return where it ends."""
         try:
             kind, channel, method_id = _METHOD.unpack_from(data, start)
             *of_header, header_size, body_size = _HEADER.unpack_from(data, header)
@@ -236,7 +233,6 @@ class Broker(AbstractContextManager["Broker"]):
         return channel
 
     def call(self, method: Callable[..., Any], **arguments: Any) -> Any:
-        """Call a method of a channel that the broker answers, and return the answer's method."""
         answers: list[Any] = []
         method(**arguments, callback=answers.append)
         self._await(lambda: answers, method.__name__)

@@ -16,8 +16,6 @@ NO_DELIVERY_LIMIT = 2**31 - 1
 
 @dataclass(frozen=True, kw_only=True)
 class BrokerSettings:
-    """The settings that `worker.amqp` needs."""
-
     amqp_url: str = field(repr=False)
     management_url: str | None = field(default=None, repr=False)
     command_queue: str

@@ -58,8 +58,6 @@ def see(broker: Broker, declaration: Declaration) -> Seen:
 
 
 class Comparison(NamedTuple):
-    """How a queue or an exchange was declared."""
-
     is_earlier: bool | None  # as an earlier release did; None: as no release did
     difference: str = ""  # in the broker's words
 

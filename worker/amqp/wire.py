@@ -112,7 +112,6 @@ def from_store(command: StoredCommand) -> Message:
 
 
 def _kept(headers: dict[str, Any]) -> dict[str, Any]:
-    """Return the first headers, and those with a meaning."""
     first = dict(islice(headers.items(), MAX_HEADERS))
     meant = {name: headers[name] for name in _MEANINGFUL if name in headers}
     return {printable(name, 128): value for name, value in (first | meant).items()}
@@ -184,7 +183,6 @@ def header_names(text: str) -> tuple[str, ...]:
 
 
 def carried(headers: dict[str, Any], names: Sequence[str]) -> dict[str, Any]:
-    """Return those of the headers that came, if they are text or an integer."""
     return {
         name: scalar(value)
         for name in names

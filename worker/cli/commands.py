@@ -18,10 +18,7 @@ _HELP = {"help_option_names": ["-h", "--help"], "max_content_width": 100, "show_
 
 
 def call(module: str, function: str, /, **options: Any) -> None:
-    """Do what a command does, in a process that is fit to work by then.
-
-    Its module is imported only now, so that `--help` imports neither drivers nor servers.
-    """
+    """Import and run the function of a command: `--help` imports neither drivers nor servers."""
     gc.disable()  # imports leave no garbage, and it would look for some again and again
     try:
         if begin := click.get_current_context().obj:
@@ -41,10 +38,7 @@ class Group(click.Group):
         return list(self.commands)
 
     def __setitem__(self, place: str, command: click.Command) -> None:
-        """Add a group by its name, or a command by `module.name`, with a module of this folder.
-
-        The function of `dead list` is `dead_list`.
-        """
+        """Add a group by its name, or a command by `module.name`: `dead list` is `dead_list`."""
         module, _, name = place.rpartition(".")
         command.name = name
         if module:

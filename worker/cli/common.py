@@ -235,5 +235,4 @@ def fail(error: Exception, *, is_ours: bool) -> None:
 
 
 def sentence(error: Exception) -> str | None:
-    """Return what a person should know of an error that is no bug."""
     return next((s.format(error) for kind, s in SENTENCES.items() if isinstance(error, kind)), None)

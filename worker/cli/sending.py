@@ -165,7 +165,6 @@ def _send_lines(
 
 
 def _wait(sender: Sender, talk: Talk, timeout: float, meanwhile: Callable[[], None]) -> None:
-    """Wait for outcomes, if somebody wants them, as long as they come."""
     sender.finish()
     open, until = len(sender.open), monotonic() + timeout
     while sender.open and monotonic() < until:

@@ -276,7 +276,6 @@ def doctor(form: str | None) -> None:
 
 
 def _written(wanted: Sequence[Declaration], settings: Settings) -> dict[str, str]:
-    """Return, by form, what somebody else shall declare."""
     vhost = first_node(settings.amqp_url).vhost
     forms = {"definitions": definitions, "topology-operator": topology_operator}
     return {name: form(wanted, vhost) for name, form in forms.items()}

@@ -257,7 +257,6 @@ def _require_letters(request: ConsoleRequest, count: int, first: int | None = No
 
 
 def _content(request: ConsoleRequest, letter: DeadLetterView) -> dict[str, Any]:
-    """Return what the user may know of the letter."""
     values = content(letter)
     if not request.may(BODIES):
         values = {name: value if name in OPEN else None for name, value in values.items()}
@@ -301,10 +300,7 @@ def cancel(request: ConsoleRequest) -> Response:
 
 
 def _change(request: ConsoleRequest, done: str, change: Callable[..., list[UUID]]) -> Response:
-    """Change the waiting commands that are meant: some by their ids, or all that fit.
-
-    Who chooses all of them has to know their number.
-    """
+    """Change waiting commands: some by their ids, or all that fit, if the user knows how many."""
     queue, named = request.app_state.waiting, set(request.parse_all("id", click.UUID))
     if bool(named) == bool(request.field("all")):
         raise Refusal(422, "Choose some of them, or all.")

@@ -133,10 +133,7 @@ class ConsoleRequest(Request):
             raise Refusal(422, "No database keeps such characters.")
 
     def require_count(self, count: int, first: int | None = None) -> None:
-        """Refuse unless the user knows how many letters or commands the request is about.
-
-        `first`: only so many of them are touched.
-        """
+        """Refuse unless the user knows the `count`; only the `first` so many are touched."""
         if self.number("count") != count:
             raise Refusal(409, f"It is about {count} by now: look at them again.")
         touched = min(count, first or count)

@@ -41,7 +41,6 @@ def document(request: ConsoleRequest) -> Response:
 
 @lru_cache(maxsize=8)  # strangers may ask for it, and as often as they like
 def _page(state: AppState, menu: str) -> tuple[str, str]:
-    """Return the page and its security policy."""
     html = page(state.document, "/" if menu else "#main", menu, "/catalogue.json")
     html, policy = with_prefix(state.console.path, html), POLICY
     for tag in ("script", "style"):

@@ -199,7 +199,6 @@ def config_of(state: AppState) -> uvicorn.Config:
 
 
 def warn_of(console: ConsoleSettings) -> None:
-    """Tell who can come besides those who should."""
     if console.is_open:
         log.warning("whoever is on this machine may do everything here: set CONSOLE_TOKEN")
     if not console.is_local:

@@ -111,7 +111,6 @@ class Samples(Thread):
             self.join(LEAVE)
 
     def look(self, *, is_plotted: bool = True) -> None:
-        """Take one sample, and let the doctor judge it."""
         report, sample = Report(), Sample(datetime.now(UTC))
         self._look_at_broker(report, sample)
         self._look_at_database(report, sample)
@@ -282,10 +281,8 @@ class AppState:
         self.compose = partial(compose, settings, aggregates)
         self.component = self.compose()
         self.users = Users(console)
-        slowest = min(SLOWEST, settings.database_deadline)
-        self.reader = Database(
-            settings.database_url, slowest, read_only=True, connections=CONNECTIONS
-        )
+        url, slowest = settings.database_url, min(SLOWEST, settings.database_deadline)
+        self.reader = Database(url, slowest, read_only=True, connections=CONNECTIONS)
         self.letters = DeadLetterViews(self.reader, self.name)
         self.groups = Groups(self.reader, self.name)
         self.waiting = Waiting(self.reader, self.name)
@@ -314,7 +311,6 @@ class AppState:
         return json_text(self.document, indent=2)
 
     def close(self) -> None:
-        """End the threads, and close the databases."""
         until = monotonic() + LEAVE
         for replay in self.replays.values():
             replay.stop.set()

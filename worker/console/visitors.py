@@ -165,10 +165,7 @@ def tokens_of(path: str) -> tuple[Token, ...]:
 
 
 class Users:
-    """The tokens as they are now, and the sessions.
-
-    Only the thread of the event loop may ask: nothing here is locked, and nothing waits.
-    """
+    """The present tokens and the sessions. Nothing is locked: only the event loop may ask."""
 
     def __init__(self, settings: ConsoleSettings) -> None:
         self._settings = settings

@@ -1,7 +1,7 @@
 """Applies batches of deliveries. A batch that fails is divided, repeated, or has to wait."""
 
 from collections import deque
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from math import inf, log2
 from time import monotonic
 from typing import NamedTuple, NoReturn
@@ -15,7 +15,7 @@ from worker.amqp.channels import Intake
 from worker.component import Component
 from worker.consumer.reading import Received
 from worker.consumer.steps import Endings, Processor
-from worker.consumer.waiting import LOOK, Behind, Due, in_order
+from worker.consumer.waiting import LOOK, Batch, Behind, Due, in_order
 
 FIRST = 256  # commands of the first batch at most
 PARTS = 32  # parts in which a batch is repeated after it has exceeded a deadline
@@ -52,7 +52,6 @@ class Pace:
         return self._part if self._in_parts > 0 else self._size
 
     def took(self, commands: int, seconds: float) -> None:
-        """Learn from a batch that was committed."""
         if commands == 1:
             # Time beyond this may be the command's own: two like it would exceed the deadline.
             self._overhead = 4 * self._seconds
@@ -67,7 +66,6 @@ class Pace:
             self._size = min(self._most, 2 * commands, fits)
 
     def too_slow(self, commands: int, seconds: float) -> None:
-        """Learn from a batch that has exceeded a deadline."""
         self._size = min(max(1, commands // 2), self._fitting(commands, seconds))
         self._part, self._in_parts = max(1, commands // PARTS), commands
 
@@ -80,8 +78,6 @@ class Pace:
 
 
 class Locks:
-    """Remembers locks that other transactions hold for long."""
-
     def __init__(self) -> None:
         self.held_until = 0.0  # so long, locked aggregates are left out instead of waited for
         self.closed: dict[str, float] = {}  # until when a table is locked, by kind of aggregate
@@ -150,7 +146,7 @@ class Batches:
         self._cancelled_before = _CANCELLED * component.settings.database_deadline
         self._away = False  # the last batch failed as it does in an outage
         self._is_writable = False  # a test write has succeeded since
-        self.failed: Sequence[Received] = ()  # what has to pass before we subscribe again
+        self.failed: Batch = ()  # what has to pass before we subscribe again
         self._alone: set[UUID | None] = set()  # commands that were too slow together
 
     @property
@@ -168,7 +164,6 @@ class Batches:
 
     @property
     def all_wait(self) -> bool:
-        """Tell whether all commands wait for locked tables."""
         all_left = bool(self._left) and all(map(self._is_closed, self._left))
         return all_left and not self._intake
 
@@ -177,10 +172,7 @@ class Batches:
             self._due.stop()
 
     def step(self) -> Endings:
-        """Try the next batch, and return how it ended; empty if it has to be tried again.
-
-        Raises a `PersistenceError` if all commands have to wait.
-        """
+        """Try the next batch; empty if it has to be tried again. Raises if all have to wait."""
         if self._away and not self._is_writable:
             require_write(self._component.database)
             # If the batch still fails, a command is at fault: its trigger may use another server.
@@ -250,18 +242,18 @@ class Batches:
         owner = self._component.owner(item.command) if self._locks.closed else None
         return owner is not None and owner.name in self._locks.closed
 
-    def _way(self, batch: Sequence[Received]) -> Settle:
+    def _way(self, batch: Batch) -> Settle:
         return self._processor.set_aside if batch[0].maybe_poison else self._processor.apply
 
-    def _put_back(self, items: Sequence[Received]) -> None:
+    def _put_back(self, items: Batch) -> None:
         self._left = deque(sorted([*items, *self._left], key=in_order))
 
-    def _forget(self, items: Sequence[Received]) -> None:
+    def _forget(self, items: Batch) -> None:
         """Drop the waiting commands that we keep, as far as they are among these."""
         row_ids = {item.row.id for item in items if item.row}
         self._left = deque(item for item in self._left if not (item.row and item.row.id in row_ids))
 
-    def _done(self, batch: Sequence[Received], endings: Endings) -> Endings:
+    def _done(self, batch: Batch, endings: Endings) -> Endings:
         """Go on after a commit. Commands for which there was no time are tried again."""
         self._put_back(batch[len(endings.settled) :])
         self.failed = ()
@@ -270,7 +262,7 @@ class Batches:
         self._tried_again = False
         return endings
 
-    def _locked(self, batch: Sequence[Received], error: Locked, *, waited: bool) -> Endings:
+    def _locked(self, batch: Batch, error: Locked, *, waited: bool) -> Endings:
         """Stop waiting for locks: leave out aggregates that are locked, or a whole locked table."""
         self._tried_again = True
         if error.kind and not waited:
@@ -281,9 +273,7 @@ class Batches:
             self._fail([self._left.popleft()], error)  # the outage ends when this one could pass
         return Endings()
 
-    def _handle_error(
-        self, batch: Sequence[Received], error: PersistenceError, seconds: float
-    ) -> Endings:
+    def _handle_error(self, batch: Batch, error: PersistenceError, seconds: float) -> Endings:
         """Have the batch tried again, or divide it; a single command has to wait, or has failed."""
         is_away = isinstance(error, StorageUnavailable) and not isinstance(error, errors.TooSlow)
         if is_away and self._is_writable:
@@ -308,9 +298,7 @@ class Batches:
             self._pace.halve(len(batch))
         return Endings()
 
-    def _fail(
-        self, batch: Sequence[Received], error: PersistenceError, *, rehearse: bool = True
-    ) -> NoReturn:
+    def _fail(self, batch: Batch, error: PersistenceError, *, rehearse: bool = True) -> NoReturn:
         """Keep the batch, and raise the error: all commands have to wait.
 
         `rehearse`: a test write would not show that it is over. Any other batch may have a command

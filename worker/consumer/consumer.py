@@ -1,7 +1,7 @@
 """The process that takes commands from the queue."""
 
 from collections import deque
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress
 from functools import partial
 from random import uniform
@@ -18,9 +18,8 @@ from worker.consumer.active import LOOK, ActiveLock, NotActive
 from worker.consumer.batches import Batches, Locks, Pace
 from worker.consumer.counting import Counting, Senders
 from worker.consumer.dead_letter_queue import DeadLetterQueue
-from worker.consumer.reading import Received
 from worker.consumer.steps import Processor
-from worker.consumer.waiting import Due
+from worker.consumer.waiting import Batch, Due
 from worker.runtime.exceptions import BrokerUnavailable, Stopped
 from worker.runtime.health import Health, require_schema
 from worker.runtime.logs import log
@@ -149,7 +148,7 @@ class Consumer:
             self._health.working(False)
             self._drain(intake, commands)
         except Stopped:
-            if self._holds_any(commands):
+            if commands.unsettled or self._dead_letter_queue.unsettled:
                 log.info("what was not settled goes back to the queue")
             raise
 
@@ -199,15 +198,12 @@ class Consumer:
         self._dead_letter_queue.stop()
         commands.stop()
         intake.stop(cancel=not self._settings.keeps_order)
-        while self._holds_any(commands):
+        while commands.unsettled or self._dead_letter_queue.unsettled:
             self._stop.check()
             settled = self._work(commands), self._work(self._dead_letter_queue)
             self._pause.moment(0 if any(settled) else 0.05)
         self._senders.write()
         intake.finish()
-
-    def _holds_any(self, commands: Batches) -> bool:
-        return commands.unsettled or self._dead_letter_queue.unsettled
 
 
 class Storage(Patience):
@@ -223,7 +219,7 @@ class Storage(Patience):
         self._health = health
         self._active = active
         self._failing: set[object] = set()
-        self._failed: deque[Sequence[Received]] = deque(maxlen=REMEMBERED)
+        self._failed: deque[Batch] = deque(maxlen=REMEMBERED)
 
     def begin(self) -> None:
         """Return when work can begin. Raises `Unsuitable`, `DatabaseBehind` included."""
@@ -234,10 +230,7 @@ class Storage(Patience):
         require_write(self._database)
 
     def wait(self) -> None:
-        """Return when this consumer is active, and a rehearsal of what failed succeeds.
-
-        Until then, no error of the database ends the process.
-        """
+        """Return when we are active and a rehearsal succeeds, whatever errors come before."""
         self(self._try)
 
     def _try(self) -> None:
@@ -259,9 +252,7 @@ class Storage(Patience):
         self._health.trouble = f"the database does not take our work: {error}"
         super().lost(error)
 
-    def away(
-        self, error: errors.PersistenceError, worker: object, failed: Sequence[Received] = ()
-    ) -> float:
+    def away(self, error: errors.PersistenceError, worker: object, failed: Batch = ()) -> float:
         """Note that `worker` cannot do its work; return how many seconds to wait.
 
         After a long outage, `failed` batches are rehearsed before more commands are taken.

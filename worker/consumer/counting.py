@@ -48,7 +48,6 @@ class Counting:
         self._metrics.ask_gauge("oldest_waiting_command_seconds", about, self._oldest)
 
     def settled(self, endings: Endings, seconds: float) -> None:
-        """Count the commands of a batch, which took so many seconds."""
         self._settled_at = monotonic()
         self._metrics.batches.observe(seconds)
         self._metrics.batch_commands.observe(endings.total())

@@ -1,6 +1,6 @@
 """Fails the commands that the broker has moved to the dead-letter queue."""
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from math import inf
 from time import monotonic
@@ -14,6 +14,7 @@ from worker.component import Component
 from worker.consumer.batches import Batches, Locks, Pace, Settle
 from worker.consumer.reading import Received
 from worker.consumer.steps import Endings
+from worker.consumer.waiting import Batch
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.runtime.logs import Reasons, log
 from worker.runtime.stop import Backoff
@@ -24,7 +25,7 @@ LONGEST = 60.0  # seconds between two attempts to open the connection
 class Crashed(Batches):
     """Fails the commands that it takes, without applying them."""
 
-    def _way(self, batch: Sequence[Received]) -> Settle:
+    def _way(self, batch: Batch) -> Settle:
         return self._processor.give_up
 
     def _count_failure(self, item: Received, error: PersistenceError) -> Endings:
@@ -37,10 +38,7 @@ class Crashed(Batches):
 
 
 class DeadLetterQueue:
-    """Settles the dead-letter queue on a connection of its own.
-
-    The broker may close it because of a message in this queue; other commands are not affected.
-    """
+    """Settles the dead-letter queue on a connection of its own, which a message may end."""
 
     def __init__(self, component: Component, connect: Callable[[Broker], Broker]) -> None:
         """`connect` begins to open a second connection beside the given one, without waiting."""
@@ -56,7 +54,7 @@ class DeadLetterQueue:
         self._stopped = False
         self._pace = Pace(1, component.settings.batch_seconds)
         self._locks = Locks()
-        self.failed: Sequence[Received] = ()  # no command is applied, so none is rehearsed
+        self.failed: Batch = ()  # no command is applied, so none is rehearsed
 
     @property
     def unsettled(self) -> bool:
@@ -80,7 +78,6 @@ class DeadLetterQueue:
                 self._batches = Crashed(self._component, self._intake, self._pace, self._locks)
 
     def step(self) -> Endings:
-        """Settle the next batch, as `Batches.step` does."""
         with self._losses():
             if self._batches:
                 return self._batches.step()

@@ -36,6 +36,8 @@ _TRACEPARENT = re.compile(
 )
 _TRACESTATE = re.compile(r"[ -~\t]{1,512}")
 
+Line = dict[str, Any]  # of the log
+
 
 class Outcomes:
     """Turns events into messages, and adds outcomes to the outbox of one unit of work."""
@@ -91,10 +93,7 @@ class Outcomes:
     def of_ending(
         self, event: Event, cause: Message, version: int | None = None
     ) -> OutgoingMessage:
-        """Return the message of an outcome that is no event of an aggregate.
-
-        `version`: that of the aggregate, if the command was for one.
-        """
+        """Return an outcome that is no aggregate's event; `version`: that of the aggregate."""
         place = {} if version is None else {wire.NEW_HEADER: version}
         return self._message(self._component.codec.encode(event), event, cause, place)
 
@@ -118,7 +117,6 @@ def _warn_of_own_queue(queue: str) -> None:
 
 
 def _trace(headers: dict[str, Any]) -> dict[str, str]:
-    """Return the sender's W3C trace context, if it is valid."""
     if not headers:
         return {}
     parent, state = headers.get("traceparent"), headers.get("tracestate")
@@ -209,9 +207,7 @@ def _end(text: str, size: int) -> str:
     return text.encode()[-size:].decode(errors="ignore")
 
 
-def line_about(
-    component: Component, received: Received, event: str, **more: object
-) -> dict[str, Any]:
+def line_about(component: Component, received: Received, event: str, **more: object) -> Line:
     """Return a log line about a command, with the ids that people search for."""
     message = received.message
     named = {
@@ -223,10 +219,7 @@ def line_about(
     return _line(component, message.headers, event, named) | more
 
 
-def line_about_outgoing(
-    component: Component, row: OutboxRow, event: str, **more: object
-) -> dict[str, Any]:
-    """Return a log line about an event or a reply, with the same ids."""
+def line_about_outgoing(component: Component, row: OutboxRow, event: str, **more: object) -> Line:
     named = {
         "type": row.message.type,
         "message_id": row.message.message_id,
@@ -240,7 +233,7 @@ def line_about_outgoing(
 
 def _line(
     component: Component, headers: dict[str, Any], event: str, named: Mapping[str, object]
-) -> dict[str, Any]:
+) -> Line:
     """Return the line without absent ids. A sender's header replaces no other field."""
     parent = _trace(headers).get("traceparent")
     ids = {**named, "trace_id": parent.split("-")[1] if parent else None}
@@ -253,7 +246,7 @@ class Failures:
 
     def __init__(self, component: Component) -> None:
         self._component = component
-        self._lines: list[tuple[int, dict[str, Any]]] = []  # with their levels
+        self._lines: list[tuple[int, Line]] = []  # with their levels
 
     def add(self, event: str, received: Received, attempt: int, error: str, **more: object) -> None:
         line = line_about(self._component, received, event, attempt=attempt, error=error, **more)

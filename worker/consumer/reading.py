@@ -80,8 +80,6 @@ class Received(NamedTuple):
 
 
 class Reader:
-    """Reads messages by the rules of the wire format."""
-
     def __init__(self, codec: Codec, max_message_bytes: int) -> None:
         self._codec = codec
         self._max_bytes = max_message_bytes
@@ -107,7 +105,6 @@ class Reader:
         return received._replace(command_id=command_id, row=row)
 
     def refuse(self, message: Message, tag: int = 0) -> Received:
-        """Return a message that ends the process that makes a command of it."""
         content: dict[str, Any] = {}
         with suppress(Undecodable):
             content = self._content(message)
@@ -216,10 +213,7 @@ def expected_version(headers: Mapping[str, Any]) -> int | None:
 
 
 def date_of(headers: Mapping[str, Any], now: Callable[[], datetime]) -> datetime | None:
-    """Return the date in the headers, or None if there is none or it has passed.
-
-    Raises `Undecodable` if it is not a valid date, or too far away.
-    """
+    """Return the date in the headers if it is still to come. Raises `Undecodable` if invalid."""
     date, delay = headers.get(DELIVER_AT), headers.get(DELAY)
     if date is None and delay is None:
         return None

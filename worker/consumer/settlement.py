@@ -11,6 +11,7 @@ from domain.messages import CancelCommand, SendSnapshot
 from persistence.engine.errors import PersistenceError
 from persistence.messages import outbox
 from persistence.messages.inbox import InboxEntry
+from persistence.messages.outbox import Ending
 from persistence.messages.retries import ATTEMPT, DATE, LOCK, NEVER, TURN, in_microseconds
 from persistence.operations import replays
 from persistence.unit_of_work import UnitOfWork
@@ -45,7 +46,7 @@ class Settlement:
         self.failures = outcomes.Failures(component)
         self.meets_long_lock = False
 
-    def settle(self, received: Received) -> outbox.Ending:
+    def settle(self, received: Received) -> Ending:
         """Apply the command, unless there is a reason not to."""
         if ending := self._settle_untried(received):
             return ending
@@ -73,7 +74,7 @@ class Settlement:
         except Exception as error:  # a bug in a command handler can be anything
             return self._attempt_failed(received, error)
 
-    def count_failure(self, received: Received, error: Exception) -> outbox.Ending:
+    def count_failure(self, received: Received, error: Exception) -> Ending:
         """Count a failed attempt, if the command is still to be applied."""
         with suppress(Undecodable):  # an invalid date
             has_date = not received.row and date_of(received.message.headers, self._unit.now)
@@ -81,7 +82,7 @@ class Settlement:
                 return self._settle_untried(received) or self._attempt_failed(received, error)
         return self.settle(received)  # no handler has run, or runs now
 
-    def give_up(self, received: Received) -> outbox.Ending:
+    def give_up(self, received: Received) -> Ending:
         """Fail a command that killed its consumers or has expired, unless this is a repeat."""
         if ending := self._settle_untried(received):
             return ending
@@ -94,7 +95,7 @@ class Settlement:
         self.failures.add("command given up", received, 1, reason)
         return self.fail(outcomes.letter(received, kind, reason), received)
 
-    def _settle_untried(self, received: Received) -> outbox.Ending | None:
+    def _settle_untried(self, received: Received) -> Ending | None:
         """Settle events, repeated commands, and commands that their sender may not send."""
         if received.is_event:
             return outbox.IGNORED
@@ -109,7 +110,7 @@ class Settlement:
             return self.fail(outcomes.letter(received, NOT_ALLOWED, why), received)
         return self._repeated(received, known) if known and not is_awaited else None
 
-    def _repeated(self, received: Received, known: InboxEntry) -> outbox.Ending:
+    def _repeated(self, received: Received, known: InboxEntry) -> Ending:
         """Answer a command that the inbox knows already, without applying it."""
         fault = received.fault if isinstance(received.fault, Undecodable) else None
         if not received.has_digest(known.digest) or (fault and known.status != outbox.FAILED):
@@ -124,7 +125,7 @@ class Settlement:
             self._outcomes.reply(received, outcome)
         return outbox.DUPLICATE
 
-    def _apply(self, received: Received) -> outbox.Ending:
+    def _apply(self, received: Received) -> Ending:
         command, known = received.command, self._unit.inbox.get(received.command_id)
         assert command is not None
         expected = expected_version(received.message.headers)
@@ -162,7 +163,7 @@ class Settlement:
         self._outcomes.reply(received, first)
         return self._record(received, outbox.APPLIED, outcome=first)
 
-    def _begin_snapshot(self, received: Received, command: SendSnapshot) -> outbox.Ending:
+    def _begin_snapshot(self, received: Received, command: SendSnapshot) -> Ending:
         """Have the relay send the state of aggregates to the queue that asks for it."""
         message, kinds = received.message, self._component.kinds_in_snapshots(command.aggregates)
         if not message.reply_to or self._outcomes.is_ours(message.reply_to):
@@ -200,7 +201,7 @@ class Settlement:
         reasons = (self._component.why_not_allowed(type, user) for type in sorted(types))
         return next(filter(None, reasons), None)
 
-    def _wait_in_line(self, received: Received) -> outbox.Ending:
+    def _wait_in_line(self, received: Received) -> Ending:
         """Have the command wait for a lock, or behind others of its aggregate."""
         now, row = self._unit.now(), received.row
         reason, due_at = LOCK, now + timedelta(seconds=LOCK_PAUSE)
@@ -223,15 +224,14 @@ class Settlement:
         options = {"reason": reason, "error": error, "starts": starts}
         return self._wait(received, attempt, due_at, line=self._lines.of(received), **options)
 
-    def _attempt_failed(self, received: Received, error: Exception) -> outbox.Ending:
+    def _attempt_failed(self, received: Received, error: Exception) -> Ending:
         """Try the command again later, or give it up after `MAX_ATTEMPTS`."""
         attempt = waiting.attempt_of(received, self._unit.inbox.get(received.command_id))
         reason, kind = outcomes.reason_of(error), type(error).__name__
         self.failures.add_traceback(received, error)
         if attempt.tries >= self._settings.max_attempts:
-            last = outcomes.letter(
-                received, "failed", reason, attempts=attempt.history, error=error
-            )
+            history = attempt.history
+            last = outcomes.letter(received, "failed", reason, attempts=history, error=error)
             self.failures.add("attempt failed, command given up", received, attempt.number, kind)
             return self.fail(last, received, f"It could not be applied; attempts: {attempt.tries}.")
         due_at = self._unit.now() + waiting.pause_after(attempt.tries, self._settings)
@@ -246,7 +246,7 @@ class Settlement:
 
     def _wait(
         self, received: Received, attempt: Attempt, due_at: datetime, **options: Any
-    ) -> outbox.Ending:
+    ) -> Ending:
         """Store the attempt, to be made at `due_at`. `options`: arguments of `Retries.add`."""
         headers = {
             wire.ATTEMPT_HEADER: attempt.number,
@@ -262,7 +262,7 @@ class Settlement:
 
     def fail(
         self, dead: outbox.DeadLetter, received: Received, reason: str | None = None
-    ) -> outbox.Ending:
+    ) -> Ending:
         """Fail a command; `reason` is published if that of the dead letter must stay internal.
 
         Only `reply_to` hears of it if the message has no `command_id`, or one that another command
@@ -285,7 +285,7 @@ class Settlement:
 
     def _announce(
         self, received: Received, status: outbox.Status, outcome: outbox.OutgoingMessage
-    ) -> outbox.Ending:
+    ) -> Ending:
         self._unit.outbox.add(outcome)
         self._outcomes.reply(received, outcome)
         return self._record(received, status, outcome=outcome)
@@ -297,7 +297,7 @@ class Settlement:
         *,
         attempt: int | None = None,
         outcome: outbox.OutgoingMessage | None = None,
-    ) -> outbox.Ending:
+    ) -> Ending:
         command_id = received.command_id
         assert command_id is not None
         known = self._unit.inbox.get(command_id)

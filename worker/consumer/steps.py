@@ -19,7 +19,7 @@ from worker.component import Component
 from worker.consumer.outcomes import line_about
 from worker.consumer.reading import Reader, Received, deadly
 from worker.consumer.settlement import Settlement
-from worker.consumer.waiting import Behind, Due, Lines, pause_after
+from worker.consumer.waiting import Batch, Behind, Due, Lines, pause_after
 from worker.runtime.logs import log
 
 SHORT_WAIT = 0.1  # seconds for a lock, if commands can join a line instead
@@ -75,9 +75,7 @@ class Processor:
             batch = [r._replace(maybe_poison=True) if r.command_id in hanging else r for r in batch]
         return due + refused + batch
 
-    def apply(
-        self, batch: Sequence[Received], *, wait: bool = True, is_rehearsal: bool = False
-    ) -> Endings:
+    def apply(self, batch: Batch, *, wait: bool = True, is_rehearsal: bool = False) -> Endings:
         """Apply commands. One that fails is settled too, and does not affect the others.
 
         If time runs out, only the first commands are settled. Unless we `wait`, commands of locked
@@ -117,7 +115,7 @@ class Processor:
             count_starts(self._component.database, self._counted, -1)
             self._counted.clear()
 
-    def set_aside(self, batch: Sequence[Received], *, wait: bool = True) -> Endings:
+    def set_aside(self, batch: Batch, *, wait: bool = True) -> Endings:
         """Store commands that have returned to the queue twice, to apply them from their rows.
 
         So the queue's delivery limit is not reached, and the one that ends its processes is found.
@@ -126,8 +124,7 @@ class Processor:
         log.warning("set aside commands with which processes have ended", commands=len(batch))
         return self._process(batch, Settlement.settle, wait=wait, error=error)
 
-    def give_up(self, batch: Sequence[Received], *, wait: bool = True) -> Endings:
-        """Fail commands that killed every process that took them."""
+    def give_up(self, batch: Batch, *, wait: bool = True) -> Endings:
         return self._process(batch, Settlement.give_up, wait=wait)
 
     def count_failure(self, received: Received, error: PersistenceError) -> Endings:
@@ -140,7 +137,7 @@ class Processor:
 
     def _process(
         self,
-        batch: Sequence[Received],
+        batch: Batch,
         settle: Settle,
         *,
         wait: bool = True,
@@ -198,7 +195,7 @@ class Processor:
             self._uncollected = 0
             gc.collect()
 
-    def _lock_rows(self, unit: UnitOfWork, batch: Sequence[Received]) -> Sequence[Received]:
+    def _lock_rows(self, unit: UnitOfWork, batch: Batch) -> Batch:
         """Lock the rows of waiting commands. Without its row, one is a copy, and is not applied."""
         if not (row_ids := [received.row.id for received in batch if received.row]):
             return batch
@@ -209,7 +206,7 @@ class Processor:
 
         return [r._replace(row=now(r.row)) if r.row else r for r in batch]
 
-    def _read_inbox(self, unit: UnitOfWork, batch: Sequence[Received]) -> set[UUID]:
+    def _read_inbox(self, unit: UnitOfWork, batch: Batch) -> set[UUID]:
         """Read the inbox rows of the commands; return the aggregates that have waiting ones."""
         aggregate_id = self._component.aggregate_id
         aggregates = {line for received in batch if (line := aggregate_id(received.command))}

@@ -27,6 +27,8 @@ QUIET = 1.0  # seconds without a new command, after which whole batches are take
 LOOK = 0.5  # seconds between two looks for what others have made due
 LINES_INTERVAL = 2.0  # seconds between two looks for lines that nobody has continued
 
+Batch = Sequence[Received]
+
 
 class Behind(Exception):
     """Waiting commands of the same aggregates have to be applied before this batch."""
@@ -55,11 +57,8 @@ class Lines:
         self._held: set[UUID | None] = set()
         self._firsts: dict[UUID | None, RetryRow] = {}  # of the commands that are not in the batch
 
-    def read(self, unit: UnitOfWork, lines: Set[UUID], batch: Sequence[Received]) -> set[UUID]:
-        """Read the first command of each of these lines that is not in the batch.
-
-        Return the lines of new commands whose first one could be applied now.
-        """
+    def read(self, unit: UnitOfWork, lines: Set[UUID], batch: Batch) -> set[UUID]:
+        """Read the first row of each line outside the batch; return lines that could go on."""
         in_batch = {received.row.id for received in batch if received.row}
         self._firsts = {first.line: first for first in unit.retries.firsts(lines, in_batch)}
         new, now = {self.of(received) for received in batch if not received.row}, unit.now()
@@ -130,10 +129,7 @@ def attempt_of(received: Received, known: InboxEntry | None) -> Attempt:
 
 
 def not_begun(received: Received, known: InboxEntry | None) -> Attempt:
-    """Return the same attempt for later, without counting it towards `MAX_ATTEMPTS`.
-
-    If the command waited before, the attempt gets a new number, so that its old row is deleted.
-    """
+    """Return the attempt for later, uncounted. It gets a new number, so that an old row goes."""
     if known is None:
         return Attempt(1, 1, [])
     number, first, history = attempt_of(received, known)
@@ -217,7 +213,7 @@ class Due:
         others = [self._reader.read_row(*each) for each in due if each[0].aggregate not in lines]
         return sorted((self.turn_of(lines) if lines else []) + others, key=in_order)
 
-    def before(self, batch: Sequence[Received]) -> list[Received]:
+    def before(self, batch: Batch) -> list[Received]:
         """Read commands whose date came before these were delivered, if not all were taken."""
         if monotonic() < self._look_at:  # none was due at the last look, or is by now
             return []

@@ -47,8 +47,6 @@ RULES = {rule.id: rule for rule in _rules()}
 
 
 class Finding(NamedTuple):
-    """A rule that a change falls under, and where."""
-
     rule: Rule
     where: str
     detail: str = ""
@@ -62,7 +60,6 @@ class Finding(NamedTuple):
 
 
 def findings(old: Json, new: Json) -> Iterator[Finding]:
-    """Yield what was changed since the older document, by the rules."""
     parts = (old["components"].get("schemas", {}), new["components"].get("schemas", {}))
     for side in ("command", "event"):
         before, now = _messages(old, side), _messages(new, side)

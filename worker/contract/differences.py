@@ -19,7 +19,6 @@ Difference = tuple[str, str, str]
 def differences(
     old: Json, new: Json, parts: Parts, field: str = "", seen: frozenset[Any] = frozenset()
 ) -> Iterator[Difference]:
-    """Yield what differs between two schemas, also inside of them."""
     pair = reference(old), reference(new)
     if all(pair):
         if pair in seen:  # a part that contains itself

@@ -40,7 +40,6 @@ def is_free(port: int) -> bool:
 
 
 def free_port(wishes: Iterable[int] = ()) -> int:
-    """Return a port that nobody listens on now, if possible a wish."""
     for port in (*wishes, *random.sample(LISTENING_PORTS, 100)):
         if is_free(port):
             return port

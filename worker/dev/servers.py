@@ -87,7 +87,6 @@ class PrivateRabbitMQ:
         return f"node-{self._distribution_port}@localhost"
 
     def start_epmd(self) -> ServerProcess:
-        """Start what the broker needs first; return when it listens."""
         self._folder.mkdir(parents=True, exist_ok=True)
         log = self._folder / "epmd.log"
         words = [epmd(), "-port", str(self._epmd_port), "-address", LOOPBACK]

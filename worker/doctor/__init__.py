@@ -1,6 +1,5 @@
 """`worker doctor`: looks at all that a component needs, and says what is wrong and the way out."""
 
-from collections.abc import Iterator
 from time import sleep
 
 from persistence.engine.database import Database
@@ -12,7 +11,7 @@ from schemas.message import CatalogueError
 from worker.amqp.declarations import declarations
 from worker.composition import compose
 from worker.doctor import database, topology, work
-from worker.doctor.report import BROKER, DATABASE, PROCESSES, SETTINGS, Finding, Report
+from worker.doctor.report import BROKER, DATABASE, PROCESSES, SETTINGS, Finding, Findings, Report
 from worker.runtime.exceptions import BrokerUnavailable, SettingsError
 from worker.settings import Settings
 
@@ -31,7 +30,7 @@ def examine(settings: Settings) -> Report:
     return report
 
 
-def _broker(settings: Settings, report: Report) -> Iterator[Finding]:
+def _broker(settings: Settings, report: Report) -> Findings:
     try:
         broker = settings.open_broker("doctor")
     except BrokerUnavailable as error:
@@ -56,7 +55,7 @@ def _broker(settings: Settings, report: Report) -> Iterator[Finding]:
             yield from topology.examine_policies(management, settings)
 
 
-def _database(settings: Settings, reader: Database, report: Report) -> Iterator[Finding]:
+def _database(settings: Settings, reader: Database, report: Report) -> Findings:
     try:
         yield from database.introduce(reader)
         yield database.schema(reader)
@@ -80,15 +79,14 @@ def unreadable(error: SettingsError) -> Finding:
     return SETTINGS.wrong(f"{str(error).rstrip('.')}.", "Correct this variable.")
 
 
-def examine_settings(settings: Settings) -> Iterator[Finding]:
+def examine_settings(settings: Settings) -> Findings:
     try:
         component = compose(settings)
     except SettingsError as error:
         yield unreadable(error)
     except (CatalogueError, MappingError) as error:
-        yield SETTINGS.wrong(
-            f"The aggregates do not fit together: {error}.", "See docs/mistakes.md."
-        )
+        sentence = f"The aggregates do not fit together: {error}."
+        yield SETTINGS.wrong(sentence, "See docs/mistakes.md.")
     else:
         names = ", ".join(aggregate.name for aggregate in component.aggregates)
         yield SETTINGS.ok(f"They can be read; {settings.component_name} has {names}.")

@@ -1,6 +1,5 @@
 """The database: whether we can work with it, and whether it keeps what it is given."""
 
-from collections.abc import Iterator
 from datetime import UTC, datetime
 from sqlite3 import sqlite_version
 
@@ -11,7 +10,7 @@ from persistence.operations import server
 from persistence.schema.history import check_tables, is_no_file, revisions
 from persistence.schema.migrating import check_schema
 from persistence.unit_of_work import require_write
-from worker.doctor.report import DATABASE, Finding, Queue
+from worker.doctor.report import DATABASE, Finding, Findings, Queue
 from worker.runtime.showing import length
 
 APART = 5.0  # seconds that two clocks may differ
@@ -35,7 +34,7 @@ def refused(database: Database, error: errors.PersistenceError, queue: Queue | N
     return DATABASE.wrong(f"The database is {state}{waiting}. {why}.", way_out)
 
 
-def introduce(database: Database) -> Iterator[Finding]:
+def introduce(database: Database) -> Findings:
     """Say what it is. Raises a `PersistenceError` where it cannot be worked with."""
     if database.is_postgresql:
         settings = server.settings(database)
@@ -57,7 +56,7 @@ def _require_file(database: Database) -> None:
         raise errors.DatabaseBehind(f"There is no file {path}.", f"Run `{program()} migrate`.")
 
 
-def _server(database: Database, settings: dict[str, str]) -> Iterator[Finding]:
+def _server(database: Database, settings: dict[str, str]) -> Findings:
     for setting in ("fsync", "full_page_writes"):
         if settings[setting] == "off":
             harm = f"{setting} is off: a crash of the machine may destroy the database."
@@ -99,8 +98,7 @@ def writing(database: Database) -> Finding:
     return DATABASE.ok("It takes writes.")
 
 
-def examine_reading(database: Database) -> Iterator[Finding]:
-    """Look at the other database that the query side reads."""
+def examine_reading(database: Database) -> Findings:
     try:
         _require_file(database)
         check_schema(database)
@@ -112,7 +110,7 @@ def examine_reading(database: Database) -> Iterator[Finding]:
         yield DATABASE.ok(f"The query side can read {place(database)}.")
 
 
-def examine_upkeep(database: Database) -> Iterator[Finding]:
+def examine_upkeep(database: Database) -> Findings:
     """Look at what gets worse with time; PostgreSQL only."""
     yield from [
         (DATABASE.wrong if share > FULL else DATABASE.warning)(

@@ -1,6 +1,6 @@
 """What is found, each in a sentence with the way out, and all of it together."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from typing import Any, NamedTuple
 
 from persistence.engine.errors import PersistenceError
@@ -40,6 +40,9 @@ class Finding(NamedTuple):
         return texts if bodies or not outline else texts | {"sentence": outline}
 
 
+Findings = Iterator[Finding]
+
+
 class Subject(str):
     """What is looked at; it makes the findings about itself."""
 
@@ -61,10 +64,7 @@ SUBJECTS = SETTINGS, BROKER, TOPOLOGY, DATABASE, PROCESSES, WORK = tuple(map(Sub
 
 
 class Queue(NamedTuple):
-    """The command queue: messages that are `ready`, and those that consumers hold.
-
-    `held` is known from the management API alone, which is up to ten seconds behind.
-    """
+    """The command queue. Only the management API knows what is `held`, up to ten seconds late."""
 
     ready: int
     consumers: int

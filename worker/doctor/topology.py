@@ -10,7 +10,7 @@ from worker.amqp.declarations import DELIVERY_LIMIT, NO_DELIVERY_LIMIT, Declarat
 from worker.amqp.topology import ACCESS_REFUSED, NOT_FOUND, Comparison, Management, Seen
 from worker.amqp.url import Node, first_node, nodes
 from worker.consumer.consumer import GIVE_BACK_AFTER
-from worker.doctor.report import BROKER, TOPOLOGY, Finding, Queue
+from worker.doctor.report import BROKER, TOPOLOGY, Finding, Findings, Queue
 from worker.runtime.exceptions import BrokerUnavailable, NotAnswered
 from worker.settings import Settings
 
@@ -71,7 +71,7 @@ def _page(management: Management, *place: str) -> Any:
 
 def examine(
     broker: Broker, seen: Seen, management: Management | None, settings: Settings
-) -> Iterator[Finding]:
+) -> Findings:
     """Look at one queue or exchange; of several ways the one for which our rights are enough."""
     declaration = seen.declaration
     comparison = _compared(broker, declaration, management)
@@ -129,7 +129,7 @@ def reachable(settings: Settings) -> tuple[Management | None, Finding]:
     return management, BROKER.ok(f"The {api} answers.")
 
 
-def examine_policies(management: Management, settings: Settings) -> Iterator[Finding]:
+def examine_policies(management: Management, settings: Settings) -> Findings:
     for queue in (settings.command_queue, declarations.dead_letter_queue(settings)):
         if page := _page(management, "queue", queue):  # what is missing was told already
             yield from _policies(page, is_dead_letter_queue=queue != settings.command_queue)
@@ -143,7 +143,7 @@ def examine_policies(management: Management, settings: Settings) -> Iterator[Fin
         yield TOPOLOGY.warning(nobody, "Let subscribers bind their queues, if there are any.")
 
 
-def _policies(page: dict[str, Any], *, is_dead_letter_queue: bool) -> Iterator[Finding]:
+def _policies(page: dict[str, Any], *, is_dead_letter_queue: bool) -> Findings:
     definition = page.get("effective_policy_definition") or {}
     names = " and ".join(repr(page[key]) for key in ("policy", "operator_policy") if page.get(key))
     is_harmed = False
@@ -168,7 +168,7 @@ def _policies(page: dict[str, Any], *, is_dead_letter_queue: bool) -> Iterator[F
         yield TOPOLOGY.ok(f"No policy takes anything from the queue {page['name']!r}.")
 
 
-def _priorities(page: dict[str, Any]) -> Iterator[Finding]:
+def _priorities(page: dict[str, Any]) -> Findings:
     """Say which commands overtake others, or are overtaken; before 4.0 nobody is."""
     if "messages_by_priority" in page:  # from 4.3 on
         counts = {name: n for name, n in page["messages_by_priority"].items() if name != "4"}
@@ -186,7 +186,6 @@ def _priorities(page: dict[str, Any]) -> Iterator[Finding]:
 
 
 def addresses(settings: Settings) -> str:
-    """Return where the nodes are, without who we are there."""
     return ", ".join(Node(url).place for url in nodes(settings.amqp_url))
 
 
@@ -200,7 +199,7 @@ def refused(settings: Settings, error: BrokerUnavailable) -> Finding:
     return BROKER.wrong(sentence, way_out)
 
 
-def examine_broker(broker: Broker, settings: Settings) -> Iterator[Finding]:
+def examine_broker(broker: Broker, settings: Settings) -> Findings:
     where = f"RabbitMQ {broker.version} at {addresses(settings)}"
     user = first_node(settings.amqp_url).user
     if _numbers(broker.version) < (3, 10):  # the first that dead-letters at least once
@@ -217,7 +216,7 @@ def examine_broker(broker: Broker, settings: Settings) -> Iterator[Finding]:
         yield BROKER.ok(f"{user!r} has the rights that we need: {rights}.")
 
 
-def examine_flags(management: Management, version: str) -> Iterator[Finding]:
+def examine_flags(management: Management, version: str) -> Findings:
     """Look for what RabbitMQ 3.10 and 3.11 need to dead-letter at least once."""
     if _numbers(version) >= (3, 12):
         return  # it does not start without the flags of earlier releases
@@ -238,7 +237,6 @@ def examine_flags(management: Management, version: str) -> Iterator[Finding]:
 
 
 def _missing_rights(broker: Broker, settings: Settings) -> Iterator[tuple[str, str]]:
-    """Give each right that our user lacks, and on what."""
     for declaration in declarations.declarations(settings):
         if settings.declare and not topology.may_configure(broker, declaration):
             yield "configure", str(declaration)
@@ -251,7 +249,6 @@ def _missing_rights(broker: Broker, settings: Settings) -> Iterator[tuple[str, s
 
 
 def grant(settings: Settings) -> str:
-    """Return the command that gives our user just what we need in this virtual host."""
     names = (settings.command_queue, settings.event_exchange)
     queue, exchange = (name.replace(".", r"\.") for name in names)
     queues = rf"{queue}(\.dead)?"

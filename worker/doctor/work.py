@@ -1,7 +1,7 @@
 """The work: who does it, whether it flows, what waits, and what was given up."""
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from http.client import HTTPConnection, HTTPException
 from textwrap import shorten
 from typing import Any
@@ -13,7 +13,7 @@ from persistence.operations.processes import CONSUMER, GONE, LATE, RELAY, Proces
 from persistence.operations.server import Work
 from worker.amqp.declarations import dead_letter_queue
 from worker.amqp.topology import Seen
-from worker.doctor.report import PROCESSES, TOPOLOGY, WORK, Finding, Queue
+from worker.doctor.report import PROCESSES, TOPOLOGY, WORK, Finding, Findings, Queue
 from worker.runtime.showing import counted, length
 from worker.runtime.watchdog import patience
 from worker.settings import Settings
@@ -34,7 +34,7 @@ def strangers(queue: Queue | None, known: Sequence[Process], settings: Settings)
     return [PROCESSES.wrong(sentence, f"{way_out} Stop workers of earlier releases.")]
 
 
-def standstill(work: Work, queue: Queue | None, settings: Settings) -> Iterator[Finding]:
+def standstill(work: Work, queue: Queue | None, settings: Settings) -> Findings:
     """Tell of a consumer that the broker gives commands to, and that does not apply them."""
     active = [one for one in work.processes if one.role == CONSUMER and one.is_active]
     working = sum(one.trouble is None for one in active)
@@ -97,9 +97,7 @@ def relay(work: Work) -> Finding:
     return PROCESSES.wrong(f"No relay works{waiting}.", way_out)
 
 
-def examine_processes(
-    known: Sequence[Process], queued: int | None, settings: Settings
-) -> Iterator[Finding]:
+def examine_processes(known: Sequence[Process], queued: int | None, settings: Settings) -> Findings:
     consumers = [one for one in known if one.role == CONSUMER]
     if living := [one for one in consumers if one.state != GONE]:
         yield PROCESSES.ok(f"{counted(len(living), 'consumer')}: {at_work(living)}.")
@@ -135,7 +133,7 @@ def at_work(consumers: Sequence[Process]) -> str:
     return f"{active} active, {standby} stand{'s' * (standby == 1)} by"
 
 
-def examine_readiness(settings: Settings) -> Iterator[Finding]:
+def examine_readiness(settings: Settings) -> Findings:
     """Ask one port after the other until nobody is there; a process elsewhere is not asked."""
     if settings.http_port is None:
         return
@@ -166,7 +164,7 @@ def _why_not_ready(host: str, port: int) -> list[str] | None:
     return [] if answer.status == 200 else reasons.strip().splitlines()
 
 
-def queues(seen: Seen, settings: Settings) -> Iterator[Finding]:
+def queues(seen: Seen, settings: Settings) -> Findings:
     """Say whether it is missing, what waits in it, and who takes the commands."""
     name, waiting = seen.declaration.name, f"{seen.messages:,}"
     if seen.exists is False:
@@ -190,9 +188,7 @@ def queues(seen: Seen, settings: Settings) -> Iterator[Finding]:
         yield WORK.warning(sentence, "A consumer makes dead letters of them: see that one works.")
 
 
-def examine(
-    work: Work, queue: Queue | None, groups: Groups, settings: Settings
-) -> Iterator[Finding]:
+def examine(work: Work, queue: Queue | None, groups: Groups, settings: Settings) -> Findings:
     """Look at the processes, the messages that wait, and the dead letters."""
     yield from standstill(work, queue, settings)
     yield relay(work)
@@ -243,7 +239,7 @@ def _dead_letters(work: Work) -> Finding:
     return WORK.warning(sentence, way_out, page="/groups")
 
 
-def examine_holds(groups: Groups, work: Work) -> Iterator[Finding]:
+def examine_holds(groups: Groups, work: Work) -> Findings:
     """Name the causes that have more letters than when they were put on hold."""
     yield from (_cause(group, work) for group in groups.held() if group.has_grown)
 

@@ -136,17 +136,13 @@ class Actions:
         return (f"{to_line(letter)}\n" for letter in self.letters.walk(selection))
 
     def bring_back(self, letters: Iterable[DeadLetterView], source: str) -> tuple[int, int]:
-        """Store letters that were exported; return how many were stored, and how many came."""
         self.record("dead import", file=source)
         return import_letters(*self.scope, letters)
 
     # Snapshots
 
     def snapshot(self, queue: str, names: Sequence[str]) -> int:
-        """Have the relay send the state of all aggregates, or of the kinds that are named, there.
-
-        Return the operation's number. Raises `Undecodable` if a kind is in no snapshot.
-        """
+        """Have the relay send all or the named kinds there; return the number of the operation."""
         kinds, command_id = self.component.kinds_in_snapshots(names), uuid4()
         self.record("snapshot", queue=queue, aggregates=kinds)
         request = Request(queue, str(command_id), {CAUSATION_HEADER: str(command_id)})

@@ -100,7 +100,6 @@ def _content(known: KnownCommand) -> dict[str, Any]:
 
 
 def why_unknown(settings: Settings) -> str:
-    """Return what it means that no command has an id, and how far it was looked for."""
     return (
         f"No command with this id waits, or has ended in the last {settings.inbox_retention_days}"
         " days. It may still be in the queue or with a consumer, or it never arrived. Who may see"

@@ -51,7 +51,6 @@ class Hit(NamedTuple):
 
 
 def find_letter(views: DeadLetterViews, letter_id: int) -> DeadLetterView:
-    """Return the letter; raise `Missing` where there is none."""
     if letter := views.find(letter_id):
         return letter
     raise Missing(f"There is no dead letter {letter_id}.")
@@ -112,7 +111,6 @@ def hit_by(component: Component, letters: Iterable[DeadLetterView]) -> Hit:
 
 
 def preview(component: Component, views: DeadLetterViews, ids: Sequence[int]) -> Preview:
-    """Read letters as a replay would, and change nothing."""
     left = dict.fromkeys(ids, "There is no such dead letter.")
     for letter in views.these(ids):
         try:
@@ -126,10 +124,7 @@ def preview(component: Component, views: DeadLetterViews, ids: Sequence[int]) ->
 def corrected(
     component: Component, letter: DeadLetterView, body: bytes
 ) -> tuple[DeadLetterView, Received]:
-    """Return the letter with this body under a new command id, and what it holds.
-
-    Raises `NotReplayable` where the body does not fit the schema.
-    """
+    """Return the letter with this body and a new id, and its command. Raises `NotReplayable`."""
     if SENT_AS in letter.properties:
         raise NotReplayable("It was an event or a reply; only a command can be corrected.")
     try:

@@ -62,10 +62,7 @@ class Replaying:
         return self._id
 
     def finish(self) -> replays.Operation:
-        """Replay until the end, until the same failure comes again or a stop is asked for.
-
-        A stop is Ctrl-C, or `Stopped` raised by who watches; what was sent stays sent.
-        """
+        """Replay to the end, to the same failure, Ctrl-C or `Stopped`. What was sent stays sent."""
         try:
             state, reason = replays.DONE, None
             if cause := self._send_batches():
@@ -186,10 +183,7 @@ class Sending:
     left: dict[int, str] = field(default_factory=dict)
 
     def send(self, letter_ids: Sequence[int]) -> list[replays.Replayed]:
-        """Send letters together; each by itself where somebody was faster with one of them.
-
-        Return the commands; an event or a reply is none.
-        """
+        """Send letters together, or singly after a collision; return those that are commands."""
         try:
             return self._transaction(letter_ids)
         except Collision:

@@ -37,10 +37,7 @@ Event = Message | OutgoingMessage  # as the broker or a table has it
 
 
 class Draft(NamedTuple):
-    """A command that is ready to be sent; `content` is what its body says.
-
-    `line`: where it stands in an input that has many.
-    """
+    """A command to be sent. `content`: what its body says. `line`: its place in the input."""
 
     type: str
     version: int
@@ -149,10 +146,7 @@ class Sender:
         return self._publisher.publish("", self._queue, body, properties)
 
     def _publish_first(self, command: Draft) -> Sending:
-        """Wait for the broker's word, which may know us by another name than the URL's user.
-
-        A token (OAuth 2) or a certificate has a name of its own. Then we send without any.
-        """
+        """Send without a user if the broker knows us by another name: a token may have one."""
         sending = self._publish(command)
         try:
             self._publisher.wait(lambda: not self._publisher.pending)
@@ -165,12 +159,10 @@ class Sender:
         return sending
 
     def finish(self) -> None:
-        """Wait until the broker has said something of each."""
         self._publisher.wait(lambda: not self._publisher.pending)
         self._settle()
 
     def step(self, seconds: float) -> None:
-        """Serve the connection so long, or until something happened."""
         self._broker.step(seconds)
         if self._publisher.error:
             raise self._publisher.error

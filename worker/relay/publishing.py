@@ -340,7 +340,6 @@ def give_up_message(component: Component, row: OutboxRow, kind: str, reason: str
 
 
 def put_back(unit: UnitOfWork, type: str, body: bytes, properties: dict[str, Any]) -> None:
-    """Add an event or a reply that became a dead letter to the outbox again."""
     message = outbox.OutgoingMessage.restored({**properties, "type": type, "body": body.decode()})
     aggregate_id = uuid_or_none(properties["aggregate_id"])
     unit.outbox.add(message, reply_to=properties["reply_to"], aggregate_id=aggregate_id)

@@ -89,7 +89,6 @@ class Relay:
         return pause
 
     def _stand_by(self, session: RelaySession) -> None:
-        """Wait until no other relay works."""
         lowest, since, watch_at = None, 0.0, 0.0
         while not session.acquire():
             self._patience_with_database.back()
@@ -169,7 +168,6 @@ class Relay:
 
 
 def kept(settings: Settings) -> dict[Ending, float]:
-    """Return which other tables are purged, and after how many days."""
     days = {
         OLD_LETTERS: settings.dead_letter_retention_days,
         **dict.fromkeys((OLD_ENTRIES, OLD_OPERATIONS, OLD_SENDERS), settings.audit_retention_days),
@@ -195,10 +193,7 @@ class Purging:
     _logged_at: float | None = None
 
     def purge(self, session: RelaySession) -> float:
-        """Delete some rows of each table, or log why not; return the seconds until the next call.
-
-        `session`: the relay's own, which is used for the inbox.
-        """
+        """Delete some old rows, those of the inbox by `session`; return the seconds to wait."""
         doubt = session.why_not_purge(self._days)
         if doubt is None:
             self._logged_at = None

@@ -91,7 +91,6 @@ class Health:
 
     @property
     def has_broker(self) -> bool:
-        """Return whether the broker has us, and we go on."""
         return self.serving and not self._stands_by and not self.why_not_live()
 
     def states(self) -> dict[str, float]:

@@ -111,7 +111,6 @@ class Outage:
         return monotonic() - self._since if self._reasons else 0.0
 
     def lost(self, error: Exception) -> None:
-        """Note that it is away, and say why, unless this reason is known."""
         still = "still " if self._reasons else ""
         if not still:
             self._since = monotonic()
@@ -130,7 +129,6 @@ class Summary(Counter[str]):
     _since = _busy = 0.0
 
     def add(self, counts: Mapping[str, int], seconds: float) -> None:
-        """Count what took so many seconds of work."""
         if not self:
             self._since = monotonic() - seconds
         self.update({kind: count for kind, count in counts.items() if count})
@@ -218,7 +216,6 @@ def leave(code: int) -> NoReturn:
 
 
 def dropped() -> int:
-    """Return how many lines could not be written so far."""
     return sum(stream.dropped for stream in _lossy)
 
 

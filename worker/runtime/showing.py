@@ -84,7 +84,6 @@ def length(seconds: float) -> str:
 
 
 def make_harmless(event: MutableMapping[str, Any]) -> MutableMapping[str, Any]:
-    """Do so with all that a line of the log says."""
     for name, value in event.items():
         has_lines = name in ("exception", "stacks", "traceback")
         event[name] = _shown(value, harmless_lines if has_lines else harmless)

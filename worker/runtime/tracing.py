@@ -49,7 +49,6 @@ class Tracing:
         self._tracer = (provider or NoOpTracerProvider()).get_tracer("ddd-component", None, SCHEMA)
 
     def finish(self) -> None:
-        """Send what is left, and wait a moment for that."""
         if self._provider:
             last = Thread(target=self._provider.force_flush, name="last spans", daemon=True)
             last.start()

@@ -56,7 +56,6 @@ class Entries:
         return cls(read(file), str(file))
 
     def with_entry(self, entry: str, imports: str) -> str:
-        """Return the file with an entry more, the last one."""
         statement = f"{self._statement.removesuffix(')')}{entry},)"
         if self.packages:
             before, last, behind = self._statement.rpartition([*self.packages.values()][-1])

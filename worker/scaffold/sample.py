@@ -77,13 +77,11 @@ def require_own(name: Name) -> None:
         builtin = getattr(builtins, form, None)
         is_builtin = builtin is not None and type(builtin).__module__ != "_sitebuiltins"
         if is_builtin or keyword.iskeyword(form) or keyword.issoftkeyword(form):
-            raise Unusable(
-                f"{form} is a word of Python's own: take another name, such as my-{form}."
-            )
+            way_out = f"take another name, such as my-{form}"
+            raise Unusable(f"{form} is a word of Python's own: {way_out}.")
 
 
 def renamed(text: str, name: Name) -> str:
-    """Return a text of the sample, which names it as a program does, with another name."""
     forms = {"Entity": name.class_name, "entity": name.package, "entities": name.table}
     return _ENTITY.sub(lambda match: forms[match[0]], text)
 
@@ -114,7 +112,6 @@ def text_of(text: str, name: Name) -> str:
 
 
 def paths(name: Name) -> list[str]:
-    """Return all that may belong to an aggregate: files and folders."""
     belonging = [path_of(path, name) for path in FILES + MORE]
     if name.package == SAMPLE:
         tests = sorted((project.root() / "tests").rglob("test_*.py"))
@@ -141,23 +138,17 @@ def sources() -> dict[str, str]:
 
 
 def drafts(name: Name) -> dict[str, str]:
-    """Return the files of a new aggregate, not formatted yet."""
     return {path_of(path, name): text_of(text, name) for path, text in sources().items()}
 
 
 def made(name: Name) -> dict[str, str]:
-    """Return all that a new aggregate writes, not formatted yet.
-
-    Refuse a name that something else has, or that would mean two things.
-    """
+    """Return all that a new aggregate writes, unformatted; refuse a taken or ambiguous name."""
     entries = Entries.of_project()
     if name.package in entries.packages:
         raise Unusable(f"There is an aggregate {name.package} already; nothing was changed.")
     for obstacle in obstacles(name):
-        other = f"my-{name.package.replace('_', '-')}"
-        refuse(
-            f"{name.package} cannot be taken, as {obstacle}: take another name, such as {other}."
-        )
+        way_out = f"take another name, such as my-{name.package.replace('_', '-')}"
+        refuse(f"{name.package} cannot be taken, as {obstacle}: {way_out}.")
     texts, migration = drafts(name), writing.NextMigration(name.package)
     mapping = Mapping(import_module("domain.entity").EntityDTO, table(name.table))
     texts[migration.path] = migration.creating([mapping.table])
@@ -181,7 +172,6 @@ def obstacles(name: Name) -> Iterator[str]:
 
 
 def _files_at(path: str) -> list[str]:
-    """Return the file, or those in the folder, but what Python has compiled."""
     root = project.root()
     return [
         str(file.relative_to(root))

@@ -97,8 +97,6 @@ class MemoryViews(Views[Any]):
 
 
 class _NoSQL:
-    """The unit of work in memory."""
-
     def __getattr__(self, name: str) -> NoReturn:
         pytest.skip("This needs SQL: it is tried on the databases.")
 
@@ -272,7 +270,6 @@ def aggregates() -> str:
 
 @pytest.fixture(params=["sqlite", "postgresql"])
 def wire(request: pytest.FixtureRequest, aggregates: str) -> Wire:
-    """Sends whole messages, on each kind of database in turn."""
     return Wire(request.getfixturevalue(request.param), aggregates)
 
 

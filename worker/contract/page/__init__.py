@@ -59,10 +59,7 @@ def general(schema: Json) -> Json:
 
 
 def rows(schema: Json, path: str = "") -> Iterator[tuple[str, Json, bool]]:
-    """Give the fields of an object with their names, and whether they are required.
-
-    Those of its parts come after them, such as `lines[].price`.
-    """
+    """Give each field with its path, such as `lines[].price`, and whether it is required."""
     for name, field in schema.get("properties", {}).items():
         yield f"{path}{name}", field, name in schema.get("required", ())
         inner, below = field, f"{path}{name}."
@@ -73,7 +70,6 @@ def rows(schema: Json, path: str = "") -> Iterator[tuple[str, Json, bool]]:
 
 
 def kind(schema: Json) -> str:
-    """Return what somebody would call such a value."""
     if part := reference(schema):
         return f"object ({part})"
     if "items" in schema:
@@ -118,7 +114,6 @@ def types_of(schema: Json) -> list[str]:
 
 
 def coloured(code: str) -> Markup:
-    """Return HTML in which the parts of the code have classes."""
     words = "import|from|for|in|as|const|await|new|of|if|true|false|null|True|False|None|curl"
     parts = re.compile(
         rf"""(?P<comment>^\s*(\#|//).*$)
