@@ -2,7 +2,6 @@
 
 import gc
 import os
-import signal
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
@@ -30,7 +29,7 @@ from worker.runtime.metrics import BACKLOG_DEADLINE, BacklogMetrics, Metrics
 from worker.runtime.presence import DEADLINE, Presence
 from worker.runtime.stop import StopFlag, leave_threads
 from worker.runtime.tracing import tracing_of
-from worker.runtime.watchdog import LEEWAY, Child, Watchdog, patience, supervise
+from worker.runtime.watchdog import LEEWAY, Child, Watchdog, kill_all, patience, supervise
 from worker.settings import Settings
 
 LAST_PORT = 65535
@@ -86,7 +85,7 @@ def run(consumers: int) -> None:
         environment = {"HTTP_PORT": str(ports[name])} if ports else {}
         children.append(Child(name, arguments, environment, patience(settings.heartbeat) + LEEWAY))
     stop = StopFlag(settings.drain_timeout)
-    stop.install(at_once=lambda: [child.send(signal.SIGKILL) for child in children])
+    stop.install(at_once=lambda: kill_all(children))
     sys.exit(supervise(children, stop, settings.drain_timeout))
 
 

@@ -172,7 +172,7 @@ class Batches:
             self._due.stop()
 
     def step(self) -> Endings:
-        """Try the next batch; empty if it has to be tried again. Raises if all have to wait."""
+        """Try the next batch; empty to try again. Raises a `PersistenceError` if all must wait."""
         if self._away and not self._is_writable:
             require_write(self._component.database)
             # If the batch still fails, a command is at fault: its trigger may use another server.

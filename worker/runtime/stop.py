@@ -48,7 +48,7 @@ class StopFlag:
         self._let_go = 0.0
         self._interrupted = False
 
-    def install(self, at_once: Callable[[], object] = lambda: None) -> None:
+    def install(self, at_once: Callable[[], None] = lambda: None) -> None:
         """Begin to listen to signals; the second Ctrl-C calls `at_once` and ends the process."""
         self._at_once = at_once
         # Who stops a group of processes may tell each of them twice: that is no second wish.

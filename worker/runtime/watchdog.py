@@ -216,3 +216,8 @@ def supervise(children: Sequence[Child], stop: StopFlag, drain_timeout: float) -
     codes = [child.wait(max(0.0, by - monotonic())) for child in children]
     # A child that was only just starting knows no better than to die of the signal.
     return max((abs(code) for code in codes if code not in (None, -signal.SIGTERM)), default=0)
+
+
+def kill_all(children: Sequence[Child]) -> None:
+    for child in children:
+        child.send(signal.SIGKILL)

@@ -691,6 +691,26 @@ def test_a_due_command_of_a_locked_table_is_not_read_without_a_pause(world, monk
     assert world.batches.idle > 0
 
 
+def test_a_date_comes_first_also_between_two_shares(world, monkeypatch):
+    thing = uuid4()
+    monkeypatch.setattr(due_module, "monotonic", lambda: 0.0)
+    world.deliver(create(thing))
+    world.deliver(update(thing, "dated"), headers=IN_AN_HOUR)
+    world.settle(1, objecting(REFUSED, 3))
+    with world.component.database.engine.begin() as connection:
+        attempt = retries.update().where(retries.c.reason == "attempt")
+        connection.execute(attempt.values(due_at=world.component.database.now()))
+    world.takes_waiting = True
+    world.due.news()
+    world.go_on(fine, steps=1)
+    again(world)
+    assert world.due.seconds > 0
+    world.deliver(update(thing, "new"))
+    world.go_on(fine)
+    assert reasons(world) == []
+    assert "new" in [row["value"] for row in rows(world.component.database, things)]
+
+
 def test_a_start_that_an_outage_has_left_is_taken_for_no_death(world, monkeypatch):
     def until_the_start(database: Database, ids: set[int], more: int = 1, **due: Any) -> None:
         if more < 0:
