@@ -12,7 +12,6 @@ from uuid import UUID
 
 import orjson
 import sqlalchemy as sa
-from psycopg.types.json import Json
 from sqlalchemy.sql import operators
 
 from domain.attributes import kind_of
@@ -68,7 +67,7 @@ class OwnJSON(sa.TypeDecorator[Any]):
     def bind_processor(self, dialect: sa.Dialect) -> Any:
         if dialect.name != "postgresql":
             return super().bind_processor(dialect)
-        return lambda value: None if value is None else Json(value, orjson.dumps)
+        return lambda value: None if value is None else orjson.dumps(value).decode()
 
 
 class Form(NamedTuple):

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime, timedelta
-from operator import attrgetter
+from operator import itemgetter
 from typing import Any, NamedTuple
 from uuid import UUID
 
@@ -41,7 +41,8 @@ OLDEST = {
 }
 LOWEST = own(outbox, sa.func.min(outbox.c.id))
 _removal = outbox.delete().where(OneOf(outbox.c.id))
-_message_fields = attrgetter(*OutgoingMessage._fields)
+# By position, because a row finds a column by its name only slowly.
+_fields = itemgetter(*map(outbox.c.keys().index, OutboxRow._fields[:3] + OutgoingMessage._fields))
 WRITING = sa.text(
     "SELECT virtualtransaction FROM pg_locks WHERE relation = CAST('outbox' AS regclass)"
     " AND database = (SELECT oid FROM pg_database WHERE datname = current_database())"
@@ -157,8 +158,7 @@ class RelaySession(LockSession):
         """Return the oldest rows of a kind: at most `limit`, and not much above `PAGE_BYTES`."""
         rows = self._marks[kind].rows(lambda mark: self._rows(OLDEST[kind], limit=limit, mark=mark))
         return [
-            OutboxRow(r.id, r.reply_to, r.aggregate_id, OutgoingMessage._make(_message_fields(r)))
-            for r in rows
+            OutboxRow(r[0], r[1], r[2], OutgoingMessage._make(r[3:])) for r in map(_fields, rows)
         ]
 
     def _rows(self, query: sa.Executable, **values: object) -> Sequence[Any]:
