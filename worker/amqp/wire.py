@@ -208,7 +208,7 @@ def tolerate_bad_headers() -> None:
     """Have pika put `UNREADABLE` in the place of what it cannot decode, and set `wire_bytes`."""
     setattr(data, _TABLE, _tolerant_decode_table)
     setattr(data, _VALUE, _tolerant_decode_value)
-    BasicProperties.decode = _tolerant_decode  # type: ignore[method-assign]
+    BasicProperties.decode = _tolerant_decode  # type: ignore[method-assign]  # pika has no hook
 
 
 def _tolerant_decode(self: BasicProperties, encoded: bytes, offset: int = 0) -> BasicProperties:
@@ -216,7 +216,7 @@ def _tolerant_decode(self: BasicProperties, encoded: bytes, offset: int = 0) -> 
         _decode_properties(self, encoded, offset)
     except Exception:  # flags or lengths that do not fit what follows
         vars(self).update(vars(BasicProperties(headers={UNREADABLE: True})))
-    self.wire_bytes = len(encoded)  # type: ignore[attr-defined]
+    self.wire_bytes = len(encoded)  # type: ignore[attr-defined]  # pika does not know it
     return self
 
 
