@@ -18,6 +18,7 @@ from persistence.schema.migrating import migrate
 from tests.sample.things import make_table
 from tests.support.compiled import share_compiled
 from tests.support.postgresql import Migrated, PostgreSQLServer
+from worker.dev import processes
 from worker.dev.processes import ServerProcess
 
 pytest_plugins = ["worker.testing.fixtures"]  # in the clone, some are replaced here
@@ -36,6 +37,13 @@ settings.load_profile("fast")
 _SERVERS = ("amqp_url", "postgresql_url", "servers", "node", "hospital")
 # Servers that take ten seconds to start, in each process that runs one of their tests.
 _COSTLY = ("hospital", "servers")
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    """Give each test process its own ports: one that is free now is bound only seconds later."""
+    if worker := getattr(config, "workerinput", None):
+        number, count = int(worker["workerid"].removeprefix("gw")), worker["workercount"]
+        processes.LISTENING_PORTS = processes.LISTENING_PORTS[number % count :: count]
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
