@@ -104,9 +104,9 @@ def handles(command: type[Command]) -> Callable[[E], E]:
 class CommandHandler(Generic[A]):
     """The facade for changes: every command goes through `handle`, dispatched by its class.
 
-    Of the events that aggregates return it makes those that the component publishes: the class in
-    `events` that extends the class of the aggregate's event. It follows from that class unless it
-    is written. Listeners hear of an event once it is saved, in the transaction that saved it.
+    An aggregate returns its own events, such as `Entity.Updated`. The component publishes a
+    subclass with the ids and the time added, which is generated unless `events` lists one.
+    Listeners hear of an event once it is saved, in the transaction that saved it.
     """
 
     events: ClassVar[tuple[type[Event], ...]] = ()

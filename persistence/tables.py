@@ -1,4 +1,4 @@
-"""The component's own tables; the modules of this folder say how their rows come and go."""
+"""The component's own tables; the modules of messages/ say how their rows come and go."""
 
 from typing import Any
 
@@ -95,7 +95,8 @@ retries = _numbered(
 
 # A new column needs a migration (see CONTRIBUTING.md), and is named in `DeadLetter`,
 # `DeadLetterView` and `DeadLetters.add`. `outcomes.letter` and `give_up_message` fill it, and
-# `from_line` imports it. Without the role bodies, the console shows it only if it is in `OPEN`.
+# `from_line` imports it. The console shows it in letter.html; without the role bodies, only if it
+# is in `OPEN`. If it can name a person, it is `PERSONAL`.
 dead_letters = _numbered(
     "dead_letters",
     sa.Column("kind", sa.Text, nullable=False),

@@ -97,7 +97,7 @@ class MigrationMissing(Unsuitable):
 # longest one that fits counts; where none does, it is `Refused`. `REMEDIES` in
 # worker/consumer/batches.py says what a consumer does about each class.
 _CODES: dict[type[PersistenceError], str] = {
-    StorageUnavailable: "08 25 28 3D 53 57 58 SQLITE",  # 28: no rights
+    StorageUnavailable: "08 25 28 3D 53 57 58 SQLITE",  # an outage; 28: no rights
     # Idle in a transaction for too long; the timeout of a transaction; that of a statement.
     TooSlow: "25P03 25P04 57014 SQLITE_INTERRUPT",
     # A sequence has no more numbers. The others may be a trigger of one command's own, too.

@@ -1,4 +1,4 @@
-"""Dead letters: their tables, the fingerprint of a cause, and how a transaction writes them."""
+"""Dead letters: the fingerprint of a cause, and how a transaction writes them."""
 
 import re
 from collections.abc import Callable, Iterable

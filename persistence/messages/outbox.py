@@ -14,8 +14,8 @@ EVENT, REPLY = "event", "reply"  # what the relay sends
 RETRY = "retry"  # in metrics: a waiting command
 # The status of a command in the inbox.
 Status = Literal["applied", "rejected", "failed", "retrying"]
-# Besides these: `duplicate`, a command that the inbox knew already; `dead`, a dead letter without a
-# command id; `ignored`, an event that arrived because a `reply_to` named the command queue.
+# Besides these: `duplicate`, a command that the inbox knew already; `dead`, a dead letter without
+# an inbox row of its own; `ignored`, an event that came because a `reply_to` named our queue.
 Ending = Literal[Status, "duplicate", "dead", "ignored"]
 
 APPLIED: Final = "applied"

@@ -18,8 +18,8 @@ from persistence.messages.outbox import RETRYING, StoredCommand
 from persistence.tables import inbox, retries
 
 # Why a command waits: for a lock, for another attempt, for its date, or behind others of its
-# aggregate. `Settlement` chooses the reason. What it means is in `RetryRow.is_ready`, `has_no_date`
-# (no backlog), `Waiting.move` (people may move it), and the console's macro `waits` (its words).
+# aggregate. `Settlement` chooses the reason. For a new one, look at each use of `LOCK` and `DATE`,
+# at the console's macro `waits`, and at docs/command-line.md and docs/architecture.md.
 REASONS = LOCK, ATTEMPT, DATE, TURN = "lock", "attempt", "date", "turn"
 NEVER = datetime(9000, 1, 1, tzinfo=UTC)  # when a command is due that waits for its turn
 

@@ -68,7 +68,7 @@ class Page(NamedTuple):
 
 
 IN_BODIES = ("text", "aggregate")
-# A new page also belongs in the menu of templates/parts.html, and in the table of docs/console.md.
+# A new page also belongs in the menu (parts.html), in docs/console.md and in test_console_page.py.
 PAGES = (
     Page("GET", "/login", (), guard.login),
     Page("POST", "/login", (), guard.login),

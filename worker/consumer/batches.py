@@ -155,7 +155,7 @@ class Batches:
 
     @property
     def idle(self) -> float:
-        until_due = self._due.seconds if self._due else inf
+        until_due = self._due.next_look if self._due else inf
         if self.all_wait:
             least = LOOK if self._left[0].row else 0.0  # one that is kept here stays due
             until_open = max(0.0, min(self._locks.closed.values()) - monotonic())
@@ -213,7 +213,7 @@ class Batches:
             return earlier
         self._locks.reopen()  # only here: in the midst of a batch, later commands would overtake
         size, are_closed = self._pace.size, bool(self._locks.closed)
-        is_due = self._due is not None and not self._due.seconds
+        is_due = self._due is not None and not self._due.next_look
         if (self._intake or is_due) and (are_closed or not self._left):
             batch = self._processor.take(size)
             is_mixed = any(item.maybe_poison or item.row for item in batch)

@@ -66,7 +66,8 @@ class Outcomes:
     ) -> OutgoingMessage:
         """Return it with its headers; worker/relay/snapshots.py makes those of snapshots.
 
-        A new one is also named in worker/contract/document.py, and in `wire._RESERVED`.
+        A new one is also named in worker/contract/document.py, `wire._RESERVED`,
+        docs/wire-format.md, and in the console's `open_headers` if everybody may see it.
         """
         type_, version, body = shape
         timestamp = int(event.timestamp.timestamp())

@@ -48,7 +48,8 @@ class Received(NamedTuple):
     error of the command handler. A message with neither is an event: the `reply_to` of some command
     named this queue. There is nothing to apply.
 
-    `tag` and `maybe_poison` are those of the delivery, if any; `row` is that of a waiting command.
+    A delivery has a `tag`; it is `maybe_poison` if it has returned to the queue twice, so it may
+    crash its consumer. A waiting command has a `row` instead, and `deaths`: crashes while it ran.
     """
 
     message: Message

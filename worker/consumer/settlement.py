@@ -215,7 +215,7 @@ class Settlement:
             self.meets_long_lock |= reason == row.reason == LOCK and since > LONG * 1_000_000
             return outbox.RETRYING
         known = self._unit.inbox.get(received.command_id)
-        error, attempt = self._lines.error, waiting.not_begun(received, known)
+        error, attempt = self._lines.why_all_wait, waiting.not_begun(received, known)
         if reason == LOCK:  # one log line is enough for the whole line
             why = error or "another transaction has its aggregate"
             self.failures.add("a command waits for a lock", received, attempt.number, why)

@@ -62,7 +62,7 @@ class Processor:
         """Take some of what is due, and what has arrived, and read it."""
         if self._intake is None:
             return []
-        self._survive()  # else a start of ours would be read as a death
+        self._take_back_starts()  # see `_start`: one that is left counts as a crash
         due = self._due.take(most, len(self._intake)) if self._due else []
         deliveries, refused = self._intake.take(max(1, most - len(due))), list[Received]()
         if returned := [delivery for delivery in deliveries if delivery.maybe_poison]:
@@ -83,7 +83,7 @@ class Processor:
         """
         options: dict[str, Any] = {"wait": wait, "is_rehearsal": is_rehearsal}
         headers = (received.message.headers for received in batch)
-        self._survive()  # if the database was away after the last batch
+        self._take_back_starts()  # if the database was away after the last batch
         with self._component.tracing.batch(self._queue, headers):
             try:
                 self._start([received.row for received in batch if received.row])
@@ -95,7 +95,7 @@ class Processor:
                         options["savepoints"] = True
             finally:
                 with suppress(PersistenceError):
-                    self._survive()
+                    self._take_back_starts()
 
     def _start(self, rows: Sequence[RetryRow]) -> None:
         """Count a start of these waiting commands, so that one that ends its processes is found.
@@ -109,7 +109,7 @@ class Processor:
             self._counted |= {row.id for row in rows}
             count_starts(database, self._counted, due_at=due_at)
 
-    def _survive(self) -> None:
+    def _take_back_starts(self) -> None:
         """Take back the starts that were counted: whatever happened, this process still lives."""
         if self._counted:
             count_starts(self._component.database, self._counted, -1)
@@ -120,9 +120,9 @@ class Processor:
 
         So the queue's delivery limit is not reached, and the one that ends its processes is found.
         """
-        error = "processes ended while they had this command"
+        reason = "processes ended while they had this command"
         log.warning("set aside commands with which processes have ended", commands=len(batch))
-        return self._process(batch, Settlement.settle, wait=wait, error=error)
+        return self._process(batch, Settlement.settle, wait=wait, why_all_wait=reason)
 
     def give_up(self, batch: Batch, *, wait: bool = True) -> Endings:
         return self._process(batch, Settlement.give_up, wait=wait)
@@ -133,7 +133,7 @@ class Processor:
     def postpone(self, received: Received, error: PersistenceError) -> Endings:
         """Add a command that could not be applied to the line of its aggregate."""
         reason = f"{type(error).__name__}: {error}"
-        return self._process([received], Settlement.settle, error=reason)
+        return self._process([received], Settlement.settle, why_all_wait=reason)
 
     def _process(
         self,
@@ -143,12 +143,12 @@ class Processor:
         wait: bool = True,
         savepoints: bool = False,
         is_rehearsal: bool = False,
-        error: str | None = None,
+        why_all_wait: str | None = None,
     ) -> Endings:
         """Take a batch through the steps from the locks to the acknowledgement.
 
-        `error`: if it is given, nothing is applied, and all commands are stored with it. Raises
-        `Behind` if others come first.
+        With `why_all_wait`, nothing is applied, and all commands are stored with this reason.
+        Raises `Behind` if others come first.
         """
         self._collect_garbage(sum(received.message.size for received in batch))
         with self._component.unit_of_work() as unit:
@@ -157,11 +157,11 @@ class Processor:
             if not wait:
                 unit.wait_for_locks(SHORT_WAIT)
             handlers = self._component.handlers(unit)
-            applies = settle is Settlement.settle and not error  # nothing else needs the aggregates
+            applies = settle is Settlement.settle and not why_all_wait  # only then we lock
             commands = [r.command for r in batch if r.command] if applies else []
             # The inbox is read after this, to see what the previous holder of a lock has committed.
             locked_by_others = handlers.lock(commands, wait=wait) if applies else set()
-            lines = Lines(self._component, locked_by_others, error)
+            lines = Lines(self._component, locked_by_others, why_all_wait)
             batch = self._lock_rows(unit, batch)
             if waiting := self._read_inbox(unit, batch):
                 ready = lines.read(unit, waiting, batch)

@@ -49,11 +49,11 @@ class Lines:
     Usually there are none. While a line is held, each further command of its aggregate joins it.
     """
 
-    def __init__(self, component: Component, locked: set[Named], error: str | None = None) -> None:
-        """`locked`: aggregates that others have locked. `error`: why all have to wait, if so."""
+    def __init__(self, component: Component, locked: set[Named], why: str | None = None) -> None:
+        """`locked`: aggregates that others have locked. `why` all have to wait, if so."""
         self._component = component
         self._locked = locked
-        self.error = error
+        self.why_all_wait = why
         self._held: set[UUID | None] = set()
         self._firsts: dict[UUID | None, RetryRow] = {}  # of the commands that are not in the batch
 
@@ -70,8 +70,8 @@ class Lines:
         return self._component.aggregate_id(received.command)
 
     def must_wait(self, received: Received) -> bool:
-        if self.error or not (self._held or self._locked or self._firsts):
-            return bool(self.error)
+        if self.why_all_wait or not (self._held or self._locked or self._firsts):
+            return bool(self.why_all_wait)
         owner, command = self._component.owner(received.command), received.command
         if owner is None or command is None:
             return False
@@ -170,7 +170,8 @@ class Due:
         self._had_turn: Set[UUID] = frozenset()
 
     @property
-    def seconds(self) -> float:
+    def next_look(self) -> float:
+        """Seconds until the table is read again; 0 if some may be due now."""
         look_at = max(self._look_at, min(self._share_at, self._busy_until))
         return inf if self._is_stopped else max(0.0, look_at - monotonic())
 
@@ -192,7 +193,7 @@ class Due:
         if arrived:
             self._busy_until = monotonic() + QUIET
             self._arrived += arrived
-        if self.seconds:
+        if self.next_look:
             return []
         self._is_ours = self._active.takes_waiting()
         if not self._is_ours:

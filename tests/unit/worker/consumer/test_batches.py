@@ -513,11 +513,11 @@ def test_a_start_is_counted_until_the_process_has_survived_it(world, monkeypatch
         survive(processor)
 
     during: list[tuple[int, bool]] = []
-    survive = Processor._survive
+    survive = Processor._take_back_starts
     world.settle(1, objecting(REFUSED, 1))
     again(world, starts)
     monkeypatch.setattr(UnitOfWork, "write", write)
-    monkeypatch.setattr(Processor, "_survive", look_and_survive)
+    monkeypatch.setattr(Processor, "_take_back_starts", look_and_survive)
     with pytest.raises(StorageUnavailable):
         world.go_on(fine)
     assert during[-1] == (starts + 1, starts > 0)
@@ -704,7 +704,7 @@ def test_a_date_comes_first_also_between_two_shares(world, monkeypatch):
     world.due.news()
     world.go_on(fine, steps=1)
     again(world)
-    assert world.due.seconds > 0
+    assert world.due.next_look > 0
     world.deliver(update(thing, "new"))
     world.go_on(fine)
     assert reasons(world) == []

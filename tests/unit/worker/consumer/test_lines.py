@@ -120,7 +120,7 @@ class World:
 
         with patch.object(Handlers, "lock", leave_out):
             consumer._due._share_at = 0.0  # no test waits for the next share
-            while consumer.unsettled or not consumer._due.seconds:
+            while consumer.unsettled or not consumer._due.next_look:
                 consumer.step()
                 consumer._due._share_at = 0.0
 
