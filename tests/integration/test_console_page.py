@@ -49,11 +49,22 @@ PAGES = {
     "sorry": "/letters/999999",
 }
 AXE = "axe.run({ resultTypes: ['violations'] }).then(({ violations }) => violations)"
+# axe takes its time for each row; rows of the same elements and classes would tell it nothing new.
+ONE_OF_EACH_ROW = """() => {
+    const shapes = new Set();
+    for (const row of document.querySelectorAll("[data-row]")) {
+        const parts = [row, ...row.querySelectorAll("*")];
+        const shape = parts.map((part) => part.tagName + part.className).join();
+        if (shapes.has(shape)) row.remove();
+        shapes.add(shape);
+    }
+}"""
 SEEN = """seen => {
     Object.defineProperty(document, "hidden", { value: !seen, configurable: true });
     document.dispatchEvent(new Event("visibilitychange"));
 }"""
 FAILED, INVALID, MALFORMED = 40, 100, 60
+PAUSE = 10_000  # milliseconds between two looks of a live section, at most
 UNDER_WAY = re.compile("^([1-9]|[123][0-9])$")
 # The browser tells of answers that the pages show, too.
 REFUSALS = re.compile(r"status of (404|409|422) \(")
@@ -130,15 +141,15 @@ def consumer(world: World) -> Iterator[None]:
 def test_every_page_can_be_read_by_everybody_and_nothing_sticks_out(
     page: Page, world: World
 ) -> None:
-    axe = (node_modules() / "axe-core" / "axe.min.js").read_text()
+    page.add_init_script(path=node_modules() / "axe-core" / "axe.min.js")
     told, (thing,) = {}, world.things(1)
     group = Groups(world.database, "tests").largest(1)[0].id
     for name, path in PAGES.items():
         page.goto(path.format(thing=thing, group=group))
-        page.evaluate(f"() => {{ {axe} }}")
+        width = page.evaluate("document.documentElement.scrollWidth")
+        page.evaluate(ONE_OF_EACH_ROW)
         found = page.evaluate(AXE)
         violations = [(v["id"], [node["html"][:200] for node in v["nodes"][:3]]) for v in found]
-        width = page.evaluate("document.documentElement.scrollWidth")
         sticks_out = width > page.viewport_size["width"]
         told |= {name: (violations, width)} if violations or sticks_out else {}
     assert told == {}
@@ -202,6 +213,7 @@ def test_the_address_with_a_token_logs_in_and_no_request_repeats_it(
     state = console_of(settings(url), world.component.aggregates, tokens=(token,))
     with serving(state) as address, browser.new_context(base_url=address) as context:
         page, asked = context.new_page(), []
+        page.clock.install()
         page.set_viewport_size({"width": 1366, "height": 768})
         page.on("request", lambda request: asked.append(f"{request.url} {request.all_headers()}"))
         page.goto(f"/?token={token.secret}")
@@ -217,8 +229,10 @@ def test_the_address_with_a_token_logs_in_and_no_request_repeats_it(
         expect(page.get_by_label("Token")).to_be_visible()
         page.get_by_label("Token").fill(token.secret)
         page.keyboard.press("Enter")
-        expect(page.get_by_role("heading").first).to_be_visible()
+        expect(page.locator(".tiles")).to_be_visible()
+        page.wait_for_load_state()
         state.users._sessions.clear()
+        page.clock.fast_forward(PAUSE)
         expect(page.get_by_label("Token")).to_be_visible()  # nobody has reloaded
 
 
@@ -231,10 +245,12 @@ def test_a_note_that_is_being_typed_survives_the_end_of_the_login(
     (group, *_) = Groups(world.database, "tests").largest(1)
     with serving(state) as address, browser.new_context(base_url=address) as context:
         page = context.new_page()
+        page.clock.install()
         page.goto(f"/?token={token.secret}")
         page.goto(f"/groups/{group.id}")
         page.get_by_label("Note").fill("asked the shop")
         state.users._sessions.clear()
+        page.clock.fast_forward(PAUSE)
         expect(page.locator(".note")).to_contain_text("You are logged out")
         page.get_by_role("button", name="Save").click()
         expect(page.get_by_role("alert")).to_contain_text("You are logged out")
@@ -331,14 +347,17 @@ def test_a_page_turns_grey_while_the_console_is_away(browser: Browser, world: Wo
     state = console_of(own, world.component.aggregates)
     with browser.new_context(base_url=state.console.address) as context:
         page = context.new_page()
+        page.clock.install()
         note, figures = page.locator(".note"), page.locator(".tiles")
         with serving(state):
             page.goto("/")
             page.reload()
             expect(figures).to_have_css("filter", "none")
+        page.clock.fast_forward(PAUSE)
         expect(note).to_contain_text("No answer since")
         expect(figures).to_have_css("filter", "grayscale(1)")
         with serving(AppState(own, state.console, world.component.aggregates)):
+            page.clock.fast_forward(PAUSE)
             expect(note).to_have_count(0)
             # The first answer may come before the console has seen anything.
             expect(figures).to_have_css("filter", "none")
@@ -349,7 +368,7 @@ def test_a_list_renews_itself_and_keeps_what_was_chosen(page: Page, world: World
     def bury(count: int) -> None:
         world.processor.apply([read(UPDATE, b"{") for _ in range(count)])
         page.wait_for_load_state()
-        page.clock.fast_forward(10_000)  # the pause between two looks
+        page.clock.fast_forward(PAUSE)
 
     page.clock.install()
     page.goto("/letters?kind=malformed")
