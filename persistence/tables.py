@@ -8,6 +8,8 @@ from persistence.columns import OwnJSON, SerialKey, Timestamp, metadata
 
 # Of a column that can name a person: who has to be forgotten is looked for there.
 PERSONAL = {"personal": True}
+# Of a table that gets rows by a binary COPY: the type of a column must never change.
+BINARY = {"binary": True}
 
 
 def _numbered(name: str, *parts: Any, **options: Any) -> sa.Table:
@@ -17,8 +19,9 @@ def _numbered(name: str, *parts: Any, **options: Any) -> sa.Table:
     return sa.Table(name, metadata, key, component, *parts, sqlite_autoincrement=True, **options)
 
 
-def _keyed(name: str, *parts: Any) -> sa.Table:
-    return sa.Table(name, metadata, sa.Column("component", sa.Text, primary_key=True), *parts)
+def _keyed(name: str, *parts: Any, **options: Any) -> sa.Table:
+    component = sa.Column("component", sa.Text, primary_key=True)
+    return sa.Table(name, metadata, component, *parts, **options)
 
 
 inbox = _keyed(
@@ -31,6 +34,7 @@ inbox = _keyed(
     sa.Column("recorded_at", Timestamp, nullable=False),
     sa.CheckConstraint("status IN ('applied', 'rejected', 'failed', 'retrying')", name="status"),
     sa.Index(None, "recorded_at"),
+    info=BINARY,
 )
 
 
@@ -53,6 +57,7 @@ outbox = _numbered(
     # What waits for one kind shall not be in the way of a look for the other.
     sa.Index("ix_outbox_events", "component", "id", **_where("reply_to IS NULL")),
     sa.Index("ix_outbox_replies", "component", "id", **_where("reply_to IS NOT NULL")),
+    info=BINARY,
     # Rows live for milliseconds: clean up by their number, not by their share of the table.
     postgresql_with={
         "autovacuum_vacuum_scale_factor": "0",

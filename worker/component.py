@@ -112,10 +112,13 @@ class Aggregate:
 
     def named_by(self, command: Command) -> Iterable[Named]:
         """Return the kinds and ids of all aggregates that the command names."""
-        kinds = {**dict.fromkeys(self.keys, self.name), **self.others}
-        for name, kind in kinds.items():
+        for name, kind in self._kinds.items():
             if (aggregate_id := getattr(command, name, None)) is not None:
                 yield kind, aggregate_id
+
+    @cached_property
+    def _kinds(self) -> dict[str, str]:
+        return {**dict.fromkeys(self.keys, self.name), **self.others}
 
 
 @cache
@@ -239,8 +242,7 @@ class Component:
         return tuple(dict.fromkeys(named or known))
 
     def aggregate_id(self, command: Command | None) -> UUID | None:
-        owner = self.owner(command)
-        return owner.key(command) if owner and command else None
+        return owner.key(command) if command and (owner := self.owners.get(type(command))) else None
 
     def unit_of_work(self) -> UnitOfWork:
         return UnitOfWork(self.database, self.settings.component_name, self.alive)

@@ -11,7 +11,7 @@ from datetime import date
 from decimal import Decimal
 from enum import Enum
 from functools import cache, partial
-from operator import attrgetter
+from operator import attrgetter, itemgetter
 from typing import Any, NamedTuple
 from uuid import UUID
 
@@ -62,8 +62,8 @@ def insert_rows(transaction: Transaction, table: sa.Table, rows: Sequence[Row]) 
     names = tuple(rows[0])
     is_complete = transaction.is_postgresql and not _has_other_defaults(table, names)
     if is_complete and len(rows) >= MANY and _needs_no_sql(table):
-        statement = _copy_statement(table, names)
-        result = transaction.connection.exec_driver_sql(statement, _values(table, rows))
+        statement, options = _copy_statement(table, names)
+        result = transaction.connection.exec_driver_sql(statement, _values(table, rows), options)
     elif is_complete and goes_as_json(table):
         result = transaction.execute(_json_statement(table, names), _as_json(table, rows))
     else:
@@ -222,7 +222,7 @@ def _values(table: sa.Table, rows: Sequence[Row]) -> list[tuple[Any, ...]]:
     """Return the values as the driver takes them; raise `Refused` where one is none."""
     columns = []
     for name, process in _processors(table, tuple(rows[0])).items():
-        values = [row[name] for row in rows]
+        values = [*map(itemgetter(name), rows)]
         # JSON would take an enumeration's value, a COPY its name, and neither comes back as it was.
         kinds = () if process else set(map(type, values))
         if any(issubclass(kind, Enum) and not issubclass(kind, str | int) for kind in kinds):
@@ -285,12 +285,15 @@ def _has_other_defaults(table: sa.Table, names: tuple[str, ...]) -> bool:
 
 
 @cache
-def _copy_statement(table: sa.Table, names: tuple[str, ...]) -> str:
-    """Return the statement; the `Database` runs it with its rows."""
+def _copy_statement(table: sa.Table, names: tuple[str, ...]) -> tuple[str, dict[str, Any]]:
+    """Return the statement and its options; the `Database` runs it with its rows."""
     quote = _POSTGRESQL.identifier_preparer
     columns = ", ".join(quote.quote(table.c[name].name) for name in names)
     statement = f"COPY {quote.format_table(table)} ({columns}) FROM STDIN"
-    return statement.replace("%%", "%")  # doubled for a driver that looks for parameters
+    if not table.info.get("binary"):
+        return statement.replace("%%", "%"), {}  # doubled for a driver that looks for parameters
+    types = [table.c[name].type.compile(_POSTGRESQL).lower() for name in names]
+    return f"{statement} (FORMAT binary)", {"types": ["text" if t == "json" else t for t in types]}
 
 
 class _IdsAsText(UserDefinedType[Any]):
@@ -300,7 +303,7 @@ class _IdsAsText(UserDefinedType[Any]):
 
     def bind_processor(self, dialect: sa.Dialect) -> Any:
         def text(ids: Iterable[UUID | int]) -> str:
-            texts = [each.hex if isinstance(each, UUID) else str(each) for each in ids]
+            texts = [i.int.to_bytes(16).hex() if isinstance(i, UUID) else str(i) for i in ids]
             return "{" + ",".join(texts) + "}"
 
         return text

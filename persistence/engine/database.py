@@ -156,11 +156,13 @@ class Database(AbstractContextManager["Database"]):
             connection.exec_driver_sql(self._begin)
 
 
-def _copy(cursor: psycopg.Cursor[Any], statement: str, rows: Iterable[Any], _: object) -> bool:
+def _copy(cursor: psycopg.Cursor[Any], statement: str, rows: Iterable[Any], call: Any) -> bool:
     """Run a COPY with its rows; leave any other statement with many parameters to SQLAlchemy."""
     if not statement.startswith("COPY "):
         return False
     with cursor.copy(statement) as copy:
+        if types := call.execution_options.get("types"):
+            copy.set_types(types)
         for row in rows:
             copy.write_row(row)
     return True

@@ -75,6 +75,7 @@ def relay_name(component: str) -> str:
 
 class Outbox(Inserts):
     _table = outbox
+    _names = "component", "reply_to", "aggregate_id", *OutgoingMessage._fields
 
     @property
     def kinds(self) -> set[str]:
@@ -87,6 +88,5 @@ class Outbox(Inserts):
         reply_to: str | None = None,
         aggregate_id: UUID | None = None,
     ) -> None:
-        row = {"component": self._component, "reply_to": reply_to, "aggregate_id": aggregate_id}
-        row |= message._asdict()
-        self._rows.append(row)
+        values = self._component, reply_to, aggregate_id, *message
+        self._rows.append(dict(zip(self._names, values, strict=True)))

@@ -100,8 +100,7 @@ def received(
         headers = _kept({n: headers[n] for n in kept if n in headers} | headers)
         headers = {name: _scalars(value) for name, value in headers.items()}
     size = len(body) + GROWTH * size
-    time = properties.timestamp
-    return Message(body, **texts, headers=headers, size=size, timestamp=time, is_stored=is_stored)
+    return Message._make((body, *texts.values(), headers, size, properties.timestamp, is_stored))
 
 
 def from_store(command: StoredCommand) -> Message:

@@ -75,21 +75,14 @@ class Outcomes:
             raise ValueError(f"AMQP knows no time before 1970: {event.timestamp}")
         event_id = str(event.event_id)
         command_id = str(event.command_id) if event.command_id else None
-        return OutgoingMessage(
-            type=type_,
-            body=body,
-            message_id=event_id,
-            correlation_id=cause.correlation_id or command_id or cause.message_id or event_id,
-            timestamp=timestamp,
-            headers={
-                **carried(cause.headers, self._settings.correlation_headers),
-                **({wire.CAUSATION_HEADER: command_id} if command_id else {}),
-                wire.VERSION_HEADER: version,
-                **place,
-                **_trace(cause.headers),
-                **self._component.tracing.created(self._settings.event_exchange, type_, event_id),
-            },
-        )
+        correlation_id = cause.correlation_id or command_id or cause.message_id or event_id
+        headers = carried(cause.headers, self._settings.correlation_headers)
+        if command_id:
+            headers[wire.CAUSATION_HEADER] = command_id
+        headers |= {wire.VERSION_HEADER: version, **place, **_trace(cause.headers)}
+        if (tracing := self._component.tracing).is_on:
+            headers |= tracing.created(self._settings.event_exchange, type_, event_id)
+        return OutgoingMessage(type_, body, event_id, correlation_id, timestamp, headers)
 
     def of_ending(
         self, event: Event, cause: Message, version: int | None = None
@@ -103,6 +96,8 @@ class Outcomes:
 
     def reply(self, received: Received, outcome: OutgoingMessage) -> None:
         """Send the outcome to all who ask for it, each with a `correlation_id` of its own."""
+        if not (received.message.reply_to or received.row):
+            return
         sender = received.message.reply_to, received.message.correlation_id
         for reply_to, correlation_id in (sender, *(received.row.askers if received.row else ())):
             if reply_to and self.is_ours(reply_to):

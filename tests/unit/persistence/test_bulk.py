@@ -43,6 +43,7 @@ from persistence.engine.errors import (
     StorageUnavailable,
     driver_errors,
 )
+from persistence.tables import inbox, outbox
 
 goods = Table(
     "goods",
@@ -381,3 +382,22 @@ def test_a_connection_that_is_lost_meanwhile_is_replaced(postgresql, number):
     with Transaction(postgresql) as transaction:
         insert_rows(transaction, weights, rows)
         assert transaction.connection.scalar(select(func.count()).select_from(weights)) == number
+
+
+@pytest.mark.parametrize("number", [MANY - 1, MANY])
+def test_inbox_and_outbox_get_the_same_rows_by_either_way(postgresql, number):
+    text = "tab\t line\n back\\slash \\N é 😀"
+    then = datetime(9999, 12, 31, 1, 2, 3, 4, tzinfo=timezone(timedelta(hours=2)))
+    known = {"digest": text, "status": "failed", "attempt": 2**31 - 1, "recorded_at": then}
+    sent = {"type": "", "body": text, "message_id": "", "correlation_id": "", "timestamp": 2**40}
+    ids = [UUID(int=n) for n in range(number)]
+    rows = {
+        inbox: [{"command_id": n, "outcome": {text: 1} if n.int else None, **known} for n in ids],
+        outbox: [{"aggregate_id": n, "reply_to": None, "headers": {text: 1}, **sent} for n in ids],
+    }
+    with Transaction(postgresql) as transaction:
+        for table, given in rows.items():
+            insert_rows(transaction, table, [{"component": "shop", **row} for row in given])
+            columns = [table.c[name] for name in given[0]]
+            stored = transaction.connection.execute(select(*columns).order_by(columns[0]))
+            assert stored.mappings().all() == given
