@@ -55,7 +55,8 @@ class Scene:
         self.database_proxy = Proxy(database.port)
         self._keeps_order = beside == ROOT  # a consumer of an older release knows of no others
         self._roots = dict.fromkeys((CONSUMERS[1], RELAYS[1]), beside)
-        self.sender = Sender(entrance, system.queue, rate, dates=beside == ROOT)
+        knows_dates = any("deliver-at" in page.read_text() for page in beside.glob("docs/*.md"))
+        self.sender = Sender(entrance, system.queue, rate, dates=knows_dates)
         self.subscriber = Subscriber(entrance, system.exchange)
         url = make_url(system.database_url).set(port=self.database_proxy.port)
         self._behind = {
