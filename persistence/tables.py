@@ -8,7 +8,7 @@ from persistence.columns import OwnJSON, SerialKey, Timestamp, metadata
 
 # Of a column that can name a person: who has to be forgotten is looked for there.
 PERSONAL = {"personal": True}
-# Of a table that gets rows by a binary COPY: the type of a column must never change.
+# Of a table that gets rows by a binary COPY: if a column changes its type, batches get small.
 BINARY = {"binary": True}
 
 

@@ -1,0 +1,28 @@
+"""Inbox and outbox get many rows by a binary COPY, which a column of another type refuses."""
+
+from uuid import uuid4
+
+import pytest
+
+from persistence.engine.bulk import MANY
+from tests.support.checker import check
+from tests.support.foreign import create
+from tests.support.waiting import wait_for
+
+
+@pytest.mark.parametrize(
+    "change", ["outbox ALTER headers TYPE jsonb", "inbox ALTER attempt TYPE bigint"]
+)
+def test_a_column_of_another_type_costs_time_only(make_system, postgresql_database, change):
+    system = make_system(postgresql_database)
+    system.migrate()
+    system.execute(f"ALTER TABLE {change}")
+    system.call("declare")
+    subscriber, sent = system.subscriber(), [create(str(uuid4())) for _ in range(6 * MANY)]
+    system.sender().send(sent)  # before the consumer starts, so that its batches are large
+    system.start("consume")
+    system.start("relay")
+    wait_for(lambda: subscriber.distinct() == len(sent), "all events", 60)
+    wait_for(lambda: system.count("outbox") == 0, "an empty outbox")
+    assert system.count("inbox", "status = 'applied' AND attempt = 1") == len(sent)
+    assert check(system, sent, subscriber.heard).problems == []
