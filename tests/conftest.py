@@ -3,7 +3,7 @@
 import gc
 import shutil
 from collections.abc import Callable, Generator, Iterator
-from contextlib import ExitStack
+from contextlib import ExitStack, closing
 from pathlib import Path
 from typing import Any, NoReturn
 
@@ -18,6 +18,7 @@ from persistence.schema.migrating import migrate
 from tests.sample.things import make_table
 from tests.support.compiled import share_compiled
 from tests.support.postgresql import Migrated, PostgreSQLServer
+from tests.support.shared import SharedBroker, shared_url
 from worker.dev import processes
 from worker.dev.processes import ServerProcess
 
@@ -37,13 +38,27 @@ settings.load_profile("fast")
 _SERVERS = ("amqp_url", "postgresql_url", "servers", "node", "hospital")
 # Servers that take ten seconds to start, in each process that runs one of their tests.
 _COSTLY = ("hospital", "servers")
+_BROKER = pytest.StashKey[SharedBroker]()
 
 
 def pytest_configure(config: pytest.Config) -> None:
     """Give each test process its own ports: one that is free now is bound only seconds later."""
     if worker := getattr(config, "workerinput", None):
         number, count = int(worker["workerid"].removeprefix("gw")), worker["workercount"]
-        processes.LISTENING_PORTS = processes.LISTENING_PORTS[number % count :: count]
+        processes.LISTENING_PORTS = processes.LISTENING_PORTS[number % count :: count + 1]
+
+
+@pytest.hookimpl(optionalhook=True)
+def pytest_xdist_setupnodes(config: pytest.Config, specs: list[Any]) -> None:
+    """Have the process that leads the others keep their broker, on ports that none of them has."""
+    processes.LISTENING_PORTS = processes.LISTENING_PORTS[len(specs) :: len(specs) + 1]
+    config.stash[_BROKER] = SharedBroker()
+    config.add_cleanup(config.stash[_BROKER].close)
+
+
+@pytest.hookimpl(optionalhook=True)
+def pytest_configure_node(node: Any) -> None:
+    node.workerinput["broker"] = node.config.stash[_BROKER].address
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
@@ -108,10 +123,13 @@ def secrets_as_they_were(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture(scope="session")
-def amqp_url() -> Iterator[str]:
+def amqp_url(pytestconfig: pytest.Config) -> Iterator[str]:
     """The URL of a RabbitMQ. It may serve others too: use names of your own."""
     from tools.rabbitmq import rabbitmq  # noqa: PLC0415 - tests without a broker do without it
 
+    if worker := getattr(pytestconfig, "workerinput", None):
+        yield shared_url(worker["broker"])
+        return
     with rabbitmq() as url:
         yield url
 
@@ -126,8 +144,9 @@ def postgresql_url() -> Iterator[str]:
 
 
 @pytest.fixture(scope="session")
-def postgresql_server(postgresql_url: str) -> PostgreSQLServer:
-    return PostgreSQLServer(postgresql_url)
+def postgresql_server(postgresql_url: str) -> Iterator[PostgreSQLServer]:
+    with closing(PostgreSQLServer(postgresql_url)) as server:
+        yield server
 
 
 @pytest.fixture
@@ -167,7 +186,8 @@ def postgresql_copies(
     with ExitStack() as copies:
 
         def copy() -> Migrated:
-            return Migrated(copies.enter_context(postgresql_server.database(postgresql_template)))
+            url = copies.enter_context(postgresql_server.database(postgresql_template))
+            return copies.enter_context(closing(Migrated(url)))
 
         yield copy
 
@@ -187,6 +207,8 @@ def migrated_postgresql_url(
     yield migrated.url
     if migrated.clean():
         idle.append(migrated)
+    else:
+        migrated.close()
 
 
 @pytest.fixture

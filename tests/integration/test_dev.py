@@ -38,14 +38,19 @@ def start(system: System, clone: Path, **settings: str) -> Process:
     return process
 
 
-def left(system: System) -> list[str]:
-    """Return what runs with the settings of this system, servers included."""
-    found = []
+def left(system: System, clone: Path) -> list[str]:
+    """Return what runs in the clone or with the settings of this system, servers included."""
+    found, setting = [], f"COMPONENT_NAME={system.name}".encode()
     for path in Path("/proc").glob("[0-9]*"):
         with suppress(OSError):  # it has ended meanwhile, or is nobody's business
-            if f"COMPONENT_NAME={system.name}".encode() in (path / "environ").read_bytes():
-                found.append((path / "cmdline").read_bytes().replace(b"\0", b" ").decode())
+            has_settings = setting in (path / "environ").read_bytes()
+            if has_settings or (path / "cwd").readlink() == clone.resolve():  # as a fork does
+                found.append((path / "comm").read_text().strip())
     return found
+
+
+def workers(system: System, clone: Path) -> list[str]:
+    return [name for name in left(system, clone) if name.startswith("python")]
 
 
 def test_a_saved_change_answers_the_next_command_and_a_mistake_costs_nothing(
@@ -77,9 +82,10 @@ def test_a_saved_change_answers_the_next_command_and_a_mistake_costs_nothing(
     assert answer("UpdateValue", "value=still") == "STILL"
     assert process.log().count("Started anew") == 1
 
+    assert len(workers(system, clone)) == 5  # with `run`, a consumer, a relay and the console
     process.signal(signal.SIGINT)
     assert process.wait() == 0, process.log()
-    assert left(system) == []
+    assert workers(system, clone) == []
 
 
 MIGRATION = '''"""Add a table."""
@@ -114,7 +120,7 @@ def test_nothing_is_left_of_it_and_of_the_broker_that_it_has_started(
 ) -> None:
     install_rabbitmq()
     process = start(system, clone, AMQP_URL="")
-    assert "epmd" in " ".join(left(system))
+    assert "epmd" in " ".join(left(system, clone))
     process.signal(number)
     process.wait()
-    wait_for(lambda: not left(system), "the end of all processes")
+    wait_for(lambda: not left(system, clone), "the end of all processes")

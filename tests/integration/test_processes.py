@@ -18,12 +18,12 @@ from sqlalchemy import make_url
 
 from persistence.engine.database import Database
 from persistence.engine.locks import lock
-from tests.support import warm
+from tests.support import parent, warm
 from tests.support.checker import check
 from tests.support.foreign import Sent, create, update
 from tests.support.health import get
 from tests.support.pipes import fill
-from tests.support.postgresql import PostgreSQLServer
+from tests.support.postgresql import CLEANER, PostgreSQLServer
 from tests.support.proxy import Proxy
 from tests.support.system import Process, System
 from tests.support.waiting import wait_for
@@ -37,15 +37,15 @@ def new_processes(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(warm, "can_be", lambda *_: False)
 
 
-# For what depends on how a process begins. The children of `run` are always new.
+# For what depends on how a process begins.
 from_the_start = pytest.mark.usefixtures("new_processes")
 
 
 def children_of(pid: int) -> list[int]:
     children = subprocess.run(
-        ["ps", "--ppid", str(pid), "-o", "pid="], capture_output=True, text=True, check=False
+        ["ps", "--ppid", str(pid), "-o", "pid=,comm="], capture_output=True, text=True, check=False
     ).stdout
-    return [int(child) for child in children.split()]
+    return [int(line.split()[0]) for line in children.splitlines() if parent.NAME not in line]
 
 
 def alive(pid: int) -> bool:
@@ -160,6 +160,7 @@ def test_a_migration_that_waits_for_its_turn_ends_at_once(system: System, module
     database = Database(system.database_url)
     ours = "datname = current_database() AND backend_type = 'client backend'"  # no autovacuum
     sessions = f"SELECT count(*) FROM pg_stat_activity WHERE {ours}"
+    sessions += f" AND application_name <> '{CLEANER}'"
     with database, database.autocommit_connection() as connection:
         lock(database, connection, "migrate").acquire(wait=True)
         migrate = system.start("migrate", module=module)

@@ -7,7 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.project import PYTHON, ROOT, environment
+from tests.support import warm
+from tests.support.project import ROOT, environment
 
 FILES = {
     "domain/entity.py": "shop/domain/order.py",
@@ -76,14 +77,7 @@ def run_tests(
     project: Path, component: str = "shop.component", **variables: str
 ) -> subprocess.CompletedProcess[str]:
     (project / "pyproject.toml").write_text(OPTIONS.format(component))
-    return subprocess.run(
-        [PYTHON, "-m", "pytest", "-p", "no:cacheprovider"],
-        cwd=project,
-        env=environment(**variables),
-        capture_output=True,
-        text=True,
-        check=False,
-    )
+    return warm.run(["pytest", "-p", "no:cacheprovider"], environment(**variables), project)
 
 
 @pytest.mark.slow

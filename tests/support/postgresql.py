@@ -7,7 +7,7 @@ import psycopg
 from sqlalchemy import Connection, NullPool, create_engine, make_url, text
 
 _VERSION = "alembic_version"
-
+CLEANER = "cleaner"  # the name of a session that tests which count sessions leave out
 
 WORKER = "tests_worker"  # has the rights that deploy/postgresql/users.sql gives to the worker
 _ROLE = f"""
@@ -34,6 +34,12 @@ class PostgreSQLServer:
 
     def __init__(self, url: str) -> None:
         self._url = make_url(url)
+        self._engine = create_engine(
+            url,
+            isolation_level="AUTOCOMMIT",
+            pool_pre_ping=True,
+            connect_args={"options": "-c synchronous_commit=off"},
+        )
         self._execute(_ROLE)
 
     @contextmanager
@@ -51,8 +57,11 @@ class PostgreSQLServer:
         finally:
             self._execute(f'DROP DATABASE "{name}" WITH (FORCE)')
 
+    def close(self) -> None:
+        self._engine.dispose()
+
     def _execute(self, statement: str) -> None:
-        with connect(self._url) as connection:
+        with self._engine.connect() as connection:
             connection.execute(text(statement))
 
 
@@ -86,29 +95,38 @@ _STRUCTURE = f"""
 class Migrated:
     """A migrated database, lent to one test after the other, empty each time.
 
-    Dropping a database costs a checkpoint, a multiple of what a test takes.
+    Dropping a database costs a checkpoint, a multiple of what a test takes. A new session costs
+    more than the cleaning, so one stays open, called `CLEANER`.
     """
 
     def __init__(self, url: str) -> None:
         self.url = url
-        with self._session() as session:
-            self._migrated = session.execute(_STRUCTURE).fetchall()
-            tables = [table for (table,) in session.execute(_TABLES) if table != _VERSION]
+        self._session = self._connect()
+        self._migrated = self._session.execute(_STRUCTURE).fetchall()
+        tables = [table for (table,) in self._session.execute(_TABLES) if table != _VERSION]
         # What the audit's trigger forbids to everybody, a replica may do.
         settings = "SET session_replication_role = replica", "SET synchronous_commit = off"
         self._delete = "; ".join([*settings, *(f'DELETE FROM "{table}"' for table in tables)])
 
     def clean(self) -> bool:
         """Delete all rows; return False where a test has changed more than rows."""
-        with self._session() as session:
-            session.execute(_END_SESSIONS)
-            if session.execute(_STRUCTURE).fetchall() != self._migrated:
-                return False
-            session.execute(self._delete)
-            return True
+        try:
+            self._session.execute(_END_SESSIONS)
+        except psycopg.OperationalError:  # the test has ended all sessions
+            self.close()
+            self._session = self._connect()
+            self._session.execute(_END_SESSIONS)
+        if self._session.execute(_STRUCTURE).fetchall() != self._migrated:
+            return False
+        self._session.execute(self._delete)
+        return True
 
-    def _session(self) -> psycopg.Connection[Any]:
-        return psycopg.connect(self.url.replace("+psycopg", "", 1), autocommit=True)
+    def close(self) -> None:
+        self._session.close()
+
+    def _connect(self) -> psycopg.Connection[Any]:
+        address = self.url.replace("+psycopg", "", 1)
+        return psycopg.connect(address, autocommit=True, application_name=CLEANER)
 
 
 @contextmanager

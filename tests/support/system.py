@@ -44,6 +44,9 @@ class System:
             **settings,
         }
         self._engine = create_engine(database_url, poolclass=NullPool)  # servers come and go
+        self._reader = self._engine
+        if self._engine.dialect.name == "postgresql":  # a new session costs more than a query
+            self._reader = create_engine(database_url, pool_pre_ping=True)
         self._processes: list[Process] = []
         self._logs = 0
         self._closing = ExitStack()
@@ -103,7 +106,7 @@ class System:
     def work(self, **settings: str) -> "Process":
         """Start a relay and a consumer, as `run` does, which watches them, too; return the second.
 
-        So two processes are started where `run` has three, two of which import everything anew.
+        So two processes are started where `run` has three.
         """
         self.start("relay", **settings)
         return self.start("consume", **settings)
@@ -138,7 +141,7 @@ class System:
         return self._closing.enter_context(closing(Subscriber(self.amqp_url)))
 
     def query(self, sql: str, **parameters: object) -> list[tuple[object, ...]]:
-        with self._engine.connect() as connection:
+        with self._reader.connect() as connection:
             return [tuple(row) for row in connection.execute(text(sql), parameters)]
 
     def execute(self, sql: str) -> None:
@@ -255,7 +258,7 @@ class System:
                 process.signal(signal.SIGKILL)
             process.wait()
         self._closing.close()
-        self._engine.dispose()
+        self._reader.dispose()
         with pika.BlockingConnection(pika.URLParameters(self.amqp_url)) as connection:
             channel = connection.channel()
             for queue in (self.queue, f"{self.queue}.dead"):
@@ -266,7 +269,7 @@ class System:
 class Process:
     """A process under test."""
 
-    def __init__(self, role: str, popen: warm.Started, log: Path) -> None:
+    def __init__(self, role: str, popen: warm.Popen, log: Path) -> None:
         self.role = role
         self._popen = popen
         self._log = log

@@ -164,7 +164,7 @@ def main(commit: str) -> None:
         topology = json.dumps(dict.fromkeys("34", declared(definitions)), indent=1)
         files = {"topology.json": topology.replace(file.name, NAME)}
         files |= _record("sqlite", file, root)
-        with PostgreSQLServer(server).database() as url:
+        with closing(PostgreSQLServer(server)) as own, own.database() as url:
             files |= _record("postgresql", System(amqp_url, url, folder, **ours), root)
     release.folder.mkdir()
     for name, text in files.items():

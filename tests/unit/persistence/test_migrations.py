@@ -540,7 +540,7 @@ for url in sys.stdin:
 def two_migrators(*arguments: str) -> Iterator[list[subprocess.Popen[str]]]:
     """Give two processes that migrate what they are told to."""
     processes = [
-        subprocess.Popen(
+        warm.Popen(
             [PYTHON, "-c", _MIGRATE, *arguments],
             env=environment(),
             cwd=ROOT,

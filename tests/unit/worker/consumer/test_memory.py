@@ -32,7 +32,6 @@ def nothing(command: Any) -> None:
 
 @pytest.fixture
 def _uncollected() -> Iterator[None]:
-    gc.collect()
     gc.disable()
     yield
     gc.enable()

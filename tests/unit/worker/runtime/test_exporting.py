@@ -1,11 +1,11 @@
 """OpenTelemetry's own variables, and what is told where they ask for what cannot be had."""
 
 import json
-import subprocess
-import sys
+import os
 
 import pytest
 
+from tests.support import warm
 from worker.runtime.exceptions import SettingsError
 from worker.runtime.tracing import tracing_of
 
@@ -23,7 +23,8 @@ def printed(monkeypatch, **variables):
     monkeypatch.setenv("OTEL_TRACES_EXPORTER", "console")
     for name, value in variables.items():
         monkeypatch.setenv(name, value)
-    done = subprocess.run([sys.executable, "-c", ONE_SPAN], capture_output=True, check=True)
+    done = warm.script(ONE_SPAN, os.environ)
+    assert done.returncode == 0, done.stderr
     return json.loads(done.stdout)
 
 

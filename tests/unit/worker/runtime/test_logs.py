@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 from structlog.testing import capture_logs
 
+from tests.support import warm
 from tests.support.project import PYTHON, ROOT, environment
 from worker.runtime import logs as module
 from worker.runtime.logs import Summary
@@ -26,7 +27,7 @@ log = structlog.get_logger()
 
 
 def start(script: str, **options: object) -> "subprocess.Popen[bytes]":
-    return subprocess.Popen(
+    return warm.Popen(
         [PYTHON, "-c", START + script],
         **{"env": environment(), "cwd": ROOT, "stdin": subprocess.DEVNULL, **options},  # type: ignore[call-overload]
     )

@@ -6,7 +6,8 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.support.project import PYTHON, ROOT, environment
+from tests.support import warm
+from tests.support.project import environment
 from worker.runtime import stop as module
 from worker.runtime.exceptions import Stopped
 from worker.runtime.stop import StopFlag
@@ -24,15 +25,7 @@ def signals() -> Iterator[None]:
 
 def ran(script: str) -> "subprocess.CompletedProcess[str]":
     """Run the script and return when its last process has closed the pipe."""
-    return subprocess.run(
-        [PYTHON, "-c", script],
-        env=environment(),
-        cwd=ROOT,
-        capture_output=True,
-        text=True,
-        timeout=30,
-        check=False,
-    )
+    return warm.script(script, environment())
 
 
 def test_nothing_asks_for_a_stop_at_first():
@@ -255,7 +248,8 @@ def test_who_has_let_go_has_a_moment_to_end(monkeypatch):
     assert flag.overdue
 
 
-def test_signals_are_answered_before_anything_is_imported_that_takes_long():
+def test_signals_are_answered_before_anything_is_imported_that_takes_long(monkeypatch):
+    monkeypatch.setattr(warm, "can_be", lambda *_: False)
     done = ran("""if True:
         import runpy, signal, sys
 
