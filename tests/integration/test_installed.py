@@ -78,10 +78,12 @@ def test_a_project_is_built_on_the_installed_component(
     package: str, amqp_url: str, sqlite_database: str, postgresql_database: str, tmp_path: Path
 ) -> None:
     environment = installed.Environment(tmp_path / "environment")
+    if copies := package == "wheel":  # the other kinds download the newest libraries that fit
+        environment.copy_requirements()
     environment.install(installed.package(installed.repository(tmp_path), package))
     # Who installed a file is asked where others get the component.
     asked = () if package == "git" else ("--component", str(tmp_path / "source"))
-    project = installed.begin_project(environment, tmp_path, *asked)
+    project = installed.begin_project(environment, tmp_path, *asked, copies=copies)
     said = environment.script(project, "pytest", DATABASE_URL=postgresql_database)
     assert "19 passed" in said
     its_folder_may_be_on_the_path(environment, project)
@@ -90,7 +92,8 @@ def test_a_project_is_built_on_the_installed_component(
         system.python, system.module = environment.python, "shop"
         try:
             its_rule_is_heard(system, project)
-            its_pages_are_served(system, project)
+            if url == postgresql_database:  # their files are the same for both
+                its_pages_are_served(system, project)
         finally:
             system.close()
     another_distribution_is_named(environment, tmp_path)

@@ -1,10 +1,16 @@
 """A project of a team's own, in an environment where pip has installed the component."""
 
 import json
+import os
 import re
+import shutil
 import subprocess
+import sys
 import sysconfig
+from importlib import metadata
 from pathlib import Path
+
+from packaging.requirements import Requirement
 
 from tests.support.copy import copy_repository
 from tests.support.project import PYTHON, environment
@@ -80,6 +86,23 @@ class Environment:
         pip = PYTHON, "-m", "pip", "--python", self.python, "--disable-pip-version-check"
         run(self.folder, *pip, "install", "--quiet", "--no-compile", *packages)
 
+    def copy_requirements(self, extra: str = "") -> None:
+        """Copy from our environment what the component, or an extra of it, requires; nothing else.
+
+        pip then finds it there, compiled, and does not download it.
+        """
+        (packages,) = self.folder.glob("lib/python*/site-packages")
+        for distribution in _required(extra):
+            for file in distribution.files:
+                source, target = file.locate(), Path(os.path.normpath(packages / file))
+                if not source.is_file() or target.exists():
+                    continue
+                target.parent.mkdir(parents=True, exist_ok=True)
+                shutil.copy2(source, target)
+                if target.parent.name == "bin":  # a script names its Python
+                    ours, theirs = os.fsencode(sys.prefix), os.fsencode(self.folder)
+                    target.write_bytes(source.read_bytes().replace(ours, theirs))
+
     def lend_packages(self) -> None:
         """Have in it all that we run with, the component included, without installing anything."""
         (packages,) = self.folder.glob("lib/python*/site-packages")
@@ -102,10 +125,32 @@ class Environment:
         return run(folder, str(self.folder / "bin" / name), *words, **settings)
 
 
-def begin_project(environment: Environment, folder: Path, *words: str) -> Path:
-    """Make a project as a person does, with one aggregate, a rule and a second field."""
+def _required(extra: str) -> list[metadata.Distribution]:
+    """Return what the component needs with this extra, by what each distribution declares."""
+    seen: set[tuple[str, str]] = set()
+
+    def follow(name: str, extra: str) -> None:
+        if (name, extra) in seen:
+            return
+        seen.add((name, extra))
+        for requirement in map(Requirement, metadata.requires(name) or ()):
+            if not requirement.marker or requirement.marker.evaluate({"extra": extra}):
+                for its_extra in ("", *requirement.extras):
+                    follow(requirement.name, its_extra)
+
+    follow("ddd-component", extra)
+    return [metadata.distribution(name) for name in {name for name, _ in seen} - {"ddd-component"}]
+
+
+def begin_project(environment: Environment, folder: Path, *words: str, copies: bool) -> Path:
+    """Make a project as a person does, with one aggregate, a rule and a second field.
+
+    `copies`: its libraries are copied from our environment, and not downloaded.
+    """
     environment.script(folder, "worker", "init", "shop", *words)
     project = folder / "shop"
+    if copies:
+        environment.copy_requirements("project")
     environment.install("--editable", f"{project}[dev]")
     environment.script(project, "shop", "new", "aggregate", "order")
     environment.script(project, "shop", "migrate")
