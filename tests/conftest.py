@@ -4,6 +4,7 @@ import gc
 import shutil
 from collections.abc import Callable, Generator, Iterator
 from contextlib import ExitStack, closing
+from math import ceil
 from pathlib import Path
 from typing import Any, NoReturn
 
@@ -61,24 +62,34 @@ def pytest_configure_node(node: Any) -> None:
     node.workerinput["broker"] = node.config.stash[_BROKER].address
 
 
-def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Mark what needs a server: by a fixture, or by a parameter that chooses one."""
+@pytest.hookimpl(wrapper=True)
+def pytest_collection_modifyitems(
+    config: pytest.Config, items: list[pytest.Item]
+) -> Generator[None, None, None]:
+    """Mark what needs a server, by a fixture or by a parameter; then order what is selected."""
     for item in items:
         chosen = getattr(item, "callspec", None)
         parameters = chosen.params.values() if chosen else ()
         fixtures = getattr(item, "fixturenames", ())
         if "postgresql" in parameters or any(name in fixtures for name in _SERVERS):
             item.add_marker(pytest.mark.server)
-    _bring_together(items)
+    yield
+    _bring_together(items, getattr(config, "workerinput", {}).get("workercount", 1))
 
 
-def _bring_together(items: list[pytest.Item]) -> None:
-    """Let the tests of a costly server follow the first of them: processes take neighbours."""
-    groups: dict[object, list[pytest.Item]] = {}
+def _bring_together(items: list[pytest.Item], count: int) -> None:
+    """Let the tests of a costly server begin the share of one of `count` processes.
+
+    Each process gets an equal part of the list; one that is idle takes from the end of another's.
+    """
+    groups: dict[str | None, list[pytest.Item]] = {name: [] for name in (None, *_COSTLY)}
     for item in items:
         costly = (name for name in _COSTLY if name in getattr(item, "fixturenames", ()))
-        groups.setdefault(next(costly, item), []).append(item)
-    items[:] = [item for group in groups.values() for item in group]
+        groups[next(costly, None)].append(item)
+    share = ceil(len(items) / count)
+    items[:] = groups[None]
+    for number, name in enumerate(_COSTLY, 1):
+        items[number * share : number * share] = groups[name]
 
 
 def pytest_collection() -> None:

@@ -17,7 +17,7 @@ from tests.support.foreign import create
 from tests.support.system import System
 from tests.support.waiting import wait_for
 
-COUNT = 5000
+COUNT, AT_ONCE = 5000, 100
 
 
 def resident(pid: int) -> int:
@@ -37,13 +37,15 @@ def test_bad_messages_become_dead_letters_of_their_kind_and_cost_nobody_else_any
     relay = system.start("relay")
     good, kinds = [], Counter[str]()
     half = 0
-    for number in range(COUNT):
-        good.append(create(headers=odd_headers(source)) if number % 10 == 0 else create())
-        sender.send(good[-1:])
-        bad = bad_message(source)
-        kinds[bad.kind] += 1
-        sender.send_raw(bad.body, **bad.properties)
-        if number == COUNT // 2:
+    for sent in range(0, COUNT, AT_ONCE):
+        with sender.at_once():
+            for number in range(AT_ONCE):
+                good.append(create(headers=odd_headers(source)) if number % 10 == 0 else create())
+                sender.send(good[-1:])
+                bad = bad_message(source)
+                kinds[bad.kind] += 1
+                sender.send_raw(bad.body, **bad.properties)
+        if sent == COUNT // 2:
             wait_for(lambda: system.count("dead_letters") >= 500, "the first dead letters", 120)
             half = resident(consumer.pid)
     wait_for(lambda: system.count("dead_letters") >= COUNT, "every dead letter", 120)

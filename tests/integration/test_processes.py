@@ -63,7 +63,7 @@ def state(pid: int) -> str:
 def test_a_stopping_consumer_settles_what_was_delivered(either_system: System, number: int) -> None:
     system = either_system
     thing = str(uuid4())
-    system.sender().send([create(thing), *(update(thing, f"{i}") for i in range(1500))])
+    system.sender().send_at_once([create(thing), *(update(thing, f"{i}") for i in range(1500))])
     consumer = system.start("consume", BATCH_SIZE="25", PREFETCH_COUNT="300")
     wait_for(lambda: system.count("inbox") > 100, "some batches")
     consumer.signal(number)

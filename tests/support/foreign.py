@@ -5,7 +5,8 @@ Nothing of ours is imported here, and nothing is known of tables or classes.
 
 import json
 import threading
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import Any
 from uuid import uuid4
@@ -80,6 +81,22 @@ class Sender:
                 message_id=command.command_id,
                 **command.properties,
             )
+
+    @contextmanager
+    def at_once(self) -> Iterator[None]:
+        """Send all of this block in one transaction, and wait once instead of for each message."""
+        confirming, self._channel = self._channel, self._connection.channel()
+        try:
+            self._channel.tx_select()
+            yield
+            self._channel.tx_commit()
+            self._channel.close()
+        finally:
+            self._channel = confirming
+
+    def send_at_once(self, commands: Iterable[Sent]) -> None:
+        with self.at_once():
+            self.send(commands)
 
     def send_raw(self, body: bytes, **properties: Any) -> None:
         self._channel.basic_publish(

@@ -4,6 +4,7 @@ A fork becomes the child of the process that asked, so `Popen` works with it as 
 This is run as a script, and imports nothing of the tests: a fork may have other ones.
 """
 
+import atexit
 import ctypes
 import fcntl
 import gc
@@ -13,12 +14,12 @@ import signal
 import socket
 import subprocess
 import sys
+import threading
 from collections.abc import Mapping, Sequence
 from importlib import import_module
 from inspect import signature
 from pathlib import Path
 from runpy import run_module
-from threading import Lock
 from time import sleep
 from typing import Any
 
@@ -26,7 +27,7 @@ NAME = "warm parent"  # as `ps` shows it
 READ_BY_US = "STARTED_BY_DEV"  # at import
 _SET_CHILD_SUBREAPER = 36  # of prctl(2): orphans of our descendants become our children
 _EXECUTE = subprocess.Popen._execute_child
-_ONE_AT_A_TIME = Lock()
+_ONE_AT_A_TIME = threading.Lock()
 
 
 def execute(parent: socket.socket, popen: "subprocess.Popen[Any]", *arguments: Any) -> None:
@@ -141,6 +142,23 @@ def with_warm_children(words: list[str]) -> list[str]:
     return words
 
 
+def run_and_end(module: str) -> None:
+    """End as Python does, but for freeing every object, which takes longer than most commands."""
+    code = 0
+    try:
+        run_module(module, run_name="__main__", alter_sys=True)
+    except SystemExit as end:
+        if not isinstance(end.code, int | None):  # a text, which Python prints
+            raise
+        code = end.code or 0
+    threading._shutdown()
+    atexit._run_exitfuncs()
+    for stream in (sys.stdout, sys.stderr):
+        if stream and not stream.closed:
+            stream.flush()
+    os._exit(code)
+
+
 if __name__ == "__main__":
     PATH = [*sys.path]
     descriptor, root, *modules = sys.argv[1:]
@@ -155,4 +173,4 @@ if __name__ == "__main__":
     if how == "-c":
         exec(what, {"__name__": "__main__"})
     else:
-        run_module(what, run_name="__main__", alter_sys=True)
+        run_and_end(what)

@@ -10,7 +10,7 @@ from persistence.engine import database as clock
 from persistence.engine.database import Database
 from persistence.engine.errors import StorageUnavailable
 from tests.support.component import ping
-from tests.support.postgresql import connect
+from tests.support.postgresql import CLEANER, connect
 
 DAYS = timedelta(days=31).total_seconds()
 
@@ -81,7 +81,7 @@ def test_a_session_that_was_ended_meanwhile_is_away_and_the_next_one_works(postg
     ping(postgresql)
     with connect(postgresql.url) as connection:
         ours = "datname = current_database() AND backend_type = 'client backend'"  # no autovacuum
-        others = f"{ours} AND pid <> pg_backend_pid()"
+        others = f"{ours} AND pid <> pg_backend_pid() AND application_name <> '{CLEANER}'"
         end = f"SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE {others}"
         assert connection.scalar(text(end)) == 1
     later(61)
