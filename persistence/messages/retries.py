@@ -228,35 +228,36 @@ _ask = _update.values(askers=sa.bindparam("told", type_=retries.c.askers.type))
 LINE_BATCH = 500  # commands of lines that are applied in one transaction
 
 _position = sa.func.coalesce(retries.c.place, retries.c.id)
-_earlier = retries.alias("earlier")
+_all = retries.alias("in_lines")
 
 
-def _is_first(*others: sa.ColumnElement[bool]) -> sa.ColumnElement[bool]:
-    """Select the first command of each line, or the first of some: those that meet a condition."""
-    earlier = (
-        _earlier.c.component == retries.c.component,
-        _earlier.c.line == retries.c.line,
-        sa.func.coalesce(_earlier.c.place, _earlier.c.id) < _position,
-    )
-    return ~sa.exists(sa.select(_earlier.c.id).where(*earlier, *others))
+def _is_first(component: str, *conditions: sa.ColumnElement[bool]) -> sa.ColumnElement[bool]:
+    """Select the first command of each line, among those of `_all` that meet the conditions."""
+    position = sa.func.coalesce(_all.c.place, _all.c.id)
+    rank = sa.func.rank().over(partition_by=_all.c.line, order_by=position)
+    rows = sa.select(_all.c.id, rank.label("rank"))
+    ranked = rows.where(_all.c.component == sa.bindparam(component), *conditions).subquery()
+    firsts = sa.select(ranked.c.id).where(ranked.c.rank == sa.literal_column("1"))
+    # `IS TRUE` keeps PostgreSQL from a join, which may compare each row of a line with all others.
+    return retries.c.id.in_(firsts).is_(sa.true())
 
 
 _columns = [retries.c[name] for name in RetryRow._fields]
 _firsts = (
     own(retries, *_columns)
     .where(OneOf(retries.c.line), ~OneOf(retries.c.id, "others"))
-    .where(_is_first(~OneOf(_earlier.c.id, "others")))
+    .where(_is_first("component", OneOf(_all.c.line), ~OneOf(_all.c.id, "others")))
 )
 # Not by the component: without fresh statistics, PostgreSQL would read all rows that it has.
 _chosen_rows = sa.select(retries.c.id, retries.c.askers).where(OneOf(retries.c.id))
 _locking = _chosen_rows.order_by(retries.c.id).with_for_update()
-_next_in_line = (
+_make_due = (
     retries.update()
-    .where(_of_component_in_update, retries.c.line.is_not(None))
-    .where(retries.c.due_at == NEVER, _is_first())
+    .where(_of_component_in_update, retries.c.line.is_not(None), retries.c.due_at == NEVER)
     .values(due_at=_due)
 )
-_going_on = _next_in_line.where(OneOf(retries.c.line))
+_next_in_line = _make_due.where(_is_first("own", _all.c.line.is_not(None)))
+_going_on = _make_due.where(OneOf(retries.c.line), _is_first("own", OneOf(_all.c.line)))
 # Not a parameter: PostgreSQL would plan each statement anew, to see that there are few.
 _is_question = retries.c.attempt == sa.literal_column(str(QUESTION))
 _ended = (

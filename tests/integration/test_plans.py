@@ -1,5 +1,6 @@
 """PostgreSQL finds rows by their keys, also in tables that have grown since their first query."""
 
+import re
 from datetime import UTC, datetime
 from uuid import uuid4
 
@@ -100,3 +101,25 @@ def test_due_commands_of_aggregates_are_found_by_these_whatever_the_statistics_s
     many.execute(text("UPDATE retries SET due_at = now() - interval '1 hour'"))
     parameters = {"now": datetime.now(UTC), "limit": 500, "ids": [uuid4() for _ in range(8)]}
     assert rows_read(many, retries._joining, **parameters) < 100
+
+
+@pytest.mark.parametrize("is_analyzed", [False, True])
+@pytest.mark.parametrize("name", ["_firsts", "_going_on", "_next_in_line"])
+def test_the_first_of_a_long_line_is_found_without_comparing_each_with_all(
+    postgresql, name, is_analyzed
+):
+    line, count = uuid4(), 500
+    with postgresql.engine.connect() as connection:
+        connection.execute(text(FILL), {"many": count})
+        in_line = text("UPDATE retries SET line = :line, place = id, due_at = :never")
+        connection.execute(in_line, {"line": line, "never": retries.NEVER})
+        if is_analyzed:
+            connection.execute(text("ANALYZE retries"))
+
+        statement = getattr(retries, name).compile(connection)
+        given = {"ids": [line], "others": [], "due": datetime.now(UTC)}
+        parameters = statement.construct_params(given | {"own": "plans", "component": "plans"})
+        explain = f"EXPLAIN ANALYZE {statement}"
+        plan = "\n".join(connection.exec_driver_sql(explain, parameters).scalars())
+    assert sum(map(int, re.findall(r"Rows Removed by .*: (\d+)", plan))) <= 2 * count, plan
+    assert set(re.findall(r"loops=(\d+)", plan)) == {"1"}, plan
