@@ -9,23 +9,21 @@ import pytest
 from tests.support.checker import check
 from tests.support.foreign import Sent, create, update
 from tests.support.health import get
-from tests.support.secured import PASSWORD, Servers
+from tests.support.secured import PASSWORD, ROTATING, Servers
 from tests.support.system import System, running_system
 from tests.support.waiting import wait_for
 from worker.dev.processes import free_port
 
-FIRST, SECOND, THIRD = (f"{word}-password" for word in ("first", "second", "third"))
+FIRST, SECOND, THIRD = PASSWORD, "second-password", "third-password"
 
 
 class Rotation:
     """A user of both servers, and the files in which the component finds the user's password."""
 
     def __init__(self, servers: Servers, folder: Path) -> None:
-        self.user = f"u{uuid4().hex[:10]}"
+        self.user = ROTATING
         self.files = {f"{name}_FILE": str(folder / name) for name in ("AMQP_URL", "DATABASE_URL")}
         self._servers = servers
-        servers.broker.ctl("add_user", self.user, FIRST)
-        servers.broker.ctl("set_permissions", self.user, ".*", ".*", ".*")
         servers.run_sql(f"CREATE ROLE {self.user} LOGIN PASSWORD '{FIRST}'")
         servers.run_sql(f"CREATE DATABASE {self.user} OWNER {self.user}")
         self.write(FIRST)
@@ -109,4 +107,4 @@ def test_the_next_connections_use_the_new_passwords_and_nothing_is_lost_or_doubl
     assert check(system, sent, subscriber.heard).problems == []
     for process in (consumer, relay):
         assert process.code is None, process.log()
-        assert "-password" not in process.log()
+        assert not [word for word in (FIRST, SECOND, THIRD) if word in process.log()]

@@ -70,7 +70,7 @@ def exists(who: Settings, queue: str) -> bool:
 
 @pytest.mark.parametrize("arguments", EARLIER.values(), ids=EARLIER)
 def test_the_backstop_queue_of_an_earlier_release_is_used_as_it_is(
-    node: RabbitMQNode, ours: Settings, arguments: dict[str, Any]
+    ward: Hospital, ours: Settings, arguments: dict[str, Any]
 ) -> None:
     backstop = dead_letter_queue(ours)
     declare_by_hand(ours, backstop, arguments)
@@ -82,9 +82,8 @@ def test_the_backstop_queue_of_an_earlier_release_is_used_as_it_is(
     assert exists(ours, ours.command_queue)
     program, *advice = shlex.split(warning["policy"])
     assert program == "rabbitmqctl"
-    node.ctl(*advice)
-    policies = node.ctl("list_queues", "name", "policy").splitlines()
-    assert f"{backstop}\t{backstop}" in policies
+    ward.node.ctl(*advice)
+    wait_for(lambda: ward.get(f"queues/%2F/{backstop}").get("policy") == backstop, "the policy")
 
 
 def test_a_node_that_is_away_is_passed_over(ours: Settings) -> None:
@@ -235,9 +234,9 @@ def test_a_component_works_without_the_right_to_declare(
 
 @pytest.mark.long
 def test_replies_wait_for_a_right_that_was_taken_away(
-    node: RabbitMQNode, user: Callable[..., str], migrated_sqlite_url: str, tmp_path: Path
+    ward: Hospital, user: Callable[..., str], migrated_sqlite_url: str, tmp_path: Path
 ) -> None:
-    system = System(node.url, migrated_sqlite_url, tmp_path)
+    system = System(ward.node.url, migrated_sqlite_url, tmp_path)
     try:
         system.call("declare")
         subscriber, replies, url = system.subscriber(), system.replies(), user(write=r"\.events$")
@@ -247,8 +246,8 @@ def test_replies_wait_for_a_right_that_was_taken_away(
         relay.wait_for_log("messages may not be published")
         wait_for(lambda: subscriber.distinct() == 10, "the events")
         assert (system.count("outbox"), replies.heard) == (10, [])
-        name = urlsplit(url).username
-        node.ctl("set_permissions", "-p", "/", str(name), ALL, ALL, ALL)
+        rights = {"configure": ALL, "write": ALL, "read": ALL}
+        ward.put(f"permissions/%2F/{urlsplit(url).username}", rights)
         wait_for(lambda: replies.distinct() == 10, "the replies")
     finally:
         system.close()

@@ -1,6 +1,7 @@
 """A component put together for a test, with handlers that can be made to fail."""
 
 from collections.abc import Callable
+from copy import copy
 from dataclasses import replace
 from typing import Any
 
@@ -62,7 +63,9 @@ def sabotaged(sabotage: Sabotage) -> Aggregate:
             sabotage(command)
             return events
 
-    return replace(THING, handler=Handler)
+    aggregate = copy(THING)  # `replace` would derive the same schemas anew
+    object.__setattr__(aggregate, "handler", Handler)
+    return aggregate
 
 
 def ping(database: Database) -> int:

@@ -46,6 +46,11 @@ class Hospital:
                 for queue in queues:
                     channel.queue_delete(queue)
 
+    def get(self, path: str) -> Any:
+        request = Request(f"{self.management}/api/{path}", headers={"Authorization": _GUEST})
+        with urlopen(request, timeout=10) as answer:
+            return json.load(answer)
+
     def put(self, path: str, content: Any, method: str = "PUT") -> None:
         body = json.dumps(content).encode()
         headers = {"Authorization": _GUEST, "Content-Type": "application/json"}

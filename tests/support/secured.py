@@ -23,6 +23,7 @@ from worker.dev.processes import free_port
 DOCUMENT = (ROOT / "docs" / "security.md").read_text()
 PASSWORD = "s3cret"  # what no output may show
 USERS = "component", "component_console", "shop", "operator"  # of the broker
+ROTATING = "rotating"  # one more, whose password a test changes
 
 
 class Servers:
@@ -126,8 +127,8 @@ class Servers:
 
 
 def definitions() -> str:
-    """Return the users of the broker: those of docs/security.md, and two who may do anything."""
-    everything = {"somebody": [".*"] * 3, "guest": [".*"] * 3}
+    """Return the users of the broker: those of docs/security.md, and some who may do anything."""
+    everything = {user: [".*"] * 3 for user in ("somebody", "guest", ROTATING)}
     users = everything | {user: rights(user) for user in USERS}
     passwords = dict.fromkeys(users, PASSWORD) | {"guest": "guest"}
     kinds = "configure", "write", "read"
