@@ -9,8 +9,10 @@ from tools.servers import install_programs, server_folder
 
 __all__ = ["either_system", "make_system", "system"]
 
+# These servers end when their process leaves this package: they are busy even without work.
 
-@pytest.fixture(scope="session")
+
+@pytest.fixture(scope="package")
 def hospital() -> Iterator[Hospital]:
     with open_hospital() as it:
         yield it
@@ -22,7 +24,7 @@ def ward(hospital: Hospital) -> Iterator[Hospital]:
         yield hospital
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="package")
 def servers() -> Iterator[Servers]:
     install_programs()
     with server_folder("tls") as folder:

@@ -87,13 +87,13 @@ def test_a_project_is_built_on_the_installed_component(
     said = environment.script(project, "pytest", DATABASE_URL=postgresql_database)
     assert "19 passed" in said
     its_folder_may_be_on_the_path(environment, project)
-    for url in (sqlite_database, postgresql_database):
+    # The tutorial's test runs a project on SQLite, too.
+    for url in (postgresql_database,) if copies else (sqlite_database, postgresql_database):
         system = System(amqp_url, url, tmp_path)
         system.python, system.module = environment.python, "shop"
         try:
             its_rule_is_heard(system, project)
-            if url == postgresql_database:  # their files are the same for both
-                its_pages_are_served(system, project)
+            its_pages_are_served(system, project)
         finally:
             system.close()
     another_distribution_is_named(environment, tmp_path)

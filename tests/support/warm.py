@@ -21,7 +21,7 @@ _LIBRARIES = (
     *("opentelemetry.propagate", "opentelemetry.trace", "prometheus_client", "structlog"),
     *("psycopg", "sqlite3", "sqlalchemy.dialects.postgresql", "sqlalchemy.dialects.sqlite"),
     *("sqlalchemy.orm", "rich.progress", "rich.table", "importlib.metadata", "tomllib"),
-    *("apispec.ext.marshmallow", "jinja2", "uvicorn"),  # not anyio: it is a plugin of pytest
+    *("apispec.ext.marshmallow", "jinja2"),  # nothing that imports a plugin of pytest, as anyio
 )
 _OURS = tuple(
     f"worker.cli.{name}"
