@@ -4,7 +4,8 @@ from typing import Any
 
 import sqlalchemy as sa
 
-from persistence.columns import OwnJSON, SerialKey, Timestamp, metadata
+from persistence.columns import SerialKey, Timestamp, metadata
+from persistence.columns.internal import OwnJSON
 
 # Of a column that can name a person: who has to be forgotten is looked for there.
 PERSONAL = {"personal": True}

@@ -12,8 +12,9 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from domain.handling import D, Repository
 from domain.messages import Event
-from persistence.aggregates.columns_map import ColumnsMap, check_mapping, is_columns_only
+from persistence.aggregates.columns_map import ColumnsMap, is_columns_only
 from persistence.aggregates.identity_map import IdentityMap, Removed, SavedEvent
+from persistence.aggregates.mapping_checks import check_mapping
 from persistence.aggregates.objects_map import ObjectsMap, OwnSession
 from persistence.engine import errors
 from persistence.engine.bulk import Change, Part, steps_to_write

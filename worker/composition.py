@@ -10,7 +10,8 @@ from domain.attributes import name_of
 from domain.handling import names_of_aggregate, nested_in, own_events
 from schemas.codec import Codec
 from schemas.message import Catalogue, CatalogueError
-from worker.component import Aggregate, Component, commands_of
+from worker.aggregate_entry import Aggregate, commands_of
+from worker.component import Component
 from worker.runtime.exceptions import SettingsError
 from worker.settings import Settings, check_senders, module_of_aggregates
 

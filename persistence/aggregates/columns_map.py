@@ -1,93 +1,17 @@
-"""DTOs and views as columns of tables: checked at start, read, and written a batch at a time."""
+"""The identity map for DTOs that are plain columns of one table."""
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from copy import deepcopy
-from dataclasses import fields, is_dataclass
 from functools import cache
 from typing import Any
 from uuid import UUID
 
 import sqlalchemy as sa
-from sqlalchemy.dialects.sqlite import dialect as sqlite
-from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import Mapper
-from sqlalchemy.orm.exc import UnmappedClassError
 
-from domain.attributes import name_of
-from domain.handling import D, V, Views
+from domain.handling import D
 from persistence.aggregates.identity_map import IMMUTABLE, IdentityMap, Row, key_of
 from persistence.engine import bulk
-from persistence.engine.database import Database
-from persistence.engine.errors import MappingError
-from persistence.mapping import Mapping
-
-_ROUNDED = "use Decimal and a column ExactDecimal(digits, places)"
-
-
-@cache
-def check_mapping(dto_class: type[Any]) -> None:
-    """Raise `MappingError` where a DTO and its tables do not share their fields, or would round."""
-    root: Mapper[Any] | None = sa.inspect(dto_class, raiseerr=False)
-    if root is None:
-        raise MappingError(f"{dto_class.__qualname__} is not mapped to a table")
-    dto = name_of(dto_class)
-    try:
-        root.registry.configure(cascade=True)
-    except SQLAlchemyError as error:  # it finds something wrong with relationships
-        is_unmapped = isinstance(error, UnmappedClassError)
-        hint = ": name it in `parts` of its Mapping" if is_unmapped else ""
-        raise MappingError(f"{dto} cannot be mapped: {error.args[0]}{hint}") from error
-    for name in ("id", "version"):
-        if name not in root.attrs:
-            raise MappingError(f"{dto} has no column {name!r}, which every aggregate has")
-    kind: Any = root.column_attrs["id"].columns[0].type
-    if isinstance(kind, sa.String) or not getattr(kind, "as_uuid", True):
-        raise MappingError(f"{dto}.id is kept as {kind!r}, and no UUID finds it: use Uuid")
-    for mapper in mappers(root, set()):
-        _check_fields(mapper, is_part=mapper is not root)
-        for name, column in _mapped_columns(mapper):
-            if isinstance(bulk.plain(column.type.dialect_impl(sqlite())), sa.Numeric | sa.Float):
-                kept = f"{name_of(mapper.class_)}.{name} is kept as {column.type!r}"
-                raise MappingError(f"{kept}, which a database may round: {_ROUNDED}")
-
-
-def _check_fields(mapper: Mapper[Any], *, is_part: bool) -> None:
-    if not is_dataclass(mapper.class_):
-        return  # what it should have is nowhere written down
-    dto, types = name_of(mapper.class_), {field.name: field.type for field in fields(mapper.class_)}
-    for name, kind in types.items():
-        if kind in (float, float | None, "float", "float | None"):
-            raise MappingError(f"{dto}.{name} is a float: {_ROUNDED}")
-    if mapper.composites or mapper.inherits or mapper.polymorphic_on is not None:
-        return  # columns stand behind other attributes
-    may_refer = is_part or mapper.relationships
-    for name, column in _mapped_columns(mapper):
-        is_database_s = column.computed is not None or (may_refer and column.foreign_keys)
-        if name not in types and not is_database_s:
-            raise MappingError(f"{dto} has no field {name!r} for a column of {mapper.local_table}")
-
-
-def _mapped_columns(mapper: Mapper[Any]) -> Iterator[tuple[str, sa.Column[Any]]]:
-    for attribute in mapper.column_attrs:
-        if isinstance(column := attribute.columns[0], sa.Column):
-            yield attribute.key, column
-
-
-def mappers(mapper: Mapper[Any], seen: set[Mapper[Any]]) -> Iterator[Mapper[Any]]:
-    """Give the mapper and those of all classes that are mapped as parts of its own, but `seen`."""
-    if mapper in seen:
-        return
-    seen.add(mapper)
-    yield mapper
-    for relationship in mapper.relationships:
-        if relationship.lazy in ("dynamic", "write_only"):
-            raise MappingError(
-                f"{name_of(mapper.class_)}.{relationship.key} is read later"
-                f" (lazy={relationship.lazy!r}); an aggregate is loaded whole: leave that out"
-            )
-        yield from mappers(relationship.mapper, seen)
-    for subclass in mapper.self_and_descendants:
-        yield from mappers(subclass, seen)
 
 
 class ColumnsMap(IdentityMap[D]):
@@ -179,32 +103,3 @@ def locking(dto_class: type[Any], *, wait: bool, keys_only: bool = False) -> sa.
 def _delete(dto_class: type[Any]) -> sa.Delete:
     key = key_of(dto_class)
     return sa.delete(key.table).where(bulk.OneOf(key))
-
-
-class SQLViews(Views[V]):
-    """Aggregates as committed, read without the ORM: each field of the view is a column."""
-
-    def __init__(self, database: Database, view: type[V], mapping: Mapping, name: str) -> None:
-        self.name = name
-        self._database = database
-        self._view = view
-        self._mapping = mapping
-        self._columns = {f.name: mapping.column(f.name) for f in fields(view)}  # type: ignore[arg-type]  # a view is a dataclass
-
-    def list(self, *, after: UUID | None = None, limit: int = 100, **equal: Any) -> Sequence[V]:
-        return [self._view(**row) for row in self._read(self._columns, after, limit, **equal)]
-
-    def states(self, after: UUID | None, limit: int) -> Sequence[Any]:
-        """Return mappings with the fields of the view and the version, which it need not have."""
-        version = self._mapping.column("version")
-        return self._read({**self._columns, "version": version}, after, limit)
-
-    def _read(
-        self, columns: dict[str, sa.Column[Any]], after: UUID | None, limit: int, **equal: Any
-    ) -> Sequence[Any]:
-        query = sa.select(*(column.label(name) for name, column in columns.items()))
-        query = query.where(*(columns[name] == value for name, value in equal.items()))
-        if after is not None:
-            query = query.where(columns["id"] > after)
-        rows = self._database.read(query.order_by(columns["id"]).limit(limit))
-        return [row._mapping for row in rows]

@@ -11,8 +11,9 @@ from sqlalchemy.orm import InstanceState, Mapper, Session, selectin_polymorphic,
 from sqlalchemy.orm.attributes import flag_modified
 
 from domain.handling import D
-from persistence.aggregates.columns_map import locking, mappers
+from persistence.aggregates.columns_map import locking
 from persistence.aggregates.identity_map import IMMUTABLE, IdentityMap, Row
+from persistence.aggregates.mapping_checks import mappers
 from persistence.engine.bulk import OneOf, require_all
 from persistence.engine.database import Transaction
 

@@ -21,7 +21,7 @@ from alembic.util import template_to_file
 from sqlalchemy import JSON, DefaultClause, MetaData, Table, TypeDecorator, inspect
 from sqlalchemy.dialects import postgresql, sqlite
 
-from persistence.aggregates.columns_map import mappers
+from persistence.aggregates.mapping_checks import mappers
 from persistence.columns import Choice, ValueObject, metadata
 from persistence.engine import project
 from persistence.engine.database import Database

@@ -11,7 +11,7 @@ from sqlalchemy import Column, Integer, MetaData, Table, Uuid
 from sqlalchemy.orm import registry
 
 from domain.messages import Command, Event
-from persistence.aggregates.columns_map import check_mapping
+from persistence.aggregates.mapping_checks import check_mapping
 from persistence.columns import ExactDecimal
 from persistence.engine.database import Database
 from persistence.unit_of_work import UnitOfWork

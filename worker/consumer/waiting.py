@@ -12,8 +12,9 @@ from persistence.messages.inbox import InboxEntry
 from persistence.messages.outbox import RETRYING
 from persistence.messages.retries import TURN, DueCommands, RetryRow
 from persistence.unit_of_work import UnitOfWork
+from worker.aggregate_entry import Named
 from worker.amqp.wire import ATTEMPT_HEADER, FIRST_HEADER, HISTORY_HEADER, now_text
-from worker.component import Component, Named
+from worker.component import Component
 from worker.consumer.active import ActiveLock
 from worker.consumer.reading import Reader, Received
 from worker.settings import Settings

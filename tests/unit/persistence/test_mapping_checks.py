@@ -23,7 +23,7 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import column_property, composite, registry, relationship
 
-from persistence.aggregates.columns_map import check_mapping
+from persistence.aggregates.mapping_checks import check_mapping
 from persistence.columns import ExactDecimal
 from persistence.engine.errors import MappingError
 from tests.sample.thing import ThingDTO

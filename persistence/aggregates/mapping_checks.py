@@ -1,0 +1,84 @@
+"""Checks, made at the start, that a DTO fits its tables."""
+
+from collections.abc import Iterator
+from dataclasses import fields, is_dataclass
+from functools import cache
+from typing import Any
+
+import sqlalchemy as sa
+from sqlalchemy.dialects.sqlite import dialect as sqlite
+from sqlalchemy.exc import SQLAlchemyError
+from sqlalchemy.orm import Mapper
+from sqlalchemy.orm.exc import UnmappedClassError
+
+from domain.attributes import name_of
+from persistence.engine import bulk
+from persistence.engine.errors import MappingError
+
+_ROUNDED = "use Decimal and a column ExactDecimal(digits, places)"
+
+
+@cache
+def check_mapping(dto_class: type[Any]) -> None:
+    """Raise `MappingError` where a DTO and its tables do not share their fields, or would round."""
+    root: Mapper[Any] | None = sa.inspect(dto_class, raiseerr=False)
+    if root is None:
+        raise MappingError(f"{dto_class.__qualname__} is not mapped to a table")
+    dto = name_of(dto_class)
+    try:
+        root.registry.configure(cascade=True)
+    except SQLAlchemyError as error:  # it finds something wrong with relationships
+        is_unmapped = isinstance(error, UnmappedClassError)
+        hint = ": name it in `parts` of its Mapping" if is_unmapped else ""
+        raise MappingError(f"{dto} cannot be mapped: {error.args[0]}{hint}") from error
+    for name in ("id", "version"):
+        if name not in root.attrs:
+            raise MappingError(f"{dto} has no column {name!r}, which every aggregate has")
+    kind: Any = root.column_attrs["id"].columns[0].type
+    if isinstance(kind, sa.String) or not getattr(kind, "as_uuid", True):
+        raise MappingError(f"{dto}.id is kept as {kind!r}, and no UUID finds it: use Uuid")
+    for mapper in mappers(root, set()):
+        _check_fields(mapper, is_part=mapper is not root)
+        for name, column in _mapped_columns(mapper):
+            if isinstance(bulk.plain(column.type.dialect_impl(sqlite())), sa.Numeric | sa.Float):
+                kept = f"{name_of(mapper.class_)}.{name} is kept as {column.type!r}"
+                raise MappingError(f"{kept}, which a database may round: {_ROUNDED}")
+
+
+def _check_fields(mapper: Mapper[Any], *, is_part: bool) -> None:
+    if not is_dataclass(mapper.class_):
+        return  # what it should have is nowhere written down
+    dto, types = name_of(mapper.class_), {field.name: field.type for field in fields(mapper.class_)}
+    for name, kind in types.items():
+        if kind in (float, float | None, "float", "float | None"):
+            raise MappingError(f"{dto}.{name} is a float: {_ROUNDED}")
+    if mapper.composites or mapper.inherits or mapper.polymorphic_on is not None:
+        return  # columns stand behind other attributes
+    may_refer = is_part or mapper.relationships
+    for name, column in _mapped_columns(mapper):
+        is_database_s = column.computed is not None or (may_refer and column.foreign_keys)
+        if name not in types and not is_database_s:
+            raise MappingError(f"{dto} has no field {name!r} for a column of {mapper.local_table}")
+
+
+def _mapped_columns(mapper: Mapper[Any]) -> Iterator[tuple[str, sa.Column[Any]]]:
+    for attribute in mapper.column_attrs:
+        if isinstance(column := attribute.columns[0], sa.Column):
+            yield attribute.key, column
+
+
+def mappers(mapper: Mapper[Any], seen: set[Mapper[Any]]) -> Iterator[Mapper[Any]]:
+    """Give the mapper and those of all classes that are mapped as parts of its own, but `seen`."""
+    if mapper in seen:
+        return
+    seen.add(mapper)
+    yield mapper
+    for relationship in mapper.relationships:
+        if relationship.lazy in ("dynamic", "write_only"):
+            raise MappingError(
+                f"{name_of(mapper.class_)}.{relationship.key} is read later"
+                f" (lazy={relationship.lazy!r}); an aggregate is loaded whole: leave that out"
+            )
+        yield from mappers(relationship.mapper, seen)
+    for subclass in mapper.self_and_descendants:
+        yield from mappers(subclass, seen)

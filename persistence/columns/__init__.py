@@ -1,0 +1,21 @@
+"""The metadata of all tables, and the column types that both databases store exactly."""
+
+import sqlalchemy as sa
+
+from persistence.columns.choices import Choice
+from persistence.columns.decimals import ExactDecimal
+from persistence.columns.internal import SerialKey
+from persistence.columns.timestamps import Timestamp
+from persistence.columns.value_objects import ValueObject
+
+__all__ = ["Choice", "ExactDecimal", "SerialKey", "Timestamp", "ValueObject", "metadata"]
+
+metadata = sa.MetaData(
+    naming_convention={
+        "ix": "ix_%(table_name)s_%(column_0_N_name)s",
+        "uq": "uq_%(table_name)s_%(column_0_N_name)s",
+        "ck": "ck_%(table_name)s_%(constraint_name)s",
+        "fk": "fk_%(table_name)s_%(column_0_N_name)s_%(referred_table_name)s",
+        "pk": "pk_%(table_name)s",
+    }
+)

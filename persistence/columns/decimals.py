@@ -1,0 +1,86 @@
+"""The column type for exact decimal numbers."""
+
+from decimal import Context, Decimal, DecimalException, Inexact, InvalidOperation
+from typing import Any
+
+import sqlalchemy as sa
+from sqlalchemy.sql import operators
+
+MAX_DIGITS = 18  # as many as an integer of 64 bits has for certain
+
+
+class _Exactly(sa.TypeDecorator.Comparator[Decimal], sa.Numeric.Comparator[Decimal]):
+    """Refuses what would be wrong where the number is kept as an integer."""
+
+    _SCALING = (operators.mul, operators.truediv, operators.floordiv, operators.mod)
+
+    def operate(self, op: Any, *other: Any, **options: Any) -> sa.ColumnElement[Any]:
+        self._check(op, other)
+        return super().operate(op, *other, **options)
+
+    def reverse_operate(self, op: Any, other: Any, **options: Any) -> sa.ColumnElement[Any]:
+        self._check(op, (other,))
+        return super().reverse_operate(op, other, **options)
+
+    def _check(self, op: Any, others: tuple[Any, ...]) -> None:
+        if op in self._SCALING:
+            raise TypeError("ExactDecimal is not multiplied or divided in SQL: do it in Python")
+        mine: Any = self.type
+        for kind in (getattr(other, "type", None) for other in others):
+            if isinstance(kind, ExactDecimal) and kind.places != mine.places:
+                raise TypeError(f"{mine!r} and {kind!r} do not go together in SQL: their places")
+
+
+class ExactDecimal(sa.TypeDecorator[Decimal]):
+    """A number of `digits` in all, `places` of them after the point; for money, say.
+
+    On SQLite, which has no such thing, it is an integer of the smallest unit (cents), so that SQL
+    compares, sorts and sums exactly there, too. A value that does not fit is refused, not rounded.
+    """
+
+    impl = sa.Numeric
+    cache_ok = True
+    comparator_factory = _Exactly
+
+    def __init__(self, digits: int, places: int) -> None:
+        if not 0 <= places <= digits <= MAX_DIGITS:
+            raise ValueError(
+                f"ExactDecimal({digits}, {places}): at most {MAX_DIGITS} digits can be stored"
+                " exactly, and no more places than digits"
+            )
+        super().__init__(digits, places)
+        kept = self.impl_instance.with_variant(sa.BigInteger(), "sqlite")
+        self.impl = self.impl_instance = kept  # type: ignore[assignment]  # of this very column
+        self.digits, self.places = digits, places
+        self._unit = Decimal(1).scaleb(-places)
+        self._exact = Context(digits, traps=[Inexact, InvalidOperation])
+
+    def __repr__(self) -> str:
+        return f"ExactDecimal({self.digits}, {self.places})"
+
+    def process_bind_param(
+        self, value: Decimal | int | None, dialect: sa.Dialect
+    ) -> Decimal | int | None:
+        if value is None:
+            return None
+        if not isinstance(value, Decimal | int) or isinstance(value, bool):
+            raise TypeError(f"{self!r} takes a Decimal, and no {type(value).__name__}")
+        exact = self.fitting(Decimal(value))
+        return int(exact.scaleb(self.places)) if dialect.name == "sqlite" else exact
+
+    def fitting(self, value: Decimal) -> Decimal:
+        """Return the number with all its places; raise `ValueError` where it would be rounded."""
+        try:
+            exact = value.quantize(self._unit, context=self._exact)
+        except DecimalException:  # too many digits, on one side of the point or the other
+            exact = None
+        if exact is None or exact.is_nan():
+            raise ValueError(f"a number does not fit {self!r}: round it before it is stored")
+        return exact
+
+    def process_result_value(self, value: Any, dialect: sa.Dialect) -> Decimal | None:
+        if value is None or isinstance(value, Decimal):
+            return value
+        if not isinstance(value, int):
+            raise TypeError(f"a {type(value).__name__} was stored as {self!r}")
+        return Decimal(value).scaleb(-self.places)
