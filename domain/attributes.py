@@ -1,16 +1,33 @@
-"""What a dataclass says of its fields: of it follow a message's schema and a DTO's table."""
+"""The types of a dataclass's fields, from which message schemas and tables are derived."""
 
+from collections.abc import Iterator
 from dataclasses import MISSING, Field, dataclass, fields
 from decimal import Decimal
+from inspect import get_annotations
 from types import NoneType, UnionType
-from typing import Annotated, Any, NamedTuple, NewType, Union, get_args, get_origin, get_type_hints
+from typing import Annotated, Any, NamedTuple, NewType, Union, get_args, get_origin
+
+from domain.annotations import evaluate, expand_aliases
+from domain.definition_error import DefinitionError
 
 
 @dataclass(frozen=True, kw_only=True)
 class Meta:
-    """What a type leaves open, as in `Annotated[Decimal, Meta(digits=18, places=2, min=0)]`.
+    """Details of a field's type, as in `Annotated[Decimal, Meta(digits=18, places=2, min=0)]`.
 
-    `digits` and `places` hold on the wire and in a table, limits for what senders write.
+    `digits` and `places` apply in messages and in tables. The limits apply to incoming commands.
+
+    Attributes:
+        digits: The number of digits of a decimal, including its places.
+        places: The number of digits after the decimal point.
+        min: The smallest number allowed.
+        max: The largest number allowed.
+        min_length: The smallest number of characters of a text.
+        max_length: The largest number of characters of a text.
+        min_items: The smallest number of items of a collection.
+        max_items: The largest number of items of a collection.
+        description: The field's description in the catalogue.
+        example: The field's example value in the catalogue.
     """
 
     digits: int | None = None
@@ -26,7 +43,13 @@ class Meta:
 
 
 class Kind(NamedTuple):
-    """A type without `NewType`, `Annotated` and `None`; `meta`: what `Meta` says, by name."""
+    """An annotation, taken apart.
+
+    Attributes:
+        type: The type without aliases, `NewType`, `Annotated` and `| None`.
+        meta: The values that `Meta` sets, by name. An outer `Meta` overrides an inner one.
+        is_optional: Whether `None` is allowed.
+    """
 
     type: Any
     meta: dict[str, Any]
@@ -34,33 +57,107 @@ class Kind(NamedTuple):
 
 
 def kind_of(hint: Any) -> Kind:
-    """Return what an annotation means."""
+    """Take an annotation apart.
+
+    Args:
+        hint: An annotation without quoted names, such as a result of `field_type`.
+
+    Returns:
+        The plain type, its `Meta` values, and whether it allows `None`.
+
+    Raises:
+        DefinitionError: An alias in the annotation cannot be resolved.
+    """
+    layers = list(_layers(hint))
     meta: dict[str, Any] = {}
-    is_optional = False
-    while True:
-        origin, arguments = get_origin(hint), get_args(hint)
-        if isinstance(hint, NewType):
-            hint = hint.__supertype__
-        elif origin is Annotated:
-            hint, *marks = arguments
-            for mark in (mark for mark in reversed(marks) if isinstance(mark, Meta)):
-                meta = {n: value for n, value in vars(mark).items() if value is not None} | meta
-        elif origin in (Union, UnionType) and len(arguments) == 2 and NoneType in arguments:
-            (hint,) = (argument for argument in arguments if argument is not NoneType)
-            is_optional = True
-        else:
-            return Kind(hint, meta, is_optional)
+    for layer in reversed(layers):
+        marks = get_args(layer)[1:] if get_origin(layer) is Annotated else ()
+        for mark in marks:
+            if isinstance(mark, Meta):
+                meta |= {name: value for name, value in vars(mark).items() if value is not None}
+    return Kind(layers[-1], meta, any(map(_is_optional, layers)))
 
 
-def kinds(described: type[Any]) -> dict[str, Kind]:
-    """Return the kinds of a dataclass's fields, by name."""
-    hints = get_type_hints(described, include_extras=True)
-    return {field.name: kind_of(hints[field.name]) for field in fields(described)}
+def new_types_of(hint: Any) -> list[NewType]:
+    """Return the `NewType`s around the plain type of an annotation, the outermost first."""
+    return [layer for layer in _layers(hint) if isinstance(layer, NewType)]
+
+
+def kinds(cls: type[Any]) -> dict[str, Kind]:
+    """Return the `Kind` of each field of a dataclass, by name.
+
+    Raises:
+        DefinitionError: The annotation of a field cannot be resolved.
+    """
+    return {name: kind_of(hint) for name, hint in field_types(cls).items()}
+
+
+def field_types(cls: type[Any]) -> dict[str, Any]:
+    """Return the result of `field_type` for each field of a dataclass, by name.
+
+    Raises:
+        DefinitionError: The annotation of a field cannot be resolved.
+    """
+    return {field.name: field_type(cls, field.name) for field in fields(cls)}
+
+
+def field_type(cls: type[Any], name: str) -> Any:
+    """Resolve the annotation of one field, regardless of the other fields.
+
+    Args:
+        cls: The class that declares or inherits the field.
+        name: The name of the field.
+
+    Returns:
+        The annotation without quoted names and aliases. `Annotated` and `NewType` are kept.
+
+    Raises:
+        DefinitionError: The annotation cannot be resolved, for example because it uses a type that
+            is imported under `TYPE_CHECKING`.
+    """
+    try:
+        owner = next(base for base in cls.__mro__ if name in get_annotations(base))
+        hint = evaluate(get_annotations(owner)[name], owner.__module__, vars(owner))
+        return expand_aliases(hint)
+    except Exception as error:  # an annotation is an expression, which may raise anything
+        raise unresolvable(f"{name_of(cls)}.{name}", error) from error
+
+
+def unresolvable(place: str, error: Exception) -> DefinitionError:
+    """Build the error for the annotation of `place`, whose evaluation raised `error`."""
+    remedy = "Correct the annotation."
+    if isinstance(error, NameError):
+        remedy = "Import or define it at the top level of the module, not under `TYPE_CHECKING`."
+    return DefinitionError(f"The type of {place} cannot be resolved: {error}. {remedy}")
 
 
 def has_default(field: Field[Any]) -> bool:
+    """Tell whether a dataclass field has a default value or a default factory."""
     return field.default is not MISSING or field.default_factory is not MISSING
 
 
 def name_of(named: type[Any]) -> str:
+    """Return the name of a class with that of its module, for use in messages."""
     return f"{named.__module__}.{named.__qualname__}"
+
+
+def _layers(hint: Any) -> Iterator[Any]:
+    """Yield the annotation, then each annotation that it wraps, down to the plain type."""
+    try:
+        hint = expand_aliases(hint)
+    except Exception as error:  # the value of an alias is an expression, too
+        raise unresolvable(repr(hint), error) from error
+
+    yield hint
+    if isinstance(hint, NewType):
+        yield from _layers(hint.__supertype__)
+    elif get_origin(hint) is Annotated:
+        yield from _layers(get_args(hint)[0])
+    elif _is_optional(hint):
+        (inner,) = (argument for argument in get_args(hint) if argument is not NoneType)
+        yield from _layers(inner)
+
+
+def _is_optional(hint: Any) -> bool:
+    arguments = get_args(hint)
+    return get_origin(hint) in (Union, UnionType) and len(arguments) == 2 and NoneType in arguments

@@ -17,6 +17,7 @@ from rich.progress import BarColumn, Progress, TextColumn, TimeElapsedColumn
 from rich.table import Table
 from rich.text import Text
 
+from domain.definition_error import DefinitionError
 from persistence.engine import errors
 from persistence.engine.database import Database
 from persistence.engine.masking import without_secrets
@@ -41,6 +42,7 @@ SENTENCES: dict[type[Exception], str] = {
     UserError: "{}",
     errors.Unsuitable: "{}",
     BrokerUnavailable: "The broker cannot be used: {}. Is AMQP_URL right, and is RabbitMQ running?",
+    DefinitionError: "{}",
     CatalogueError: "The messages do not fit together: {}.",
     Undecodable: "{}",
     errors.MappingError: "{}.",

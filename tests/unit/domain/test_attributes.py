@@ -1,0 +1,88 @@
+"""Resolution of the annotations of a dataclass."""
+
+import sys
+from dataclasses import dataclass, make_dataclass
+from datetime import date
+from decimal import Decimal
+from typing import TYPE_CHECKING, Annotated, ClassVar, NewType, TypeVar
+
+import pytest
+from typing_extensions import TypeAliasType
+
+from domain.attributes import Kind, Meta, field_type, field_types, kind_of, kinds
+from domain.definition_error import DefinitionError
+
+if TYPE_CHECKING:
+    from fractions import Fraction
+
+K = TypeVar("K")
+V = TypeVar("V")
+PlainMoney = Annotated[Decimal, Meta(digits=9, places=2)]
+DIGITS = {"digits": 9, "places": 2}
+
+Money = TypeAliasType("Money", PlainMoney)
+Name = TypeAliasType("Name", str)
+MaybeMoney = TypeAliasType("MaybeMoney", Money | None)
+Quoted = TypeAliasType("Quoted", "tuple[Money, ...]")
+Table = TypeAliasType("Table", dict[K, V], type_params=(V, K))
+Same = TypeAliasType("Same", V, type_params=(V,))
+Tree = TypeAliasType("Tree", "tuple[Tree, ...]")
+Hidden = TypeAliasType("Hidden", "Fraction")
+
+
+@pytest.mark.parametrize(
+    ("hint", "expected"),
+    [
+        (Money, Kind(Decimal, DIGITS, False)),
+        (Money | None, Kind(Decimal, DIGITS, True)),
+        (MaybeMoney | None, Kind(Decimal, DIGITS, True)),
+        (NewType("Price", Money), Kind(Decimal, DIGITS, False)),
+        (Annotated[Money, Meta(places=4)], Kind(Decimal, {"digits": 9, "places": 4}, False)),
+        (dict[Name, tuple[Money, ...]], Kind(dict[str, tuple[PlainMoney, ...]], {}, False)),
+        (Quoted, Kind(tuple[PlainMoney, ...], {}, False)),
+        (Table[Money, Name], Kind(dict[str, PlainMoney], {}, False)),
+        (Same[Same[Money]], Kind(Decimal, DIGITS, False)),
+    ],
+)
+def test_an_alias_means_the_same_as_its_value(hint, expected):
+    assert kind_of(hint) == expected
+    assert kinds(make_dataclass("Line", [("price", hint)])) == {"price": expected}
+
+
+@pytest.mark.skipif(sys.version_info < (3, 12), reason="the `type` statement needs Python 3.12")
+def test_the_type_statement_makes_an_alias():
+    names = {"Money": Money}
+    exec("type Many[T] = tuple[T, ...]\ntype Prices = Many[Money] | None", names)
+    assert kind_of(names["Prices"]) == Kind(tuple[PlainMoney, ...], {}, True)
+
+
+@pytest.mark.parametrize(
+    ("hint", "cause"),
+    [
+        ("Fraction", "name 'Fraction' is not defined. Import or define it at the top level"),
+        (tuple["Fraction", ...], "name 'Fraction' is not defined"),
+        (Hidden, "name 'Fraction' is not defined"),
+        ("date.nothing", "has no attribute 'nothing'. Correct the annotation."),
+        ("not a type", "Correct the annotation."),
+        (Tree, "the alias Tree contains itself"),
+    ],
+)
+def test_an_unresolvable_annotation_is_reported_with_class_and_field(hint, cause):
+    @dataclass
+    class Line:
+        number: int
+        share: hint
+
+    with pytest.raises(DefinitionError, match=r"^The type of .*\.Line\.share cannot be") as raised:
+        kinds(Line)
+    assert cause in str(raised.value)
+    assert field_type(Line, "number") is int
+
+
+def test_only_the_annotations_of_fields_are_resolved():
+    @dataclass
+    class Line:
+        rate: ClassVar["Fraction"]
+        date: "date | None" = None
+
+    assert field_types(Line) == {"date": date | None}
