@@ -1,84 +1,258 @@
-"""Conversion of value objects to JSON values and back."""
+"""Conversion of value objects to JSON values and back, without changing any value.
 
-import enum
-from collections.abc import Callable
-from dataclasses import fields, is_dataclass
-from datetime import date, datetime
-from decimal import Decimal
-from functools import partial
-from typing import Any, NamedTuple, get_args, get_origin, get_type_hints
-from uuid import UUID
+A form converts the values of one Python type. Both directions are strict: a value that would not
+come back equal is refused, and so is stored JSON that the type could only approximate.
+"""
 
-from domain.attributes import kind_of
-from persistence.columns.decimals import ExactDecimal
+import json
+from abc import ABC, abstractmethod
+from collections import defaultdict, deque
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, fields
+from typing import Any
 
-_PLAIN: dict[type, tuple[Callable[[Any], Any], Callable[[Any], Any]]] = {
-    **{kind: (kind, kind) for kind in (str, int, bool)},
-    Decimal: (str, Decimal),
-    UUID: (str, UUID),
-    date: (date.isoformat, date.fromisoformat),
-    datetime: (datetime.isoformat, datetime.fromisoformat),
-}
+encode = json.JSONEncoder(ensure_ascii=False, separators=(",", ":"), allow_nan=False).encode
 
 
-class Form(NamedTuple):
-    """How values of the type `kind` are written as JSON, and read again."""
+class StoredTypeMismatch(ValueError):
+    """Stored JSON does not have the type that the class declares."""
 
-    kind: type
+
+def require_type(value: Any, expected: type) -> None:
+    """Raise `TypeError` unless the value has this very type: a subclass would lose data."""
+    if type(value) is not expected:
+        raise TypeError(f"a {type(value).__name__} stands where a {expected.__name__} should")
+
+
+def require_stored_type(stored: Any, json_type: type, declared: type) -> None:
+    """Raise `StoredTypeMismatch` unless the stored JSON value has the type `json_type`."""
+    if type(stored) is not json_type:
+        found = "null" if stored is None else f"a {type(stored).__name__}"
+        raise StoredTypeMismatch(f"{found} is stored, but the class declares {declared.__name__}")
+
+
+class Form(ABC):
+    """Converts the values of one Python type to JSON values and back."""
+
+    @abstractmethod
+    def write(self, value: Any) -> Any:
+        """Return the JSON value. Raise `TypeError` or `ValueError` if it would not be exact."""
+
+    @abstractmethod
+    def read(self, stored: Any) -> Any:
+        """Return the Python value. The constructor of a dataclass may raise any exception."""
+
+    def unknown_parts(self, stored: Any, path: str) -> Iterator[str]:
+        """Yield the path, such as `address.zip`, of each stored part that has no field."""
+        return iter(())
+
+    def merge(self, stored: Any, loaded: Any, current: Any) -> Any:
+        """Return the JSON value to store, in which all unchanged values are as they were stored.
+
+        Args:
+            stored: The JSON value in the table.
+            loaded: The result of `write` for the value that was loaded from it.
+            current: The result of `write` for the value that is now to be stored.
+        """
+        if encode(loaded) == encode(current):
+            return stored
+        if loaded is None or current is None:
+            return current
+        return self._merge_changed(stored, loaded, current)
+
+    def _merge_changed(self, stored: Any, loaded: Any, current: Any) -> Any:
+        return current
+
+
+@dataclass(frozen=True)
+class ScalarForm(Form):
+    """A value without parts, such as a number or a date."""
+
+    python_type: type
     to_json: Callable[[Any], Any]
     from_json: Callable[[Any], Any]
-    is_optional: bool = False
 
     def write(self, value: Any) -> Any:
-        """Refuse what would come back as something else."""
-        if value is None and self.is_optional:
-            return None
-        if type(value) is not self.kind:
-            raise TypeError(f"a {type(value).__name__} stands where a {self.kind.__name__} should")
+        require_type(value, self.python_type)
         return self.to_json(value)
 
-    def read(self, value: Any) -> Any:
-        return None if value is None and self.is_optional else self.from_json(value)
+    def read(self, stored: Any) -> Any:
+        return self.from_json(stored)
 
 
-def form_of(hint: Any) -> Form:
-    """Return the form of a type; raise `TypeError` where it has none that is exact."""
-    kind, meta, is_optional = kind_of(hint)
-    form = partial(Form, is_optional=is_optional)
-    if kind is Decimal and {"digits", "places"} <= meta.keys():
-        exact = ExactDecimal(meta["digits"], meta["places"])
-        return form(Decimal, lambda value: str(exact.fitting(value)), Decimal)
-    if kind in _PLAIN:
-        return form(kind, *_PLAIN[kind])
-    if isinstance(kind, type) and issubclass(kind, enum.Enum):
-        if all(isinstance(member.value, str) for member in kind):
-            return form(kind, lambda member: member.value, kind)
-    elif isinstance(kind, type) and is_dataclass(kind):
-        hints = get_type_hints(kind, include_extras=True)
-        forms = {field.name: form_of(hints[field.name]) for field in fields(kind) if field.init}
-        return form(
-            kind,
-            lambda value: {n: f.write(getattr(value, n)) for n, f in forms.items()},
-            # A part that was added later is filled by its default.
-            lambda value: kind(**{n: f.read(value[n]) for n, f in forms.items() if n in value}),
-        )
-    origin, arguments = get_origin(kind), get_args(kind)
-    if (origin is tuple and arguments[1:] == (...,)) or origin is list:
-        inner = form_of(arguments[0])
-        return form(
-            origin,
-            lambda value: [inner.write(item) for item in value],
-            lambda value: origin(inner.read(item) for item in value),
-        )
-    if origin is dict and arguments[0] is str:
-        name, inner = form_of(str), form_of(arguments[1])
-        return form(
-            dict,
-            lambda value: {name.write(n): inner.write(item) for n, item in value.items()},
-            lambda value: {n: inner.read(item) for n, item in value.items()},
-        )
-    plain = ", ".join(known.__name__ for known in _PLAIN)
-    raise TypeError(
-        f"{kind!r} cannot be stored exactly in a ValueObject: use {plain}, an Enum of texts, X |"
-        " None, tuple[X, ...], list[X], dict[str, X], or a dataclass of them"
-    )
+@dataclass(frozen=True)
+class OptionalForm(Form):
+    """A value that may be `None`."""
+
+    inner: Form
+
+    def write(self, value: Any) -> Any:
+        return None if value is None else self.inner.write(value)
+
+    def read(self, stored: Any) -> Any:
+        return None if stored is None else self.inner.read(stored)
+
+    def unknown_parts(self, stored: Any, path: str) -> Iterator[str]:
+        if stored is not None:
+            yield from self.inner.unknown_parts(stored, path)
+
+    def _merge_changed(self, stored: Any, loaded: Any, current: Any) -> Any:
+        return self.inner.merge(stored, loaded, current)
+
+
+class DataclassForm(Form):
+    """A dataclass, stored as an object with the arguments of its constructor."""
+
+    def __init__(self, dataclass_type: type[Any], parts: Mapping[str, Form]) -> None:
+        self._class = dataclass_type
+        self._parts = parts
+        self._computed = [f.name for f in fields(dataclass_type) if f.compare and not f.init]
+
+    def write(self, value: Any) -> Any:
+        require_type(value, self._class)
+        if self._computed:
+            self._require_computed_fields_to_return(value)
+        return {name: form.write(getattr(value, name)) for name, form in self._parts.items()}
+
+    def read(self, stored: Any) -> Any:
+        require_stored_type(stored, dict, self._class)
+        arguments = {}
+        for name, form in self._parts.items():
+            if name not in stored:
+                continue  # The part was added later, and gets its default.
+            try:
+                arguments[name] = form.read(stored[name])
+            except StoredTypeMismatch as error:
+                raise StoredTypeMismatch(f"{self._class.__name__}.{name}: {error}") from None
+        return self._class(**arguments)
+
+    def unknown_parts(self, stored: Any, path: str) -> Iterator[str]:
+        for name, part in stored.items():
+            if name in self._parts:
+                yield from self._parts[name].unknown_parts(part, f"{path}.{name}")
+            else:
+                yield f"{path}.{name}"
+
+    def _merge_changed(self, stored: Any, loaded: Any, current: Any) -> Any:
+        merged = dict(current)
+        for name in self._parts.keys() & stored.keys():
+            merged[name] = self._parts[name].merge(stored[name], loaded[name], current[name])
+        return merged
+
+    def _require_computed_fields_to_return(self, value: Any) -> None:
+        """Refuse a value with an `init=False` field that loading would not compute again."""
+        rebuilt = self._class(**{name: getattr(value, name) for name in self._parts})
+        for name in self._computed:
+            if getattr(rebuilt, name, None) != getattr(value, name, None):
+                raise ValueError(
+                    f"{self._class.__name__}.{name} has init=False, so it is not stored, and its"
+                    " value would be lost: remove init=False"
+                )
+
+
+@dataclass(frozen=True)
+class CollectionForm(Form):
+    """A collection of values of one type, stored as an array."""
+
+    python_type: type
+    item: Form
+
+    def write(self, value: Any) -> Any:
+        require_type(value, self.python_type)
+        return [self.item.write(item) for item in value]
+
+    def read(self, stored: Any) -> Any:
+        require_stored_type(stored, list, self.python_type)
+        return self.python_type(map(self.item.read, stored))
+
+    def unknown_parts(self, stored: Any, path: str) -> Iterator[str]:
+        for item in stored:
+            yield from self.item.unknown_parts(item, path)
+
+
+class SequenceForm(CollectionForm):
+    """A tuple or a list."""
+
+    def _merge_changed(self, stored: Any, loaded: Any, current: Any) -> Any:
+        origins = match_equal_items([*map(encode, loaded)], [*map(encode, current)])
+        return [
+            stored[origins[index]] if index in origins else item
+            for index, item in enumerate(current)
+        ]
+
+
+def match_equal_items(before: Sequence[str], after: Sequence[str]) -> dict[int, int]:
+    """Return, for each index in `after`, the index of an equal item in `before` if there is one.
+
+    Equal items may have been stored with different unknown parts. So items that have kept their
+    position are matched first, and the others in their order.
+    """
+    matches = dict(_unmoved_items(before, after))
+    taken = set(matches.values())
+    unmatched: dict[str, deque[int]] = defaultdict(deque)
+    for index, item in enumerate(before):
+        if index not in taken:
+            unmatched[item].append(index)
+    for index, item in enumerate(after):
+        if index not in matches and unmatched[item]:
+            matches[index] = unmatched[item].popleft()
+    return matches
+
+
+def _unmoved_items(before: Sequence[str], after: Sequence[str]) -> Iterator[tuple[int, int]]:
+    """Yield index pairs of the common prefix, then of equal items at one distance from the end."""
+    shorter = min(len(before), len(after))
+    prefix = 0
+    while prefix < shorter and before[prefix] == after[prefix]:
+        yield prefix, prefix
+        prefix += 1
+    for distance in range(1, shorter - prefix + 1):
+        if before[-distance] == after[-distance]:
+            yield len(after) - distance, len(before) - distance
+        elif len(before) != len(after):
+            return  # An item was added or removed here, so the earlier ones may have moved.
+
+
+class SetForm(CollectionForm):
+    """A set or a frozenset. Its items are sorted, so that equal sets have equal text."""
+
+    def write(self, value: Any) -> Any:
+        return sorted(super().write(value), key=encode)
+
+    def _merge_changed(self, stored: Any, loaded: Any, current: Any) -> Any:
+        # The class may sort the items differently, so each stored item is read again to match it.
+        stored_by_text: dict[str, list[Any]] = defaultdict(list)
+        for stored_item in stored:
+            loaded_item = self.item.write(self.item.read(stored_item))
+            stored_by_text[encode(loaded_item)].append(stored_item)
+        merged = []
+        for item in current:
+            merged += stored_by_text.get(encode(item), [item])
+        return merged
+
+
+@dataclass(frozen=True)
+class DictForm(Form):
+    """A dictionary with text keys, stored as an object."""
+
+    item: Form
+
+    def write(self, value: Any) -> Any:
+        require_type(value, dict)
+        for key in value:
+            require_type(key, str)
+        return {key: self.item.write(item) for key, item in value.items()}
+
+    def read(self, stored: Any) -> Any:
+        require_stored_type(stored, dict, dict)
+        return {key: self.item.read(item) for key, item in stored.items()}
+
+    def unknown_parts(self, stored: Any, path: str) -> Iterator[str]:
+        for item in stored.values():
+            yield from self.item.unknown_parts(item, path)
+
+    def _merge_changed(self, stored: Any, loaded: Any, current: Any) -> Any:
+        merged = dict(current)
+        for key in current.keys() & stored.keys() & loaded.keys():
+            merged[key] = self.item.merge(stored[key], loaded[key], current[key])
+        return merged

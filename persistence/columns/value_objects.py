@@ -1,21 +1,31 @@
 """The column type that stores a value object as JSON text."""
 
 import json
-from typing import Any, TypeVar
+from collections import Counter
+from collections.abc import Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
+from dataclasses import dataclass
+from typing import Any, NamedTuple, TypeVar
 
 import sqlalchemy as sa
 
-from persistence.columns.json_forms import form_of
+from persistence.columns.json_forms import Form, encode
+from persistence.columns.json_types import form_of
 
 T = TypeVar("T")
 
-_encode = json.JSONEncoder(ensure_ascii=False, separators=(",", ":"), allow_nan=False).encode
-
 
 class ValueObject(sa.TypeDecorator[T]):
-    """A value of several parts in one column of JSON text: a dataclass, or a tuple of them, say.
+    """A column that stores a value of several parts as JSON text.
 
-    The same value is the same text, so that SQL finds it by `==`.
+    Equal values are written as equal text, so that SQL can compare them with `==`.
+
+    Args:
+        kind: The type of the values, such as a dataclass or `tuple[Line, ...]`.
+
+    Raises:
+        TypeError: Values of this type cannot be stored exactly.
     """
 
     impl = sa.Text
@@ -26,8 +36,79 @@ class ValueObject(sa.TypeDecorator[T]):
         self.kind = kind
         self._form = form_of(kind)
 
-    def process_bind_param(self, value: T | None, dialect: sa.Dialect) -> str | None:
-        return None if value is None else _encode(self._form.write(value))
+    def process_bind_param(self, value: Any, dialect: sa.Dialect) -> str | None:
+        if value is None:
+            return None
+        if type(value) is MergedValue:
+            return value.text
+        return encode(self._form.write(value))
 
     def process_result_value(self, value: Any, dialect: sa.Dialect) -> T | None:
-        return None if value is None else self._form.read(json.loads(value))
+        if value is None:
+            return None
+        stored = json.loads(value)
+        loaded: T = self._form.read(stored)
+        originals = _originals.get()
+        if originals is not None:
+            written = self._form.write(loaded)
+            if encode(written) != value:
+                originals[id(loaded)] = Original(self._form, loaded, stored, written)
+        return loaded
+
+
+@dataclass(frozen=True)
+class MergedValue:
+    """JSON text that a `ValueObject` column stores as it is."""
+
+    text: str
+
+
+class Merge(NamedTuple):
+    """The value to store in a column, and the paths of the stored parts that it no longer has."""
+
+    value: MergedValue | None
+    lost_parts: list[str]
+
+
+@dataclass(frozen=True)
+class Original:
+    """The stored JSON of a value that its class would write differently.
+
+    Another release has stored it: with parts that the class does not know, for example.
+    """
+
+    form: Form
+    value: object  # Referenced so that no other object can get its `id()`.
+    stored: Any
+    written_at_load: Any
+
+    def unknown_parts(self, field: str) -> list[str]:
+        """Return the paths of the stored parts that the class does not know."""
+        return sorted(set(self.form.unknown_parts(self.stored, field)))
+
+    def merge(self, field: str, value: object) -> Merge:
+        """Combine the field's present value with the stored form of its unchanged parts."""
+        if value is None:
+            return Merge(None, self.unknown_parts(field))
+        merged = self.form.merge(self.stored, self.written_at_load, self.form.write(value))
+        parts_before = Counter(self.form.unknown_parts(self.stored, field))
+        parts_after = Counter(self.form.unknown_parts(merged, field))
+        return Merge(MergedValue(encode(merged)), sorted(parts_before - parts_after))
+
+
+_originals: ContextVar[dict[int, Original] | None] = ContextVar("originals", default=None)
+
+
+@contextmanager
+def recording_originals() -> Iterator[dict[int, Original]]:
+    """Record the `Original` of each value that is loaded in the block, by the `id()` of the value.
+
+    A column type does not know its row, and the ORM does not pass on the stored text. So the type
+    records the text here, and the caller looks it up by the values of the loaded objects.
+    """
+    originals: dict[int, Original] = {}
+    token = _originals.set(originals)
+    try:
+        yield originals
+    finally:
+        _originals.reset(token)

@@ -17,7 +17,7 @@ from sqlalchemy import Column, Integer, MetaData, Table, select
 import persistence.columns
 import schemas.fields
 from domain.attributes import Meta, kind_of
-from persistence.columns.json_forms import form_of
+from persistence.columns.json_types import form_of
 from persistence.mapping import Mapping
 from schemas.codec import compact
 from schemas.fields.parts import FastSchema, PartSchema, derived, with_all_fields

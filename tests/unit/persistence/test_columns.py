@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import UTC, date, datetime
 from decimal import Decimal
 from enum import Enum
-from typing import Any, NewType
+from typing import Any, List, Literal, NewType  # noqa: UP035 - people write it
 from uuid import UUID
 
 import pytest
@@ -245,7 +245,7 @@ def test_a_value_that_would_come_back_as_another_is_refused(transaction, value):
 
 @pytest.mark.parametrize(
     "kind",
-    [float, bytes, set[int], tuple[int, str], dict[int, int], int | str, Level, list[float], Any],
+    [bytes, tuple[int, str], dict[int, int], int | str, Level, Literal[1], list, List, Any],  # noqa: UP006
 )
 def test_a_type_that_has_no_exact_form_is_refused_in_the_program(kind):
     with pytest.raises(TypeError, match="cannot be stored exactly in a ValueObject: use str, int"):
