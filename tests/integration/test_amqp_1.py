@@ -122,7 +122,7 @@ def test_what_the_broker_cannot_deliver_from_the_backstop_queue_costs_commands_n
     while len(sent) < 20:
         sent.append(foreign.create())
         system.sender().send(sent[-1:])
-        wait_for(lambda: subscriber.distinct() == len(sent), "its event", 5)
+        wait_for(lambda: subscriber.distinct() == len(sent), "its event")
     assert system.waiting() == 0
     assert consumer.log().count('"consuming"') == 1
     assert "the broker is away" not in consumer.log()

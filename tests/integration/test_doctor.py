@@ -3,14 +3,13 @@
 import json
 from collections.abc import Iterator
 from dataclasses import replace
-from threading import Timer
 
 import pika
 import pytest
 import yaml
 
 from persistence.engine.database import Database
-from persistence.operations.processes import say
+from persistence.operations.processes import INTERVAL, say
 from tests.support.doctor import (
     Hospital,
     declare_by_hand,
@@ -51,16 +50,22 @@ def test_another_program_that_takes_our_commands_is_told(ours):
     assert "COMMAND_QUEUE of its own" in finding.way_out
 
 
-def test_a_consumer_that_has_just_begun_is_no_stranger(ours):
+def test_a_consumer_that_has_just_begun_is_no_stranger(ours, monkeypatch):
     with (
         Database(ours.database_url) as database,
         pika.BlockingConnection(pika.URLParameters(ours.amqp_url)) as connection,
     ):
         connection.channel().basic_consume(ours.command_queue, lambda *_: None)
-        late = Timer(5, say, (database, ours.component_name, replace(SIGN, is_active=True)))
-        late.start()
+        waits = []
+
+        def register_during_the_wait(seconds: float) -> None:
+            waits.append(seconds)
+            say(database, ours.component_name, replace(SIGN, is_active=True))
+
+        monkeypatch.setattr("worker.doctor.sleep", register_during_the_wait)
         assert told(ours, "Another program") == []
-        late.join()
+    (seconds,) = waits
+    assert seconds > INTERVAL, "a consumer must have time for one report"
 
 
 def test_a_broker_that_is_away_is_named_by_its_address(ours):

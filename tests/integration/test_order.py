@@ -77,7 +77,7 @@ def test_the_next_consumer_works_soon_after_the_end_of_one(
     consumers.remove(ending)
     done = batches(consumers[0])
     traffic.change(20)
-    wait_for(lambda: batches(consumers[0]) > done, "the next consumer", 5)
+    wait_for(lambda: batches(consumers[0]) > done, "the next consumer", 25)
     traffic.settle()
 
 

@@ -8,9 +8,11 @@ from uuid import uuid4
 import httpx
 import pytest
 
+from persistence.engine.database import Database
 from tests.integration.test_traces import TRACE, collector
 from tests.support.foreign import Sent, create, update
 from tests.support.health import get
+from tests.support.retrying import make_due
 from tests.support.system import System
 from tests.support.waiting import wait_for
 from worker.console.server import PAGES
@@ -50,6 +52,17 @@ def refuse_marks(system: System) -> None:
     system.execute(f"CREATE TRIGGER refuses BEFORE UPDATE ON sample_things {does}")
 
 
+def finish_all_attempts(system: System) -> None:
+    """Make waiting commands due until none is left and each kind of dead letter exists."""
+    with Database(system.database_url) as database:
+
+        def is_finished() -> bool:
+            make_due(database)
+            return kinds(system) == KINDS and system.count("retries") == 0
+
+        wait_for(is_finished, "the last attempt, and each kind of dead letter")
+
+
 def let_each_kind_of_failure_happen(system: System) -> None:
     marked = {"x-customer": MARK, "traceparent": f"00-{TRACE}-b7ad6b7169203331-01"}
     things = [str(uuid4()) for _ in range(4)]
@@ -86,7 +99,7 @@ def test_what_a_sender_wrote_is_nowhere_but_in_the_tables(system: System, tmp_pa
             "OTEL_EXPORTER_OTLP_COMPRESSION": "none",
             "OTEL_BSP_SCHEDULE_DELAY": "100",
         }
-        own = {"module": "tests.support.misbehaving", "MAX_ATTEMPTS": "2", "RETRY_DELAYS": "1"}
+        own = {"module": "tests.support.misbehaving", "MAX_ATTEMPTS": "2", "RETRY_DELAYS": "3600"}
         consumer = system.start("consume", HTTP_PORT=str(ports[0]), **own, **settings)
         relay = system.start("relay", HTTP_PORT=str(ports[1]), **settings)
         console = system.start(
@@ -97,8 +110,7 @@ def test_what_a_sender_wrote_is_nowhere_but_in_the_tables(system: System, tmp_pa
         let_each_kind_of_failure_happen(system)
         wait_for(lambda: system.count("retries", "error IS NOT NULL"), "a failed attempt")
         seen = [pages(ports[2], READER)]
-        wait_for(lambda: kinds(system) == KINDS, "each kind of dead letter")
-        wait_for(lambda: system.count("retries") == 0, "the last attempt")
+        finish_all_attempts(system)
         seen += [pages(ports[2], READER), *(get(port, "/metrics")[1] for port in ports[:2])]
         seen += [get(port, "/readyz")[1] for port in ports[:2]]
         assert MARK in pages(ports[2], ALL)  # so it was there to be found

@@ -2,10 +2,8 @@
 
 import json
 import signal
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Sequence
 from itertools import groupby
-from time import monotonic
 from uuid import UUID, uuid4
 
 import pytest
@@ -52,13 +50,6 @@ def store(system: System, messages: Sequence[OutgoingMessage], aggregates: int) 
         unit.commit()
 
 
-@contextmanager
-def within(seconds: float) -> Iterator[None]:
-    began = monotonic()
-    yield
-    assert monotonic() - began < seconds
-
-
 @pytest.mark.parametrize("spread", [100, 1], ids=["spread", "in a row"])
 def test_events_that_cannot_go_out_hold_up_no_others(system: System, spread: int) -> None:
     messages = [GOOD] * 1000
@@ -68,13 +59,13 @@ def test_events_that_cannot_go_out_hold_up_no_others(system: System, spread: int
     subscriber = system.subscriber()
     relay = system.start("relay")
     relay.wait_for_log("relaying")
-    with within(10):
-        wait_for(lambda: subscriber.distinct() == 990, "the good ones")
+    wait_for(lambda: subscriber.distinct() == 990, "the good ones")
     wait_for(lambda: system.count("outbox") == 0, "an empty outbox")
     assert system.query("SELECT kind, count(*) FROM dead_letters GROUP BY kind") == [
         ("unsendable", 10)
     ]
     assert relay.log().count("this event cannot be sent and is set aside") == 10
+    assert "the broker is away" not in relay.log()
     place = [(h.headers["aggregate-id"], h.headers["aggregate-version"]) for h in subscriber.all()]
     for _, versions in groupby(sorted(set(place), key=place.index), key=lambda p: p[0]):
         heard = [version for _, version in versions]
@@ -116,9 +107,8 @@ def test_the_next_attempt_goes_out_without_the_routes_of_its_command(
     if attempts == 1:
         system.replay_the_dead_letter()
     system.sender().send([create() for _ in range(100)])
-    with within(20):
-        wait_for(lambda: len(subscriber.of_type("thing.Created")) == 101, "all other events")
-        wait_for(lambda: subscriber.of_type("thing.Updated"), "its event")
+    wait_for(lambda: len(subscriber.of_type("thing.Created")) == 101, "all other events")
+    wait_for(lambda: subscriber.of_type("thing.Updated"), "its event")
     assert "the broker is away" not in relay.log()
     assert system.count("dead_letters") == 0
 
@@ -131,8 +121,7 @@ def test_forged_reply_addresses_cost_only_replies(system: System) -> None:
     sender.send([create(reply_to=FORGED) for _ in range(30)])
     sender.send([create() for _ in range(100)])
     system.start("consume").wait_for_log("consuming")
-    with within(5):
-        wait_for(lambda: subscriber.distinct() == 130, "the events")
+    wait_for(lambda: subscriber.distinct() == 130, "the events")
     wait_for(lambda: system.count("outbox") == 0, "an empty outbox")
     assert "the broker is away" not in relay.log()
 

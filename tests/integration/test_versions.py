@@ -3,7 +3,9 @@
 import json
 from typing import Any
 
+from persistence.engine.database import Database
 from tests.support.foreign import Heard, Sent, create, update
+from tests.support.retrying import make_due
 from tests.support.system import System
 from tests.support.waiting import wait_for
 
@@ -22,6 +24,8 @@ def test_what_waits_in_queue_retries_and_dead_letters_is_applied(system: System)
     run_the_release_before(system, [retried], 2, "retries")
     sender.send([queued])
     assert places(system) == {"queue": 1, "retries": 1, "dead_letters": 1}
+    with Database(system.database_url) as database:
+        make_due(database)
 
     for role in ("consume", "relay"):
         system.start(role, AGGREGATES=TODAY)
@@ -40,7 +44,7 @@ def test_what_waits_in_queue_retries_and_dead_letters_is_applied(system: System)
 
 def run_the_release_before(system: System, commands: list[Sent], attempts: int, table: str) -> None:
     """Have it end its attempts at the last of the commands, which is then in this table."""
-    system.start("consume", module=BEFORE, MAX_ATTEMPTS=str(attempts), RETRY_DELAYS="1")
+    system.start("consume", module=BEFORE, MAX_ATTEMPTS=str(attempts), RETRY_DELAYS="3600")
     system.sender().send(commands)
     wait_for(lambda: system.count(table) == 1, f"one of the {table}")
     system.stop("consume")

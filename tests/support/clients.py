@@ -69,25 +69,25 @@ class Client:
     def sent(self) -> dict[str, str]:
         """Return what a sender has in its own table: the value of each entity."""
         if path := next(self._folder.glob("*.db"), None):
-            return dict(_rows(path, "SELECT id, value FROM entities"))
+            return dict(_rows(path, "entities", "id, value"))
         return dict(row for line in self._lines() for row in line.get("entities", []))
 
     def queue(self) -> str:
         """Return the name of a follower's queue, the empty text if it has none yet."""
         if path := next(self._folder.glob("*.db"), None):
-            return str(_rows(path, "SELECT name FROM queues")[0][0])
+            return str(next((name for (name,) in _rows(path, "queues", "name")), ""))
         return str(next((line["queue"]["name"] for line in self._lines()), ""))
 
     def is_complete(self) -> bool:
         """Tell whether a follower has had the whole snapshot."""
         if path := next(self._folder.glob("*.db"), None):
-            return _rows(path, "SELECT is_complete FROM queues") == [(1,)]
+            return _rows(path, "queues", "is_complete") == [(1,)]
         return any(line["queue"].get("isComplete") for line in self._lines()[-1:])
 
     def followed(self) -> Table:
         """Return the table of a follower, without what only waits for its turn."""
         if path := next(self._folder.glob("*.db"), None):
-            rows = _rows(path, "SELECT id, version, state FROM aggregates")
+            rows = _rows(path, "aggregates", "id, version, state")
             states = {id: (version, json.loads(state)) for id, version, state in rows}
         else:
             rows = [row for line in self._lines() for row in line["aggregates"]]
@@ -103,9 +103,13 @@ class Client:
         return [json.loads(line) for line in lines]
 
 
-def _rows(path: Path, query: str) -> list[tuple[Any, ...]]:
-    with closing(sqlite3.connect(path)) as database:
-        return database.execute(query).fetchall()
+def _rows(path: Path, table: str, columns: str) -> list[tuple[Any, ...]]:
+    """Read a client's table. A client creates its file first, so the table may not exist yet."""
+    with closing(sqlite3.connect(path, timeout=60)) as database:
+        found = database.execute("SELECT 1 FROM sqlite_master WHERE name = ?", [table]).fetchall()
+        if not found:
+            return []
+        return database.execute(f"SELECT {columns} FROM {table}").fetchall()
 
 
 class Clients:

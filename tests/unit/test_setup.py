@@ -66,7 +66,8 @@ def test_who_waits_for_an_installation_sees_how_far_it_is(clone):
     os.mkfifo(clone / "seen")
     with set_up(clone) as process:
         assert process.stdout.readline() == "Installing the 1 packages of requirements.lock ...\n"
-        assert process.stdout.readline() == "    3 s  Collecting patience==1.0\n"
+        progress = next(line for line in process.stdout if "Collecting" in line)
+        assert re.fullmatch(r" +\d+ s  Collecting patience==1\.0\n", progress)
         (clone / "seen").write_text("yes\n")
     assert process.returncode == 0
 

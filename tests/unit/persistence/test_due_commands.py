@@ -78,8 +78,11 @@ def test_a_command_comes_with_what_its_row_knows(database, commands):
 
 def test_the_time_to_the_next_one_is_known(database, commands):
     assert commands.seconds_to_next() is None
-    add(database, 60, 30, 90)
-    assert 25 < DueCommands(database, COMPONENT).seconds_to_next() <= 30
+    before = database.now()
+    add(database, 6000, 3000, 9000)
+    seconds = DueCommands(database, COMPONENT).seconds_to_next()
+    passed = (database.now() - before).total_seconds()
+    assert 3000 - passed - 1 < seconds <= 3000
     add(database, -60)
     assert DueCommands(database, COMPONENT).seconds_to_next() < 0
 
@@ -91,11 +94,11 @@ def test_components_that_share_a_database_see_only_their_own_commands(database, 
 
 
 def test_a_clock_of_ours_that_is_ahead_makes_nothing_due_early(postgresql, monkeypatch):
-    add(postgresql, 60)
+    add(postgresql, 6000)
     monkeypatch.setattr("persistence.engine.database.time", lambda: 1e11)
     commands = DueCommands(postgresql, COMPONENT)
     assert due(commands) == []
-    assert 25 < commands.seconds_to_next() <= 60
+    assert 5000 < commands.seconds_to_next() <= 6000
 
 
 def test_one_that_comes_long_after_its_time_is_found_by_the_look_at_everything(

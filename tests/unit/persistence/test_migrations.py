@@ -5,6 +5,7 @@ import gc
 import subprocess
 import sys
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from datetime import UTC, datetime
 from enum import Enum
@@ -12,8 +13,8 @@ from io import StringIO
 from pathlib import Path
 from shutil import copy, copytree
 from textwrap import dedent, indent
-from threading import Thread, Timer
-from time import monotonic, sleep
+from threading import Thread
+from time import sleep
 from typing import IO, Any
 from uuid import UUID
 
@@ -47,7 +48,7 @@ from tests.support.component import component, rows
 from tests.support.messages import CREATE, create, read
 from tests.support.postgresql import connect
 from tests.support.project import PACKAGES, PYTHON, ROOT, environment
-from tests.support.waiting import wait_for
+from tests.support.waiting import hold, wait_for
 from worker.consumer.consumer import Consumer
 from worker.consumer.steps import Processor
 from worker.relay.relay import Relay
@@ -643,8 +644,8 @@ def test_who_is_frozen_while_it_migrates_loses_its_lock_and_its_session(
 
 
 @contextmanager
-def backup(url: str, seconds: float) -> Iterator[None]:
-    """Read all tables in one transaction that goes on for so long, as `pg_dump` does."""
+def backup(url: str) -> Iterator[None]:
+    """Read all tables in one transaction that lasts until the block ends, as `pg_dump` does."""
     with connect(url) as connection:
         names = connection.scalars(
             text("SELECT tablename FROM pg_tables WHERE schemaname='public'")
@@ -652,12 +653,10 @@ def backup(url: str, seconds: float) -> Iterator[None]:
         connection.execute(text("SET application_name = 'pg_dump'"))
         connection.execute(text("BEGIN"))
         connection.execute(text(f"LOCK TABLE {', '.join(names)} IN ACCESS SHARE MODE"))
-        end = Timer(seconds, lambda: connection.execute(text("COMMIT")))
-        end.start()
         try:
             yield
         finally:
-            end.join()
+            connection.execute(text("COMMIT"))
 
 
 @pytest.fixture
@@ -673,9 +672,13 @@ with op.get_context().autocommit_block():
     op.execute("CREATE INDEX CONCURRENTLY ix_status ON inbox (status)")
 """
 VALID = text("SELECT indisvalid FROM pg_index WHERE indexrelid = 'ix_status'::regclass")
+WAITING_LOCKS = text(
+    "SELECT count(*) FROM pg_locks JOIN pg_database ON pg_database.oid = pg_locks.database"
+    " WHERE NOT granted AND datname = current_database()"
+)
 
 
-def test_commands_go_on_while_a_migration_waits_for_a_backup(postgresql, own):
+def test_commands_go_on_while_a_migration_waits_for_a_backup(postgresql, own, monkeypatch):
     altered = (f"op.execute('ALTER TABLE {name} ADD colour TEXT')" for name in ("senders", "inbox"))
     migration(own, "\n".join([*altered, INDEXED]))
     url = postgresql.url.render_as_string(hide_password=False)
@@ -684,19 +687,28 @@ def test_commands_go_on_while_a_migration_waits_for_a_backup(postgresql, own):
     def tell(**blocker: Any) -> None:
         blockers.append(blocker)
 
-    migrator, times = Thread(target=migrate, args=(Database(url), tell)), []
+    pauses: list[float] = []
+
+    def pause(seconds: float) -> None:
+        pauses.append(seconds)
+        sleep(seconds)
+
+    monkeypatch.setattr(migrating, "sleep", pause)
     processor = Processor(component(postgresql))
-    with backup(url, 20):
-        migrator.start()
-        while migrator.is_alive():
-            began = monotonic()
+    with ThreadPoolExecutor(1) as pool, backup(url), connect(url) as observer:
+        migrator = pool.submit(migrate, Database(url), tell)
+        for _ in range(2):
+            wait_for(lambda: observer.scalar(WAITING_LOCKS), "the migration's request for a lock")
             processor.apply([read(CREATE, create())])
-            times.append(monotonic() - began)
-            sleep(0.1)
+        wait_for(lambda: blockers and pauses, "the report of the backup, and a pause")
+        assert observer.scalar(text("SELECT count(*) FROM inbox WHERE status = 'applied'")) == 2
+        assert not migrator.done()
+    migrator.result()
     (blocker,) = blockers
     assert (blocker["application"], bool(blocker["pid"])) == ("pg_dump", True)
-    assert max(times) < 4
-    assert sum(times) < 15
+    # Commands wait for two seconds at most, and then have at least as long for themselves.
+    assert migrating.LOCK_WAIT <= 2
+    assert min(pauses) >= migrating.LOCK_WAIT
     with connect(url) as connection:
         assert connection.scalar(VALID) is True
 
@@ -704,8 +716,10 @@ def test_commands_go_on_while_a_migration_waits_for_a_backup(postgresql, own):
 def test_an_index_that_is_built_concurrently_waits_as_long_as_it_takes(postgresql, own):
     migration(own, INDEXED)
     url = postgresql.url.render_as_string(hide_password=False)
-    with backup(url, 2 * migrating.LOCK_WAIT + 1):
-        migrate(postgresql)
+    with ThreadPoolExecutor(1) as pool, backup(url):
+        migrator = pool.submit(migrate, postgresql)
+        hold(2 * migrating.LOCK_WAIT + 1)
+    migrator.result()
     with connect(url) as connection:
         assert connection.scalar(VALID) is True
 

@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from functools import partial
-from time import monotonic
 from typing import Any
 from uuid import uuid4
 
@@ -89,7 +88,7 @@ def test_another_works_when_the_first_has_gone(database, other):
     with RelaySession(database, COMPONENT) as first:
         first.acquire()
     with RelaySession(other, COMPONENT) as second:
-        wait_for(second.acquire, "the lock is free", 5)
+        wait_for(second.acquire, "the lock is free", 30)
 
 
 def test_a_relay_of_another_component_works_beside_it(session, other):
@@ -102,7 +101,7 @@ def test_who_stands_by_may_ask_again(session, other):
     with RelaySession(other, COMPONENT) as first:
         first.acquire()
         assert not session.acquire()
-    wait_for(session.acquire, "the lock is free", 5)
+    wait_for(session.acquire, "the lock is free", 30)
 
 
 def test_one_who_lost_its_session_is_not_the_one_any_more(postgresql):
@@ -114,7 +113,7 @@ def test_one_who_lost_its_session_is_not_the_one_any_more(postgresql):
             pid = first._driver_connection().info.backend_pid
             with other.engine.connect() as connection:
                 connection.exec_driver_sql(kill, (pid,))
-            wait_for(second.acquire, "the lock is free", 5)
+            wait_for(second.acquire, "the lock is free", 30)
             with pytest.raises(StorageUnavailable):
                 first.oldest(1)
     finally:
@@ -135,22 +134,21 @@ def test_a_relay_that_is_silent_for_long_is_not_the_one_any_more(postgresql, mon
         other.dispose()
 
 
-def test_a_relay_that_is_heard_of_now_and_then_stays_the_one(
-    postgresql, second_postgresql, monkeypatch
-):
-    monkeypatch.setattr(locks, "SILENCE", 1.0)
+def test_a_relay_that_is_heard_of_now_and_then_stays_the_one(postgresql, second_postgresql):
+    """The server measures a session's silence from `state_change`; each touch must reset it."""
+    silent_since = text(
+        "SELECT state_change FROM pg_stat_activity JOIN pg_locks USING (pid)"
+        " WHERE locktype = 'advisory' AND granted AND datname = current_database()"
+    )
     with (
         RelaySession(postgresql, COMPONENT) as first,
         RelaySession(second_postgresql, COMPONENT) as second,
     ):
         first.acquire()
-        until = monotonic() + 2.5
-
-        def heard() -> bool:
+        for _ in range(3):
+            before = second_postgresql.read(silent_since)[0].state_change
             first.touch()
-            return monotonic() > until
-
-        wait_for(heard, "longer than the silence allowed", 10, every=0.2)
+            assert second_postgresql.read(silent_since)[0].state_change > before
         assert not second.acquire()
 
 

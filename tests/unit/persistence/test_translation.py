@@ -4,9 +4,7 @@ import socket
 import sqlite3
 import traceback
 from collections.abc import Iterator
-from contextlib import contextmanager
 from threading import Thread
-from time import monotonic
 
 import psycopg
 import pytest
@@ -285,18 +283,11 @@ def silent_port() -> Iterator[int]:
         yield server.getsockname()[1]
 
 
+@pytest.mark.timeout(60)  # without our deadline, psycopg waits for 130 seconds
 def test_a_server_that_never_answers_is_away_after_the_deadline(silent_port):
     database = Database(f"postgresql+psycopg://nobody@127.0.0.1:{silent_port}/x", deadline=0.2)
-    with within(10), pytest.raises(StorageUnavailable):
+    with pytest.raises(StorageUnavailable):
         ping(database)
-
-
-@contextmanager
-def within(seconds: float) -> Iterator[None]:
-    """Fail when the block takes longer: much longer than the deadline of the database."""
-    started = monotonic()
-    yield
-    assert monotonic() - started < seconds
 
 
 class Proxy:
@@ -345,7 +336,7 @@ def test_a_server_that_turns_silent_is_away_after_the_deadline(postgresql, proxy
     database = Database(url.render_as_string(hide_password=False), deadline=0.5)
     ping(database)
     proxy.silent = True
-    with within(10), pytest.raises(StorageUnavailable):
+    with pytest.raises(StorageUnavailable, match=r"no answer within 0\.5 s"):
         ping(database)
     proxy.silent = False
     assert ping(database) == 1

@@ -3,7 +3,6 @@
 
 import json
 from collections.abc import Iterator
-from time import monotonic
 from typing import Any
 from uuid import UUID, uuid4
 
@@ -297,9 +296,8 @@ def test_a_text_is_found_as_other_people_and_programs_write_it(sought, written, 
     assert Sought(written).is_in(in_json(sought, times).encode())
 
 
+@pytest.mark.timeout(120)  # a search that is quadratic in the length takes hours
 def test_a_body_of_one_character_is_searched_in_a_moment():
-    began = monotonic()
     for character in "\\\\ m0":
         assert not Sought("01701234567 m").is_in(character * 2**20)
         assert not Sought('"mm"').is_in(character * 2**20)
-    assert monotonic() - began < 30

@@ -28,7 +28,6 @@ from tests.support.intake import FakeIntake
 from tests.support.messages import CREATE, UPDATE, create, message, read, update
 from tests.support.retrying import make_due
 from tests.support.triggers import leave_out
-from tests.support.waiting import wait_for
 from worker.amqp.channels import Delivery
 from worker.amqp.wire import Message
 from worker.component import Handlers, Named
@@ -408,11 +407,13 @@ def test_a_date_joins_the_line_at_its_time(empty):
     world.locked = {thing}
     first = world.send(thing)
     world.take()
-    soon = datetime.now(UTC) + timedelta(seconds=1)
+    soon = datetime.now(UTC) + timedelta(hours=1)
     dated = world.send(thing, **{"deliver-at": soon.isoformat()})
     second = world.send(thing)
     world.take()
-    wait_for(lambda: datetime.now(UTC) > soon, "the date")
+    with world.database.engine.begin() as connection:
+        has_date = retries.c.joins.is_not(None)
+        connection.execute(retries.update().where(has_date).values(due_at=world.database.now()))
     world.consumers[0]._due.news()
     world._work(world.consumers[0])
     third = world.send(thing)

@@ -14,12 +14,12 @@ from worker.consumer.reading import deadly
 MESSAGES = [message(CREATE, {"thing_id": str(number)}) for number in range(6)]
 
 
-def reading(*bad: int, by_hanging: bool = False):
+def reading(*bad: int):
     """Return what reads a message, and does not survive some of them."""
 
     def read(each: Message) -> None:
         if each in [MESSAGES[place] for place in bad]:
-            Event().wait() if by_hanging else os._exit(3)
+            os._exit(3)
 
     return read
 
@@ -29,11 +29,23 @@ def test_each_message_that_ends_its_reader_is_found(bad):
     assert deadly(MESSAGES, reading(*bad), lambda: None) == {*bad}
 
 
-def test_a_message_that_hangs_its_reader_is_found_while_we_say_that_we_live(monkeypatch):
-    monkeypatch.setattr(module, "PATIENCE", 0.5)
-    monkeypatch.setattr(module, "LOOK", 0.1)
+def test_a_message_that_hangs_its_reader_is_found_while_we_say_that_we_live(monkeypatch, tmp_path):
     signs: list[bool] = []
-    found = deadly(MESSAGES, reading(2, by_hanging=True), lambda: signs.append(True))
+    marker = tmp_path / "pid"
+
+    def read(each: Message) -> None:
+        if each == MESSAGES[2]:
+            marker.symlink_to(f"/proc/{os.getpid()}")
+            Event().wait()
+
+    def alive() -> None:
+        if marker.exists():  # as long as the hanging child does
+            signs.append(True)
+
+    # Time passes only while a child hangs, so a slow child is never taken for a hanging one.
+    monkeypatch.setattr(module, "monotonic", lambda: len(signs) * module.PATIENCE / 5)
+    monkeypatch.setattr(module, "LOOK", 0.01)
+    found = deadly(MESSAGES, read, alive)
     assert found == {2}
     assert len(signs) > 3
 

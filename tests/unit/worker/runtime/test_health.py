@@ -5,7 +5,6 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from threading import Event, Thread
-from time import monotonic
 from types import SimpleNamespace
 from typing import Any
 
@@ -19,9 +18,12 @@ from tests.support.waiting import wait_for
 from worker.runtime import health as module
 from worker.runtime.health import Health, HealthServer
 
+NOW = 1000.0  # the monotonic clock of `Health` stands still at this value
+
 
 @pytest.fixture
-def health(sqlite: Database) -> Health:
+def health(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> Health:
+    monkeypatch.setattr(module, "monotonic", lambda: NOW)
     health = Health(sqlite, 30)
     health.working(True)
     return health
@@ -71,7 +73,7 @@ def test_all_reasons_are_told_one_a_line(health, sqlite, monkeypatch):
     health.working(False)
     health.broker_outage.lost(OSError("refused"))
     health.trouble = "the last event waits for 70 s"
-    health.ticked = monotonic() - 31
+    health.ticked = NOW - 31
     with sqlite.engine.begin() as connection:
         connection.exec_driver_sql("DROP TABLE alembic_version")
     reasons = str(health.why_not_ready()).splitlines()
@@ -82,7 +84,7 @@ def test_all_reasons_are_told_one_a_line(health, sqlite, monkeypatch):
 
 def broker(**state: Any) -> Any:
     """Return a connection that is well, but for what is given."""
-    return SimpleNamespace(**{"is_open": True, "blocked": False, "heard": monotonic(), **state})
+    return SimpleNamespace(**{"is_open": True, "blocked": False, "heard": NOW, **state})
 
 
 def value(health: Health, name: str) -> float | None:
@@ -110,15 +112,15 @@ def test_where_the_broker_blocks_a_connection_it_is_not_ready(health):
 
 
 def test_where_the_broker_says_nothing_while_the_main_loop_turns_it_is_not_ready(health):
-    health.connected(broker(heard=monotonic() - 29))
+    health.connected(broker(heard=NOW - 29))
     assert health.why_not_ready() is None
-    health.connected(broker(heard=monotonic() - 34))
+    health.connected(broker(heard=NOW - 34))
     assert health.why_not_ready() == "the broker is silent for 34 s"
 
 
 def test_what_the_broker_said_while_the_main_loop_was_busy_is_still_to_be_read(health):
-    health.connected(broker(heard=monotonic() - 50))
-    health.ticked = monotonic() - 25
+    health.connected(broker(heard=NOW - 50))
+    health.ticked = NOW - 25
     assert health.why_not_ready() is None
 
 

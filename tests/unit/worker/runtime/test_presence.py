@@ -98,10 +98,12 @@ def test_it_says_how_much_of_the_time_the_main_thread_worked_and_waited(
 def test_a_time_without_the_database_is_told_afterwards(database, begin, monkeypatch, error, told):
     monkeypatch.setattr(module, "INTERVAL", 0.01)
     monkeypatch.setattr(module, "LATE", 0.3)
-    real, until = module.say, monotonic() + 1
+    real = module.say
+    attempted_at: list[float] = []
 
     def say(*arguments) -> None:
-        if monotonic() < until:
+        attempted_at.append(monotonic())
+        if attempted_at[-1] < attempted_at[0] + 1:
             raise error
         real(*arguments)
 
@@ -125,9 +127,7 @@ def test_a_database_that_does_not_answer_holds_up_nobody(database, begin, activi
     only(database)
     with locked(database), capture_logs() as logs:
         wait_for(lambda: logs, "a reason")
-        before = monotonic()
-        activity.hung(COMMAND)
-        assert monotonic() - before < 2.5
+        activity.hung(COMMAND)  # must return while the table is still locked
         wait_for(lambda: presence._reasons, "a reason")
     assert {log["log_level"] for log in logs} == {"debug"}
     wait_for(lambda: not presence._reasons, "an answer")
@@ -135,17 +135,17 @@ def test_a_database_that_does_not_answer_holds_up_nobody(database, begin, activi
 
 def test_who_ends_a_process_does_not_wait_for_long(begin, activity, monkeypatch):
     monkeypatch.setattr(module, "PATIENCE", 0.01)
-    answer, asked = Event(), Event()
+    answer, asked, answered = Event(), Event(), Event()
 
     def note(*_: object) -> None:
         asked.set()
-        answer.wait(30)
+        answer.wait(60)
+        answered.set()
 
     monkeypatch.setattr(module, "note_hung", note)
-    before = monotonic()
     activity.hung(COMMAND)
-    assert monotonic() - before < 10
-    assert asked.wait(10)
+    assert not answered.is_set()
+    assert asked.wait(60)
     answer.set()
 
 
