@@ -6,19 +6,28 @@ from dataclasses import dataclass, field, fields, is_dataclass, make_dataclass
 from datetime import date, datetime
 from decimal import Decimal
 from enum import Enum
-from typing import Any, get_type_hints
+from typing import Any, Literal, get_args, get_origin, get_type_hints
 from uuid import UUID
 
 import sqlalchemy as sa
 from sqlalchemy.orm import registry
 
 from domain.attributes import Kind, kinds, name_of
-from persistence.columns import Choice, ExactDecimal, Timestamp, ValueObject, metadata
+from persistence.columns import (
+    Choice,
+    ExactDecimal,
+    FiniteFloat,
+    LiteralText,
+    Timestamp,
+    ValueObject,
+    metadata,
+)
 from persistence.engine.errors import MappingError
 
 _TYPES: dict[Any, Any] = {
     str: sa.Text,
     int: sa.BigInteger,
+    float: FiniteFloat,
     bool: sa.Boolean,
     date: sa.Date,
     datetime: Timestamp,
@@ -105,6 +114,8 @@ def _column(name: str, kind: Kind) -> sa.Column[Any]:
         column_type = ExactDecimal(kind.meta["digits"], kind.meta["places"])
     elif isinstance(kind.type, type) and issubclass(kind.type, Enum):
         column_type = Choice(kind.type)
+    elif get_origin(kind.type) is Literal:
+        column_type = LiteralText(get_args(kind.type))
     else:
         column_type = _TYPES.get(kind.type) or ValueObject(kind.type)
     return sa.Column(name, column_type, nullable=kind.is_optional, primary_key=name == "id")

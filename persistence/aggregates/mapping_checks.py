@@ -11,7 +11,8 @@ from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import Mapper
 from sqlalchemy.orm.exc import UnmappedClassError
 
-from domain.attributes import name_of
+from domain.attributes import kinds, name_of
+from persistence.columns import FiniteFloat
 from persistence.engine import bulk
 from persistence.engine.errors import MappingError
 
@@ -40,24 +41,43 @@ def check_mapping(dto_class: type[Any]) -> None:
     for mapper in mappers(root, set()):
         _check_fields(mapper, is_part=mapper is not root)
         for name, column in _mapped_columns(mapper):
-            if isinstance(bulk.plain(column.type.dialect_impl(sqlite())), sa.Numeric | sa.Float):
-                kept = f"{name_of(mapper.class_)}.{name} is kept as {column.type!r}"
-                raise MappingError(f"{kept}, which a database may round: {_ROUNDED}")
+            _check_numbers(mapper.class_, name, column)
+
+
+def _check_numbers(dto_class: type[Any], name: str, column: sa.Column[Any]) -> None:
+    """Raise `MappingError` if the column would round the numbers of the attribute `name`."""
+    place = f"{name_of(dto_class)}.{name}"
+    stored_as = bulk.plain(column.type.dialect_impl(sqlite()))
+    may_round = isinstance(stored_as, sa.Numeric | sa.Float)
+    field = getattr(dto_class, "__dataclass_fields__", {}).get(name)
+    if field is None:  # such as a column of a composite
+        is_float = isinstance(column.type, FiniteFloat)
+    elif may_round:
+        is_float = kinds(dto_class)[name].type is float
+    else:  # annotations stay unresolved: a table that is written in full does not need them
+        is_float = field.type in (float, float | None, "float", "float | None")
+    declared = bulk.plain(column.type)
+    holds_floats = isinstance(declared, sa.Double) and not declared.asdecimal
+    if is_float and not holds_floats:
+        raise MappingError(
+            f"{place} is a float, and is kept as {column.type!r}: use a column FiniteFloat, or"
+            " for amounts Decimal and a column ExactDecimal(digits, places)"
+        )
+    if may_round and not is_float:
+        kept = f"{place} is kept as {column.type!r}"
+        raise MappingError(f"{kept}, which a database may round: {_ROUNDED}")
 
 
 def _check_fields(mapper: Mapper[Any], *, is_part: bool) -> None:
     if not is_dataclass(mapper.class_):
         return  # what it should have is nowhere written down
-    dto, types = name_of(mapper.class_), {field.name: field.type for field in fields(mapper.class_)}
-    for name, kind in types.items():
-        if kind in (float, float | None, "float", "float | None"):
-            raise MappingError(f"{dto}.{name} is a float: {_ROUNDED}")
+    dto, names = name_of(mapper.class_), {field.name for field in fields(mapper.class_)}
     if mapper.composites or mapper.inherits or mapper.polymorphic_on is not None:
         return  # columns stand behind other attributes
     may_refer = is_part or mapper.relationships
     for name, column in _mapped_columns(mapper):
         is_database_s = column.computed is not None or (may_refer and column.foreign_keys)
-        if name not in types and not is_database_s:
+        if name not in names and not is_database_s:
             raise MappingError(f"{dto} has no field {name!r} for a column of {mapper.local_table}")
 
 

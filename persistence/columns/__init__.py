@@ -2,13 +2,23 @@
 
 import sqlalchemy as sa
 
-from persistence.columns.choices import Choice
+from persistence.columns.choices import Choice, LiteralText
 from persistence.columns.decimals import ExactDecimal
+from persistence.columns.floats import FiniteFloat
 from persistence.columns.internal import SerialKey
 from persistence.columns.timestamps import Timestamp
 from persistence.columns.value_objects import ValueObject
 
-__all__ = ["Choice", "ExactDecimal", "SerialKey", "Timestamp", "ValueObject", "metadata"]
+__all__ = [
+    "Choice",
+    "ExactDecimal",
+    "FiniteFloat",
+    "LiteralText",
+    "SerialKey",
+    "Timestamp",
+    "ValueObject",
+    "metadata",
+]
 
 metadata = sa.MetaData(
     naming_convention={

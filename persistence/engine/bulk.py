@@ -25,6 +25,7 @@ from sqlalchemy.sql.dml import ReturningDelete, ReturningInsert, ReturningUpdate
 from sqlalchemy.sql.functions import FunctionElement
 from sqlalchemy.types import NullType, TypeDecorator, TypeEngine, UserDefinedType
 
+from persistence.columns import FiniteFloat
 from persistence.engine.database import Transaction
 from persistence.engine.errors import Collision, Refused, driver_errors
 
@@ -265,8 +266,8 @@ def goes_as_json(table: sa.Table) -> bool:
         *(sa.Boolean, sa.Date, sa.DateTime, sa.Integer, sa.JSON),
         *(sa.LargeBinary, sa.Numeric, sa.String, sa.Uuid),
     )
-    types = [plain(type_) for type_ in _types(table).values()]
-    # A float is a kind of Numeric; JSON has no infinity.
+    # JSON has no infinity, so it carries only the floats of a `FiniteFloat`.
+    types = [plain(t) for t in _types(table).values() if not isinstance(t, FiniteFloat)]
     are_carried = all(isinstance(t, carried) and not isinstance(t, sa.Float) for t in types)
     return are_carried and _needs_no_sql(table)
 

@@ -2,13 +2,16 @@
 
 import decimal
 import re
-from math import ceil
+import sys
+from math import ceil, isfinite
 from typing import Any
 
 from schemas.fields.base import Field
 
 INT64 = 2**63
 MAX_DIGITS = 18  # as many as an integer of 64 bits has for certain
+_FLOAT_DIGITS = 17  # significant digits that identify any float
+_FLOAT_INTEGERS = 2**53  # every integer up to this one is a float
 _quiet = decimal.Context(traps=[])  # makes NaN of an exponent that no Decimal can have
 
 
@@ -81,7 +84,7 @@ def _times(least: int, most: int) -> str:
 
 
 class Rounded(float):
-    """A JSON number that no float is exactly, though the nearest one is whole."""
+    """The float nearest to a JSON number, where a field may need the number as it was written."""
 
     written: decimal.Decimal
 
@@ -89,11 +92,28 @@ class Rounded(float):
 def read_float(text: str) -> float:
     """Return the float that a JSON number with a fraction or an exponent is, or a `Rounded`."""
     number = float(text)
-    if not number.is_integer() or (written := decimal.Decimal(text, _quiet)) == number:
+    is_whole = number.is_integer()
+    if not is_whole and len(text) <= _FLOAT_DIGITS and abs(number) >= sys.float_info.min:
+        return number
+    written = decimal.Decimal(text, _quiet)
+    if written == number or (not is_whole and _denotes(written, number)):
         return number
     rounded = Rounded(number)
     rounded.written = written
     return rounded
+
+
+def _denotes(written: decimal.Decimal, number: float) -> bool:
+    """Tell whether `written` is a way to print the float, and so loses nothing by becoming it."""
+    if not (written.is_finite() and isfinite(number)):
+        return False
+    if written == decimal.Decimal(repr(number)):
+        return True
+    digits = len("".join(map(str, written.as_tuple().digits)).rstrip("0")) or 1
+    # Some JSON libraries print a last digit that identifies the float, but is not the nearest.
+    if digits <= _FLOAT_DIGITS and sys.float_info.min <= abs(number) < _FLOAT_INTEGERS:
+        return True
+    return written == decimal.Decimal(f"{number:.{digits - 1}e}")
 
 
 def whole(value: Any) -> Any:
@@ -128,6 +148,57 @@ class Integer(Field[int]):
         if type(number) is not int or not self._min <= number <= self._max:
             raise self.refusal()
         return number
+
+
+class Float(Field[float]):
+    """A finite floating-point number of 64 bits, as a JSON number.
+
+    A number with more digits than a float holds is refused, not rounded.
+
+    Args:
+        min: The lowest value, if there is one.
+        max: The highest value, if there is one.
+        **options: The options of a marshmallow field.
+    """
+
+    def __init__(
+        self,
+        *,
+        min: float | decimal.Decimal | None = None,
+        max: float | decimal.Decimal | None = None,
+        **options: Any,
+    ) -> None:
+        super().__init__(**options)
+        self._min = -sys.float_info.max if min is None else float(min)
+        self._max = sys.float_info.max if max is None else float(max)
+        self._limits = {} if min is None else {"minimum": self._min}
+        self._limits |= {} if max is None else {"maximum": self._max}
+        self._example = sorted((self._min, 1.5, self._max))[1]
+        limits = "".join(f", {name} {limit}" for name, limit in self._limits.items())
+        self.invalid = f"Not a finite number that a float holds{limits}, such as {self._example}."
+
+    def json_schema(self) -> dict[str, Any]:
+        return {"type": "number", **self._limits, "examples": [self._example]}
+
+    def to_wire(self, value: float) -> float:
+        if not self._is_in_range(value) or float(value) != value:
+            raise self.unwritable()
+        return float(value)
+
+    def from_wire(self, value: Any) -> float:
+        if not self._is_in_range(value):
+            raise self.refusal()
+        number = float(value)
+        if isinstance(value, Rounded) and not _denotes(value.written, number):
+            raise self.refusal()
+        if isinstance(value, int) and not _denotes(decimal.Decimal(value), number):
+            raise self.refusal()
+        return number
+
+    def _is_in_range(self, value: object) -> bool:
+        if not isinstance(value, float | int) or isinstance(value, bool):
+            return False
+        return self._min <= value <= self._max  # false for NaN
 
 
 class Decimal(Field[decimal.Decimal]):

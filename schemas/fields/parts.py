@@ -1,9 +1,9 @@
-"""Values with parts: lists, mappings and objects, whose fields follow from dataclasses."""
+"""Schemas of objects, whose fields follow from dataclasses."""
 
 import dataclasses
 import decimal
 import enum
-from collections.abc import Iterable
+import typing
 from copy import copy
 from datetime import date, datetime
 from typing import Any, ClassVar, TypeVar, get_args, get_origin
@@ -14,100 +14,12 @@ from marshmallow import Schema, ValidationError, fields, missing
 from domain.attributes import Kind, has_default, kind_of, kinds, name_of
 from domain.messages import Event
 from schemas.fields.base import Field
-from schemas.fields.numbers import Boolean, Decimal, Integer, whole
-from schemas.fields.text import STORABLE, Date, Enum, Text, Timestamp, Uuid
+from schemas.fields.containers import Container, List, Mapping, Set
+from schemas.fields.numbers import Boolean, Decimal, Float, Integer, whole
+from schemas.fields.text import Date, Enum, Literal, Text, Timestamp, Uuid
 
 S = TypeVar("S", bound="FastSchema")
 _METHODS = ("deserialize", "_deserialize", "serialize", "_serialize", "get_value")
-
-
-class _Several(Field[Any]):
-    """Values that a field `inner` describes. The size of a message limits how many there can be."""
-
-    _type: str  # JSON Schema's word
-    _counted: str  # as in JSON Schema's limits
-
-    def __init__(
-        self,
-        inner: fields.Field[Any],
-        *,
-        min_items: int = 0,
-        max_items: int | None = None,
-        **options: Any,
-    ) -> None:
-        super().__init__(**options)
-        self.inner = inner
-        self._min, self._max = min_items, max_items
-
-    def _bind_to_schema(self, field_name: str, parent: Any) -> None:
-        super()._bind_to_schema(field_name, parent)
-        self.inner = copy(self.inner)
-        self.inner._bind_to_schema(field_name, self)
-
-    def json_schema(self) -> dict[str, Any]:
-        limits = {f"min{self._counted}": self._min} if self._min else {}
-        if self._max is not None:
-            limits[f"max{self._counted}"] = self._max
-        return {**self.written_schema(), **limits}
-
-    def written_schema(self) -> dict[str, Any]:
-        return {"type": self._type}
-
-    def _read(self, number: int, items: Iterable[tuple[Any, Any]]) -> dict[Any, Any]:
-        """Return the values by place; raise that it is the wrong number, or what is wrong where."""
-        if number < self._min or (self._max is not None and number > self._max):
-            most = "or more" if self._max is None else f"to {self._max}"
-            raise self.refusal(f"Has {number} items: {self._min} {most} are allowed.")
-        values, wrong = {}, {}
-        for place, item in items:
-            try:
-                values[place] = self.inner.deserialize(item)
-            except ValidationError as error:
-                wrong[place] = error.messages
-        if wrong:
-            raise ValidationError(wrong)
-        return values
-
-
-class List(_Several):
-    """A JSON array of values of one field: a tuple, since messages do not change."""
-
-    _type = "array"
-    invalid = "Not a JSON array, such as []."
-    _counted = "Items"
-
-    def to_wire(self, value: tuple[Any, ...] | list[Any]) -> list[Any]:
-        if not isinstance(value, tuple | list):
-            raise self.unwritable()
-        return [self.inner._serialize(item, None, None) for item in value]
-
-    def from_wire(self, value: Any) -> tuple[Any, ...]:
-        if not isinstance(value, list):
-            raise self.refusal()
-        return tuple(self._read(len(value), enumerate(value)).values())
-
-
-class Mapping(_Several):
-    """A JSON object whose names are data: a dictionary from text to values of one field."""
-
-    _type = "object"
-    invalid = 'Not a JSON object, such as {"name": …}.'
-    _counted = "Properties"
-    _key = Text()
-
-    def json_schema(self) -> dict[str, Any]:
-        return {**super().json_schema(), "propertyNames": {"pattern": STORABLE}}
-
-    def to_wire(self, value: dict[str, Any]) -> dict[str, Any]:
-        if not (isinstance(value, dict) and all(isinstance(key, str) for key in value)):
-            raise self.unwritable()
-        return {key: self.inner._serialize(item, None, None) for key, item in value.items()}
-
-    def from_wire(self, value: Any) -> dict[str, Any]:
-        if not isinstance(value, dict):
-            raise self.refusal()
-        items = ((self._key.from_wire(name), item) for name, item in value.items())
-        return self._read(len(value), items)
 
 
 class FastSchema(Schema):
@@ -168,7 +80,7 @@ def _is_plain(field: fields.Field[Any]) -> bool:
         and field.data_key is field.attribute is None
         and field.load_default is field.dump_default is missing
         and not (field.load_only or field.dump_only)
-        and (not isinstance(field, _Several) or _is_plain(field.inner))
+        and (not isinstance(field, Container) or _is_plain(field.inner))
     )
 
 
@@ -188,7 +100,7 @@ def normal(kind: Schema | fields.Field[Any] | None, value: Any) -> Any:
             if not (item is None and name in named and _is_optional(named[name]))
         }
     inner: Schema | fields.Field[Any] | None = kind if isinstance(kind, Schema) else None
-    if isinstance(kind, _Several | fields.List):
+    if isinstance(kind, Container | fields.List):
         inner = kind.inner
     elif isinstance(kind, fields.Dict):
         inner = kind.value_field
@@ -228,15 +140,23 @@ class Nested(Field[Any]):
 _FIELDS: dict[Any, type[Field[Any]]] = {
     str: Text,
     int: Integer,
+    float: Float,
     decimal.Decimal: Decimal,
     bool: Boolean,
     date: Date,
     datetime: Timestamp,
     UUID: Uuid,
 }
+_CONTAINER_EXAMPLES: dict[type[Any], str] = {
+    tuple: "tuple[int, ...]",
+    list: "list[int]",
+    set: "set[int]",
+    frozenset: "frozenset[int]",
+    dict: "dict[str, int]",
+}
 
 
-def derived(base: type[S], described: type[Any], **named: Any) -> type[S]:
+def derived(base: type[S], described: type[Any], /, **named: Any) -> type[S]:
     """Return the schema of a class of which nothing is written. `named`: more attributes."""
     named |= {"__module__": described.__module__, "__qualname__": described.__qualname__}
     return type(described.__name__, (base,), named)
@@ -283,15 +203,46 @@ def _field(kind: Kind, **options: Any) -> Field[Any]:
         raise TypeError("say `Annotated[Decimal, Meta(digits=18, places=2)]`, for instance")
     if kind.type in _FIELDS:
         return _FIELDS[kind.type](**options)
-    if origin is tuple and arguments[1:] == (...,):
-        return List(_field(kind_of(arguments[0])), **options)
-    if origin is dict and arguments[0] is str:
-        return Mapping(_field(kind_of(arguments[1])), **options)
+    if origin is typing.Literal:
+        return Literal(arguments, **options)
+    if (origin or kind.type) in _CONTAINER_EXAMPLES:
+        return _container_field(origin or kind.type, arguments, options)
     if isinstance(kind.type, type) and issubclass(kind.type, enum.Enum):
         return Enum(kind.type, **options)
     if isinstance(kind.type, type) and dataclasses.is_dataclass(kind.type):
         return Nested(derived(PartSchema, kind.type, part=kind.type), **options)
     raise TypeError(
-        f"use {', '.join(known.__name__ for known in _FIELDS)}, an Enum of texts, a dataclass,"
-        " tuple[X, ...], dict[str, X] or X | None, or write a schema with this field"
+        f"use {', '.join(known.__name__ for known in _FIELDS)}, an Enum or a Literal of texts, a"
+        " dataclass, tuple[X, ...], list[X], set[X], frozenset[X], dict[str, X] or X | None, or"
+        " write a schema with this field"
     )
+
+
+def _container_field(
+    container: type[Any], arguments: tuple[Any, ...], options: dict[str, Any]
+) -> Field[Any]:
+    """Return the field of `container[arguments]`; raise `TypeError` if there is none."""
+    if container is dict and len(arguments) == 2 and arguments[0] is str:
+        return Mapping(_field(kind_of(arguments[1])), **options)
+    if container is tuple and arguments[1:] == (...,):
+        return List(_field(kind_of(arguments[0])), **options)
+    if container is list and len(arguments) == 1:
+        return List(_field(kind_of(arguments[0])), read_as=list, **options)
+    if container in (set, frozenset) and len(arguments) == 1:
+        inner = _field(kind_of(arguments[0]))
+        if not _is_hashable(inner):
+            raise TypeError(
+                "the items of a set must be hashable: use frozen dataclasses, tuples and frozensets"
+            )
+        return Set(inner, read_as=container, **options)
+    raise TypeError(f"name the type of its items, as in {_CONTAINER_EXAMPLES[container]}")
+
+
+def _is_hashable(field: fields.Field[Any]) -> bool:
+    """Tell whether the values that a derived field reads can be items of a set."""
+    if isinstance(field, List):
+        return field.read_as in (tuple, frozenset) and _is_hashable(field.inner)
+    if isinstance(field, Nested):
+        has_hash = field.schema.part.__hash__ is not None
+        return has_hash and all(map(_is_hashable, field.schema.fields.values()))
+    return not isinstance(field, Mapping)

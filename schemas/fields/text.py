@@ -2,6 +2,7 @@
 
 import enum
 import re
+from collections.abc import Iterable
 from datetime import UTC, date, datetime, time, timedelta
 from typing import Any, TypeVar
 from uuid import NAMESPACE_OID, UUID, uuid5
@@ -29,6 +30,12 @@ def _formatted(format: str, pattern: re.Pattern[str], example: str) -> dict[str,
     """Return the JSON Schema of text of a format, with a pattern for who does not check formats."""
     form = {"format": format, "pattern": f"^{pattern.pattern}$"}
     return {"type": "string", **form, "examples": [example]}
+
+
+def _not_one_of(values: Iterable[str]) -> str:
+    quoted = [f'"{value}"' for value in values]
+    more = ", …" if len(quoted) > SHOWN else ""
+    return f"Not one of {', '.join(quoted[:SHOWN])}{more}."
 
 
 class Text(Field[str]):
@@ -102,9 +109,7 @@ class Enum(Field[E]):
             )
         self._class = members
         self._members = {member.value: member for member in members}
-        values = [f'"{value}"' for value in self._members]
-        more = ", …" if len(values) > SHOWN else ""
-        self.invalid = f"Not one of {', '.join(values[:SHOWN])}{more}."
+        self.invalid = _not_one_of(self._members)
 
     def json_schema(self) -> dict[str, Any]:
         values = list(self._members)
@@ -120,6 +125,40 @@ class Enum(Field[E]):
         if member is None:
             raise self.refusal()
         return member
+
+
+class Literal(Field[str]):
+    """One of a fixed set of texts, as in `typing.Literal["small", "large"]`.
+
+    Args:
+        values: The allowed texts, such as `("small", "large")`.
+        **options: The options of a marshmallow field.
+
+    Raises:
+        TypeError: A value is not a string.
+    """
+
+    def __init__(self, values: Iterable[str], **options: Any) -> None:
+        super().__init__(**options)
+        listed = tuple(values)
+        if isinstance(values, str) or any(type(value) is not str for value in listed):
+            raise TypeError('a Literal must list only strings, such as Literal["small", "large"]')
+        self._allowed = {value: value for value in listed}
+        self.invalid = _not_one_of(listed)
+
+    def json_schema(self) -> dict[str, Any]:
+        values = list(self._allowed)
+        return {"type": "string", "enum": values, "examples": values[:1]}
+
+    def to_wire(self, value: str) -> str:
+        if not isinstance(value, str) or value not in self._allowed:
+            raise self.unwritable()
+        return self._allowed[value]
+
+    def from_wire(self, value: Any) -> str:
+        if not isinstance(value, str) or value not in self._allowed:
+            raise self.refusal()
+        return value
 
 
 class Date(Field[date]):

@@ -7,7 +7,7 @@ from dataclasses import dataclass, make_dataclass
 from datetime import date, datetime
 from decimal import Decimal
 from types import SimpleNamespace
-from typing import Annotated, Any, NamedTuple, get_origin
+from typing import Annotated, Any, Literal, NamedTuple, get_origin
 from uuid import UUID
 
 import pytest
@@ -40,7 +40,7 @@ ROWS = [Row(*re.findall(r"`([^`]+)`", line)) for line in DOCS.splitlines() if li
 FIELDS: dict[str, Any] = {name: getattr(schemas.fields, name) for name in schemas.fields.__all__}
 PYTHON: dict[str, Any] = {
     **{"Enum": enum.Enum, "dataclass": dataclass, "Decimal": Decimal},
-    **{"Annotated": Annotated, "Meta": Meta},
+    **{"Annotated": Annotated, "Meta": Meta, "Literal": Literal},
     **{"date": date, "datetime": datetime, "UUID": UUID},
 }
 (CLASSES,) = re.findall(r"digits it has:\n\n```python\n(.*?)```", DOCS, re.DOTALL)
@@ -89,7 +89,8 @@ def test_field_and_column_follow_from_the_python_type(row):
 def test_what_the_field_reads_is_of_the_python_type(row):
     kind = kind_of(eval(row.python, PYTHON)).type
     value = value_of(row)
-    assert type(value) is (get_origin(kind) or kind)
+    origin = get_origin(kind) or kind
+    assert type(value) is (str if origin is Literal else origin)
     form_of(kind).write(value)  # which refuses what is of another type inside
 
 

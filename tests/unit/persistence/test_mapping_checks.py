@@ -24,7 +24,7 @@ from sqlalchemy import (
 from sqlalchemy.orm import column_property, composite, registry, relationship
 
 from persistence.aggregates.mapping_checks import check_mapping
-from persistence.columns import ExactDecimal
+from persistence.columns import ExactDecimal, FiniteFloat
 from persistence.engine.errors import MappingError
 from tests.sample.thing import ThingDTO
 from tests.sample.thing_table import MAPPING
@@ -120,11 +120,23 @@ def test_a_column_that_a_database_may_round_is_refused_with_the_way_out(kind, sh
 
 
 @pytest.mark.parametrize("kind", [float, float | None, "float"])
-def test_a_float_is_refused_whatever_its_column(kind):
+def test_a_float_is_refused_in_a_column_of_another_type(kind):
     made = mapped(account(("balance", kind)), col("id"), col("version"), col("balance"))
     assert fault(made) == (
-        "Account.balance is a float: use Decimal and a column ExactDecimal(digits, places)"
+        "Account.balance is a float, and is kept as Text(): use a column FiniteFloat, or for"
+        " amounts Decimal and a column ExactDecimal(digits, places)"
     )
+
+
+@pytest.mark.parametrize("kind", [FiniteFloat(), Double()])
+def test_a_float_is_accepted_in_a_column_of_64_bits(kind):
+    check_mapping(mapped(account(("rate", float)), col("id"), col("version"), col("rate", kind)))
+
+
+@pytest.mark.parametrize(("field_type", "kind"), [(float, Float(24)), (Decimal, FiniteFloat())])
+def test_a_float_column_that_would_round_its_field_is_refused(field_type, kind):
+    made = mapped(account(("rate", field_type)), col("id"), col("version"), col("rate", kind))
+    assert fault(made).startswith("Account.rate is ")
 
 
 def test_an_exact_decimal_is_fine():

@@ -65,6 +65,9 @@ KINDS: dict[str, tuple[Any, st.SearchStrategy[Any]]] = {
     "Text": (fields.Text, storable),
     "Integer": (fields.Integer, st.integers(-(2**63), 2**63 - 1)),
     "Decimal": (lambda **o: fields.Decimal(digits=18, places=2, **o), cents),
+    "Float": (fields.Float, st.floats(allow_nan=False, allow_infinity=False)),
+    "Literal": (lambda **o: fields.Literal(("S", "M"), **o), st.sampled_from(["S", "M"])),
+    "Set": (lambda **o: fields.Set(fields.Nested(LineSchema), **o), st.frozensets(lines)),
     "Boolean": (fields.Boolean, st.booleans()),
     "Date": (fields.Date, st.dates()),
     "Timestamp": (

@@ -32,13 +32,15 @@ SENTENCES = {
     ),
     "A type that has no form on the wire": (
         "The messages do not fit together: account.Open.limit has no form on the wire: use str,"
-        " int, Decimal, bool, date, datetime, UUID, an Enum of texts, a dataclass, tuple[X, ...],"
-        " dict[str, X] or X | None, or write a schema with this field."
+        " int, float, Decimal, bool, date, datetime, UUID, an Enum or a Literal of texts, a"
+        " dataclass, tuple[X, ...], list[X], set[X], frozenset[X], dict[str, X] or X | None, or"
+        " write a schema with this field."
     ),
     "A type that no column keeps": (
-        "account.AccountDTO.limit has no column: <class 'float'> cannot be stored exactly in a"
-        " ValueObject: use str, int, bool, Decimal, UUID, date, datetime, an Enum of texts, X |"
-        " None, tuple[X, ...], list[X], dict[str, X], or a dataclass of them."
+        "account.AccountDTO.limit has no column: <class 'complex'> cannot be stored exactly in a"
+        " ValueObject: use str, int, bool, float, Decimal, UUID, date, datetime, an Enum or a"
+        " Literal of texts, X | None, tuple[X, ...], list[X], set[X], frozenset[X], dict[str, X],"
+        " or a dataclass of them."
     ),
     "Two schemas for one event": (
         "The messages do not fit together: account.OpenedSchema and account.DepositedSchema are "
@@ -94,8 +96,8 @@ SENTENCES = {
         " `parts` of its Mapping."
     ),
     "A float in the DTO": (
-        "account.AccountDTO.balance is a float: use Decimal and a column ExactDecimal(digits, "
-        "places)."
+        "account.AccountDTO.balance is a float, and is kept as ExactDecimal(18, 2): use a column"
+        " FiniteFloat, or for amounts Decimal and a column ExactDecimal(digits, places)."
     ),
     "`Numeric` or `Float` as a column": (
         "account.AccountDTO.balance is kept as Numeric(precision=18, scale=2), which a database may"
@@ -121,11 +123,11 @@ MISTAKES: dict[str, dict[str, str]] = {
     "A `Decimal` without its digits": {"OpenedSchema, DepositedSchema)": "OpenedSchema)"},
     "A type that has no form on the wire": {
         "default_factory=uuid4)\n    owner: str\n": (
-            "default_factory=uuid4)\n    owner: str\n    limit: float = 0.0\n"
+            "default_factory=uuid4)\n    owner: str\n    limit: complex = 0j\n"
         )
     },
     "A type that no column keeps": {
-        "    version: int = 0": "    version: int = 0\n    limit: float = 0"
+        "    version: int = 0": "    version: int = 0\n    limit: complex = 0"
     },
     "Two schemas for one event": {"    message = Opened\n": "    message = Deposited\n"},
     "Two schemas of one name and version": {
