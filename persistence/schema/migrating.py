@@ -22,6 +22,7 @@ from persistence.engine.errors import DatabaseBehind, PersistenceError, Unsuitab
 from persistence.engine.locks import lock
 from persistence.engine.project import program
 from persistence.schema.history import State, check_tables, histories, is_no_file, load_all_tables
+from persistence.schema.privileges import reset_privileges
 
 LOCK_WAIT = 2.0  # seconds for which a migration asks for a lock, and then lets others work
 LOCKED = "55P03", "40P01"  # it was not free in time; a deadlock
@@ -80,6 +81,8 @@ def apply(database: Database, tell: Tell = lambda **_: None) -> bool:
             for state in states:
                 for migration in state.missing:
                     _take(state, migration)
+            if database.is_postgresql and not states[0].is_newer:  # else a later release decides
+                reset_privileges(connection)
         finally:
             is_over.set()
             # Who has the lock is who migrates, by the same session: whatever ends it ends both.

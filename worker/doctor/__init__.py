@@ -72,6 +72,7 @@ def _database(settings: Settings, reader: Database, report: Report) -> Findings:
         (again := Report()).take(BROKER, _broker(settings, again))
         yield from work.strangers(again.queue, look_at_work(reader, name).processes, settings)
     if reader.is_postgresql:
+        yield from database.examine_privileges(reader)
         yield from database.examine_upkeep(reader)
 
 

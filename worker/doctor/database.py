@@ -1,5 +1,6 @@
 """The database: whether we can work with it, and whether it keeps what it is given."""
 
+from collections import defaultdict
 from datetime import UTC, datetime
 from sqlite3 import sqlite_version
 
@@ -9,6 +10,7 @@ from persistence.engine.project import program
 from persistence.operations import server
 from persistence.schema.history import check_tables, is_no_file, revisions
 from persistence.schema.migrating import check_schema
+from persistence.schema.privileges import Grant, find_wrong_privileges
 from persistence.unit_of_work import require_write
 from worker.doctor.report import DATABASE, Finding, Findings, Queue
 from worker.runtime.showing import length
@@ -108,6 +110,31 @@ def examine_reading(database: Database) -> Findings:
         yield DATABASE.wrong(sentence, "Let the replica catch up, or correct READ_DATABASE_URL.")
     else:
         yield DATABASE.ok(f"The query side can read {place(database)}.")
+
+
+def examine_privileges(database: Database) -> Findings:
+    """Check which roles can change the audit and the schema version; PostgreSQL only."""
+    wrong = find_wrong_privileges(database)
+    remedy = f"Run `{program()} migrate` as the owner of the tables."
+    if wrong.excess:
+        problem = "Too many privileges on the audit or the schema version"
+        yield DATABASE.wrong(f"{problem}: {_describe_grants(wrong.excess, 'has')}.", remedy)
+    if wrong.missing:
+        problem = "Missing privileges to redact and delete audit entries"
+        yield DATABASE.wrong(f"{problem}: {_describe_grants(wrong.missing, 'lacks')}.", remedy)
+    if not wrong.excess and not wrong.missing:
+        yield DATABASE.ok("No role has been granted too many privileges on the audit.")
+
+
+def _describe_grants(grants: list[Grant], verb: str) -> str:
+    """Return a list such as `ann has DELETE, UPDATE on audit; bob has DELETE on audit`."""
+    privileges: dict[tuple[str, str], list[str]] = defaultdict(list)
+    for grant in grants:
+        privileges[grant.role, grant.target].append(grant.privilege)
+    return "; ".join(
+        f"{role} {verb} {', '.join(names)} on {target}"
+        for (role, target), names in privileges.items()
+    )
 
 
 def examine_upkeep(database: Database) -> Findings:

@@ -11,6 +11,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.operations.audit import OLD_ENTRIES, AuditEntries, Traces, keep_for, record
 from persistence.relay import RelaySession
+from persistence.schema.migrating import migrate
 from worker.consumer.outcomes import reason_of
 
 WORKER = "audit_worker"
@@ -25,8 +26,8 @@ def worker(postgresql: Database) -> Iterator[Database]:
         make = f"IF NOT EXISTS ({exists}) THEN CREATE ROLE {WORKER} LOGIN; END IF;"
         connection.execute(text(f"DO $$ BEGIN {make} END $$"))
         connection.execute(text(f"GRANT ALL ON ALL TABLES IN SCHEMA public TO {WORKER}"))
-        connection.execute(text(f"REVOKE UPDATE, DELETE, TRUNCATE ON audit FROM {WORKER}"))
         connection.execute(text(f"GRANT USAGE ON ALL SEQUENCES IN SCHEMA public TO {WORKER}"))
+    migrate(postgresql)
     theirs = make_url(url).set(username=WORKER).render_as_string(hide_password=False)
     with Database(theirs) as database:
         yield database

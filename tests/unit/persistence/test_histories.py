@@ -13,6 +13,7 @@ from persistence.engine.errors import DatabaseBehind, Unsuitable
 from persistence.schema import migrating
 from persistence.schema.history import History, is_ours
 from persistence.schema.migrating import apply, check_schema
+from tests.support.postgresql import WORKER
 from tests.support.project import ROOT
 
 VERSIONS = ROOT / "persistence" / "migrations" / "versions"
@@ -74,6 +75,18 @@ def test_both_histories_are_applied_and_each_has_its_table(project, database):
     assert apply(database) is True
     assert check_schema(database) is True
     assert taken(database) == ({NEWEST}, {"0001_order"})
+
+
+def test_only_the_owner_may_write_to_the_version_table_of_a_project(project, postgresql_database):
+    write(project, "0001_order", None)
+    query = text("SELECT has_table_privilege(:worker, :table, 'INSERT, UPDATE, DELETE')")
+    with Database(postgresql_database) as database:
+        apply(database)
+        for table, may_write in (
+            ("made_by_0001_order", True),
+            (f"alembic_version_{PACKAGE}", False),
+        ):
+            assert database.read(query, {"worker": WORKER, "table": table}) == [(may_write,)]
 
 
 def test_a_project_may_be_behind_alone(project, database):
