@@ -13,6 +13,7 @@ x-settings: &settings
   COMPONENT_NAME: ${COMPONENT_NAME:-component}
   LOG_LEVEL: ${LOG_LEVEL:-info}
   LOG_FORMAT: json
+  AUDIT_RETENTION_DAYS: ${AUDIT_RETENTION_DAYS:-} # empty: for ever. The relay and migrate need the same value
 
 x-worker: &worker
   <<: *settings

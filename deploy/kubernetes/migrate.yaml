@@ -26,6 +26,8 @@ spec:
           env:
             - name: COMPONENT_NAME # the audit is kept by it
               valueFrom: {configMapKeyRef: {name: component, key: COMPONENT_NAME}}
+            - name: AUDIT_RETENTION_DAYS # the database lets the relay delete only entries that are older
+              valueFrom: {configMapKeyRef: {name: component, key: AUDIT_RETENTION_DAYS, optional: true}}
             - {name: LOG_FORMAT, value: json}
             - {name: DATABASE_URL_FILE, value: /run/secrets/owner/database-url}
           resources:

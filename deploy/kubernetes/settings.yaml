@@ -8,6 +8,7 @@ data:
   COMPONENT_NAME: component
   DRAIN_TIMEOUT: "20"
   LOG_FORMAT: json
+  # AUDIT_RETENTION_DAYS: "365" # default: for ever. After a change, run the job of migrate.yaml again
   # SINGLE_ACTIVE_CONSUMER: "false" # all consumers work in parallel, and commands have no order; for scaling.yaml
   HTTP_HOST: 0.0.0.0 # for probes and Prometheus; network.yaml lets nobody else in
   HTTP_PORT: "8080"

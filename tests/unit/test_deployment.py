@@ -176,6 +176,24 @@ def test_who_migrates_has_the_name_of_the_component_for_the_audit() -> None:
         assert "\nEnvironmentFile=/etc/component/settings\n" in unit.read_text(), unit.name
 
 
+def test_the_migration_job_gets_the_audit_retention_if_it_is_set() -> None:
+    (migrate,) = pod("Job", "component-migrate")["containers"]
+    source = {"name": "component", "key": "AUDIT_RETENTION_DAYS", "optional": True}
+    variable = {"name": "AUDIT_RETENTION_DAYS", "valueFrom": {"configMapKeyRef": source}}
+    assert variable in migrate["env"]
+
+
+@pytest.mark.parametrize(
+    ("folder", "relay"), [(".", "relay"), ("worker/scaffold/project", "component")]
+)
+def test_compose_gives_migrate_and_the_relay_the_same_audit_retention(
+    folder: str, relay: str
+) -> None:
+    services = yaml.safe_load((ROOT / folder / "docker-compose.yml").read_text())["services"]
+    for name in ("migrate", relay):
+        assert services[name]["environment"]["AUDIT_RETENTION_DAYS"] == "${AUDIT_RETENTION_DAYS:-}"
+
+
 def test_the_network_lets_traces_out() -> None:
     rules = resource("NetworkPolicy", "component")["spec"]["egress"]
     assert {4317, 4318} <= {port["port"] for rule in rules for port in rule["ports"]}

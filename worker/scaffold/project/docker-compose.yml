@@ -52,6 +52,7 @@ services:
     healthcheck: { disable: true }
     environment:
       DATABASE_URL: postgresql+psycopg://component_owner:${DATABASE_OWNER_PASSWORD:?write DATABASE_OWNER_PASSWORD=… into .env}@database:5432/component
+      AUDIT_RETENTION_DAYS: ${AUDIT_RETENTION_DAYS:-} # set it in .env; empty: for ever
       LOG_FORMAT: json
     depends_on:
       database: { condition: service_healthy }
@@ -65,6 +66,7 @@ services:
       AMQP_URL: amqp://component:${BROKER_PASSWORD:?write BROKER_PASSWORD=… into .env}@broker:5672/%2F
       DATABASE_URL: postgresql+psycopg://component_worker:${DATABASE_PASSWORD:?write DATABASE_PASSWORD=… into .env}@database:5432/component
       ALLOWED_SENDERS: SendSnapshot=component,operator
+      AUDIT_RETENTION_DAYS: ${AUDIT_RETENTION_DAYS:-} # the same value as for migrate
       LOG_FORMAT: json
     depends_on:
       broker: { condition: service_healthy }
@@ -93,6 +95,7 @@ configs:
       CREATE ROLE component_owner LOGIN PASSWORD '${DATABASE_OWNER_PASSWORD}';
       CREATE ROLE component_worker LOGIN PASSWORD '${DATABASE_PASSWORD}';
       CREATE DATABASE component OWNER component_owner;
+      REVOKE TEMPORARY ON DATABASE component FROM PUBLIC;
       ALTER ROLE postgres PASSWORD NULL;
       \connect component
       ALTER DEFAULT PRIVILEGES FOR ROLE component_owner GRANT SELECT, INSERT, UPDATE, DELETE ON TABLES TO component_worker;
