@@ -21,9 +21,11 @@ from uuid import uuid4
 import pika
 from sqlalchemy import NullPool, create_engine
 
+from persistence.engine.database import Database
 from tests.sample import order_table
 from tests.support.foreign import Sent
 from tests.support.postgresql import PostgreSQLServer
+from tests.support.retrying import make_due
 from tests.support.system import System
 from tests.support.waiting import wait_for
 from tests.upgrades.commands import close, create, place, update
@@ -58,17 +60,14 @@ class Scene:
         self._remove()
         system.execute("UPDATE outbox SET timestamp = -1 WHERE id = (SELECT min(id) FROM outbox)")
         self._relay()  # what has been heard before the upgrade; the first event cannot be sent
-        self._work([update(self.entity, "bug until 2")], "retrying", RETRY_DELAYS="0")
-        self._relay()
-        messages = self._take(system.queue)
-        waits = update(self.entity, "bug until 2")
-        asked_again = Sent(waits.type, waits.body, {"reply_to": "nobody"})
-        self._work([waits, asked_again], "retrying", RETRY_DELAYS="0")
-        self._decide(replayed)
         self._work([update(self.entity, f"value {n}") for n in range(20)], ending="applied")
         self._work([update(str(uuid4()), "of nobody", headers={"user-id": "ann"})], "rejected")
+        self._leave_waiting_commands()
+        self._decide(replayed)
+        with Database(system.database_url) as database:
+            make_due(database)
         self._send([create(), update(self.entity, "last", reply_to="nobody")], "applied")
-        messages += self._take(system.queue)
+        messages = self._take(system.queue)
         self._send([create()], "failed")
         self._kill_takers()
         return messages + self._take(f"{system.queue}.dead")
@@ -88,6 +87,16 @@ class Scene:
         self._work(commands, "applied", AGGREGATES="tests.sample.aggregates")
         order_table.metadata.drop_all(engine)
 
+    def _leave_waiting_commands(self) -> None:
+        """Leave a failed attempt, a command blocked behind it, and a command with a date."""
+        blocked, dated = str(uuid4()), str(uuid4())
+        self._work([create(blocked), create(dated)], "applied")
+        failing = update(blocked, "bug until 2")
+        asked_again = Sent(failing.type, failing.body, {"reply_to": "nobody"})
+        behind = update(blocked, "behind")
+        delayed = update(dated, "in an hour", headers={"x-delay": 3_600_000})
+        self._work([failing, asked_again, behind, delayed], "retrying")
+
     def _decide(self, replayed: Sent) -> None:
         """Do what people do: say something of a cause, replay one letter, cancel a command."""
         (letter,) = [
@@ -98,13 +107,14 @@ class Scene:
         (group,) = self._call("dead", "groups", "--kind", "failed", "--json")
         words = ("--note", "mended on Monday", "--owner", "ann", "--hold", "--json")
         self._call("dead", "group", str(group["id"]), *words)
-        self._system.call("dead", "replay", str(letter), root=self._root)
-        self.expected[replayed.command_id] = "applied"
         cancelled = update(self.entity, "bug")
         self._work([cancelled], "retrying")
         words = ("waiting", "cancel", cancelled.command_id, "--yes")
         self._system.call(*words, root=self._root)
         self.expected[cancelled.command_id] = "failed"
+        # This comes last, because any consumer would apply the replayed command.
+        self._system.call("dead", "replay", str(letter), root=self._root)
+        self.expected[replayed.command_id] = "applied"
 
     def _call(self, *words: str) -> list[dict[str, object]]:
         return list(json.loads(self._system.call(*words, root=self._root)))
@@ -114,6 +124,7 @@ class Scene:
         system = self._system
         done = system.count("inbox", f"status = '{ending}'")
         done += len({command.command_id for command in commands})
+        settings["RETRY_DELAYS"] = "3600"  # no second attempt while the release is recorded
         consumer = system.start("consume", module=MISBEHAVING, root=self._root, **settings)
         self._send(commands, "applied" if ending == "retrying" else ending)
         wait_for(lambda: system.count("inbox", f"status = '{ending}'") == done, ending)
@@ -127,8 +138,7 @@ class Scene:
     def _relay(self) -> None:
         system = self._system
         relay = system.start("relay", root=self._root)
-        unsent = ("outbox", "true"), ("retries", "sends = 0")
-        wait_for(lambda: not any(system.count(*rows) for rows in unsent), "all published")
+        wait_for(lambda: system.count("outbox") == 0, "all published")
         assert relay.stop() == 0, relay.log()
 
     def _take(self, queue: str) -> list[dict[str, object]]:

@@ -9,10 +9,12 @@ from uuid import UUID, uuid4
 import pytest
 from sqlalchemy import NullPool, create_engine
 
+from persistence.engine.database import Database
 from tests.sample import order_table
 from tests.support.checker import check
 from tests.support.foreign import Sent
-from tests.support.system import ROOT, System
+from tests.support.retrying import make_due
+from tests.support.system import System
 from tests.support.waiting import wait_for
 from tests.upgrades.commands import TABLE, create, place, update, where_it_is_there
 from tests.upgrades.release import RELEASES, Release
@@ -30,6 +32,8 @@ each_with_older_queues = pytest.mark.parametrize(
     [release for release in RELEASES if release.topology != RELEASES[-1].topology],
     ids=lambda release: release.commit,
 )
+WITHOUT_WAIT_LISTS = {"f39a2c3", "dade5c8"}
+WITHOUT_CONSUMER_LOCK = {*WITHOUT_WAIT_LISTS, "17cdd0c"}
 # What was recorded grows old; nothing of it shall be forgotten for that.
 KEPT = {"AGGREGATES": "worker.aggregates", "INBOX_RETENTION_DAYS": "36500", "RETRY_DELAYS": "0"}
 
@@ -131,13 +135,21 @@ def test_a_release_and_the_next_work_side_by_side(
     shared["AMQP_URL"] = f"{system.amqp_url}?heartbeat=4"
     old_relay = system.start("relay", root=old)
     old_relay.wait_for_log("relaying")
-    consumers = [system.start("consume", root=root, **shared) for root in (old, ROOT)]
-    for consumer in consumers:
-        consumer.wait_for_log("consuming")
+    old_consumer = system.start("consume", root=old, **shared)
+    old_consumer.wait_for_log("consuming")
+    new_consumer = system.start("consume", **shared)
+    consumers = old_consumer, new_consumer
+    is_standby = release.commit not in WITHOUT_CONSUMER_LOCK
+    if is_standby:
+        wait_for(lambda: system.count("processes", "role = 'consumer'") == 2, "both consumers")
+    else:
+        new_consumer.wait_for_log("consuming")
     sent = traffic(800)
     system.sender().send(sent[:400])
     wait_for(lambda: subscriber.distinct() > 100, "events by the old relay", 60)
     assert old_relay.stop() == 0, old_relay.log()
+    if is_standby:
+        assert old_consumer.stop() == 0, old_consumer.log()
     relay = system.start("relay")
     relay.wait_for_log("relaying")
     system.sender().send(sent[400:])
@@ -161,14 +173,16 @@ def test_a_release_goes_on_where_the_next_has_been_taken_back(
         system.call(command, root=old)
     system.call("migrate")
     subscriber, entity = system.subscriber(), str(uuid4())
-    knows_lines = release.commit == "17cdd0c"  # in which commands wait behind others
-    ordered = {"ORDERED_RETRIES": str(knows_lines), "RETRY_DELAYS": "5"}
+    has_wait_lists = release.commit not in WITHOUT_WAIT_LISTS
+    ordered = {"ORDERED_RETRIES": str(has_wait_lists), "RETRY_DELAYS": "3600"}
     consumer = system.start("consume", module="tests.support.misbehaving", **ordered)
     sent = [create(entity), update(entity, "bug until 2"), update(entity, "fine")]
     system.sender().send(sent)
     wait_for(lambda: system.count("inbox") == 3, "all applied, or waiting")
     assert consumer.stop() == 0
-    assert system.count("retries") == (2 if knows_lines else 1)
+    assert system.count("retries") == (2 if has_wait_lists else 1)
+    with Database(system.database_url) as database:
+        make_due(database)
     for role in ("consume", "relay"):
         system.start(role, root=old)
     late = [update(entity, "later"), create()]
