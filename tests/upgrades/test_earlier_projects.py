@@ -1,0 +1,165 @@
+"""A project that an earlier release made, and filled with data, works unchanged with this one."""
+
+import json
+from collections.abc import Callable, Iterator
+from contextlib import closing
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+from uuid import uuid4
+
+import pytest
+
+from tests.support import warm
+from tests.support.foreign import Sent
+from tests.support.project import ROOT, environment
+from tests.support.system import System
+from tests.support.waiting import wait_for
+from tests.upgrades.project_edits import extend_derived_order, extend_explicit_order
+from tests.upgrades.release import Release
+
+STATE: dict[str, Any] = {
+    "total": "12.50",
+    "status": "paid",
+    "address": {"city": "Žilina", "zip": "010 01"},
+    "lines": [{"product": "tea", "price": "12.00"}, {"product": "cup", "price": "0.50"}],
+    "paid_at": "2026-01-31T12:00:00+00:00",
+}
+NEW_LINE = {"product": "spoon", "price": "0.05"}
+STATE_WITH_NEW_LINE = {**STATE, "total": "12.55", "lines": [*STATE["lines"], NEW_LINE]}
+
+
+@dataclass(frozen=True)
+class Origin:
+    """A release that makes projects, and how its projects are made and extended."""
+
+    release: Release
+    init_options: tuple[str, ...]
+    extend_order: Callable[[Path], None]
+
+
+ORIGINS = [
+    Origin(Release("17cdd0c"), (), extend_explicit_order),
+    Origin(Release("9cf2ed87"), ("--component", "https://git.test/ddd"), extend_derived_order),
+]
+
+
+class Project:
+    """The project `shop` in `folder`, run with the component whose packages are in `component`."""
+
+    def __init__(self, system: System, folder: Path, component: Path) -> None:
+        self._system = system
+        self._folder = folder
+        self._python_path = f"{component}:{folder}"
+
+    def call(self, *words: str) -> str:
+        return self._system.call(*words, root=self._folder, PYTHONPATH=self._python_path)
+
+    def show(self, order_id: str) -> dict[str, Any]:
+        return dict(json.loads(self.call("show", "order", order_id)))
+
+    def apply(self, *commands: Sent) -> list[dict[str, Any]]:
+        """Run a consumer and a relay until each command has an event; return the events."""
+        system = self._system
+        subscriber = system.subscriber()
+        system.sender().send(commands)
+        processes = [
+            system.start(role, root=self._folder, PYTHONPATH=self._python_path)
+            for role in ("consume", "relay")
+        ]
+
+        def is_done() -> bool:
+            for process in processes:
+                assert process.code is None, process.log()
+            return subscriber.distinct() == len(commands) and system.count("outbox") == 0
+
+        wait_for(is_done, "an event for each command")
+        for process in processes:
+            assert process.stop() == 0, process.log()
+        assert system.query("SELECT reason FROM dead_letters") == []
+        assert system.count("inbox", "status <> 'applied'") == 0
+        events = {event.body["command_id"]: event.body for event in subscriber.all()}
+        return [events[sent.command_id] for sent in commands]
+
+
+def command(name: str, order_id: str, **fields: Any) -> Sent:
+    return Sent(f"order.{name}", {"command_id": str(uuid4()), "order_id": order_id, **fields})
+
+
+def state_in(content: dict[str, Any]) -> dict[str, Any]:
+    return {name: content[name] for name in STATE}
+
+
+@pytest.fixture(scope="module", params=ORIGINS, ids=lambda origin: origin.release.commit)
+def origin(request: pytest.FixtureRequest) -> Origin:
+    origin: Origin = request.param
+    if not origin.release.is_in_history:
+        pytest.skip(f"{origin.release.commit} is not in this clone")
+    return origin
+
+
+@pytest.fixture(scope="module")
+def earlier_code(origin: Origin, tmp_path_factory: pytest.TempPathFactory) -> Path:
+    return origin.release.check_out(tmp_path_factory.mktemp("release"))
+
+
+@pytest.fixture
+def folder(origin: Origin, earlier_code: Path, tmp_path: Path) -> Path:
+    """The folder of a new project, as the earlier release's `worker init` writes it."""
+    words = ["worker", "init", "shop", *origin.init_options]
+    done = warm.run(words, environment(PYTHONPATH=str(earlier_code)), tmp_path)
+    assert done.returncode == 0, done.stderr
+    return tmp_path / "shop"
+
+
+@pytest.fixture
+def system(amqp_url: str, database_url: str, tmp_path: Path) -> Iterator[System]:
+    with closing(System(amqp_url, database_url, tmp_path, MAX_ATTEMPTS="1")) as system:
+        system.module = "shop"
+        yield system
+
+
+@pytest.fixture
+def database_url(kind: str, request: pytest.FixtureRequest) -> str:
+    return str(request.getfixturevalue(f"{kind}_database"))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("kind", ["sqlite", "postgresql"])
+def test_a_project_of_an_earlier_release_starts_unchanged_with_its_data(
+    origin: Origin, earlier_code: Path, folder: Path, system: System
+) -> None:
+    plain, revised, new = (str(uuid4()) for _ in range(3))
+    earlier = Project(system, folder, earlier_code)
+    earlier.call("new", "aggregate", "order")
+    earlier.call("migrate")
+    earlier.call("declare")
+    earlier.apply(command("Create", plain), command("UpdateValue", plain, value="older"))
+    origin.extend_order(folder / "shop")
+    earlier.call("new", "migration", "orders have more fields")
+    earlier.call("migrate")
+    earlier.apply(command("Create", revised), command("Revise", revised, **STATE))
+    stored = {order_id: earlier.show(order_id) for order_id in (plain, revised)}
+    assert state_in(stored[revised]) == STATE
+
+    current = Project(system, folder, ROOT)
+    current.call("migrate")
+    assert {order_id: current.show(order_id) for order_id in stored} == stored
+    updated, extended, _, written = current.apply(
+        command("UpdateValue", plain, value="newer"),
+        command("AddLine", revised, line=NEW_LINE),
+        command("Create", new),
+        command("Revise", new, **STATE),
+    )
+    assert (updated["order_id"], updated["value"]) == (plain, "newer")
+    assert (extended["order_id"], state_in(extended)) == (revised, STATE_WITH_NEW_LINE)
+    assert state_in(written) == STATE
+
+    # The classes are the same, so a migration that this release writes must not change a value.
+    current.call("new", "migration", "nothing has changed")
+    current.call("migrate")
+    assert current.show(plain) == {**stored[plain], "value": "newer", "version": 3}
+    assert current.show(revised) == {**stored[revised], **STATE_WITH_NEW_LINE, "version": 3}
+
+    # During a rolling update, the earlier release reads what this one has written.
+    assert state_in(earlier.show(new)) == STATE
