@@ -71,4 +71,8 @@ except Exception as error:  # of any migration
         f" Run `{program()} migrate`, or write those after it alone:"
         f" `alembic upgrade {name.partition('_')[0]}:heads --sql`"
     ) from error
-print(script.getvalue(), end="", file=context.config.output_buffer)
+sql = script.getvalue()
+if database.is_postgresql:
+    # SQLAlchemy doubles each percent sign for psycopg, but the script is for psql.
+    sql = sql.replace("%%", "%")
+print(sql, end="", file=context.config.output_buffer)

@@ -2,9 +2,11 @@
 
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
+from io import StringIO
 from socket import socket
 from uuid import uuid4
 
+import psycopg
 import pytest
 from alembic import command
 from alembic.config import Config
@@ -134,6 +136,17 @@ def test_an_existing_worker_keeps_working_from_the_commit_of_the_migration(
     command.upgrade(alembic, "heads")
     assert_forgets_and_purges(worker)
     migrate(owner)
+    assert_forgets_and_purges(worker)
+
+
+def test_the_sql_script_of_the_migrations_makes_working_functions(owner, create_user, alembic):
+    command.downgrade(alembic, "c014")
+    worker = create_user(WORKER_GRANTS)
+    alembic.output_buffer = script = StringIO()
+    command.upgrade(alembic, "c014:c017", sql=True)
+    with psycopg.connect(url_of(owner).replace("+psycopg", ""), autocommit=True) as connection:
+        connection.execute(script.getvalue().encode())
+    keep_for(owner, 0)
     assert_forgets_and_purges(worker)
 
 
