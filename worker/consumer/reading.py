@@ -207,10 +207,21 @@ def _normal(name: str) -> str:
 
 def expected_version(headers: Mapping[str, Any]) -> int | None:
     """Return the version that the aggregate must have; raise `Undecodable` if it is no integer."""
-    expected = headers.get(EXPECTED_HEADER)
-    if expected is None or type(expected) is int:
-        return expected
-    raise Undecodable("invalid", f"{EXPECTED_HEADER}: Not an integer, such as 3.")
+    value = headers.get(EXPECTED_HEADER)
+    if value is None:
+        return None
+    version = _header_integer(value)
+    if version is None:
+        raise Undecodable("invalid", f"{EXPECTED_HEADER}: Not an integer, such as 3.")
+    return version
+
+
+def _header_integer(value: object) -> int | None:
+    """Return the integer in a header, or None. Some clients send every header as text."""
+    if isinstance(value, str):
+        return int(value) if _NUMBER.fullmatch(value) else None
+    number = whole(value)
+    return number if type(number) is int else None
 
 
 def date_of(headers: Mapping[str, Any], now: Callable[[], datetime]) -> datetime | None:
@@ -239,9 +250,8 @@ def _date(value: Any) -> datetime:
 
 def _delay(value: Any) -> timedelta:
     """Return how long to wait; a negative number, as the plugin leaves it, is no time."""
-    is_text = isinstance(value, str) and _NUMBER.fullmatch(value)
-    number = int(value) if is_text else whole(value)
-    if type(number) is not int:
+    number = _header_integer(value)
+    if number is None:
         reason = f"{DELAY}: Not a whole number of milliseconds, such as 5000."
         raise Undecodable("invalid", reason)
     return timedelta(milliseconds=min(max(number, 0), 10**13))  # no timedelta has all numbers

@@ -39,7 +39,19 @@ def test_an_aggregate_that_has_never_been_has_version_0(database):
     assert ended(database, CREATE, create(), expected_version=1)[:2] == ("version-conflict", 0)
 
 
-@pytest.mark.parametrize("expected", ["1", 1.0, 1.5, True, "", [1], {"is": 1}, b"\xff"])
+@pytest.mark.parametrize("expected", ["1", "01", 1.0])
+def test_an_expected_version_may_be_text_or_a_whole_float(sqlite, expected):
+    thing = uuid4()
+    ended(sqlite, CREATE, create(thing), expected_version="0")
+    first = ended(sqlite, UPDATE, update(thing, "mine"), expected_version=expected)
+    assert first[:2] == ("thing.Updated", 2)
+    second = ended(sqlite, UPDATE, update(thing, "theirs"), expected_version=expected)
+    assert second[:2] == ("version-conflict", 2)
+
+
+@pytest.mark.parametrize(
+    "expected", ["one", "1.5", "1_0", "\u0661", "9" * 31, 1.5, True, "", [1], {"is": 1}, b"\xff"]
+)
 def test_an_expected_version_that_is_no_integer_makes_the_command_invalid(sqlite, expected):
     code, _, content = ended(sqlite, CREATE, create(), expected_version=expected)
     assert code == "invalid"
