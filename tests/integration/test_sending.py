@@ -163,6 +163,39 @@ def test_thousands_are_sent_and_wrong_lines_cost_only_themselves(at_rest, send):
     assert result.stdout == ""
 
 
+TWO_COMMANDS = [{"thing_id": str(uuid4())}, {"thing_id": str(uuid4())}]
+FIRST, SECOND = map(json.dumps, TWO_COMMANDS)
+
+
+@pytest.mark.parametrize(
+    ("text", "cause", "remedy"),
+    [
+        (json.dumps(TWO_COMMANDS), "a JSON array", "jq -c '.[]'"),
+        (json.dumps(TWO_COMMANDS, indent=2), "a JSON array", "jq -c '.[]'"),
+        (f"[{FIRST},\n{SECOND}]", "a JSON array", "jq -c '.[]'"),
+        (f"\ufeff\r\n[\r\n{FIRST},\r\n{SECOND}\r\n]", "a JSON array", "jq -c '.[]'"),
+        (json.dumps(TWO_COMMANDS[0], indent=2), "several lines", "jq -c ."),
+        (json.dumps(TWO_COMMANDS[0], indent=0), "several lines", "jq -c ."),
+        (f'{FIRST[:-1]},\n "command_id": "{uuid4()}"}}', "several lines", "jq -c ."),
+    ],
+    ids=["array", "indented array", "wrapped array", "CR LF", "indented", "flat", "wrapped"],
+)
+def test_json_that_is_not_one_object_per_line_gets_one_message(at_rest, send, text, cause, remedy):
+    result = send(at_rest, "thing.Create", "-", lines=[text])
+    assert (result.exit_code, at_rest.waiting()) == (1, 0)
+    summary, message = result.stderr.splitlines()
+    assert summary == "0 sent."
+    assert cause in message
+    assert remedy in message
+
+
+@pytest.mark.parametrize("first", ["{", f"{FIRST},", '{"thing_id": ', "[INFO] export started"])
+def test_a_wrong_first_line_does_not_stop_the_others(at_rest, send, first):
+    result = send(at_rest, "thing.Create", "-", lines=[first, *TWO_COMMANDS])
+    assert (result.exit_code, at_rest.waiting()) == (1, 2)
+    assert result.stderr.startswith("line 1: ")
+
+
 def test_lines_may_name_their_types(at_rest, send):
     body = {"thing_id": str(uuid4())}
     result = send(at_rest, "-", lines=[{"type": "thing.Create", **body}, body, {"type": [1]}])

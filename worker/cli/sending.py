@@ -26,6 +26,7 @@ from schemas.codec import Codec, parse
 from schemas.message import Undecodable
 from worker.amqp.wire import Message
 from worker.cli.common import actor_name, extra, option, prepare, progress, reading, show_list
+from worker.cli.json_lines import require_json_lines
 from worker.cli.showing import show_event
 from worker.composition import compose
 from worker.contract.check import check, read_accepted, read_released, unreadable
@@ -146,8 +147,9 @@ def _send_lines(
 ) -> None:
     file, done = os.fstat(STDIN), 0
     size = file.st_size if stat.S_ISREG(file.st_mode) else None
+    lines = lines_of(coming(STDIN, lambda: sender.step(PAUSE)), most)
     with progress(errors) as show:
-        for number, line in lines_of(coming(STDIN, lambda: sender.step(PAUSE)), most):
+        for number, line in require_json_lines(lines):
             try:
                 if len(line) > most:
                     why = f"It has more than {most} bytes (MAX_MESSAGE_BYTES)."
