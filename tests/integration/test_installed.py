@@ -81,9 +81,9 @@ def test_a_project_is_built_on_the_installed_component(
     if copies := package == "wheel":  # the other kinds download the newest libraries that fit
         environment.copy_requirements()
     environment.install(installed.package(installed.repository(tmp_path), package))
-    # Who installed a file is asked where others get the component.
-    asked = () if package == "git" else ("--component", str(tmp_path / "source"))
-    project = installed.begin_project(environment, tmp_path, *asked, copies=copies)
+    # Without the option, a project that is made from a file pins the installed version.
+    options = ("--component", str(tmp_path / "source")) if package == "sdist" else ()
+    project = installed.begin_project(environment, tmp_path, *options, copies=copies)
     said = environment.script(project, "pytest", DATABASE_URL=postgresql_database)
     assert "19 passed" in said
     its_folder_may_be_on_the_path(environment, project)

@@ -2,6 +2,7 @@
 
 import json
 import re
+import sys
 from contextlib import suppress
 from importlib.metadata import PackageNotFoundError, distribution
 from importlib.util import find_spec
@@ -23,6 +24,12 @@ from worker.scaffold.sample import Name, Removal, parse, renamed, require_own
 FILES = OURS / "worker/scaffold/project"  # of a project called shop
 _HIDDEN = "env", "gitignore", "dockerignore", "github"  # begin with a dot there
 _PACKAGE = "ddd-component"
+_UNKNOWN_REPOSITORY = (
+    "The component's repository is unknown, so pyproject.toml requires {requirement}."
+    " A colleague needs the wheel or folder that you installed, and installs it before the project."
+    " To let colleagues, CI and `docker build` download it, replace that requirement with"
+    " `ddd-component @ git+URL@COMMIT`."
+)
 _TAKEN = {
     "a folder that tools write": "build dist",
     "a package that is installed": "ddd_component",
@@ -48,29 +55,53 @@ def init(name: str, component: str | None) -> None:
             raise Unusable(f"{package} is the name of {what} already: {way_out}.")
     if renamed(package, Name("other")) != package:
         raise Unusable(f"{package} has the name of the sample in it, entity: take another name.")
-    try:  # others could not install the project without the URL
-        url = address(component) if component else source()
-        url = url or address(click.prompt("Which git repository has ddd-component? URL"))
-    except click.Abort:
-        click.echo(err=True)
-        way_out = "say by --component URL which git repository has ddd-component"
-        raise click.ClickException(f"Nothing was done: {way_out}.") from None
-    files = files_of_project(called, url)
+    url = address(component) if component else source() or _ask_for_repository()
+    requirement = f"{_PACKAGE} @ {url}" if url else _installed_version()
+    files = files_of_project(called, requirement)
     changes.show(folder, files)
     changes.make(folder, files)
     (folder / package / ".env").chmod(0o600)
     click.echo(f'Next: `cd {package}`, `pip install -e ".[dev]"`, and read README.md.')
+    if not url:
+        click.echo(_UNKNOWN_REPOSITORY.format(requirement=requirement), err=True)
 
 
-def files_of_project(name: Name, component: str) -> dict[str, str]:
-    """Return the files of a project by their paths. `component`: the URL by which pip gets ours."""
+def _is_interactive() -> bool:
+    return sys.stdin is not None and sys.stdin.isatty()
+
+
+def _ask_for_repository() -> str | None:
+    """Ask for the component's repository on a terminal. A script's input is not read."""
+    if not _is_interactive():
+        return None
+    question = f"Which git repository has {_PACKAGE}? URL, or Enter to skip"
+    try:
+        answer = click.prompt(question, default="", show_default=False).strip()
+    except click.Abort:
+        click.echo(err=True)
+        remedy = f"name the git repository of {_PACKAGE} with --component URL"
+        raise click.ClickException(f"Nothing was done: {remedy}.") from None
+    return address(answer) if answer else None
+
+
+def _installed_version() -> str:
+    """Return a requirement that the installed component satisfies, and no other version."""
+    try:
+        return f"{_PACKAGE}=={distribution(_PACKAGE).version}"
+    except PackageNotFoundError:  # run from a clone that is not installed
+        return f"{_PACKAGE}=={release()}"
+
+
+def files_of_project(name: Name, requirement: str) -> dict[str, str]:
+    """Return the files of a project by their paths. `requirement` names the component."""
     files = {}
     for file in sorted(FILES.rglob("*")):
         if file.is_file() and not {"__pycache__", ".ruff_cache"} & {*file.parts}:
             path = str(file.relative_to(FILES))
             path = "." * path.startswith(_HIDDEN) + path
-            text = file.read_text().replace("shop", name.package).replace("make lock", "sh lock.sh")
-            text = text.replace(f'"{_PACKAGE}"', f'"{_PACKAGE} @ {component}"')
+            text = file.read_text().replace("make lock", "sh lock.sh")
+            text = text.replace("shop", name.package).replace("SHOP", name.package.upper())
+            text = text.replace(f'"{_PACKAGE}"', f'"{requirement}"')
             text = re.sub("PASSWORD=random", lambda _: f"PASSWORD={token_hex(16)}", text)
             files[f"{name.package}/{path.replace('shop', name.package)}"] = text
     return files

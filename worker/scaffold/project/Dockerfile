@@ -13,7 +13,7 @@ ARG COMMIT
 RUN --mount=type=secret,id=netrc,target=/login/.netrc \
     HOME=/login SETUPTOOLS_SCM_PRETEND_VERSION_FOR_SHOP="0.1.0${COMMIT:++g$COMMIT}" \
     pip wheel --no-cache-dir --no-deps --no-build-isolation --wheel-dir /wheels \
-        "$(grep -o 'ddd-component @ [^"]*' pyproject.toml)" . \
+        "$(grep -oE 'ddd-component( @ |==)[^"]*' pyproject.toml)" . \
     && pip --python /venv/bin/python install --no-cache-dir --no-deps /wheels/*.whl \
     && pip --python /venv/bin/python check
 

@@ -111,16 +111,81 @@ def test_a_repository_is_named_as_pip_wants_it_and_without_secrets(monkeypatch, 
     assert scaffolding.address(typed) == url
 
 
-def test_who_cannot_be_told_where_the_component_came_from_is_asked(folder, monkeypatch):
-    monkeypatch.setattr("worker.cli.scaffolding.source", lambda: None)
-    told = command_line.worker("init", "shop")
-    assert told.exit_code == 1
-    assert "say by --component URL" in told.output
+def install_from(monkeypatch: pytest.MonkeyPatch, origin: dict[str, object]) -> None:
+    """Make the component look as if pip had installed it from `origin`."""
+    found = SimpleNamespace(version="0.1.0+gabc", read_text=lambda _: json.dumps(origin))
+    monkeypatch.setattr(scaffolding, "distribution", lambda _: found)
+
+
+def dependencies_of(project: Path) -> list[str]:
+    return tomllib.loads((project / "pyproject.toml").read_text())["project"]["dependencies"]
+
+
+@pytest.mark.parametrize("kind", ["wheel", "folder", "index"])
+def test_a_script_gets_a_project_that_pins_the_installed_version(folder, monkeypatch, kind):
+    origins = {
+        "wheel": {"url": (folder / "d.whl").as_uri(), "archive_info": {}},
+        "folder": {"url": folder.as_uri(), "dir_info": {}},
+        "index": {},
+    }
+    install_from(monkeypatch, origins[kind])
+    result = command_line.worker("init", "shop", input="cd shop\n")  # the script's next line
+    assert result.exit_code == 0, result.output
+    assert dependencies_of(folder / "shop") == [
+        "ddd-component==0.1.0+gabc",
+        "ddd-component[console]",
+    ]
+    assert "A colleague needs" in result.stderr
+    assert "ddd-component @ git+URL@COMMIT" in result.stderr
+
+
+@pytest.mark.parametrize(
+    ("answer", "requirement"),
+    [
+        ("https://a.test/d@v1\n", "ddd-component @ git+https://a.test/d@v1"),
+        ("\n", "ddd-component==0.1.0+gabc"),
+    ],
+)
+def test_a_person_is_asked_for_an_unknown_repository(folder, monkeypatch, answer, requirement):
+    install_from(monkeypatch, {})
+    monkeypatch.setattr(scaffolding, "_is_interactive", lambda: True)
+    assert command_line.worker("init", "shop", input=answer).exit_code == 0
+    assert dependencies_of(folder / "shop")[0] == requirement
+
+
+def test_an_aborted_question_writes_nothing(folder, monkeypatch):
+    install_from(monkeypatch, {})
+    monkeypatch.setattr(scaffolding, "_is_interactive", lambda: True)
+    result = command_line.worker("init", "shop")
+    assert result.exit_code == 1
+    assert "--component URL" in result.output
     assert not (folder / "shop").exists()
-    assert command_line.worker("init", "shop", input="https://a.test/d@v1\n").exit_code == 0
-    told = tomllib.loads((folder / "shop" / "pyproject.toml").read_text())["project"]
-    needed = ["ddd-component @ git+https://a.test/d@v1", "ddd-component[console]"]
-    assert told["dependencies"] == needed
+
+
+@pytest.mark.parametrize("file", ["Dockerfile", ".github/workflows/ci.yml"])
+@pytest.mark.parametrize("options", [(), ("--component", "https://a.test/d@v1")])
+def test_the_image_and_ci_install_the_required_component(folder, monkeypatch, file, options):
+    install_from(monkeypatch, {})
+    command_line.worker("init", "shop", *options)
+    project = folder / "shop"
+    (grep,) = re.findall(r"\$\((grep .* pyproject\.toml)\)", (project / file).read_text())
+    assert run(project, "sh", "-c", grep).stdout.splitlines() == dependencies_of(project)[:1]
+
+
+def test_no_file_keeps_the_name_of_the_template(folder):
+    worker("init", "BillingRun")
+    project = folder / "billing_run"
+    for file in project.rglob("*"):
+        text = file.read_text() if file.is_file() else ""
+        assert "shop" not in f"{file.relative_to(project)} {text}".lower(), file
+    assert "PRETEND_VERSION_FOR_BILLING_RUN=" in (project / "Dockerfile").read_text()
+
+
+def test_its_ci_uses_no_action_that_needs_node_20(folder):
+    worker("init", "shop")
+    workflow = yaml.safe_load((folder / "shop/.github/workflows/ci.yml").read_text())
+    (action,) = [step["uses"] for step in workflow["jobs"]["test"]["steps"] if "uses" in step]
+    assert int(action.removeprefix("actions/checkout@v")) >= 5
 
 
 @pytest.mark.parametrize(

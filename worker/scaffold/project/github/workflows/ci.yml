@@ -4,12 +4,12 @@ jobs:
   test:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: |
           python3 -m venv .venv
           . .venv/bin/activate
           pip install --require-hashes --requirement requirements-dev.lock
-          pip install --no-deps --no-build-isolation "$(grep -o 'ddd-component @ [^"]*' pyproject.toml)" --editable .
+          pip install --no-deps --no-build-isolation "$(grep -oE 'ddd-component( @ |==)[^"]*' pyproject.toml)" --editable .
           pip check
           ruff format --check
           ruff check
