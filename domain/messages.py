@@ -108,3 +108,11 @@ class SnapshotSent(Event):
     """The whole snapshot has been sent."""
 
     aggregates: Annotated[dict[str, int], Meta(description="How many, of each kind.")]
+    skipped: Annotated[
+        dict[str, int],
+        Meta(description="How many could not be loaded and were left out, of each kind."),
+    ] = field(default_factory=dict)
+    skipped_ids: Annotated[
+        dict[str, tuple[str, ...]],
+        Meta(description="The ids of the first 100 that were left out, of each kind."),
+    ] = field(default_factory=dict)

@@ -97,6 +97,7 @@ async function follow() {
     if (body.command_id !== queue.snapshot) return; // about somebody else's command
     isAnswered = true;
     if (type === "SnapshotSent") queue.isComplete = true; // the last message of it
+    if (body.skipped?.[AGGREGATE]) console.error("The snapshot lacks some:", body.skipped_ids);
     if (!body.code) return;
     const advice = `Ask the component's owner for SendSnapshot=${USER} in ALLOWED_SENDERS.`;
     console.error("There is no snapshot.", body.reason, body.code === "not-allowed" ? advice : "");

@@ -83,6 +83,8 @@ class Follower:
             self.is_answered = True
             if type == "SnapshotSent":  # the last message of it
                 self.remember(self.snapshot, True)
+                if body.get("skipped"):
+                    print("The snapshot lacks some:", body["skipped_ids"], file=sys.stderr)
             elif type != "SnapshotBegun":
                 advice = f"Ask the component's owner for SendSnapshot={USER} in ALLOWED_SENDERS."
                 advice = advice if body["code"] == "not-allowed" else ""

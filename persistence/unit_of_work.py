@@ -14,8 +14,15 @@ from domain.handling import D, Repository
 from domain.messages import Event
 from persistence.aggregates.columns_map import ColumnsMap, is_columns_only
 from persistence.aggregates.identity_map import IdentityMap, Removed, SavedEvent
+from persistence.aggregates.load_errors import (
+    CLASS_ERRORS,
+    AggregateLoadError,
+    LoadFailure,
+    table_of,
+)
 from persistence.aggregates.mapping_checks import check_mapping
 from persistence.aggregates.objects_map import ObjectsMap, OwnSession
+from persistence.aggregates.unknown_parts import LostParts
 from persistence.engine import errors
 from persistence.engine.bulk import Change, Part, steps_to_write
 from persistence.engine.database import Database, Transaction
@@ -142,6 +149,10 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         """Return the events of the current command, in the order in which they were saved."""
         return self._saved
 
+    def lost_parts(self) -> list[LostParts]:
+        """Return the stored parts of value objects that the written changes have dropped."""
+        return [lost for dtos in self._dtos.values() for lost in dtos.lost_parts]
+
     def wait_for_locks(self, seconds: float) -> None:
         """Wait for a lock so long only; where the database has locks of rows."""
         if self._database.is_postgresql:
@@ -222,7 +233,14 @@ class ORMRepository(Repository[A]):
 
     def find(self, aggregate_id: UUID) -> A | None:
         dto = self._dtos.get(aggregate_id)
-        return None if dto is None else self._aggregate(dto)
+        if dto is None:
+            return None
+        try:
+            aggregate: A = self._aggregate(dto)
+        except CLASS_ERRORS as error:  # Even a `DomainError` here is no rejection of the command.
+            failure = LoadFailure(table_of(type(dto)), aggregate_id, None, error)
+            raise AggregateLoadError(failure) from error
+        return aggregate
 
     def version(self, aggregate_id: UUID) -> int:
         """Return how many events the aggregate has had, also if it was removed."""

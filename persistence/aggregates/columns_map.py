@@ -1,7 +1,9 @@
 """The identity map for DTOs that are plain columns of one table."""
 
+from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from copy import deepcopy
+from decimal import Decimal
 from functools import cache
 from typing import Any
 from uuid import UUID
@@ -11,6 +13,9 @@ from sqlalchemy.orm import Mapper
 
 from domain.handling import D
 from persistence.aggregates.identity_map import IMMUTABLE, IdentityMap, Row, key_of
+from persistence.aggregates.unknown_parts import Originals, merge_with_originals, originals_of
+from persistence.columns import ExactDecimal
+from persistence.columns.value_objects import recording_originals
 from persistence.engine import bulk
 
 
@@ -24,15 +29,36 @@ class ColumnsMap(IdentityMap[D]):
         self._names = _columns(self._class)
         # No session of the ORM knows the DTOs, so that none writes anything itself.
         self._new = mapper.class_manager.new_instance
+        self._originals: dict[UUID, Originals] = {}
+        self._decimal_types = _decimal_types(self._class)
+        self._oversized: dict[UUID, dict[str, Decimal]] = {}
 
     def _load(self, ids: Iterable[UUID], *, wait: bool) -> dict[UUID, D]:
         query = locking(self._class, wait=wait)
         dtos: dict[UUID, D] = {}
-        for row in self._transaction.execute(query, {"ids": list(ids)}):
+        with recording_originals() as recorded:
+            rows = self._transaction.execute(query, {"ids": list(ids)}).all()
+        for row in rows:
             dto = self._new()  # as the ORM does: nobody's `__init__` is called
             vars(dto).update(zip(self._names, row, strict=True))
             dtos[dto.id] = dto
+            if recorded or self._originals:
+                self._originals[dto.id] = originals_of(dto, recorded)
+            if self._decimal_types:
+                self._oversized[dto.id] = self._oversized_decimals(dto)
         return dtos
+
+    def _oversized_decimals(self, dto: D) -> dict[str, Decimal]:
+        """Return the numbers that a release with a wider class has stored, by field."""
+        oversized = {}
+        for name, decimal_type in self._decimal_types.items():
+            number = vars(dto)[name]
+            try:
+                if number is not None:
+                    decimal_type.fitting(number)
+            except ValueError:
+                oversized[name] = number
+        return oversized
 
     def _state(self, dto: Any) -> tuple[Any, ...]:
         attributes = vars(dto)  # the mapper's own way to an attribute is longer
@@ -51,15 +77,34 @@ class ColumnsMap(IdentityMap[D]):
     def _store(self, changed: Sequence[Row[D]]) -> None:
         if new := [self._values(row.latest) for row in changed if row.stored is None]:
             bulk.insert_rows(self._transaction, self._table, new)
-        stored = (row for row in changed if row.dto is not None and row.stored is not None)
-        if updated := [self._values(row.dto) for row in stored]:
-            bulk.update_rows(self._transaction, self._table, [self._names["id"]], updated)
+        updates: dict[tuple[str, ...], list[dict[str, Any]]] = defaultdict(list)  # by columns
+        for row in changed:
+            if row.dto is not None and row.stored is not None:
+                values = self._values_to_update(row)
+                updates[tuple(values)].append(values)
+        for rows in updates.values():
+            bulk.update_rows(self._transaction, self._table, [self._names["id"]], rows)
         if removed := [row.key for row in changed if row.dto is None]:
             result = self._transaction.execute(_delete(self._class), {"ids": removed})
             bulk.require_all(self._table, len(removed), result.rowcount)
 
     def _values(self, dto: D | None) -> dict[str, Any]:
         return dict(zip(self._names.values(), self._state(dto), strict=True))
+
+    def _values_to_update(self, row: Row[D]) -> dict[str, Any]:
+        """Return the values by column, with everything unchanged as it is stored."""
+        values = self._values(row.dto)
+        is_recreated = row.removed is not None
+        if is_recreated or not (self._originals or self._oversized):
+            return values
+        originals = self._originals.get(row.key, {})
+        merged = merge_with_originals(row.dto, row.key, originals, self.lost_parts)
+        for name, value in merged.items():
+            values[self._names[name]] = value
+        for name, number in self._oversized.get(row.key, {}).items():
+            if values[self._names[name]] == number:
+                del values[self._names[name]]  # The column's type would refuse to write it.
+        return values
 
 
 def is_columns_only(dto_class: type[Any]) -> bool:
@@ -83,6 +128,12 @@ def is_columns_only(dto_class: type[Any]) -> bool:
 def _columns(dto_class: type[Any]) -> dict[str, str]:
     mapper: Mapper[Any] = sa.inspect(dto_class)
     return {attribute.key: attribute.columns[0].key for attribute in mapper.column_attrs}
+
+
+@cache
+def _decimal_types(dto_class: type[Any]) -> dict[str, ExactDecimal]:
+    types = {a.key: a.columns[0].type for a in sa.inspect(dto_class).column_attrs}
+    return {name: kind for name, kind in types.items() if isinstance(kind, ExactDecimal)}
 
 
 @cache

@@ -6,14 +6,17 @@ from dataclasses import dataclass
 from datetime import date, time, timedelta
 from decimal import Decimal
 from enum import Enum
+from functools import partial
 from operator import attrgetter
 from typing import Any, Generic, NamedTuple
 from uuid import UUID
 
-from sqlalchemy import bindparam, delete, inspect, select
+from sqlalchemy import Connection, bindparam, delete, inspect, select
 
 from domain.handling import D
 from domain.messages import Event
+from persistence.aggregates.load_errors import AggregateLoadError, LoadFailure, TolerantLoader
+from persistence.aggregates.unknown_parts import LostParts
 from persistence.engine.bulk import OneOf, by_uuid, insert_rows
 from persistence.engine.database import Transaction
 from persistence.engine.errors import Collision, driver_errors
@@ -106,14 +109,23 @@ class IdentityMap(ABC, Generic[D]):
         self._touched: list[Row[D]] = []
         self._locked: list[UUID] = []  # since the command began
         self._absent: set[UUID] = set()  # named by commands, and not there
+        self._unloadable: dict[UUID, LoadFailure] = {}
+        self.lost_parts: list[LostParts] = []
 
     def lock(self, ids: Iterable[UUID], *, wait: bool = True) -> set[UUID]:
-        """Lock and load these, in the order of ids. Unless we `wait`, return what others hold."""
+        """Lock and load these, in the order of ids. Unless we `wait`, return what others hold.
+
+        An aggregate that cannot be loaded raises `AggregateLoadError` later, when it is used.
+        """
         ids = {aggregate_id for aggregate_id in ids if aggregate_id not in self._rows}
         if not ids:
             return set()
         with driver_errors():
-            dtos = self._load(ids, wait=wait)
+            load_all = partial(self._load, wait=wait)
+            loader = TolerantLoader(self._transaction.connection, self._class, load_all)
+            dtos, failures = loader.load(list(ids))
+            self._unloadable |= failures
+            ids -= failures.keys()
             missing = ids - dtos.keys()
             locked_by_others = self._existing(missing) if missing and not wait else set()
             missing -= locked_by_others
@@ -209,6 +221,7 @@ class IdentityMap(ABC, Generic[D]):
         """Let everything go: the transaction has ended."""
         self._rows.clear()
         self._absent.clear()
+        self._unloadable.clear()
         self._touched.clear()
 
     def _count(self, dto: D, events: Sequence[Event]) -> Row[D]:
@@ -226,7 +239,10 @@ class IdentityMap(ABC, Generic[D]):
         """Return what is known, and remember what it was before this command."""
         row = self._rows.get(aggregate_id)
         if row is None:
-            self.lock([aggregate_id])
+            if aggregate_id not in self._unloadable:
+                self.lock([aggregate_id])
+            if aggregate_id in self._unloadable:
+                raise AggregateLoadError(self._unloadable[aggregate_id])
             row = self._rows[aggregate_id]
         if row.before is None:
             state = () if row.dto is None else self._remember(row.dto)
@@ -265,3 +281,14 @@ class IdentityMap(ABC, Generic[D]):
 def key_of(dto_class: type[Any]) -> Any:
     """Return the key of the table in which every aggregate of the class has its row."""
     return inspect(dto_class).base_mapper.column_attrs["id"].columns[0]
+
+
+def page_of_ids(
+    connection: Connection, dto_class: type[Any], after: UUID | None, limit: int
+) -> Sequence[UUID]:
+    """Return the ids of the stored aggregates that follow `after`, in their order."""
+    key = key_of(dto_class)
+    query = select(key).order_by(key).limit(limit)
+    if after is not None:
+        query = query.where(key > after)
+    return connection.scalars(query).all()

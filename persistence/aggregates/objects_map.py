@@ -2,18 +2,28 @@
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager
 from functools import cache
 from typing import Any
 from uuid import UUID
 
 from sqlalchemy import Connection, Select, event, inspect, select
-from sqlalchemy.orm import InstanceState, Mapper, Session, selectin_polymorphic, selectinload
+from sqlalchemy.orm import (
+    InstanceState,
+    Mapper,
+    Session,
+    selectin_polymorphic,
+    selectinload,
+    undefer,
+)
 from sqlalchemy.orm.attributes import flag_modified
 
 from domain.handling import D
 from persistence.aggregates.columns_map import locking
 from persistence.aggregates.identity_map import IMMUTABLE, IdentityMap, Row
 from persistence.aggregates.mapping_checks import mappers
+from persistence.aggregates.unknown_parts import Originals, merge_with_originals, originals_of
+from persistence.columns.value_objects import recording_originals
 from persistence.engine.bulk import OneOf, require_all
 from persistence.engine.database import Transaction
 
@@ -90,6 +100,7 @@ class ObjectsMap(IdentityMap[D]):
         super().__init__(session.shared, *more)
         self._session = session
         session.parts |= _class_and_parts(self._class)
+        self._originals: dict[InstanceState[Any], Originals] = {}
 
     @property
     def is_undoable(self) -> bool:
@@ -98,8 +109,13 @@ class ObjectsMap(IdentityMap[D]):
     def _load(self, ids: Iterable[UUID], *, wait: bool) -> dict[UUID, D]:
         query = locking(self._class, wait=wait, keys_only=True)
         locked = self._session.scalars(query, {"ids": list(ids)}).all()
-        dtos = self._session.scalars(_load(inspect(self._class)), {"ids": locked}).unique()
-        return {dto.id: dto for dto in dtos}
+        with recording_originals() as recorded:
+            dtos = load_whole(self._session, self._class, locked)
+        if recorded or self._originals:
+            for dto in dtos.values():
+                for state in states_of(dto):
+                    self._originals[state] = originals_of(state.obj(), recorded)
+        return dtos
 
     def _drop_unsaved(self, rows: Iterable[Row[D]]) -> None:
         for row in rows:
@@ -115,27 +131,55 @@ class ObjectsMap(IdentityMap[D]):
                 self._session.delete(row.stored)
             elif row.dto is row.stored:
                 # What may have changed within a value, such as one item of a list, is written, too.
-                for state in _states(row.dto):
+                for state in states_of(row.dto):
                     for name in {*_mutable(state)} & {*state.mapper.column_attrs.keys()}:
                         flag_modified(state.obj(), name)
             else:  # made anew under the id of one that was removed
                 row.dto = self._session.merge(row.dto)
-        self._session.flush()
+        with self._unknown_parts_in_place(changed):
+            self._session.flush()
         came_and_went = [row.removed for row in changed if row.stored is row.dto is None]
         for dto in came_and_went:
             self._session.delete(dto)
         if came_and_went:
             self._session.flush()
 
+    @contextmanager
+    def _unknown_parts_in_place(self, changed: Sequence[Row[D]]) -> Iterator[None]:
+        """Replace value objects by their merged JSON in the block, so that a flush stores it."""
+        replaced: list[tuple[InstanceState[Any], str, Any]] = []
+        try:
+            for row in changed if self._originals else ():
+                if row.dto is None or row.removed is not None:
+                    continue  # A new aggregate inherits nothing from a removed one.
+                for state in states_of(row.dto):
+                    originals = self._originals.get(state, {})
+                    merged = merge_with_originals(state.obj(), row.key, originals, self.lost_parts)
+                    for name, value in merged.items():
+                        replaced.append((state, name, state.dict[name]))
+                        state.dict[name] = value
+                        flag_modified(state.obj(), name)
+            yield
+        finally:
+            for state, name, value in replaced:
+                state.dict[name] = value
+
+
+def load_whole(session: Session, dto_class: type[D], ids: Sequence[UUID]) -> dict[UUID, D]:
+    """Return the DTOs with these ids, each with all its parts."""
+    dtos = session.scalars(_load(inspect(dto_class)), {"ids": ids}).unique()
+    return {dto.id: dto for dto in dtos}
+
 
 def _may_have_changed(dto: Any) -> bool:
     """Tell whether anything of the aggregate is not, or perhaps not, as the table has it."""
     return dto is not None and any(
-        state.modified or not state.persistent or any(_mutable(state)) for state in _states(dto)
+        state.modified or not state.persistent or any(_mutable(state)) for state in states_of(dto)
     )
 
 
-def _states(dto: Any) -> Iterator[InstanceState[Any]]:
+def states_of(dto: Any) -> Iterator[InstanceState[Any]]:
+    """Yield the ORM's state of the DTO, and that of each of its parts."""
     state: InstanceState[Any] = inspect(dto)
     yield state
     for _, _, part, _ in state.mapper.cascade_iterator("save-update", state):
@@ -158,7 +202,7 @@ def _class_and_parts(dto_class: type[Any]) -> frozenset[type[Any]]:
 @cache
 def _load(mapper: Mapper[Any]) -> Select[Any]:
     """Return the query for whole aggregates; an object that was read before gets what is there."""
-    options: list[Any] = [selectinload("*")]
+    options: list[Any] = [selectinload("*"), undefer("*")]
     if subclasses := [each.class_ for each in mapper.self_and_descendants][1:]:
         options.append(selectin_polymorphic(mapper, subclasses))
     query = select(mapper).where(OneOf(mapper.attrs["id"].class_attribute))

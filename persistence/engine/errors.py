@@ -117,6 +117,7 @@ _MEANINGS_BY_FUNCTION: dict[str | None, type[PersistenceError]] = {
     "RevalidateCachedQuery": Stale,  # 0A000: a table has changed
     "ExecWithCheckOptions": Refused,  # 42501, 44000: policy or view
 }
+_NOT_UTF_8 = "Could not decode to UTF-8"  # the sqlite3 module's error for one stored text
 _RAISE = "exec_stmt_raise"  # a trigger says so itself, of the row that it was given
 
 # What `Database.errors` counts.
@@ -177,11 +178,23 @@ def of_our_engine(error: Exception) -> PersistenceError | None:
     return _translated(error) if getattr(error, "is_of_our_engine", False) else None
 
 
+def is_database_failure(error: BaseException) -> bool:
+    """Tell whether an error is the database's, and not one of converting a value that was read."""
+    if isinstance(error, PersistenceError):
+        return True
+    if not (isinstance(error, exc.DBAPIError) and getattr(error, "is_of_our_engine", False)):
+        return False
+    cause = error.orig if isinstance(error.orig, Exception) else error
+    return _code(cause) is not None or meaning(error) is not Refused
+
+
 def meaning(error: Exception) -> type[PersistenceError]:
     """Return the class of `PersistenceError` that says what an error of a driver means."""
     cause = getattr(error, "orig", None) or error
     if isinstance(cause, NoAnswer):
         return Silent
+    if isinstance(cause, sqlite3.OperationalError) and str(cause).startswith(_NOT_UTF_8):
+        return Refused
     if not (code := _code(cause)):  # the database has said nothing
         lost = isinstance(error, _OF_CONNECTIONS) or getattr(error, "connection_invalidated", False)
         return StorageUnavailable if lost else Refused
@@ -218,7 +231,7 @@ def _names_no_values(error: Exception, code: str | None) -> bool:
     if not isinstance(error, psycopg.Error | sqlite3.Error):
         return True  # of a type of a column, say: no words of a driver
     if code is None:
-        return isinstance(error, _OF_CONNECTIONS)
+        return isinstance(error, _OF_CONNECTIONS) and not str(error).startswith(_NOT_UTF_8)
     if isinstance(error, sqlite3.Error):
         return code not in _MAY_HOLD_VALUES
     # A function of somebody's own can say anything under any SQLSTATE. Then there is a context.

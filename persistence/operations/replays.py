@@ -23,6 +23,7 @@ DONE: Final = "done"
 STOPPED: Final = "stopped"  # the same failure came again
 CANCELLED: Final = "cancelled"  # somebody wanted no more
 BROKEN_OFF: Final = "broken off"  # its process has ended, nobody knows how
+MAX_SKIPPED_IDS = 100  # of each kind, in the last message of a snapshot
 NO_MORE = "Somebody wanted no more."
 
 _sent, _letter = operation_commands.c, dead_letters.c
@@ -115,7 +116,8 @@ class Progress(NamedTuple):
     """How far a snapshot has come.
 
     `left`: the kinds of aggregates that are still to be sent. Of each kind the removed ones come
-    last. `after`: the id of the last aggregate, if one of this part was sent.
+    last. `after`: the id of the last aggregate, if one of this part was sent. `skipped`: by kind,
+    how many could not be loaded; `skipped_ids` names the first of them.
     """
 
     command_id: str
@@ -123,17 +125,25 @@ class Progress(NamedTuple):
     counts: dict[str, int]
     after: str | None = None
     are_removed: bool = False
+    skipped: dict[str, int] = {}
+    skipped_ids: dict[str, list[str]] = {}
 
     @property
     def last(self) -> UUID | None:
         return UUID(self.after) if self.after else None
 
-    def after_these(self, ids: Sequence[UUID | None]) -> Self:
+    def after_page(self, sent: Sequence[UUID], skipped: Sequence[UUID]) -> Self:
         """Go on behind these aggregates. If there are none, go on with the next part."""
-        if ids:
-            kind = self.left[0]
-            counts = {**self.counts, kind: self.counts[kind] + len(ids)}
-            return self._replace(counts=counts, after=str(ids[-1]))
+        kind = self.left[0]
+        progress = self._replace(counts={**self.counts, kind: self.counts[kind] + len(sent)})
+        if skipped:
+            count = self.skipped.get(kind, 0) + len(skipped)
+            ids = [*self.skipped_ids.get(kind, ()), *map(str, skipped)][:MAX_SKIPPED_IDS]
+            progress = progress._replace(
+                skipped={**self.skipped, kind: count}, skipped_ids={**self.skipped_ids, kind: ids}
+            )
+        if sent or skipped:
+            return progress._replace(after=str(max([*sent, *skipped])))
         left = self.left[self.are_removed :]
         return self._replace(left=left, after=None, are_removed=not self.are_removed)
 
@@ -207,7 +217,8 @@ class Operations:
         query = select(c.id, c.selection, c.snapshot).order_by(c.seen_at, c.id).limit(1)
         for row in self._database.read(query.where(c.component == self._component, *_IS_SENDING)):
             request = Request(*(row.selection[name] for name in Request._fields))
-            return row.id, request, Progress(*(row.snapshot[name] for name in Progress._fields))
+            stored = {name: row.snapshot[name] for name in Progress._fields if name in row.snapshot}
+            return row.id, request, Progress(**stored)
         return None
 
     def removed_after(self, kind: str, after: UUID | None, limit: int) -> Sequence[Any]:

@@ -260,6 +260,15 @@ cli["processes.console"] = command(
     "Serve pages that show and mend the component, until Ctrl-C. Needs the extra `console`."
 )
 cli["processes.migrate"] = command("Bring the database schema up to date.", acting)
+cli["verifying.verify"] = command(
+    """Check that the stored aggregates fit their classes.
+
+    Loads all aggregates, or those of the named kinds, without locking them. Lists those that
+    cannot be loaded or have stored parts that their class does not know, and then exits with 1.
+    """,
+    Argument(["names"], nargs=-1, metavar="[AGGREGATE]..."),
+    as_json,
+)
 cli["processes.declare"] = command(
     "Declare queues and exchange. Publishers may then come before the worker.", acting
 )

@@ -305,6 +305,10 @@ def snapshot(queue: str, aggregates: tuple[str, ...]) -> None:
     click.echo(summary(operation))
     if operation.state != replays.DONE:
         raise click.ClickException(operation.reason or "It was not sent.")
+    if operation.skipped:
+        raise click.ClickException(
+            "The snapshot lacks aggregates that cannot be loaded. The relay's log names them."
+        )
 
 
 def dead_operations(limit: int, before: int | None) -> None:

@@ -17,6 +17,7 @@ from persistence.schema import migrating
 from persistence.schema.history import require_additions, revisions
 from worker.amqp import topology
 from worker.cli.common import actor_name, extra, prepare, reading
+from worker.cli.verifying import warn_about_stored_aggregates
 from worker.composition import compose
 from worker.consumer.consumer import Consumer
 from worker.consumer.outcomes import IN_DEV
@@ -53,6 +54,8 @@ def migrate() -> None:
         now = sorted(revisions(database))
         if before != now:  # only now the audit is sure to be there
             record(database, settings.component_name, actor, "migrate", {"from": before, "to": now})
+    with settings.open_database(read_only=True) as reader:
+        warn_about_stored_aggregates(reader)
     state = "up to date" if is_ours else "newer than this program, which is fine"
     click.echo(f"The database schema is {state} (at {', '.join(now)}).")
 

@@ -8,6 +8,7 @@ from uuid import UUID
 from domain import messages as ours
 from domain.exceptions import DomainError, VersionConflict
 from domain.messages import CancelCommand, SendSnapshot
+from persistence.aggregates.load_errors import AggregateLoadError
 from persistence.engine.errors import PersistenceError
 from persistence.messages import outbox
 from persistence.messages.inbox import InboxEntry
@@ -59,20 +60,26 @@ class Settlement:
         except Undecodable as fault:  # an invalid date, or a user who may not cancel
             return self.fail(outcomes.letter_of_fault(received, fault), received)
         except DomainError as rejection:
-            assert received.command_id is not None
-            event = ours.CommandRejected(
-                command_id=received.command_id,
-                command_type=received.message.type or "",
-                code=rejection.code,
-                reason=printable(rejection),
-            )
-            version = self._handlers.version(received.command)
-            outcome = self._outcomes.of_ending(event, received.message, version)
-            return self._announce(received, outbox.REJECTED, outcome)
+            return self._reject(received, rejection)
         except PersistenceError:
             raise  # The batch failed, not this command.
         except Exception as error:  # a bug in a command handler can be anything
             return self._attempt_failed(received, error)
+
+    def _reject(self, received: Received, rejection: DomainError) -> Ending:
+        assert received.command_id is not None
+        try:
+            version = self._handlers.version(received.command)
+        except AggregateLoadError as error:  # The handler has rejected without loading it.
+            return self._attempt_failed(received, error)
+        event = ours.CommandRejected(
+            command_id=received.command_id,
+            command_type=received.message.type or "",
+            code=rejection.code,
+            reason=printable(rejection),
+        )
+        outcome = self._outcomes.of_ending(event, received.message, version)
+        return self._announce(received, outbox.REJECTED, outcome)
 
     def count_failure(self, received: Received, error: Exception) -> Ending:
         """Count a failed attempt, if the command is still to be applied."""
@@ -141,11 +148,8 @@ class Settlement:
             return self._announce(received, outbox.APPLIED, answer)
         if isinstance(command, SendSnapshot):
             return self._begin_snapshot(received, command)
-        # The first process that ended may have had others, too.
-        if received.row and received.deaths >= max(2, self._settings.max_attempts):
-            reason = f"Every process that applied this command ended; there were {received.deaths}."
-            self.failures.add("command given up", received, known.attempt if known else 1, reason)
-            return self.fail(outcomes.letter(received, CRASH, reason), received)
+        if waiting.has_crashed_too_often(received, self._settings):
+            return self._fail_after_crashes(received, known.attempt if known else 1)
         if expected is not None and (present := self._handlers.version(command)) != expected:
             raise VersionConflict(f"The version is {present}, not {expected}.")
         with self._unit.command():
@@ -162,6 +166,18 @@ class Settlement:
                 self._unit.outbox.add(message, aggregate_id=change.aggregate_id)
         self._outcomes.reply(received, first)
         return self._record(received, outbox.APPLIED, outcome=first)
+
+    def _fail_after_crashes(self, received: Received, attempt: int) -> Ending:
+        reason = f"Every process that applied this command ended; there were {received.deaths}."
+        self.failures.add("command given up", received, attempt, reason)
+        owner = self._component.owner(received.command)
+        assert owner is not None
+        aggregate_id = self._component.aggregate_id(received.command)
+        cause = (
+            f"The cause is its handler, or loading aggregate {aggregate_id}"
+            f" from {owner.mapping.table.name}."
+        )
+        return self.fail(outcomes.letter(received, CRASH, f"{reason} {cause}"), received, reason)
 
     def _begin_snapshot(self, received: Received, command: SendSnapshot) -> Ending:
         """Have the relay send the state of aggregates to the queue that asks for it."""
@@ -228,6 +244,8 @@ class Settlement:
         """Try the command again later, or give it up after `MAX_ATTEMPTS`."""
         attempt = waiting.attempt_of(received, self._unit.inbox.get(received.command_id))
         reason, kind = outcomes.reason_of(error), type(error).__name__
+        if isinstance(error, AggregateLoadError):
+            kind = f"{kind}: {error.failure.place} of {error.failure.aggregate_id}"
         self.failures.add_traceback(received, error)
         if attempt.tries >= self._settings.max_attempts:
             history = attempt.history

@@ -10,6 +10,7 @@ from time import monotonic
 from typing import Any
 from uuid import UUID
 
+from domain.messages import Command
 from persistence.engine.errors import NotUndone, PersistenceError
 from persistence.messages.outbox import Ending
 from persistence.messages.retries import RetryRow, count_starts
@@ -19,7 +20,7 @@ from worker.component import Component
 from worker.consumer.outcomes import line_about
 from worker.consumer.reading import Reader, Received, deadly
 from worker.consumer.settlement import Settlement
-from worker.consumer.waiting import Batch, Behind, Due, Lines, pause_after
+from worker.consumer.waiting import Batch, Behind, Due, Lines, has_crashed_too_often, pause_after
 from worker.runtime.logs import log
 
 SHORT_WAIT = 0.1  # seconds for a lock, if commands can join a line instead
@@ -158,7 +159,7 @@ class Processor:
                 unit.wait_for_locks(SHORT_WAIT)
             handlers = self._component.handlers(unit)
             applies = settle is Settlement.settle and not why_all_wait  # only then we lock
-            commands = [r.command for r in batch if r.command] if applies else []
+            commands = self._commands_to_run(batch) if applies else []
             # The inbox is read after this, to see what the previous holder of a lock has committed.
             locked_by_others = handlers.lock(commands, wait=wait) if applies else set()
             lines = Lines(self._component, locked_by_others, why_all_wait)
@@ -175,6 +176,8 @@ class Processor:
             unit.commit()
         endings.meets_long_lock = settlement.meets_long_lock
         settlement.failures.report()
+        for lost in unit.lost_parts():
+            log.warning("a changed value lost parts that its class does not know", **lost._asdict())
         tags = [received.tag for received, _ in endings.settled if received.tag]
         if self._intake is not None and tags:
             self._intake.acknowledge(tags)
@@ -183,6 +186,11 @@ class Processor:
         ended = {received.row.id for received, _ in endings.settled if received.row}
         self._counted -= ended - unit.retries.postponed
         return endings
+
+    def _commands_to_run(self, batch: Batch) -> list[Command]:
+        """Leave out commands that have crashed too often: loading may have caused the crashes."""
+        settings = self._component.settings
+        return [r.command for r in batch if r.command and not has_crashed_too_often(r, settings)]
 
     def _collect_garbage(self, size: int) -> None:
         """Count the bytes of a batch, even if it fails later, and run the garbage collector if due.

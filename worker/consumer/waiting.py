@@ -137,6 +137,12 @@ def not_begun(received: Received, known: InboxEntry | None) -> Attempt:
     return Attempt(number + 1, first + 1, history[:-1])
 
 
+def has_crashed_too_often(received: Received, settings: Settings) -> bool:
+    """Tell whether a waiting command must fail, without loading its aggregates again."""
+    # Require two crashes: another command in the batch may have caused the first.
+    return received.row is not None and received.deaths >= max(2, settings.max_attempts)
+
+
 def pause_after(tries: int, settings: Settings) -> timedelta:
     delays = settings.retry_delays
     seconds = delays[min(tries, len(delays)) - 1]

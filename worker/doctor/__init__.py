@@ -10,7 +10,7 @@ from persistence.operations.server import look_at_work
 from schemas.message import CatalogueError
 from worker.amqp.declarations import declarations
 from worker.composition import compose
-from worker.doctor import database, topology, work
+from worker.doctor import database, stored_aggregates, topology, work
 from worker.doctor.report import BROKER, DATABASE, PROCESSES, SETTINGS, Finding, Findings, Report
 from worker.runtime.exceptions import BrokerUnavailable, SettingsError
 from worker.settings import Settings
@@ -74,6 +74,7 @@ def _database(settings: Settings, reader: Database, report: Report) -> Findings:
     if reader.is_postgresql:
         yield from database.examine_privileges(reader)
         yield from database.examine_upkeep(reader)
+    yield from stored_aggregates.examine(settings, reader)
 
 
 def unreadable(error: SettingsError) -> Finding:

@@ -1,11 +1,11 @@
 """Sends snapshots: the present state of aggregates, for subscribers that have missed events."""
 
-from collections.abc import Iterator
 from time import monotonic
-from typing import Any
+from typing import Any, NamedTuple
 from uuid import UUID, uuid5
 
 from domain.messages import CommandID, Event, EventID, Snapshot, SnapshotSent
+from persistence.aggregates.load_errors import LoadFailure
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, Refused
 from persistence.messages.outbox import OutgoingMessage
@@ -23,9 +23,17 @@ PART = 200  # aggregates that are read and sent at a time, while events wait
 REST = 3  # times as long as a part has taken: commands and events need the processor, too
 LOOK = 1.0  # seconds between two searches for snapshots
 DEADLINE = 3.0  # seconds for the database, as events wait meanwhile
+SKIPPED_PAGE_PAUSE_SECONDS = 0.05  # after a part of which nothing could be sent
 _OF_REMOVED = EventSchema()
 
 Place = tuple[str, UUID, int]  # kind, id and version of an aggregate
+
+
+class _Page(NamedTuple):
+    """The messages for some aggregates of one kind, and the ids of those that have none."""
+
+    rows: list[OutboxRow]
+    skipped: list[UUID]
 
 
 class Snapshots(OutboxPublisher):
@@ -58,7 +66,7 @@ class Snapshots(OutboxPublisher):
                 self._id, request, progress = running
                 self._queue = request.queue
                 return self._part(request, progress)
-        except Exception as error:  # a value that has no form on the wire can raise anything
+        except Exception as error:  # such as a kind of aggregate that this release lacks
             may_pass = isinstance(error, PersistenceError) and not isinstance(error, Refused)
             if may_pass or not self._id:  # or no operation is known that could be stopped
                 self._wait(error)
@@ -74,35 +82,69 @@ class Snapshots(OutboxPublisher):
 
     def _part(self, request: Request, progress: Progress) -> list[OutboxRow]:
         """Return the next messages, of one kind of aggregate, or the last one."""
-        rows: list[OutboxRow] = []
-        while progress.left and not rows:
-            rows = list(self._page(request, progress))
-            progress = progress.after_these([row.aggregate_id for row in rows])
-        count = sum(progress.counts.values())
-        self._confirmed = {"snapshot": progress._asdict(), "asked": count, "sent": count}
-        if rows:
-            return rows
+        page = _Page([], [])
+        while progress.left and not (page.rows or page.skipped):
+            read_page = self._page_of_removed if progress.are_removed else self._page_of_stored
+            page = read_page(request, progress)
+            sent_ids = [row.aggregate_id for row in page.rows if row.aggregate_id]
+            progress = progress.after_page(sent_ids, page.skipped)
+        sent = sum(progress.counts.values())
+        skipped = sum(progress.skipped.values())
+        counts = {"asked": sent + skipped, "sent": sent, "skipped": skipped}
+        self._confirmed = {"snapshot": progress._asdict(), **counts}
+        if page.rows:
+            return page.rows
+        if page.skipped:  # There is nothing for the broker to confirm.
+            self._look_at = monotonic() + SKIPPED_PAGE_PAUSE_SECONDS
+            self._note(**self._confirmed)
+            return []
         self._confirmed["state"] = DONE
-        end = SnapshotSent(aggregates=progress.counts, **_ids(progress, "the end"))
+        end = SnapshotSent(
+            aggregates=progress.counts,
+            skipped=progress.skipped,
+            skipped_ids={kind: tuple(ids) for kind, ids in progress.skipped_ids.items()},
+            **_ids(progress, "the end"),
+        )
         return [_row(request, end, self._component.codec.encode(end))]
 
-    def _page(self, request: Request, progress: Progress) -> Iterator[OutboxRow]:
-        kind, limit = progress.left[0], min(PART, self._size)
-        if progress.are_removed:
-            for aggregate_id, version in self._operations.removed_after(kind, progress.last, limit):
-                place = kind, aggregate_id, version
-                event = Snapshot(**_ids(progress, place))
-                encoded = f"{kind}.Snapshot", 1, compact(_OF_REMOVED.write(event))
-                yield _row(request, event, encoded, place)
-            return
-        aggregate = self._aggregates[kind]
-        views, message = aggregate.views(self._component.database), aggregate.state
+    def _page_of_removed(self, request: Request, progress: Progress) -> _Page:
+        kind = progress.left[0]
+        rows = []
+        removed = self._operations.removed_after(kind, progress.last, min(PART, self._size))
+        for aggregate_id, version in removed:
+            place = kind, aggregate_id, version
+            event = Snapshot(**_ids(progress, place))
+            encoded = f"{kind}.Snapshot", 1, compact(_OF_REMOVED.write(event))
+            rows.append(_row(request, event, encoded, place))
+        return _Page(rows, [])
+
+    def _page_of_stored(self, request: Request, progress: Progress) -> _Page:
+        """Read the next aggregates, and skip those that cannot be loaded or encoded."""
+        aggregate = self._aggregates[progress.left[0]]
+        message = aggregate.state
         assert message  # or the snapshot had not begun
-        for state in views.states(progress.last, limit):
-            place = kind, state["id"], state["version"]
+        views = aggregate.views(self._component.database)
+        states, failures = views.states(progress.last, min(PART, self._size))
+        rows = []
+        for aggregate_id, state in sorted(states.items()):
+            place = aggregate.name, aggregate_id, state["version"]
             values = {name: state[name] for name in aggregate.view.__dataclass_fields__}
-            event = message(**_ids(progress, place), **values)
-            yield _row(request, event, self._component.codec.encode(event), place)
+            try:
+                event = message(**_ids(progress, place), **values)
+                rows.append(_row(request, event, self._component.codec.encode(event), place))
+            except Exception as error:  # A project's own field can raise anything.
+                table = aggregate.mapping.table.name
+                failures[aggregate_id] = LoadFailure(table, aggregate_id, None, error)
+        for failure in failures.values():
+            log.warning(
+                "a snapshot skips an aggregate that cannot be loaded",
+                operation=self._id,
+                table=failure.table,
+                aggregate_id=failure.aggregate_id,
+                field=failure.field,
+                error=type(failure.error).__name__,  # Its message may quote stored data.
+            )
+        return _Page(rows, sorted(failures))
 
     def _done(self, session: RelaySession, sent: Sent) -> int:
         self._look_at = monotonic() + REST * (monotonic() - self._sent_at)
@@ -120,6 +162,7 @@ class Snapshots(OutboxPublisher):
         self._stop(reason)
 
     def _stop(self, reason: str) -> None:
+        log.warning("a snapshot was stopped; `dead operations` has the reason", operation=self._id)
         self._note(state=STOPPED, reason=printable(reason))
 
     def _note(self, **values: Any) -> None:

@@ -1,0 +1,200 @@
+"""Loading aggregates so that a row which cannot be loaded costs only its own aggregate."""
+
+from collections.abc import Callable, Collection, Iterator, Sequence
+from dataclasses import dataclass
+from functools import cache
+from typing import Any, Generic, NamedTuple, TypeVar
+from uuid import UUID
+
+import sqlalchemy as sa
+from sqlalchemy.orm import Mapper, Session, aliased
+from sqlalchemy.types import TypeEngine
+
+from persistence.engine.bulk import OneOf
+from persistence.engine.errors import is_database_failure
+
+T = TypeVar("T")
+
+# The code of a project's classes runs during loading, and may even call `sys.exit()`.
+CLASS_ERRORS = (Exception, SystemExit)
+
+
+@dataclass(frozen=True)
+class LoadFailure:
+    """Why a stored aggregate cannot be loaded. `field` is None if no single field is the cause."""
+
+    table: str
+    aggregate_id: UUID
+    field: str | None
+    error: BaseException
+
+    @property
+    def place(self) -> str:
+        """The table and the field, without any stored value."""
+        return f"{self.table}.{self.field}" if self.field else self.table
+
+    @property
+    def cause(self) -> str:
+        """The class and the message of the error, which may quote a stored value."""
+        error = getattr(self.error, "orig", None) or self.error
+        return f"{type(error).__name__}: {error}"
+
+
+class AggregateLoadError(Exception):
+    """A command needs an aggregate whose stored row does not fit the present classes."""
+
+    def __init__(self, failure: LoadFailure) -> None:
+        super().__init__(
+            f"Cannot load {failure.place} of aggregate {failure.aggregate_id}: {failure.cause}"
+        )
+        self.failure = failure
+        self.__cause__ = failure.error
+
+
+class Loaded(NamedTuple, Generic[T]):
+    """The aggregates that were loaded, and the failures of the others, by id."""
+
+    values: dict[UUID, T]
+    failures: dict[UUID, LoadFailure]
+
+
+@dataclass(frozen=True)
+class TolerantLoader(Generic[T]):
+    """Loads many aggregates at once, and isolates those that cannot be loaded.
+
+    Attributes:
+        connection: The open connection on which `load_all` reads.
+        dto_class: The mapped class of the aggregates.
+        load_all: Returns the aggregates with the given ids, or raises if one cannot be loaded.
+        fields: The fields of the DTO that `load_all` reads; None if it reads whole aggregates.
+    """
+
+    connection: sa.Connection
+    dto_class: type[Any]
+    load_all: Callable[[Sequence[UUID]], dict[UUID, T]]
+    fields: Collection[str] | None = None
+
+    def load(self, ids: Sequence[UUID]) -> Loaded[T]:
+        """Load the aggregates. Errors of the database itself are raised."""
+        try:
+            return Loaded(self.load_all(ids), {})
+        except CLASS_ERRORS as error:
+            if is_database_failure(error):
+                raise
+            load_error = error
+        failures = self._find_failing_fields(ids)
+        if not failures and len(ids) == 1:
+            failures = {ids[0]: LoadFailure(table_of(self.dto_class), ids[0], None, load_error)}
+        others = [aggregate_id for aggregate_id in ids if aggregate_id not in failures]
+        middle = len(others) // 2
+        parts = [others] if failures else [others[:middle], others[middle:]]
+        result = Loaded[T]({}, failures)
+        for part in filter(None, parts):
+            loaded = self.load(part)
+            result.values.update(loaded.values)
+            result.failures.update(loaded.failures)
+        return result
+
+    def _find_failing_fields(self, ids: Sequence[UUID]) -> dict[UUID, LoadFailure]:
+        """Read each field with a query of its own; return the first failure of each aggregate."""
+        failures: dict[UUID, LoadFailure] = {}
+        with Session(self.connection, join_transaction_mode="rollback_only") as session:
+            for probe in _probes(sa.inspect(self.dto_class)):
+                if self.fields is not None and probe.root_field not in self.fields:
+                    continue
+                for aggregate_id, error in _errors_of(probe, session, ids):
+                    failure = LoadFailure(probe.table, aggregate_id, probe.field, error)
+                    failures.setdefault(aggregate_id, failure)
+        return failures
+
+
+def table_of(dto_class: type[Any]) -> str:
+    """Return the name of the table of a mapped class."""
+    return str(sa.inspect(dto_class).local_table.description)
+
+
+class _Probe(NamedTuple):
+    """A query for the aggregate's id and one field. `root_field` leads to it from the DTO."""
+
+    table: str
+    field: str
+    root_field: str
+    query: sa.Select[Any]
+
+
+def _errors_of(
+    probe: _Probe, session: Session, ids: Sequence[UUID]
+) -> list[tuple[UUID, BaseException]]:
+    """Return the ids of the aggregates whose field cannot be read, each with its error."""
+    try:
+        rows = session.execute(probe.query, {"ids": ids}).all()
+    except CLASS_ERRORS as error:
+        if is_database_failure(error):
+            raise
+        # An error of the driver or of a composite does not tell its row. The caller splits the ids.
+        return [(ids[0], error)] if len(ids) == 1 else []
+    return [(key, value.error) for key, value in rows if isinstance(value, _Unreadable)]
+
+
+@cache
+def _probes(dto_mapper: Mapper[Any]) -> list[_Probe]:
+    """Return a probe for each field of the DTO, of its subclasses and of its parts."""
+    probes: list[_Probe] = []
+    for mapper in dto_mapper.self_and_descendants:
+        root = aliased(mapper, flat=True)
+        query = sa.select(root.id).where(OneOf(root.id.expression))
+        query = query.execution_options(of_unit_of_work=True)
+        probes += _probes_of_entity(mapper, root, query, root_field=None, visited={mapper})
+    return probes
+
+
+def _probes_of_entity(
+    mapper: Mapper[Any],
+    entity: Any,
+    query: sa.Select[Any],
+    root_field: str | None,
+    visited: set[Mapper[Any]],
+) -> Iterator[_Probe]:
+    """Yield probes for an entity that `query` has joined, and for the entities related to it."""
+    table = table_of(mapper.class_)
+    for name, attribute in mapper.column_attrs.items():
+        guarded = sa.type_coerce(getattr(entity, name), _Guarded(attribute.columns[0].type))
+        yield _Probe(table, name, root_field or name, query.add_columns(guarded.label(None)))
+    for name in mapper.composites.keys():  # noqa: SIM118 - iterating gives values
+        yield _Probe(table, name, root_field or name, query.add_columns(getattr(entity, name)))
+    for name, relationship in mapper.relationships.items():
+        if relationship.mapper in visited:
+            continue
+        part = aliased(relationship.mapper, flat=True)
+        joined = query.join(getattr(entity, name).of_type(part))
+        yield from _probes_of_entity(
+            relationship.mapper, part, joined, root_field or name, visited | {relationship.mapper}
+        )
+
+
+class _Unreadable(NamedTuple):
+    error: BaseException
+
+
+class _Guarded(sa.TypeDecorator[Any]):
+    """Reads as the wrapped type does, but returns an `_Unreadable` instead of raising."""
+
+    impl = sa.types.NullType
+    cache_ok = False
+
+    def __init__(self, wrapped: TypeEngine[Any]) -> None:
+        super().__init__()
+        self.impl = self.impl_instance = wrapped  # type: ignore[assignment]  # of this instance
+
+    def result_processor(self, dialect: sa.Dialect, coltype: Any) -> Any:
+        read = super().result_processor(dialect, coltype)
+        if read is None:
+            return None
+
+        def guarded_read(value: Any) -> Any:
+            try:
+                return read(value)
+            except CLASS_ERRORS as error:
+                return _Unreadable(error)
+
+        return guarded_read

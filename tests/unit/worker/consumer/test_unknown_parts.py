@@ -1,0 +1,116 @@
+"""A command never erases stored parts of values that it did not change."""
+
+from decimal import Decimal
+
+import pytest
+from sqlalchemy import select, text
+from structlog.testing import capture_logs
+
+from tests.sample.customers import CUSTOMER
+from tests.support.customers import Customers, command, store, stored_json
+
+OLD_ADDRESS = {"street": "A", "zip": "11000", "country": {"code": "CZ", "name": "Czechia"}}
+
+
+@pytest.fixture
+def customers(database):
+    return Customers(database)
+
+
+def apply(customers, *commands):
+    """Apply the commands, and return the logged losses."""
+    with capture_logs() as logs:
+        assert customers.apply(*commands).keys() <= {"applied", "rejected"}
+    lost = (line for line in logs if "lost parts" in line["event"])
+    return [(line["table"], line["aggregate_id"], line["parts"]) for line in lost]
+
+
+def written(street):
+    return {"street": street, "country": None, "postcode": ""}
+
+
+@pytest.mark.parametrize("changes", [[{"name": "B"}], [{"street": "B"}, {"street": "A"}]])
+def test_an_unchanged_value_stays_as_it_was_stored(customers, changes):
+    (customer,) = customers.create()
+    store(customers.database, "customers.address", customer, OLD_ADDRESS)
+    edits = [command("customer.Edit", customer, **change) for change in changes]
+
+    assert apply(customers, command("customer.Refuse", customer), *edits) == []
+
+    assert stored_json(customers.database, "customers.address", customer) == OLD_ADDRESS
+
+
+def test_a_changed_value_loses_its_own_unknown_parts_with_a_warning(customers):
+    (customer,) = customers.create()
+    store(customers.database, "customers.address", customer, OLD_ADDRESS)
+
+    losses = apply(customers, command("customer.Edit", customer, street="B"))
+
+    assert losses == [("customers", customer, ["address.zip"])]
+    expected = written("B") | {"country": OLD_ADDRESS["country"]}
+    assert stored_json(customers.database, "customers.address", customer) == expected
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "floors"),
+    [
+        ("AB", "BAC", [1, 0, None]),
+        ("AA", "AAA", [0, 1, None]),
+        ("AA", "BA", [None, 1]),
+        ("AAA", "BAB", [None, 1, None]),
+        ("ABA", "BA", [1, 2]),
+        ("BAA", "AA", [1, 2]),
+    ],
+)
+def test_each_unchanged_item_of_a_list_keeps_its_own_parts(customers, before, after, floors):
+    (customer,) = customers.create()
+    items = [{"street": street, "floor": floor} for floor, street in enumerate(before)]
+    store(customers.database, "customers.former", customer, items)
+
+    losses = apply(customers, command("customer.Edit", customer, former_streets=list(after)))
+
+    stored = stored_json(customers.database, "customers.former", customer)
+    assert [item["street"] for item in stored] == list(after)
+    assert [item.get("floor") for item in stored] == floors
+    are_all_kept = set(floors) >= set(range(len(before)))
+    assert losses == ([] if are_all_kept else [("customers", customer, ["former.floor"])])
+
+
+def test_a_new_aggregate_inherits_no_parts_from_a_removed_one(customers):
+    (customer,) = customers.create()
+    store(customers.database, "customers.address", customer, {"street": "Main Street", "zip": "1"})
+    apply(customers, command("customer.Erase", customer), command("customer.Register", customer))
+    assert stored_json(customers.database, "customers.address", customer) == written("Main Street")
+
+
+@pytest.mark.parametrize("with_savepoints", [False, True])
+def test_the_orm_keeps_unknown_parts_in_all_tables(customers, with_savepoints):
+    (firm,) = customers.create("firm")
+    for place in ("firms.seat", "offices.address"):
+        store(customers.database, place, firm, OLD_ADDRESS)
+    # Only a savepoint can undo a rejected command of an aggregate that the ORM stores.
+    rejected = [command("firm.Move", firm, street="rejected")] * with_savepoints
+
+    assert apply(customers, command("firm.Move", firm), *rejected, command("firm.Move", firm)) == []
+    for place in ("firms.seat", "offices.address"):
+        assert stored_json(customers.database, place, firm) == OLD_ADDRESS
+
+    losses = apply(customers, command("firm.Move", firm, street="B"))
+    assert losses == [("offices", firm, ["address.country.name", "address.zip"])]
+    assert stored_json(customers.database, "offices.address", firm) == written("B")
+    assert stored_json(customers.database, "firms.seat", firm) == OLD_ADDRESS
+
+
+def test_a_number_that_a_wider_class_has_stored_stays(customers):
+    kept, replaced, other = ids = customers.create(count=3)
+    database, table = customers.database, CUSTOMER.mapping.table
+    if database.is_postgresql:
+        database.write(text("ALTER TABLE customers ALTER credit TYPE numeric(18, 2)"))
+    number = "1234567.89" if database.is_postgresql else "123456789"
+    database.write(text(f"UPDATE customers SET credit = {number} WHERE id <> '{other.hex}'"))
+
+    edits = [command("customer.Edit", each, name="B") for each in ids]
+    apply(customers, *edits, command("customer.Edit", replaced, credit="1.00"))
+
+    credits = dict(database.read(select(table.c.id, table.c.credit).where(table.c.name == "B")))
+    assert credits == {kept: Decimal("1234567.89"), replaced: Decimal(1), other: Decimal(0)}
