@@ -1,6 +1,9 @@
 """Real processes go on when stored aggregates cannot be loaded."""
 
 import json
+import re
+from functools import partial
+from pathlib import Path
 from subprocess import CalledProcessError
 from uuid import UUID, uuid4
 
@@ -109,3 +112,47 @@ def test_a_snapshot_skips_unloadable_aggregates_and_says_so(either_system):
     lines = [json.loads(line) for line in relay_log.read_text().splitlines()]
     skipped = {(line["aggregate_id"], line["field"]) for line in lines if "skips" in line["event"]}
     assert skipped == {(str(each), "tier") for each in broken}
+
+
+@pytest.mark.long
+@pytest.mark.timeout(900)
+def test_verify_needs_constant_memory_while_commands_go_on(either_system):
+    system = either_system
+    _, (busy,) = register(system, 1)
+
+    def verify_beside_commands():
+        """Return the log of `verify`, and its largest resident size in kilobytes."""
+        process, sender, peak = system.start("verify", **FIRMS), system.sender(), 0
+        for _ in range(10_000):
+            status = Path(f"/proc/{process.pid}/status").read_text()
+            peak = max(peak, *map(int, re.findall(r"VmHWM:\s*(\d+)", status)), 0)
+            edit = command("Edit", busy)
+            sender.send([edit])
+            is_applied = f"status = 'applied' AND command_id = '{UUID(edit.command_id).hex}'"
+            wait_for(partial(system.count, "inbox", is_applied), "a command beside verify", 10)
+            if process.code is not None:
+                break
+        assert process.code == 1
+        return process.log(), peak
+
+    add_customers(system, 50_000)
+    _, small_peak = verify_beside_commands()
+    add_customers(system, 950_000)
+    log, large_peak = verify_beside_commands()
+
+    assert "Checked 1,000,001 aggregates: problems in 100,000." in log
+    print(f"peak memory: {small_peak} kB for 50,000 rows, {large_peak} kB for 1,000,000")
+    assert large_peak < 1.1 * small_peak
+
+
+def add_customers(system, count):
+    """Insert customers, of which every tenth has a tier that the class does not know."""
+    is_sqlite = system.database_url.startswith("sqlite")
+    new_id = "lower(hex(randomblob(16)))" if is_sqlite else "gen_random_uuid()"
+    system.execute(
+        "INSERT INTO customers (id, name, tier, credit, address, former, version)"
+        f" WITH RECURSIVE numbers(n) AS"
+        f" (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < {count})"
+        f" SELECT {new_id}, '', CASE WHEN n % 10 = 0 THEN 'silver' ELSE 'gold' END, 0,"
+        """ '{"street":"A"}', '[]', 1 FROM numbers"""
+    )
