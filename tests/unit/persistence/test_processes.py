@@ -2,7 +2,8 @@
 
 import os
 from dataclasses import replace
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
+from itertools import count
 from pathlib import Path
 from uuid import UUID, uuid4
 
@@ -23,6 +24,13 @@ from persistence.tables import processes as table
 from tests.support.processes import SIGN
 
 
+@pytest.fixture
+def steady_clock(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Advance the database's clock by a millisecond at each reading, however slow a test is."""
+    start, readings = datetime.now(UTC), count()
+    monkeypatch.setattr(Database, "now", lambda _: start + timedelta(milliseconds=next(readings)))
+
+
 def age(database: Database, **by: float) -> None:
     """Let the last sign of every process be so much older."""
     with database.engine.begin() as connection:
@@ -34,6 +42,7 @@ def only(database: Database) -> Process:
     return process
 
 
+@pytest.mark.usefixtures("steady_clock")
 def test_a_process_is_known_by_its_latest_sign(database):
     say(database, "tests", SIGN)
     first = only(database)
@@ -46,6 +55,7 @@ def test_a_process_is_known_by_its_latest_sign(database):
     assert (first.state, process.state) == ("standby", "active")
 
 
+@pytest.mark.usefixtures("steady_clock")
 def test_a_silent_process_has_gone_once_another_has_begun_in_its_place(database):
     say(database, "tests", SIGN)
     age(database, seconds=10)
@@ -60,6 +70,7 @@ def test_a_process_that_has_stopped_is_not_missed(database):
     assert (only(database).state, only(database).trouble) == ("stopped", None)
 
 
+@pytest.mark.usefixtures("steady_clock")
 def test_what_keeps_a_process_from_working_is_known_with_its_length(database):
     spans = [Span("frozen", 90, 60), Span("active", 50), Span("without the broker", 20)]
     say(database, "tests", replace(SIGN, spans=spans))
@@ -84,6 +95,7 @@ def test_a_stuck_handler_that_has_locked_the_database_is_known_and_the_others_ar
     assert processes(sqlite, "tests")[0].trouble is None
 
 
+@pytest.mark.usefixtures("steady_clock")
 def test_a_process_without_a_sign_has_gone_and_is_forgotten_in_time(database):
     say(database, "tests", replace(SIGN, is_active=True))
     age(database, seconds=25)
