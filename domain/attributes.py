@@ -118,12 +118,44 @@ def field_type(cls: type[Any], name: str) -> Any:
     try:
         owner = next(base for base in cls.__mro__ if name in get_annotations(base))
         hint = evaluate(get_annotations(owner)[name], owner.__module__, vars(owner))
-        return expand_aliases(hint)
+        hint = expand_aliases(hint)
+        kind_of(hint)  # resolves an alias inside a `NewType`, too
+    except DefinitionError as error:
+        raise unresolvable(f"{name_of(cls)}.{name}", error.__cause__ or error) from error
     except Exception as error:  # an annotation is an expression, which may raise anything
         raise unresolvable(f"{name_of(cls)}.{name}", error) from error
+    return hint
 
 
-def unresolvable(place: str, error: Exception) -> DefinitionError:
+def declared_type(cls: type[Any], name: str) -> Any:
+    """Return the result of `field_type`, or `Any` if the annotation is missing or unresolvable.
+
+    Use this where a class may do without the annotation, because its schema or table is written.
+    """
+    try:
+        return field_type(cls, name)
+    except DefinitionError:
+        return Any
+
+
+def may_hold(hint: Any, expected: type[Any]) -> bool:
+    """Tell whether an annotation is compatible with `expected`; `| None` is ignored.
+
+    Args:
+        hint: A resolved annotation.
+        expected: A class, such as `UUID`.
+
+    Returns:
+        True for the class, its subclasses, unions of these, `Any` and `object`.
+    """
+    plain = kind_of(hint).type
+    if get_origin(plain) in (Union, UnionType):
+        members = (member for member in get_args(plain) if member is not NoneType)
+        return all(may_hold(member, expected) for member in members)
+    return plain in (Any, object) or (isinstance(plain, type) and issubclass(plain, expected))
+
+
+def unresolvable(place: str, error: BaseException) -> DefinitionError:
     """Build the error for the annotation of `place`, whose evaluation raised `error`."""
     remedy = "Correct the annotation."
     if isinstance(error, NameError):

@@ -1,16 +1,16 @@
 """The facades and their ports, once for all aggregates: commands go in, events come out."""
 
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass, fields, is_dataclass, make_dataclass
-from inspect import getmembers
-from types import NoneType
-from typing import Any, ClassVar, Generic, Protocol, TypeVar, get_args
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass
+from typing import Any, ClassVar, Generic, Protocol, TypeVar
 from uuid import UUID
 
-from domain.attributes import kinds
+from domain.event_factory import EventFactory, factories_for
 from domain.exceptions import AlreadyExists, NotFound
 from domain.messages import Command, Event
+from domain.public_events import complete_events
+from domain.reflection import aggregate_of, marked_methods
 
 Listener = Callable[[Event], None]
 
@@ -111,20 +111,15 @@ class CommandHandler(Generic[A]):
 
     events: ClassVar[tuple[type[Event], ...]] = ()
     _methods: ClassVar[dict[type[Command], Execute]] = {}
-    _public: ClassVar[dict[type, tuple[type[Event], str]]] = {}
+    _event_factories: ClassVar[dict[type[Any], EventFactory]] = {}
 
     def __init_subclass__(cls) -> None:
-        methods = getmembers(cls, lambda member: hasattr(member, "handles"))
-        cls._methods = {method.handles: method for _, method in methods}
+        cls._methods = {method.handles: method for method in marked_methods(cls).values()}
         if not isinstance(cls.events, tuple | list):
             return  # one class without the comma of a tuple is refused when the component starts
-        if cls._methods and (missing := unpublished(aggregate_of(cls), cls.events)):
-            cls.events = (*cls.events, *published(missing, key_of(cls)))
-        cls._public = {
-            base: (event, next(iter(names_of_aggregate(event, base)), ""))
-            for event in cls.events
-            for base in own_events(event)
-        }
+        if aggregate := aggregate_of(cls):
+            cls.events = complete_events(aggregate, cls.events, cls._methods)
+        cls._event_factories = factories_for(cls.events)
 
     def __init__(self, repository: Repository[A]) -> None:
         self.repository = repository
@@ -147,8 +142,10 @@ class CommandHandler(Generic[A]):
         if method is None:
             raise TypeError(f"no command handler for {type(command).__name__}")
         result = method(self, command)
-        changes = [result] if isinstance(result, Change) else result
-        events = [event for change in changes for event in self._keep(change, command)]
+        if isinstance(result, Change):
+            events = self._keep(result, command)
+        else:
+            events = [event for change in result for event in self._keep(change, command)]
         if not events:
             raise TypeError(
                 f"{type(self).__qualname__}.{method.__name__} returned no event:"
@@ -177,77 +174,19 @@ class CommandHandler(Generic[A]):
         return Change((repository or self.repository).remove, aggregate, happened)
 
     def _keep(self, change: Change, command: Command) -> list[Event]:
-        """Store the aggregate with the component's events, made of its own, and return them."""
+        """Store the aggregate with the public events of the change, and return these events."""
         events = []
         for happened in change.happened:
-            public = self._public.get(type(happened))
-            if public is None:
+            factory = self._event_factories.get(type(happened))
+            if factory is None:
                 raise TypeError(
                     f"{type(self).__qualname__}.events has no class that extends"
-                    f" {type(happened).__qualname__}"
+                    f" {type(happened).__qualname__}. Define the event in its aggregate as a"
+                    " dataclass that no other event extends, or list its public event in `events`."
                 )
-            event_class, id_field = public
-            values: dict[str, Any] = {id_field: change.aggregate.id, **vars(happened)}
-            events.append(event_class(command_id=command.command_id, **values))
-        change.keep(change.aggregate, events)
+            events.append(factory.create(happened, change.aggregate.id, command.command_id))
+        change.keep(change.aggregate, events.copy())
         return events
-
-
-def argument_of(generic: type[Any]) -> type[Any] | None:
-    """Return the class in the brackets behind a base, as `Account` in `CommandHandler[Account]`."""
-    bases = vars(generic).get("__orig_bases__", ())
-    arguments = (argument for base in bases for argument in get_args(base))
-    return next((argument for argument in arguments if isinstance(argument, type)), None)
-
-
-def aggregate_of(handler: type[CommandHandler[Any]]) -> type[Any] | None:
-    """Return whose commands it handles: as functions, since a team's handler may use any name."""
-    return next(filter(None, map(argument_of, handler.__mro__)), None)
-
-
-def key_of(handler: type[CommandHandler[Any]]) -> str:
-    """Return the first field that all commands have and that holds an id: the aggregate's."""
-    first, *others = map(kinds, handler.commands())
-    common = set(first).intersection(*others) - Command.__dataclass_fields__.keys()
-    return next((name for name in first if name in common and first[name].type is UUID), "id")
-
-
-def unpublished(aggregate: type[Any] | None, events: Sequence[type[Event]]) -> list[type[Any]]:
-    """Return the dataclasses in the aggregate (its `Event`s, if it has one) without an event."""
-    marker = getattr(aggregate, "Event", NoneType if events else object)
-    nested = [one for one in nested_in(aggregate) if one != marker]
-    happened = [one for one in nested if is_dataclass(one) and issubclass(one, marker)]
-    extended = [base for event in events for base in own_events(event)]
-    extended += [base for one in happened for base in one.__mro__[1:]]  # common to several
-    return [one for one in happened if one not in extended]
-
-
-def nested_in(aggregate: type[Any] | None) -> list[type[Any]]:
-    """Return the classes in an aggregate, and in those that it extends."""
-    bases = reversed(getattr(aggregate, "__mro__", ()))
-    members = {name: member for base in bases for name, member in vars(base).items()}
-    return [member for member in members.values() if isinstance(member, type)]
-
-
-def published(happened: Iterable[type[Any]], key: str) -> Iterator[type[Event]]:
-    """Give events that say what these say, and by `key` whose they are."""
-    options: Any = {"frozen": True, "kw_only": True}
-    keyed = make_dataclass("Keyed", [(key, UUID)], bases=(Event,), **options)
-    for one in happened:
-        about = {"__doc__": one.__doc__, "__module__": one.__module__}
-        yield make_dataclass(one.__name__, (), bases=(one, keyed), namespace=about, **options)
-
-
-def own_events(event: type[Event]) -> list[type]:
-    """Return the class of the aggregate's event that a component's event extends, if any."""
-    bases = (base for base in event.__mro__ if not issubclass(base, Event) and is_dataclass(base))
-    return list(bases)[:1]
-
-
-def names_of_aggregate(event: type[Event], own: type) -> list[str]:
-    """Return the fields that neither `own` nor every event has: one, the aggregate's id."""
-    known = {f.name for base in (own, Event) for f in fields(base)}
-    return [f.name for f in fields(event) if f.name not in known]
 
 
 class Views(ABC, Generic[V]):

@@ -6,13 +6,13 @@ from dataclasses import dataclass, field, fields, is_dataclass, make_dataclass
 from datetime import date, datetime
 from decimal import Decimal
 from enum import Enum
-from typing import Any, Literal, get_args, get_origin, get_type_hints
+from typing import Any, Literal, get_args, get_origin
 from uuid import UUID
 
 import sqlalchemy as sa
 from sqlalchemy.orm import registry
 
-from domain.attributes import Kind, kinds, name_of
+from domain.attributes import Kind, field_type, kind_of, name_of
 from persistence.columns import (
     Choice,
     ExactDecimal,
@@ -53,11 +53,13 @@ class Mapping:
         is_mapped = mapper is not None and mapper.local_table is self.table  # by a team's own code
         for one in fields(self.dto) if is_dataclass(self.dto) and not is_mapped else ():
             if one.name not in self.table.c and one.name not in self.properties:
+                kind = kind_of(field_type(self.dto, one.name))
                 try:
-                    self.table.append_column(_column(one.name, kinds(self.dto)[one.name]))
+                    self.table.append_column(_column(one.name, kind))
                 except TypeError as error:
                     place = f"{name_of(self.dto)}.{one.name}"
-                    raise MappingError(f"{place} has no column: {error}") from error
+                    reason = str(error).removesuffix(".")  # the command line adds one
+                    raise MappingError(f"{place} has no column: {reason}") from error
 
     def apply(self) -> None:
         """Map the class; a second call changes nothing."""
@@ -79,8 +81,8 @@ class Mapping:
     def view(self) -> type[Any]:
         """Return what readers get where nothing else is written: all that is in the table."""
         others = {n for n, value in self.properties.items() if not isinstance(value, sa.Column)}
-        hints = get_type_hints(self.dto, include_extras=True)
-        columns = [(name, hints[name]) for name in kinds(self.dto) if name not in others]
+        names = [one.name for one in fields(self.dto) if one.name not in others]
+        columns = [(name, field_type(self.dto, name)) for name in names]
         return make_dataclass(f"{self.dto.__name__.removesuffix('DTO')}View", columns, frozen=True)
 
 

@@ -10,6 +10,7 @@ from marshmallow import Schema, ValidationError, fields, missing
 
 from domain import messages
 from domain.attributes import has_default, name_of
+from domain.definition_error import DefinitionError
 from domain.messages import Command, Event
 from schemas import fields as ours
 from schemas.fields import Timestamp, Uuid
@@ -163,6 +164,8 @@ def schemas_of(
             with_all_fields(schema, schema.message) if schema in newest.values() else schema
             for schema in schemas
         )
+    except DefinitionError:
+        raise  # it is a whole sentence already
     except TypeError as error:
         raise CatalogueError(str(error)) from error
 

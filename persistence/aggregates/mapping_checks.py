@@ -36,7 +36,7 @@ def check_mapping(dto_class: type[Any]) -> None:
         if name not in root.attrs:
             raise MappingError(f"{dto} has no column {name!r}, which every aggregate has")
     kind: Any = root.column_attrs["id"].columns[0].type
-    if isinstance(kind, sa.String) or not getattr(kind, "as_uuid", True):
+    if isinstance(kind, sa.String | sa.Integer) or not getattr(kind, "as_uuid", True):
         raise MappingError(f"{dto}.id is kept as {kind!r}, and no UUID finds it: use Uuid")
     for mapper in mappers(root, set()):
         _check_fields(mapper, is_part=mapper is not root)

@@ -11,7 +11,8 @@ from uuid import UUID
 
 from marshmallow import Schema, ValidationError, fields, missing
 
-from domain.attributes import Kind, has_default, kind_of, kinds, name_of
+from domain.attributes import Kind, field_type, has_default, kind_of, name_of
+from domain.definition_error import DefinitionError
 from domain.messages import Event
 from schemas.fields.base import Field
 from schemas.fields.containers import Container, List, Mapping, Set
@@ -171,16 +172,19 @@ def with_all_fields(schema: type[S], described: type[Any]) -> type[S]:
         return schema
     written = {field.attribute or name: name for name, field in schema._declared_fields.items()}
     added: dict[str, Any] = {}
-    attributes = [field for field in dataclasses.fields(described) if field.init]
+    is_event = issubclass(described, Event)  # its computed fields are published, too
+    attributes = [field for field in dataclasses.fields(described) if field.init or is_event]
     is_partial = any(field.name not in written for field in attributes)
     for field in attributes:
-        must_be_there = is_partial if issubclass(described, Event) else not has_default(field)
+        must_be_there = is_partial if is_event else not has_default(field)
         if field.name not in written:
-            kind = kinds(described)[field.name]
+            kind = kind_of(field_type(described, field.name))
             if kind.type is UUID and field.default_factory is not dataclasses.MISSING:
                 kind.meta.setdefault("description", "Left out: the component picks one.")
             try:
                 added[field.name] = _field(kind, required=must_be_there)
+            except DefinitionError:
+                raise  # it names its own class and field
             except (TypeError, ValueError, RecursionError) as error:
                 place = f"{name_of(described)}.{field.name}"
                 raise TypeError(f"{place} has no form on the wire: {error}") from error

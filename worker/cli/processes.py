@@ -18,7 +18,7 @@ from persistence.schema.history import require_additions, revisions
 from worker.amqp import topology
 from worker.cli.common import actor_name, extra, prepare, reading
 from worker.cli.verifying import warn_about_stored_aggregates
-from worker.composition import compose
+from worker.composition import check_classes, compose
 from worker.consumer.consumer import Consumer
 from worker.consumer.outcomes import IN_DEV
 from worker.operations.actions import record_if_reachable
@@ -39,6 +39,7 @@ READY_DEADLINE = 5.0  # seconds that the database has to answer who asks whether
 
 def migrate() -> None:
     settings, actor = prepare(), actor_name()
+    check_classes()
     tell = partial(log.warning, "a migration waits for another session")
     with settings.open_database() as database:
         before = sorted(revisions(database))

@@ -16,6 +16,7 @@ import click
 from persistence.engine.project import program, release
 from persistence.schema.writing import Differences
 from worker.cli.common import prepare, require_yes
+from worker.composition import check_classes
 from worker.runtime.exceptions import Unusable
 from worker.scaffold import changes, sample
 from worker.scaffold.changes import OURS, run
@@ -146,6 +147,7 @@ def address(remote: str, commit: str | None = None) -> str:
 
 def new_migration(text: str, dry_run: bool) -> None:
     root, settings = changes.root(), prepare()
+    check_classes()
     with settings.open_database() as database:
         differences = Differences(database)
     if not differences.steps:

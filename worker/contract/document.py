@@ -7,8 +7,8 @@ from typing import Any
 
 from domain import messages as ours
 from domain.exceptions import DomainError, VersionConflict
-from domain.handling import own_events
 from domain.messages import Event, Snapshot, SnapshotSent
+from domain.public_events import domain_event_of
 from persistence.messages.dead_letters import KINDS
 from schemas.contract import Contract, Described, describe
 from schemas.fields import Timestamp
@@ -124,7 +124,7 @@ def _example(message: Described, body: Json, owner: Aggregate | None, component:
 def _common(message: Described, owner: Aggregate | None, correlation: str) -> Json:
     # An event is described where the aggregate declares it. A dataclass without a docstring has
     # its signature in that place.
-    declared = own_events(message.message) if issubclass(message.message, Event) else []
+    declared = filter(None, [domain_event_of(message.message)])
     docs = ((each.__name__, each.__doc__) for each in (message.message, *declared))
     written = next((doc for name, doc in docs if doc and not doc.startswith(f"{name}(")), "")
     summary, _, more = "\n".join(map(str.strip, written.strip().splitlines())).partition("\n")

@@ -62,6 +62,7 @@ def test_the_type_statement_makes_an_alias():
         ("Fraction", "name 'Fraction' is not defined. Import or define it at the top level"),
         (tuple["Fraction", ...], "name 'Fraction' is not defined"),
         (Hidden, "name 'Fraction' is not defined"),
+        (NewType("Share", Hidden), "name 'Fraction' is not defined. Import"),
         ("date.nothing", "has no attribute 'nothing'. Correct the annotation."),
         ("not a type", "Correct the annotation."),
         (Tree, "the alias Tree contains itself"),

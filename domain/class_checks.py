@@ -1,0 +1,170 @@
+"""Checks of single classes of a project: handlers, commands, events and DTOs.
+
+Each check raises `DefinitionError` for the first mistake that it finds.
+"""
+
+from dataclasses import MISSING, Field, fields, is_dataclass
+from datetime import datetime
+from inspect import Parameter, get_annotations, iscoroutinefunction, signature
+from typing import Any
+from uuid import UUID
+
+from domain.attributes import declared_type, kind_of, may_hold, name_of
+from domain.definition_error import DefinitionError
+from domain.messages import Command, Event
+from domain.public_events import ENVELOPE_FIELDS, domain_event_of, id_fields_of, is_public_event
+from domain.reflection import marked_methods
+
+
+def check_handler_methods(handler: type[Any]) -> None:
+    """Check that the methods under `@handles` can be called, and that each command has one."""
+    method_names: dict[type[Command], str] = {}
+    methods = marked_methods(handler)
+    for name, method in methods.items():
+        place, command = f"{name_of(handler)}.{name}", method.handles
+        if not (isinstance(command, type) and issubclass(command, Command)):
+            raise DefinitionError(
+                f"{place} handles {command!r}, which is not a command. Derive it from `Command`."
+            )
+        if iscoroutinefunction(method):
+            raise DefinitionError(f"{place} is `async`, but handlers are synchronous. Use `def`.")
+        # The last name is the one in use. That is intended only if a subclass has added it.
+        other = method_names.get(command, name)
+        is_rival = methods[other] != method
+        if is_rival and _inheritance_depth(handler, name) >= _inheritance_depth(handler, other):
+            raise DefinitionError(
+                f"{name_of(handler)} has two methods for {name_of(command)}: {other} and {name}."
+                " Remove one, or give an overriding method the name of the one that it replaces."
+            )
+        method_names[command] = name
+
+
+def check_command(command: type[Command]) -> None:
+    """Check that a command is a dataclass, and that it does not use `command_id` for other data."""
+    _check_is_decorated(command)
+    if not may_hold(declared_type(command, "command_id"), UUID):
+        raise DefinitionError(
+            f"{describe_field(command, 'command_id')}, but in every command that name is the UUID"
+            " by which repeats are recognized. Rename the field."
+        )
+
+
+def check_event(event: object, handler: type[Any]) -> None:
+    """Check that an item of a handler's `events` can be created from its domain event."""
+    if not is_public_event(event):
+        raise DefinitionError(
+            f"{name_of(handler)}.events lists {event!r}, which does not extend `Event`. For the"
+            " events of another aggregate, list the `events` of its handler."
+        )
+    domain_event = domain_event_of(event)
+    if domain_event is not None:
+        _check_is_decorated(domain_event)
+        _check_envelope_fields(domain_event)
+        _check_id_field(event, domain_event)
+        _check_constructor(event, domain_event)
+
+
+def check_dto(dto: type[Any]) -> None:
+    """Check that the repository can set and track the attributes of a DTO."""
+    parameters = getattr(dto, "__dataclass_params__", None)
+    if parameters is not None and parameters.frozen:
+        raise DefinitionError(
+            f"{name_of(dto)} is frozen, but the repository has to set the fields of a DTO, such as"
+            " `version`. Remove `frozen=True`."
+        )
+    if not any("__dict__" in vars(base) for base in dto.__mro__):
+        raise DefinitionError(
+            f"{name_of(dto)} has slots, but the repository needs the `__dict__` of a DTO to track"
+            " its fields. Remove `slots=True` or `__slots__`."
+        )
+
+
+def check_dto_fields(dto: type[Any]) -> None:
+    """Check that a table can be derived from a DTO: it is a dataclass with `id` and `version`."""
+    check_is_dataclass(dto)
+    _check_is_decorated(dto)
+    for name, declaration in {"id": "id: UUID", "version": "version: int = 0"}.items():
+        if name not in dto.__dataclass_fields__:
+            raise DefinitionError(
+                f"{name_of(dto)} has no field {name!r}, which every DTO needs. Add `{declaration}`."
+            )
+
+
+def check_is_dataclass(cls: type[Any]) -> None:
+    """Check that a class is a dataclass, so that other parts can be derived from its fields."""
+    if not is_dataclass(cls):
+        raise DefinitionError(f"{name_of(cls)} is not a dataclass. Put `@dataclass` before it.")
+
+
+def describe_field(cls: type[Any], name: str) -> str:
+    """Return the beginning of a message, such as `shop.Open.account_id has the type int`."""
+    plain = kind_of(declared_type(cls, name)).type
+    type_name = plain.__name__ if isinstance(plain, type) else repr(plain)
+    return f"{name_of(cls)}.{name} has the type {type_name}"
+
+
+def _inheritance_depth(cls: type[Any], attribute: str) -> int:
+    return next(depth for depth, base in enumerate(cls.__mro__) if attribute in vars(base))
+
+
+def _check_is_decorated(cls: type[Any]) -> None:
+    """Find fields that are lost because a subclass of a dataclass lacks its own `@dataclass`."""
+    for name, annotation in get_annotations(cls).items():
+        if name in cls.__dataclass_fields__ or "ClassVar" in str(annotation):
+            continue
+        is_constant = hasattr(cls, name) and not isinstance(getattr(cls, name), Field)
+        if not is_constant and "__dataclass_fields__" not in vars(cls):
+            raise DefinitionError(
+                f"{name_of(cls)}.{name} is not a field, because the class has no decorator of its"
+                " own. Put the `@dataclass(...)` of its base class before it."
+            )
+
+
+def _check_envelope_fields(domain_event: type[Any]) -> None:
+    """Check the fields that take the place of those that every public event has."""
+    own_fields = {field.name: field for field in fields(domain_event)}
+    if "command_id" in own_fields:
+        raise DefinitionError(
+            f"{name_of(domain_event)}.command_id has the name under which every event carries the"
+            " id of its command. Rename or remove the field."
+        )
+    if "event_id" in own_fields and own_fields["event_id"].default_factory is MISSING:
+        raise DefinitionError(
+            f"{name_of(domain_event)}.event_id would become the id of the message, so subscribers"
+            " would take different events for repeats. Rename the field or, if it is the id of the"
+            " message, give it `field(default_factory=uuid4)`."
+        )
+    timestamp_type = declared_type(domain_event, "timestamp")
+    if "timestamp" in own_fields and not may_hold(timestamp_type, datetime):
+        raise DefinitionError(
+            f"{describe_field(domain_event, 'timestamp')}, but in every event that name is the"
+            " datetime at which it happened. Rename the field."
+        )
+
+
+def _check_id_field(event: type[Event], domain_event: type[Any]) -> None:
+    """Check the members of a domain event that have a name which its public event needs."""
+    id_fields = id_fields_of(event)
+    for name in sorted(ENVELOPE_FIELDS.union(id_fields)):
+        if isinstance(getattr(event, name, None), property):
+            raise DefinitionError(
+                f"{name_of(domain_event)}.{name} is a property, but the published event has a field"
+                " of that name. Rename the property."
+            )
+    if len(id_fields) == 1 and not may_hold(declared_type(domain_event, id_fields[0]), UUID):
+        raise DefinitionError(
+            f"{describe_field(domain_event, id_fields[0])}, but the published event carries the id"
+            " of its aggregate, a UUID, under that name. Change the type, or rename the field."
+        )
+
+
+def _check_constructor(event: type[Event], domain_event: type[Any]) -> None:
+    """Check that there is a value for each required parameter of a public event."""
+    available = {"command_id", *id_fields_of(event), *(f.name for f in fields(domain_event))}
+    for name, parameter in signature(event).parameters.items():
+        is_variadic = parameter.kind in (Parameter.VAR_POSITIONAL, Parameter.VAR_KEYWORD)
+        if name not in available and parameter.default is Parameter.empty and not is_variadic:
+            raise DefinitionError(
+                f"{name_of(event)}.{name} is required, but is not a field of"
+                f" {name_of(domain_event)}. Make it a field there, or give it a default."
+            )

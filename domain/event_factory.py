@@ -1,0 +1,73 @@
+"""Turns the domain events that a command caused into public events."""
+
+from collections.abc import Iterable
+from dataclasses import fields
+from typing import Any
+
+from domain.attributes import name_of
+from domain.messages import CommandID, Event
+from domain.public_events import domain_event_of, id_fields_of
+
+
+class EventFactory:
+    """Creates the public events of one class. It inspects the classes once, in its constructor.
+
+    Args:
+        public_event: The class of the events to create.
+        domain_event: The class that `public_event` extends, and whose values it copies.
+    """
+
+    def __init__(self, public_event: type[Event], domain_event: type[Any]) -> None:
+        self._public_event = public_event
+        self._id_field = next(iter(id_fields_of(public_event)), "")  # the start refuses "none"
+        names = [field.name for field in fields(domain_event)]
+        self._has_own_id = self._id_field in names
+
+        parameters = {field.name for field in fields(public_event) if field.init}
+        self._passed = tuple(name for name in names if name in parameters)
+        self._assigned = tuple(name for name in names if name not in parameters)
+        post_init = getattr(domain_event, "__post_init__", None)
+        if post_init is not None and post_init is getattr(public_event, "__post_init__", None):
+            self._assigned = tuple(names)  # undo whatever its second run changes
+
+    def create(self, happened: object, aggregate_id: Any, command_id: CommandID) -> Event:
+        """Create the public event for a domain event.
+
+        Args:
+            happened: The domain event.
+            aggregate_id: The id of the aggregate that it happened to.
+            command_id: The id of the command that caused it.
+
+        Returns:
+            An event with the values of `happened`, and both ids.
+
+        Raises:
+            ValueError: The domain event has a field of the key's name, with another value.
+        """
+        if self._has_own_id:
+            self._check_id(happened, aggregate_id)
+        values = {"command_id": command_id, self._id_field: aggregate_id}
+        for name in self._passed:
+            values[name] = getattr(happened, name)
+        event = self._public_event(**values)
+        for name in self._assigned:
+            object.__setattr__(event, name, getattr(happened, name))
+        return event
+
+    def _check_id(self, happened: object, aggregate_id: Any) -> None:
+        value = getattr(happened, self._id_field)
+        if value != aggregate_id:
+            raise ValueError(
+                f"{name_of(type(happened))}.{self._id_field} is {value}, but the id of its"
+                f" aggregate is {aggregate_id}. Subscribers read that field as the aggregate's id:"
+                " set it to the id, or rename the field."
+            )
+
+
+def factories_for(public_events: Iterable[type[Event]]) -> dict[type[Any], EventFactory]:
+    """Return a factory for each public event, by the class of its domain event."""
+    return {
+        domain_event: EventFactory(public_event, domain_event)
+        for public_event in public_events
+        if (domain_event := domain_event_of(public_event))
+    }

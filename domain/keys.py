@@ -1,0 +1,165 @@
+"""Finds an aggregate's key: the field of its commands that holds the id of the aggregate."""
+
+import re
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass, fields
+from typing import Any, NewType
+from uuid import UUID
+
+from domain.attributes import declared_type, kind_of, name_of, new_types_of
+from domain.definition_error import DefinitionError
+from domain.messages import Command
+
+FieldTypes = dict[str, Any]
+
+
+class KeyNotFound(DefinitionError):
+    """The classes do not determine the key, so the aggregate's entry has to name it in `keys`."""
+
+
+def conventional_key(aggregate_name: str) -> str:
+    """Return `bank_account_id` for `BankAccount`, `bank_account` or `bank-account`."""
+    words = re.sub(r"(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])|\W+", "_", aggregate_name)
+    return f"{words.lower()}_id"
+
+
+def find_key(
+    commands: Collection[type[Command]],
+    dto: type[Any] | None,
+    aggregate_names: Sequence[str],
+    other_kinds: Collection[str] = (),
+) -> str:
+    """Find the field that holds the aggregate's id in every command.
+
+    A field is *marked* if it has the `NewType` of the DTO's id, or the name `<aggregate>_id`. If
+    all commands share exactly one marked field, that is the key. Otherwise the key is the first
+    UUID field that they share, provided that it is the first in each, and that the classes do not
+    point to another field. The result does not depend on the order of `commands`.
+
+    Args:
+        commands: The commands of the aggregate. Without any, the key is `<aggregate>_id`.
+        dto: The class of the aggregate's DTO, if it is known.
+        aggregate_names: The names of the aggregate, such as those of its entry and its class.
+        other_kinds: The fields that are known to hold ids of other kinds of aggregates.
+
+    Returns:
+        The name of the field.
+
+    Raises:
+        KeyNotFound: No field fits, or several do.
+    """
+    names = [conventional_key(name) for name in aggregate_names]
+    if not commands:
+        return next((name for name in names if name.isidentifier()), "id")
+
+    clues = _Clues(
+        commands=[_own_field_types(command) for command in commands],
+        conventional_names=names,
+        id_type=_id_new_type(dto),
+        dto_fields=set(getattr(dto, "__dataclass_fields__", ())) - {"id"},
+        other_kinds=other_kinds,
+    )
+    marked = clues.best_marked_fields()
+    if len(marked) == 1:
+        return marked[0]
+    first = clues.first_shared_uuid()
+    if first is not None and (first in marked or not (marked or clues.contradict(first))):
+        return first
+    raise KeyNotFound(_explain(commands, aggregate_names[0], clues.candidates()))
+
+
+@dataclass(frozen=True)
+class _Clues:
+    """What the classes of an aggregate say about its key."""
+
+    commands: list[FieldTypes]
+    conventional_names: list[str]
+    id_type: NewType | None
+    dto_fields: set[str]
+    other_kinds: Collection[str]
+
+    def best_marked_fields(self) -> list[str]:
+        """Return the shared fields with both marks or, if there are none, with one."""
+        typed = [name for name in self._shared() if self._has_id_type(name)]
+        named = [name for name in self._shared() if self._has_key_name(name)]
+        if both := [name for name in typed if name in named]:
+            return both
+        if typed:
+            named = [name for name in named if not self._has_other_id_type(name)]
+        return typed + named
+
+    def first_shared_uuid(self) -> str | None:
+        """Return the first shared UUID field, if it is the same one in every command."""
+        shared = self._shared()
+        firsts = set()
+        for command in self.commands:
+            uuids = (name for name, hint in command.items() if name in shared and _is_uuid(hint))
+            firsts.add(next(uuids, None))
+        return firsts.pop() if len(firsts) == 1 else None
+
+    def contradict(self, unmarked: str) -> bool:
+        """Tell whether the classes point to another key than this unmarked field."""
+        if all(any(map(self._is_marked, command)) for command in self.commands):
+            return True
+        is_another_id = (
+            self._has_other_id_type(unmarked)
+            or unmarked in self.dto_fields
+            or unmarked in self.other_kinds
+        )
+        return is_another_id and len(self.candidates()) > 1
+
+    def candidates(self) -> list[str]:
+        """Return the shared UUID fields and all marked fields, sorted by name."""
+        shared = {name for name in self._shared() if any(map(_is_uuid, self._types_of(name)))}
+        marked = {name for command in self.commands for name in command if self._is_marked(name)}
+        return sorted(shared | marked)
+
+    def _shared(self) -> list[str]:
+        first, *others = self.commands
+        return sorted(set(first).intersection(*others))
+
+    def _types_of(self, name: str) -> list[Any]:
+        return [command[name] for command in self.commands if name in command]
+
+    def _is_marked(self, name: str) -> bool:
+        return self._has_id_type(name) or self._has_key_name(name)
+
+    def _has_id_type(self, name: str) -> bool:
+        return any(self.id_type in new_types_of(hint) for hint in self._types_of(name))
+
+    def _has_other_id_type(self, name: str) -> bool:
+        has_new_type = any(map(new_types_of, self._types_of(name)))
+        return self.id_type is not None and has_new_type and not self._has_id_type(name)
+
+    def _has_key_name(self, name: str) -> bool:
+        # An order may store a text `order_id`, such as a shop's number, beside its own id.
+        is_attribute = name in self.dto_fields and not any(map(_is_uuid, self._types_of(name)))
+        return name in self.conventional_names and not is_attribute
+
+
+def _own_field_types(command: type[Command]) -> FieldTypes:
+    names = (field.name for field in fields(command))
+    return {n: declared_type(command, n) for n in names if n not in Command.__dataclass_fields__}
+
+
+def _id_new_type(dto: type[Any] | None) -> NewType | None:
+    return next(iter(new_types_of(declared_type(dto, "id"))), None) if dto else None
+
+
+def _is_uuid(hint: Any) -> bool:
+    return kind_of(hint).type is UUID
+
+
+def _explain(commands: Collection[type[Command]], aggregate: str, candidates: list[str]) -> str:
+    classes = ", ".join(sorted(map(name_of, commands)))
+    problem = f"Cannot tell which field of {classes} holds the id of the {aggregate}"
+    if len(candidates) > 1:
+        return (
+            f"{problem}: {' or '.join(map(repr, candidates))}. Name it in the aggregate's entry,"
+            ' as `keys=("<field>",)`; every command must have that field.'
+        )
+    key = next(iter(candidates), conventional_key(aggregate))
+    return (
+        f"{problem}: they have no UUID field in common. Give every command a field"
+        f" `{key}: UUID`, or name another one in `keys` of the aggregate's entry."
+    )

@@ -1,0 +1,178 @@
+"""Derives the public event classes of an aggregate from its domain events.
+
+A *domain event*, such as `Account.Deposited`, is what an aggregate returns. Its *public event*
+extends it and `Event`, and adds the aggregate's id. A project may write that class; otherwise it
+is generated.
+"""
+
+from collections.abc import Collection, Sequence
+from contextlib import suppress
+from dataclasses import fields, is_dataclass, make_dataclass
+from functools import cache
+from inspect import get_annotations
+from typing import Any, NamedTuple, TypeGuard
+from uuid import UUID
+
+from domain.attributes import name_of
+from domain.definition_error import DefinitionError
+from domain.keys import KeyNotFound, conventional_key, find_key
+from domain.messages import Command, Event
+from domain.reflection import dto_of, nested_classes
+
+ENVELOPE_FIELDS = frozenset(field.name for field in fields(Event))
+"""The fields that every public event has."""
+
+_ORIGIN = "__generated_from__"  # the attribute of a generated class that holds its `_Origin`
+
+
+class _Origin(NamedTuple):
+    """The handler for which a public event was generated."""
+
+    aggregate: type[Any]
+    has_commands: bool
+
+
+def complete_events(
+    aggregate: type[Any], listed: Sequence[type[Event]], commands: Collection[type[Command]]
+) -> tuple[type[Event], ...]:
+    """Add a generated public event for each domain event of an aggregate that has none yet.
+
+    Args:
+        aggregate: The class of the aggregate.
+        listed: The public events that a handler lists or inherits, also of other aggregates.
+        commands: The commands of the handler, from which the name of the id field follows.
+
+    Returns:
+        The listed events, followed by the generated ones.
+
+    Raises:
+        DefinitionError: A domain event cannot be extended.
+    """
+    if commands:
+        # Replace the events of a base handler that had no commands to take the key from.
+        listed = [e for e in listed if not (is_generated_for(e, aggregate) and _is_provisional(e))]
+    covered = {domain_event_of(event) for event in listed}
+    missing = [event for event in _domain_events(aggregate, listed) if event not in covered]
+    if not missing:
+        return tuple(listed)
+    origin = _Origin(aggregate, has_commands=bool(commands))
+    key = _key_without_entry(aggregate, commands)
+    return (*listed, *(_generate(event, key, origin) for event in missing))
+
+
+def with_key(event: type[Event], key: str) -> type[Event]:
+    """Return a variant of a generated event that carries the aggregate's id in the field `key`."""
+    generated: Any = event
+    return event if id_fields_of(event) == [key] else _variant(generated, key)
+
+
+def is_public_event(value: object) -> TypeGuard[type[Event]]:
+    """Tell whether a value is a subclass of `Event`."""
+    return isinstance(value, type) and issubclass(value, Event)
+
+
+def is_generated(event: object) -> bool:
+    """Tell whether a public event was generated, and not written in the project."""
+    return is_public_event(event) and _ORIGIN in vars(event)
+
+
+def is_generated_for(event: type[Event], aggregate: type[Any]) -> bool:
+    """Tell whether a public event was generated for this aggregate or one of its bases."""
+    return is_generated(event) and vars(event)[_ORIGIN].aggregate in aggregate.__mro__
+
+
+def domain_event_of(event: object) -> type[Any] | None:
+    """Return the domain event that a public event extends, or None if there is none."""
+    bases = event.__mro__ if is_public_event(event) else ()
+    return next((b for b in bases if is_dataclass(b) and not issubclass(b, Event)), None)
+
+
+def id_fields_of(event: type[Event]) -> list[str]:
+    """Return the fields of a public event that may be the aggregate's id. A valid event has one.
+
+    These are the fields that it adds to its domain event. If it adds none, they are the fields of
+    the domain event that it declares again.
+    """
+    names = [field.name for field in fields(event) if field.name not in ENVELOPE_FIELDS]
+    inherited = getattr(domain_event_of(event), "__dataclass_fields__", ())
+    if added := [name for name in names if name not in inherited]:
+        return added
+    public_bases = filter(is_public_event, event.__mro__)
+    declared = {name for base in public_bases for name in get_annotations(base)}
+    return [name for name in names if name in declared]
+
+
+def _is_provisional(generated: type[Event]) -> bool:
+    return not vars(generated)[_ORIGIN].has_commands
+
+
+def _domain_events(aggregate: type[Any], listed: Sequence[type[Event]]) -> list[type[Any]]:
+    """Return the dataclasses in an aggregate that are events, without their common bases.
+
+    An inner class `Event` marks them. Without one, every dataclass in the aggregate is an event,
+    unless the project writes the aggregate's public events itself.
+    """
+    nested = nested_classes(aggregate)
+    marker = getattr(aggregate, "Event", object)
+    if marker is object and any(_is_written_for(event, nested) for event in listed):
+        return []
+    events = [cls for cls in nested if is_dataclass(cls) and marker in cls.__mro__[1:]]
+    common_bases = {base for event in events for base in event.__mro__[1:]}
+    return [event for event in events if event not in common_bases]
+
+
+def _is_written_for(event: type[Event], nested: list[type[Any]]) -> bool:
+    """Tell whether a public event is written, and not for an event inside another aggregate."""
+    domain_event = domain_event_of(event)
+    if domain_event is None or is_generated(event):
+        return False
+    is_inside_a_class = "." in domain_event.__qualname__.rpartition("<locals>.")[2]
+    return domain_event in nested or not is_inside_a_class
+
+
+def _key_without_entry(aggregate: type[Any], commands: Collection[type[Command]]) -> str:
+    """Return the key that a handler uses on its own, as in a unit test.
+
+    An unknown DTO or key is no error here: the aggregate's entry may name both, and reports them
+    if it does not.
+    """
+    dto = None
+    with suppress(DefinitionError):
+        dto = dto_of(aggregate)
+    try:
+        key = find_key(list(filter(is_dataclass, commands)), dto, [aggregate.__name__])
+    except KeyNotFound:
+        key = conventional_key(aggregate.__name__)
+    return "id" if key in ENVELOPE_FIELDS else key
+
+
+@cache
+def _variant(generated: Any, key: str) -> type[Event]:
+    # Cached, so that a copy of an entry gets the classes that its schemas refer to.
+    domain_event, _ = generated.__bases__
+    return _generate(domain_event, key, vars(generated)[_ORIGIN])
+
+
+def _generate(domain_event: type[Any], key: str, origin: _Origin) -> type[Event]:
+    options: Any = {"frozen": True, "kw_only": True}
+    namespace: dict[str, Any] = {
+        "__doc__": domain_event.__doc__,
+        "__module__": domain_event.__module__,
+        _ORIGIN: origin,
+    }
+    if hasattr(domain_event, "__post_init__"):
+        # It has run on the domain event. A second run could change the values again.
+        namespace["__post_init__"] = lambda *_: None
+    try:
+        keyed = make_dataclass("Keyed", [(key, UUID)], bases=(Event,), **options)
+        bases = (domain_event, keyed)
+        event = make_dataclass(
+            domain_event.__name__, (), bases=bases, namespace=namespace, **options
+        )
+    except TypeError as error:
+        raise DefinitionError(
+            f"{name_of(domain_event)} cannot be published with the key {key!r}: {error}. Declare"
+            " it with `@dataclass(frozen=True, kw_only=True)`."
+        ) from error
+    event.__module__ = domain_event.__module__  # from Python 3.12 on, `make_dataclass` resets it
+    return event

@@ -1,0 +1,79 @@
+"""Finds the classes that belong to a command handler: its aggregate, the DTO, the methods."""
+
+from inspect import get_annotations, getmembers
+from typing import Any, get_args
+
+from domain.annotations import evaluate, expand_aliases
+from domain.attributes import name_of, unresolvable
+from domain.definition_error import DefinitionError
+
+
+def marked_methods(handler: type[Any]) -> dict[str, Any]:
+    """Return the methods of a handler class that are marked with `@handles`, sorted by name."""
+    return dict(getmembers(handler, lambda member: hasattr(member, "handles")))
+
+
+def aggregate_of(handler: type[Any]) -> type[Any] | None:
+    """Return `Account` for a subclass of `CommandHandler[Account]`, or None if it names none."""
+    return _inherited_type_argument(handler)
+
+
+def dto_of(aggregate: type[Any]) -> type[Any]:
+    """Find the DTO class of an aggregate class.
+
+    Args:
+        aggregate: A subclass of `AggregateRoot[AccountDTO]`, or a class whose `__init__` has an
+            annotated parameter for the DTO.
+
+    Returns:
+        The class of the DTO.
+
+    Raises:
+        DefinitionError: The aggregate names no DTO, or one that cannot be resolved.
+    """
+    dto = (
+        _type_argument(aggregate)
+        or _constructor_parameter_type(aggregate)
+        or _inherited_type_argument(aggregate)
+    )
+    if dto is None:
+        name = aggregate.__name__
+        raise DefinitionError(
+            f"{name_of(aggregate)} does not name the class of its DTO. Write"
+            f" `class {name}(AggregateRoot[{name}DTO])`, with a class that is defined above it."
+        )
+    return dto
+
+
+def nested_classes(aggregate: type[Any]) -> list[type[Any]]:
+    """Return the classes in the body of an aggregate and of its bases, in order of definition."""
+    members: dict[str, Any] = {}
+    for base in reversed(aggregate.__mro__):
+        members |= vars(base)
+    return [member for member in members.values() if isinstance(member, type)]
+
+
+def _type_argument(cls: type[Any]) -> type[Any] | None:
+    """Return the first class in brackets among the direct bases of a class."""
+    for base in vars(cls).get("__orig_bases__", ()):
+        for argument in get_args(base):
+            if isinstance(argument, type):
+                return argument
+    return None
+
+
+def _inherited_type_argument(cls: type[Any]) -> type[Any] | None:
+    return next(filter(None, map(_type_argument, cls.__mro__)), None)
+
+
+def _constructor_parameter_type(cls: type[Any]) -> type[Any] | None:
+    """Return the class of the first annotated parameter of `__init__`."""
+    annotations = get_annotations(cls.__init__)
+    parameter = next((name for name in annotations if name != "return"), None)
+    if parameter is None:
+        return None
+    try:
+        hint = expand_aliases(evaluate(annotations[parameter], cls.__init__.__module__, {}))
+    except Exception as error:  # an annotation is an expression, which may raise anything
+        raise unresolvable(f"{parameter!r} in {name_of(cls)}.__init__", error) from error
+    return hint if isinstance(hint, type) else None

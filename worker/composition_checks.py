@@ -1,0 +1,161 @@
+"""Checks, made at the start, that the entries of `AGGREGATES` and their parts fit together."""
+
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import is_dataclass
+from datetime import datetime
+from inspect import signature
+from typing import Any
+from uuid import UUID
+
+from domain.attributes import declared_type, may_hold, name_of
+from domain.class_checks import describe_field
+from domain.definition_error import DefinitionError
+from domain.messages import Command
+from domain.public_events import domain_event_of, id_fields_of
+from domain.reflection import nested_classes
+from schemas import fields
+from schemas.message import Catalogue, CatalogueError, MessageSchema
+from worker.aggregate_entry import Aggregate
+from worker.derivation import commands_of, sorted_commands
+from worker.runtime.exceptions import SettingsError
+
+
+def check_entries(entries: Sequence[Aggregate], catalogue: Catalogue) -> None:
+    """Check the entries against each other, and against the schemas of their messages.
+
+    Raises:
+        CatalogueError: Something is missing, is there twice, or does not fit.
+        DefinitionError: An id, a key or a command's `timestamp` has the wrong type.
+    """
+    if mistake := next(_mistakes(entries, catalogue), None):
+        raise CatalogueError(mistake)
+    for entry in entries:
+        _check_id_type(entry)
+        for command in sorted_commands(entry.handler):
+            schema = catalogue.by_class[command]
+            _check_timestamp_type(command, schema)
+            for key in (*entry.keys, *entry.others):
+                if key in command.__dataclass_fields__:
+                    _check_key_type(command, key, schema)
+
+
+def check_dependencies(entry: Aggregate, dependencies: Mapping[str, Any]) -> None:
+    """Raise `SettingsError` unless the handler takes a repository and exactly these arguments."""
+    try:
+        signature(entry.handler).bind(None, **dependencies)
+    except TypeError as error:
+        _, _, quoted = str(error).partition("'")
+        parameter, _, _ = quoted.partition("'")
+        if not parameter:
+            problem = "must take the repository as its first parameter."
+        elif parameter in dependencies:
+            problem = f"does not take {parameter!r}, which `dependencies` gives."
+        else:
+            problem = f"needs {parameter!r}: name it in `dependencies`."
+        handler = f"{name_of(entry.handler)}, the handler of {entry.name},"
+        raise SettingsError(f"AGGREGATES: {handler} {problem}") from error
+
+
+def _mistakes(entries: Sequence[Aggregate], catalogue: Catalogue) -> Iterator[str]:
+    """Describe each mistake, in an order that is the same at every start."""
+    for entry in entries:
+        for message in (*sorted_commands(entry.handler), *entry.handler.events):
+            if message not in catalogue.by_class:
+                yield f"{name_of(message)} has no schema"
+
+    names = Counter(entry.name for entry in entries)
+    handlers = Counter(command for entry in entries for command in sorted_commands(entry.handler))
+    yield from (f"two aggregates are named {name}" for name, count in names.items() if count > 1)
+    for entry in entries:
+        for command in commands_of(entry.commands):
+            if command not in handlers:
+                yield f"{name_of(command)} has no handler"
+        for kind in entry.others.values():
+            if kind not in names:
+                yield f"{entry.name} names another kind, {kind}, that there is not"
+        yield from _undecorated_events(entry)
+        yield from _missing_keys(entry)
+        yield from _misshapen_events(entry)
+    yield from (f"{c.__qualname__} has two handlers" for c, count in handlers.items() if count > 1)
+
+
+def _undecorated_events(entry: Aggregate) -> Iterator[str]:
+    marker = getattr(entry.aggregate, "Event", None)
+    events = [cls for cls in nested_classes(entry.aggregate) if marker in cls.__mro__[1:]]
+    common_bases = {base for event in events for base in event.__mro__[1:]}
+    for event in events:
+        if not is_dataclass(event) and event not in common_bases:
+            yield f"{name_of(event)} needs `@dataclass(frozen=True, kw_only=True)` before it"
+
+
+def _missing_keys(entry: Aggregate) -> Iterator[str]:
+    commands = sorted_commands(entry.handler)
+    key, *further_keys = *entry.keys, *entry.others
+    for command in commands:
+        if key not in command.__dataclass_fields__:
+            yield f"{name_of(command)} has no field {key!r}, its aggregate's key"
+    for name in further_keys:
+        if not any(name in command.__dataclass_fields__ for command in commands):
+            yield f"{entry.name} names a key {name!r}, which is a field of none of its commands"
+
+
+def _misshapen_events(entry: Aggregate) -> Iterator[str]:
+    for event in entry.handler.events:
+        domain_event, id_fields = domain_event_of(event), id_fields_of(event)
+        if domain_event is None:
+            yield f"{name_of(event)} extends none of the events of {entry.aggregate.__qualname__}"
+        elif not id_fields and entry.keys[0] in domain_event.__dataclass_fields__:
+            yield f"{name_of(event)} must repeat `{entry.keys[0]}: UUID`, to mark it as the id"
+        elif len(id_fields) != 1:
+            yield (
+                f"{name_of(event)} must have one field more than {domain_event.__qualname__}, the"
+                f" id of its {entry.name}, and has {id_fields or 'none'}"
+            )
+
+
+def _check_id_type(entry: Aggregate) -> None:
+    """Raise `DefinitionError` unless the id of an entry's DTO is a UUID."""
+    dto = entry.mapping.dto
+    if may_hold(declared_type(dto, "id"), UUID):
+        return
+    # A column that is written decides over the annotation.
+    if not getattr(entry.mapping.column("id").type, "as_uuid", False):
+        raise DefinitionError(
+            f"{describe_field(dto, 'id')}, but the id of an aggregate must be a UUID. Declare it as"
+            " `UUID`, or as a `NewType` of it."
+        )
+
+
+def _check_key_type(command: type[Command], key: str, schema: MessageSchema) -> None:
+    """Refuse a key whose values are not UUIDs, because they cannot be locked or looked up."""
+    wire_field = _wire_field(schema, key)
+    if isinstance(wire_field, fields.Uuid):
+        return  # a schema that is written decides over the annotation
+    if not may_hold(declared_type(command, key), UUID):
+        raise DefinitionError(
+            f"{describe_field(command, key)}, but it is a key, and the id of an aggregate must be a"
+            " UUID. Declare it as `UUID`, or correct `keys` or `others` in the aggregate's entry."
+        )
+    may_be_converted = any(schema._hooks.values()) or hasattr(command, "__post_init__")
+    if type(wire_field) in (fields.Text, fields.Integer) and not may_be_converted:
+        raise DefinitionError(
+            f"{name_of(type(schema))} reads the key {key!r} of {name_of(command)} as"
+            f" {type(wire_field).__name__}, but the id of an aggregate must be a UUID. Use `Uuid`."
+        )
+
+
+def _check_timestamp_type(command: type[Command], schema: MessageSchema) -> None:
+    """Refuse a field `timestamp` that would get a datetime although it declares another type."""
+    is_read_as_datetime = isinstance(_wire_field(schema, "timestamp"), fields.Timestamp)
+    if is_read_as_datetime and not may_hold(declared_type(command, "timestamp"), datetime):
+        raise DefinitionError(
+            f"{describe_field(command, 'timestamp')}, but in every command that name is the"
+            " datetime at which it was sent. Rename the field."
+        )
+
+
+def _wire_field(schema: MessageSchema, attribute: str) -> object:
+    """Return the field of a schema that fills an attribute of the message, or None."""
+    by_attribute = {field.attribute or name: field for name, field in schema.fields.items()}
+    return by_attribute.get(attribute)
