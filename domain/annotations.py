@@ -44,7 +44,8 @@ def expand_aliases(hint: Any, enclosing: tuple[Any, ...] = ()) -> Any:
     if _is_alias(hint):
         return _alias_value(hint, enclosing)
 
-    origin, arguments = get_origin(hint), get_args(hint)
+    origin = get_origin(hint)
+    arguments = get_args(hint)
     expanded = tuple(expand_aliases(argument, enclosing) for argument in arguments)
     if _is_alias(origin):
         return _generic_alias_value(origin, expanded, enclosing)

@@ -19,7 +19,8 @@ class EventFactory:
 
     def __init__(self, public_event: type[Event], domain_event: type[Any]) -> None:
         self._public_event = public_event
-        self._id_field = next(iter(id_fields_of(public_event)), "")  # the start refuses "none"
+        # An event without an id field is refused later, when the component starts.
+        self._id_field = next(iter(id_fields_of(public_event)), "")
         names = [field.name for field in fields(domain_event)]
         self._has_own_id = self._id_field in names
 
@@ -28,7 +29,7 @@ class EventFactory:
         self._assigned = tuple(name for name in names if name not in parameters)
         post_init = getattr(domain_event, "__post_init__", None)
         if post_init is not None and post_init is getattr(public_event, "__post_init__", None):
-            self._assigned = tuple(names)  # undo whatever its second run changes
+            self._assigned = tuple(names)  # its second run may have changed any value
 
     def create(self, happened: object, aggregate_id: Any, command_id: CommandID) -> Event:
         """Create the public event for a domain event.

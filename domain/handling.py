@@ -1,4 +1,4 @@
-"""The facades and their ports, once for all aggregates: commands go in, events come out."""
+"""The command and query handlers, and the ports through which they reach stored aggregates."""
 
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Sequence
@@ -16,14 +16,14 @@ Listener = Callable[[Event], None]
 
 
 class Aggregate(Protocol):
-    """What the facade has to know of an aggregate."""
+    """The interface that a command handler needs of an aggregate."""
 
     @property
     def id(self) -> UUID: ...
 
 
 class DTO(Protocol):
-    """What is kept of an aggregate. `version` counts its events; the repository raises it."""
+    """The stored state of an aggregate. `version` counts its events; the repository raises it."""
 
     id: Any
     version: int
@@ -80,7 +80,7 @@ class Repository(ABC, Generic[A]):
 
 @dataclass(frozen=True, slots=True)
 class Change:
-    """What a command did to one aggregate: `happened` holds the aggregate's own events."""
+    """The effect of a command on one aggregate; `happened` holds its domain events."""
 
     keep: Callable[[Any, Sequence[Event]], None]
     aggregate: Aggregate
@@ -104,9 +104,13 @@ def handles(command: type[Command]) -> Callable[[E], E]:
 class CommandHandler(Generic[A]):
     """The facade for changes: every command goes through `handle`, dispatched by its class.
 
-    An aggregate returns its own events, such as `Entity.Updated`. The component publishes a
-    subclass with the ids and the time added, which is generated unless `events` lists one.
-    Listeners hear of an event once it is saved, in the transaction that saved it.
+    An aggregate returns domain events, such as `Entity.Updated`. The handler turns each into a
+    public event: a subclass with the ids and the time added. Listeners are called with an event
+    once it is saved, in the transaction that saved it.
+
+    Attributes:
+        events: The public events. List those that are written, and those of other aggregates that
+            the handler changes; the rest is generated and appended.
     """
 
     events: ClassVar[tuple[type[Event], ...]] = ()
@@ -200,7 +204,7 @@ class Views(ABC, Generic[V]):
 
     @abstractmethod
     def list(self, *, after: UUID | None = None, limit: int = 100, **equal: Any) -> Sequence[V]:
-        """Return those whose fields equal these, in the order of their ids, `after` an id."""
+        """Return up to `limit` views with the given field values and ids above `after`, by id."""
 
 
 class QueryHandler(Generic[V]):

@@ -70,7 +70,7 @@ def find_key(
 
 @dataclass(frozen=True)
 class _Clues:
-    """What the classes of an aggregate say about its key."""
+    """The names and types from which the key of an aggregate is found."""
 
     commands: list[FieldTypes]
     conventional_names: list[str]

@@ -102,7 +102,8 @@ def _missing_keys(entry: Aggregate) -> Iterator[str]:
 
 def _misshapen_events(entry: Aggregate) -> Iterator[str]:
     for event in entry.handler.events:
-        domain_event, id_fields = domain_event_of(event), id_fields_of(event)
+        domain_event = domain_event_of(event)
+        id_fields = id_fields_of(event)
         if domain_event is None:
             yield f"{name_of(event)} extends none of the events of {entry.aggregate.__qualname__}"
         elif not id_fields and entry.keys[0] in domain_event.__dataclass_fields__:

@@ -69,8 +69,8 @@ def events_with_key(handler: HandlerClass, aggregate: type[Any], key: str) -> Ev
         DefinitionError: Events cannot have a field with the name of the key.
     """
     generated = [event for event in handler.events if is_generated_for(event, aggregate)]
-    if key == "command_id":  # each command makes an aggregate, and every event has that field
-        return {}
+    if key == "command_id":
+        key = "id"  # each command creates an aggregate; events need that name for the command
     if generated and key in ENVELOPE_FIELDS:
         raise DefinitionError(
             f"The key of {name_of(aggregate)} is {key!r}, but in every event that name belongs to"

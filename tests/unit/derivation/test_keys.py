@@ -220,3 +220,9 @@ def test_a_schema_that_reads_the_key_as_a_uuid_decides_over_the_annotation(proje
 def test_a_key_named_event_id_is_refused(project):
     line = project.refusal(open="event_id: UUID", key="event_id")
     assert line.startswith("The key of bank.Account is 'event_id'")
+
+
+def test_events_carry_the_id_as_id_if_the_key_is_the_id_of_the_command(project):
+    wire = project.start(open="...", key="command_id", entry="keys=('command_id',)")
+    (event,) = wire.send("account.Open", command_id=ID)
+    assert content(event) == {"id": ID}
