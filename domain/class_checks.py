@@ -15,6 +15,9 @@ from domain.messages import Command, Event
 from domain.public_events import ENVELOPE_FIELDS, domain_event_of, id_fields_of, is_public_event
 from domain.reflection import marked_methods
 
+# Without that marker, a value object inside an aggregate counts as an event, too.
+_IF_NOT_AN_EVENT = "If this class is not an event, derive the events from an inner `class Event`."
+
 
 def check_handler_methods(handler: type[Any]) -> None:
     """Check that the methods under `@handles` can be called, and that each command has one."""
@@ -127,18 +130,21 @@ def _check_envelope_fields(domain_event: type[Any]) -> None:
         raise DefinitionError(
             f"{name_of(domain_event)}.command_id has the name under which every event carries the"
             " id of its command. Rename or remove the field."
+            f" {_IF_NOT_AN_EVENT}"
         )
     if "event_id" in own_fields and own_fields["event_id"].default_factory is MISSING:
         raise DefinitionError(
             f"{name_of(domain_event)}.event_id would become the id of the message, so subscribers"
             " would take different events for repeats. Rename the field or, if it is the id of the"
             " message, give it `field(default_factory=uuid4)`."
+            f" {_IF_NOT_AN_EVENT}"
         )
     timestamp_type = declared_type(domain_event, "timestamp")
     if "timestamp" in own_fields and not may_hold(timestamp_type, datetime):
         raise DefinitionError(
             f"{describe_field(domain_event, 'timestamp')}, but in every event that name is the"
             " datetime at which it happened. Rename the field."
+            f" {_IF_NOT_AN_EVENT}"
         )
 
 

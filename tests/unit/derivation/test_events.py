@@ -104,6 +104,19 @@ def test_an_event_that_cannot_be_published_as_it_is_written_is_refused(project, 
     assert project.refusal(events=opened_with(member)).startswith(beginning)
 
 
+TICKET = "@message\nclass Ticket:\n    event_id: UUID\n"
+
+
+def test_a_value_object_that_is_taken_for_an_event_is_refused_with_the_remedy(project):
+    line = project.refusal(events=f"{TICKET}@message\nclass Opened: ...")
+    assert line.endswith("derive the events from an inner `class Event`.")
+
+
+def test_a_value_object_may_have_an_event_id_if_the_events_are_marked(project):
+    wire = project.start(events=f"{TICKET}class Event: ...\n@message\nclass Opened(Event): ...")
+    assert [event.type for event in wire.send("account.Open", account_id=ID)] == ["account.Opened"]
+
+
 def test_an_event_may_generate_its_own_id_and_give_its_own_time(project):
     wire = project.start(
         events=opened_with("timestamp: datetime; event_id: UUID = field(default_factory=uuid4)"),
