@@ -16,6 +16,7 @@ from schemas import fields as ours
 from schemas.fields import Timestamp, Uuid
 from schemas.fields.base import said
 from schemas.fields.parts import FastSchema, derived, with_all_fields
+from schemas.fields.rounding import forbid_rounding
 
 _ONCE = "Made by the sender, one for each command. Sent again under its id, it is applied once."
 
@@ -109,6 +110,8 @@ class Catalogue:
             raise CatalogueError(f"two schemas are named {name} version {version}")
         for message_schema in every:
             _check_message(message_schema)
+        for field in (field for schema in events for field in all_fields(schema)):
+            forbid_rounding(field)
         for (name, version), command in self.commands.items():
             if type(command).upcast and (name, version + 1) not in self.commands:
                 raise CatalogueError(
@@ -240,6 +243,13 @@ def all_fields(schema: Schema, seen: frozenset[type] = frozenset()) -> Iterator[
 
 class CommandRejected(EventSchema):
     message = messages.CommandRejected
+
+    def write(self, message: Any) -> dict[str, Any]:
+        """Write the rejection, also if its `DomainError` has a code that is no text."""
+        if not isinstance(message.code, str):
+            code = getattr(message.code, "value", message.code)  # of an enum member
+            message = dataclasses.replace(message, code=str(code))
+        return super().write(message)
 
 
 class CommandFailed(EventSchema):

@@ -1,5 +1,6 @@
 """Checks, made at the start, that a DTO fits its tables."""
 
+import logging
 from collections.abc import Iterator
 from dataclasses import fields, is_dataclass
 from functools import cache
@@ -11,12 +12,15 @@ from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import Mapper
 from sqlalchemy.orm.exc import UnmappedClassError
 
-from domain.attributes import kinds, name_of
+from domain.attributes import field_type, kind_of, name_of
 from persistence.columns import FiniteFloat
 from persistence.engine import bulk
 from persistence.engine.errors import MappingError
+from persistence.engine.identifiers import postgresql_name_error
 
 _ROUNDED = "use Decimal and a column ExactDecimal(digits, places)"
+
+_log = logging.getLogger(__name__)
 
 
 @cache
@@ -40,8 +44,24 @@ def check_mapping(dto_class: type[Any]) -> None:
         raise MappingError(f"{dto}.id is kept as {kind!r}, and no UUID finds it: use Uuid")
     for mapper in mappers(root, set()):
         _check_fields(mapper, is_part=mapper is not root)
-        for name, column in _mapped_columns(mapper):
+        for name, column in mapped_columns(mapper):
             _check_numbers(mapper.class_, name, column)
+
+
+@cache
+def check_column_names(dto_class: type[Any], dialect_name: str) -> None:
+    """Look for columns whose names PostgreSQL cannot have. On SQLite they only cause a warning.
+
+    Raises:
+        MappingError: There is such a column, and the database is PostgreSQL.
+    """
+    for mapper in mappers(sa.inspect(dto_class), set()):
+        for name, column in mapped_columns(mapper):
+            error = None if column.system else postgresql_name_error(column.name)
+            if error and dialect_name == "postgresql":
+                raise MappingError(f"{name_of(mapper.class_)}.{name} {error}")
+            if error:
+                _log.warning("%s.%s %s.", name_of(mapper.class_), name, error)
 
 
 def _check_numbers(dto_class: type[Any], name: str, column: sa.Column[Any]) -> None:
@@ -53,7 +73,7 @@ def _check_numbers(dto_class: type[Any], name: str, column: sa.Column[Any]) -> N
     if field is None:  # such as a column of a composite
         is_float = isinstance(column.type, FiniteFloat)
     elif may_round:
-        is_float = kinds(dto_class)[name].type is float
+        is_float = kind_of(field_type(dto_class, name)).type is float
     else:  # annotations stay unresolved: a table that is written in full does not need them
         is_float = field.type in (float, float | None, "float", "float | None")
     declared = bulk.plain(column.type)
@@ -75,13 +95,14 @@ def _check_fields(mapper: Mapper[Any], *, is_part: bool) -> None:
     if mapper.composites or mapper.inherits or mapper.polymorphic_on is not None:
         return  # columns stand behind other attributes
     may_refer = is_part or mapper.relationships
-    for name, column in _mapped_columns(mapper):
+    for name, column in mapped_columns(mapper):
         is_database_s = column.computed is not None or (may_refer and column.foreign_keys)
         if name not in names and not is_database_s:
             raise MappingError(f"{dto} has no field {name!r} for a column of {mapper.local_table}")
 
 
-def _mapped_columns(mapper: Mapper[Any]) -> Iterator[tuple[str, sa.Column[Any]]]:
+def mapped_columns(mapper: Mapper[Any]) -> Iterator[tuple[str, sa.Column[Any]]]:
+    """Yield each attribute that is stored in a column of a table, with that column."""
     for attribute in mapper.column_attrs:
         if isinstance(column := attribute.columns[0], sa.Column):
             yield attribute.key, column

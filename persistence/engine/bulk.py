@@ -28,6 +28,8 @@ from sqlalchemy.types import NullType, TypeDecorator, TypeEngine, UserDefinedTyp
 from persistence.columns import FiniteFloat
 from persistence.engine.database import Transaction
 from persistence.engine.errors import Collision, Refused, driver_errors
+from persistence.engine.identifiers import quote_all_keywords
+from persistence.engine.value_checks import checked_rows
 
 MANY = 100  # rows from which on a COPY, which takes more round trips, is faster
 WAS = "was_"  # before a column's key: the value that the row must still have to be updated
@@ -35,6 +37,7 @@ WAS = "was_"  # before a column's key: the value that the row must still have to
 Row = dict[str, Any]  # values by the keys of their columns
 # Values travel together only to PostgreSQL, so its types make them ready.
 _POSTGRESQL = sa.create_engine("postgresql+psycopg://").dialect
+quote_all_keywords(_POSTGRESQL)
 
 Returning = ReturningInsert[Any] | ReturningUpdate[Any] | ReturningDelete[Any]
 PAGE_BYTES = 8 * 2**20  # of bodies read at a time
@@ -60,6 +63,7 @@ class Change(NamedTuple):
 
 def insert_rows(transaction: Transaction, table: sa.Table, rows: Sequence[Row]) -> None:
     """Insert rows of the same columns. Raises `Refused` where the database leaves one out."""
+    rows = checked_rows(table, rows, transaction.database.engine.name)
     names = tuple(rows[0])
     is_complete = transaction.is_postgresql and not _has_other_defaults(table, names)
     if is_complete and len(rows) >= MANY and _needs_no_sql(table):
@@ -80,6 +84,7 @@ def update_rows(
     With `was_status` in the key, say, a row must still have that `status`. Else this raises
     `Collision`.
     """
+    rows = checked_rows(table, rows, transaction.database.engine.name)
     names = tuple(rows[0])
     if transaction.is_postgresql and goes_as_json(table):
         statement = _json_statement(table, names, tuple(key))

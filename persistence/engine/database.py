@@ -16,6 +16,7 @@ import sqlalchemy as sa
 
 from persistence.engine import errors, sessions
 from persistence.engine.errors import driver_errors
+from persistence.engine.identifiers import quote_all_keywords
 from persistence.engine.masking import latest
 
 # How many rows an INSERT has written, too: `require_all` asks for it.
@@ -59,6 +60,7 @@ class Database(AbstractContextManager["Database"]):
         self.engine = sa.create_engine(
             self.url, creator=self._open, execution_options=_COUNTING, **pool
         )
+        quote_all_keywords(self.engine.dialect)
         if self.is_postgresql:
             sa.event.listen(self.engine, "do_executemany", _copy)
         else:

@@ -20,6 +20,7 @@ class Field(fields.Field[T], ABC):
     """
 
     invalid = "Not a valid value."
+    writes_null = True  # False in a field that is derived from a type without `| None`
 
     def __init__(self, **options: Any) -> None:
         super().__init__(**options)
@@ -32,6 +33,12 @@ class Field(fields.Field[T], ABC):
     def to_json(self, value: T) -> Any:
         """Return the same as `to_wire`, or what the JSON writer writes in just that way."""
         return self.to_wire(value)
+
+    def write_null(self) -> Any:
+        """Return the JSON value of None, or raise `self.unwritable()` if the type excludes it."""
+        if not self.writes_null:
+            raise self.unwritable()
+        return None
 
     @abstractmethod
     def from_wire(self, value: Any) -> T:
@@ -65,4 +72,4 @@ class Field(fields.Field[T], ABC):
         return self.from_wire(value)
 
     def _serialize(self, value: T | None, attr: Any, obj: Any, **options: Any) -> Any:
-        return None if value is None else self.to_wire(value)
+        return self.write_null() if value is None else self.to_wire(value)

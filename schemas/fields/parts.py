@@ -41,7 +41,14 @@ class FastSchema(Schema):
         )
         plain = self.fields.items() if self._is_plain else ()
         self._readers = {name: field.deserialize for name, field in plain}
-        self._writers = [(n, field.to_json) for n, field in plain if isinstance(field, Field)]
+        self._writers = [(name, field) for name, field in plain if isinstance(field, Field)]
+
+    def wire_name(self, attribute: str) -> str:
+        """Return the name that an attribute of the class has in JSON."""
+        for name, field in self.fields.items():
+            if (field.attribute or name) == attribute:
+                return field.data_key or name
+        return attribute
 
     def load(self, data: Any, **options: Any) -> Any:
         """Return what marshmallow makes of the normal content."""
@@ -66,10 +73,11 @@ class FastSchema(Schema):
     def write(self, message: object) -> dict[str, Any]:
         """Return what `dump` returns, or what the JSON writer writes in that way."""
         if self._is_plain:
-            return {
-                name: None if (value := getattr(message, name)) is None else write(value)
-                for name, write in self._writers
-            }
+            written = {}
+            for name, field in self._writers:
+                value = getattr(message, name)
+                written[name] = field.write_null() if value is None else field.to_json(value)
+            return written
         result: dict[str, Any] = self.dump(message)
         return result
 
@@ -130,7 +138,20 @@ class Nested(Field[Any]):
     def to_wire(self, value: Any) -> dict[str, Any]:
         if not isinstance(value, self.schema.part):
             raise self.unwritable()
+        if type(value) is not self.schema.part:
+            self._require_no_added_fields(type(value))
         return self.schema.write(value)
+
+    def _require_no_added_fields(self, subclass: type[Any]) -> None:
+        """Raise `ValueError` if a subclass of the part has fields that would not be written."""
+        known = {field.attribute or name for name, field in self.schema.fields.items()}
+        known.update(field.name for field in dataclasses.fields(self.schema.part))
+        added = [field.name for field in dataclasses.fields(subclass) if field.name not in known]
+        if added:
+            raise ValueError(
+                f"{self.name} cannot be written: {name_of(subclass)} adds the field {added[0]} to"
+                f" {name_of(self.schema.part)}, and it would be dropped"
+            )
 
     def from_wire(self, value: Any) -> Any:
         if not isinstance(value, dict):
@@ -188,6 +209,8 @@ def with_all_fields(schema: type[S], described: type[Any]) -> type[S]:
             except (TypeError, ValueError, RecursionError) as error:
                 place = f"{name_of(described)}.{field.name}"
                 raise TypeError(f"{place} has no form on the wire: {error}") from error
+            if field.default is None:  # as in `note: str = None`
+                added[field.name].writes_null = True
         elif must_be_there:
             declared: Any = schema._declared_fields[written[field.name]]
             if not declared.required and declared.load_default is missing:
@@ -198,6 +221,12 @@ def with_all_fields(schema: type[S], described: type[Any]) -> type[S]:
 
 def _field(kind: Kind, **options: Any) -> Field[Any]:
     """Return the field that takes such values; raise `TypeError` or `ValueError` if none does."""
+    field = _field_of_type(kind, options)
+    field.writes_null = kind.is_optional
+    return field
+
+
+def _field_of_type(kind: Kind, options: dict[str, Any]) -> Field[Any]:
     options |= kind.meta
     options["metadata"] = {n: options.pop(n) for n in ("description", "example") if n in options}
     if kind.is_optional:

@@ -61,7 +61,18 @@ class Text(Field[str]):
         return {"type": "string", "examples": [example]}
 
     def to_wire(self, value: str) -> str:
-        return value  # whatever an outcome says, it must be possible to say it
+        # Neither length nor characters are checked: an outcome may quote any text of a sender.
+        return value if isinstance(value, str) else self._text_of(value)
+
+    def _text_of(self, value: object) -> str:
+        """Return a value of another type as text, if that is its form on the wire anyway."""
+        if isinstance(value, enum.Enum) and isinstance(value.value, str):
+            return value.value
+        if isinstance(value, date | time):
+            return value.isoformat()
+        if isinstance(value, UUID):
+            return str(value)
+        raise self.unwritable()
 
     def from_wire(self, value: Any) -> str:
         if not isinstance(value, str):
@@ -86,7 +97,10 @@ class Uuid(Field[UUID]):
         return _formatted("uuid", _UUID, example)
 
     def to_wire(self, value: UUID) -> str:
-        return str(value)
+        text = str(value)
+        if not _UUID.fullmatch(text):
+            raise self.unwritable()
+        return text
 
     def to_json(self, value: UUID) -> UUID | str:
         return value if type(value) is UUID else self.to_wire(value)
@@ -192,6 +206,8 @@ class Timestamp(Field[datetime]):
         return _formatted("date-time", _RFC_3339, "2026-01-31T12:00:00Z")
 
     def to_wire(self, value: datetime) -> str:
+        if not isinstance(value, datetime):
+            raise self.unwritable()
         if value.tzinfo is UTC:
             return value.isoformat()
         offset = value.utcoffset()

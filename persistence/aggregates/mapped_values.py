@@ -1,0 +1,36 @@
+"""Connects the value checks to the columns of a DTO, for bulk statements and for the ORM."""
+
+from functools import cache
+from typing import Any
+
+import sqlalchemy as sa
+from sqlalchemy.orm import Mapper
+
+from domain.attributes import name_of
+from persistence.aggregates.mapping_checks import mapped_columns, mappers
+from persistence.engine.value_checks import check_of, enable_value_check
+
+
+@cache
+def enable_value_checks(dto_class: type[Any]) -> None:
+    """Have each value of a mapped DTO, and of its parts, checked before it is written."""
+    for mapper in mappers(sa.inspect(dto_class), set()):
+        for name, column in mapped_columns(mapper):
+            enable_value_check(column, f"{name_of(mapper.class_)}.{name}")
+        for event in ("before_insert", "before_update"):
+            if not sa.event.contains(mapper, event, _check_object):
+                sa.event.listen(mapper, event, _check_object)
+
+
+def _check_object(mapper: Mapper[Any], connection: sa.Connection, dto: object) -> None:
+    """Check the values that the ORM is about to write; raise `Refused` for a wrong one."""
+    values = vars(dto)
+    for name, column in mapped_columns(mapper):
+        check = check_of(column, connection.dialect.name)
+        if check and name in values and not _is_sql(values[name]):
+            values[name] = check.apply(values[name])
+
+
+def _is_sql(value: object) -> bool:
+    """Tell whether the value is an expression that the database computes, such as `func.now()`."""
+    return isinstance(value, sa.ClauseElement) or hasattr(value, "__clause_element__")

@@ -1,0 +1,178 @@
+"""Checks that keep a database from converting the value of a DTO's field without an error.
+
+The column types of `persistence.columns` refuse wrong values themselves. SQLAlchemy's plain types
+do not: a `Date` drops the time of a datetime, and an `Integer` stores the text "007" as 7. A check
+returns the value to store, or raises `TypeError` or `ValueError` if it would come back different.
+"""
+
+import logging
+from collections.abc import Callable, Sequence
+from datetime import date, datetime
+from decimal import Decimal
+from functools import cache, partial
+from typing import Any, NamedTuple
+from uuid import UUID
+
+import sqlalchemy as sa
+
+from persistence.columns import FiniteFloat, Timestamp
+from persistence.columns.floats import finite_float
+from persistence.engine.errors import Refused
+
+_FIELD = "dto_field"  # key in `Column.info`
+_INTEGER_LIMIT = 2**63
+_DIALECTS = {
+    url.get_backend_name(): url.get_dialect()()
+    for url in map(sa.URL.create, ("postgresql+psycopg", "sqlite"))
+}
+
+_log = logging.getLogger(__name__)
+
+
+class ValueCheck(NamedTuple):
+    """The check of one column. `field` names the class and the field that the column stores."""
+
+    field: str
+    convert: Callable[[Any], Any]
+
+    def apply(self, value: object) -> object:
+        """Return the value to store; raise `Refused` if it would come back different."""
+        try:
+            return None if value is None else self.convert(value)
+        except (TypeError, ValueError) as error:
+            raise Refused(f"{self.field} cannot be stored exactly: {error}.") from error
+
+
+def enable_value_check(column: sa.Column[Any], field: str) -> None:
+    """Have the values of a column checked. `field` names its class and field in messages."""
+    column.info = {**column.info, _FIELD: field}  # columns may share one dictionary
+    _checks_by_key.cache_clear()
+
+
+def checked_rows(
+    table: sa.Table, rows: Sequence[dict[str, Any]], dialect_name: str
+) -> Sequence[dict[str, Any]]:
+    """Return the rows to store; raise `Refused` if a value would come back different."""
+    checks = _checks_by_key(table, dialect_name)
+    if not checks:
+        return rows
+    return [
+        row | {key: check.apply(row[key]) for key, check in checks.items() if key in row}
+        for row in rows
+    ]
+
+
+def check_of(column: sa.Column[Any], dialect_name: str) -> ValueCheck | None:
+    """Return the check of a column, or None if it needs none."""
+    return _checks_by_key(column.table, dialect_name).get(column.key)
+
+
+@cache
+def _checks_by_key(table: sa.Table, dialect_name: str) -> dict[str, ValueCheck]:
+    dialect = _DIALECTS[dialect_name]
+    checks = {}
+    for column in table.columns:
+        field = column.info.get(_FIELD)
+        if field and (convert := _converter(column, dialect)):
+            checks[column.key] = ValueCheck(field, convert)
+    return checks
+
+
+def _converter(  # noqa: PLR0911 - one return for each column type
+    column: sa.Column[Any], dialect: sa.Dialect
+) -> Callable[[Any], Any] | None:
+    """Return the function that checks the values of a column, if it needs one."""
+    column_type = column.type.dialect_impl(dialect)
+    is_postgresql = dialect.name == "postgresql"
+    if isinstance(column_type, Timestamp):
+        return partial(_timestamp, column)
+    if isinstance(column_type, FiniteFloat):
+        return finite_float
+    if not type(column_type).__module__.startswith("sqlalchemy."):
+        return None  # a project's own type decides which values it takes
+    if isinstance(column_type, sa.Integer):
+        return _integer
+    if isinstance(column_type, sa.Float):
+        return finite_float
+    if isinstance(column_type, sa.String) and not isinstance(column_type, sa.Enum):
+        if is_postgresql and column_type.length:
+            return partial(_limited_text, column_type.length, isinstance(column.type, sa.CHAR))
+        return _text
+    if isinstance(column_type, sa.Uuid) and column_type.as_uuid:
+        return _uuid
+    if isinstance(column_type, sa.Date):
+        return _date
+    if isinstance(column_type, sa.DateTime):
+        keeps_zone = is_postgresql and column_type.timezone
+        return partial(_timestamp, column) if keeps_zone else _datetime_without_zone
+    return None
+
+
+def _wrong_type(expected: str, value: object) -> TypeError:
+    return TypeError(f"expected {expected}, got {type(value).__name__}")
+
+
+def _integer(value: object) -> int:
+    if type(value) is not int:
+        if not isinstance(value, int | float | Decimal):
+            raise _wrong_type("int", value)
+        exact = Decimal(value)
+        if not exact.is_finite() or exact != exact.to_integral_value():
+            raise ValueError(f"expected int, got a {type(value).__name__} that is not whole")
+    if not -_INTEGER_LIMIT <= value < _INTEGER_LIMIT:
+        raise ValueError("the integer has more than 64 bits")
+    return int(value)
+
+
+def _text(value: object) -> str:
+    if not isinstance(value, str):
+        raise _wrong_type("str", value)
+    return str.__str__(value)  # of a subclass, the text itself: `str()` may give an enum's name
+
+
+def _limited_text(length: int, is_padded: bool, value: object) -> str:
+    """Check a text for PostgreSQL, which removes excess spaces, and pads a CHAR with spaces."""
+    text = _text(value)
+    if len(text) > length or (is_padded and len(text) < length):
+        allowed = f"{'exactly' if is_padded else 'at most'} {length}"
+        raise ValueError(f"the text has {len(text)} characters, and its column holds {allowed}")
+    return text
+
+
+def _uuid(value: object) -> UUID:
+    if isinstance(value, UUID):
+        return value
+    if isinstance(value, str) and str(parsed := UUID(value)) == value.lower():
+        return parsed
+    raise _wrong_type("UUID", value)
+
+
+def _date(value: object) -> date:
+    if not isinstance(value, date) or isinstance(value, datetime):
+        raise _wrong_type("date", value)
+    return value
+
+
+def _timestamp(column: sa.Column[Any], value: object) -> datetime:
+    if not isinstance(value, datetime):
+        raise _wrong_type("datetime", value)
+    if value.utcoffset() is None:
+        _warn_of_naive_datetime(column)
+    return value
+
+
+@cache
+def _warn_of_naive_datetime(column: sa.Column[Any]) -> None:
+    _log.warning(
+        "%s holds a datetime without a time zone, which is stored as if it were local time. Give it"
+        " a time zone: use datetime.now(UTC) instead of datetime.utcnow() or datetime.now().",
+        column.info[_FIELD],
+    )
+
+
+def _datetime_without_zone(value: object) -> datetime:
+    if not isinstance(value, datetime):
+        raise _wrong_type("datetime", value)
+    if value.utcoffset():
+        raise ValueError("a DateTime column would drop the offset from UTC: use Timestamp")
+    return value

@@ -1,0 +1,37 @@
+"""Keeps marshmallow's own fields from rounding the values of an event.
+
+Its `Integer` writes 7.5 as 7, its `Decimal` rounds to its places, and its `Date` drops a time.
+"""
+
+from datetime import datetime
+from decimal import Decimal
+from typing import Any
+
+from marshmallow import fields
+
+# A subclass is the project's own, and may convert values on purpose.
+_ROUNDING_FIELDS = (fields.Integer, fields.Float, fields.Decimal, fields.Date)
+
+
+def forbid_rounding(field: fields.Field[Any]) -> None:
+    """Make this field instance raise `ValueError` instead of writing a value inexactly."""
+    if type(field) not in _ROUNDING_FIELDS or "_serialize" in vars(field):
+        return
+    serialize = field._serialize
+
+    def serialize_exactly(value: Any, attr: str | None, obj: Any, **options: Any) -> Any:
+        written = serialize(value, attr, obj, **options)
+        if _is_rounded(value, written):
+            raise ValueError(
+                f"{field.name} cannot be written: marshmallow's {type(field).__name__} would round"
+                f" the {type(value).__name__}"
+            )
+        return written
+
+    vars(field)["_serialize"] = serialize_exactly
+
+
+def _is_rounded(value: object, written: object) -> bool:
+    if type(value) in (int, float, Decimal):
+        return Decimal(str(value)) != Decimal(str(written))
+    return isinstance(value, datetime)
