@@ -108,6 +108,15 @@ class Codec:
     def command_types(self) -> list[str]:
         return sorted({type for type, _ in self._catalogue.commands})
 
+    def command_id_name(self, type: str, version: object = 1) -> str:
+        """Return the name under which the body of such a command has its `command_id`.
+
+        `type` and `version` may be whatever a sender wrote.
+        """
+        is_number = isinstance(version, int | float)
+        schema = self._catalogue.commands.get((type, whole(version))) if is_number else None
+        return schema.wire_name("command_id") if schema else "command_id"
+
     def decode(self, type: str, content: dict[str, Any], version: int = 1) -> Command:
         """Return the command. Raises `Undecodable`, and what the class of the command raises."""
         schema = self._catalogue.commands.get((type, version))

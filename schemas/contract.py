@@ -2,12 +2,15 @@
 
 import re
 from typing import Any, NamedTuple
+from uuid import UUID, uuid5
 
 from apispec import APISpec
 from apispec.ext.marshmallow.openapi import OpenAPIConverter
 from marshmallow import RAISE, Schema, fields
 
 from schemas import fields as ours
+from schemas.fields.containers import sort_key
+from schemas.fields.text import STORABLE
 from schemas.message import Catalogue, CommandSchema, EventSchema, MessageSchema, all_fields
 
 Json = dict[str, Any]  # an object, such as a schema or a body
@@ -31,6 +34,7 @@ class Described(NamedTuple):
     message: Any  # the class of the command or event
     payload: Json
     examples: list[Json]
+    wire_names: dict[str, str]  # by the attributes of the class
 
 
 class Contract(NamedTuple):
@@ -60,7 +64,8 @@ class Converter(OpenAPIConverter):
             examples = [full] if full == least else [full, least]
         except LookupError:
             examples = []  # a field of a team's own gives none
-        return Described(schema.type, schema.version, schema.message, payload, examples)
+        names = {name: schema.wire_name(name) for name in schema.message.__dataclass_fields__}
+        return Described(schema.type, schema.version, schema.message, payload, examples, names)
 
     def field2property(self, field: fields.Field[Any]) -> Json:
         """Return the JSON Schema of a field, with null where that is allowed."""
@@ -145,7 +150,10 @@ def _example(schema: Json, parts: dict[str, Json], whole: bool) -> Any:  # noqa:
         names = schema["properties"] if whole else schema.get("required", ())
         return {name: _example(schema["properties"][name], parts, whole) for name in names}
     if "items" in schema:
-        return [_example(schema["items"], parts, whole)] * max(1, schema.get("minItems", 0))
+        item, count = _example(schema["items"], parts, whole), max(1, schema.get("minItems", 0))
+        if count > 1 and schema.get("uniqueItems"):
+            return _distinct_examples(schema["items"], item, count)
+        return [item] * count
     if "additionalProperties" in schema:
         value = _example(schema["additionalProperties"], parts, whole)
         count = max(1, schema.get("minProperties", 0))
@@ -159,6 +167,24 @@ def _example(schema: Json, parts: dict[str, Json], whole: bool) -> Any:  # noqa:
     if type_ == "string" and not schema.keys() & {"format", "pattern"}:
         return "hello"[: schema.get("maxLength")].ljust(schema.get("minLength", 0), "!")
     raise LookupError(f"no example of {schema}")
+
+
+def _distinct_examples(schema: Json, example: Any, count: int) -> list[Any]:
+    """Return `count` different values of a schema; raise `LookupError` if none are known."""
+    values: list[Any] = []
+    if "enum" in schema:
+        values = schema["enum"]
+    elif schema.get("format") == "uuid":
+        values = [str(uuid5(UUID(example), str(number))) for number in range(count)]
+    elif type(example) in (int, float):
+        nearby = [example + step for step in (*range(count), *range(-1, -count, -1))]
+        values = [n for n in nearby if schema.get("minimum", n) <= n <= schema.get("maximum", n)]
+    elif isinstance(example, str) and schema.get("pattern", STORABLE) == STORABLE:
+        numbers = [str(number) for number in range(count)]
+        values = [example[: -len(n)] + n for n in numbers if len(n) <= len(example)]
+    if len(values) < count:
+        raise LookupError(f"no {count} examples of {schema}")
+    return sorted(values[:count], key=sort_key)
 
 
 def describe(catalogue: Catalogue) -> Contract:

@@ -23,6 +23,7 @@ from persistence.engine.environment import as_utf8, whole_as_utf8
 from persistence.engine.project import program
 from persistence.operations.commands import seen_senders
 from schemas.codec import Codec, parse
+from schemas.fields.numbers import read_float
 from schemas.message import Undecodable
 from worker.amqp.wire import Message
 from worker.cli.common import actor_name, extra, option, prepare, progress, reading, show_list
@@ -202,7 +203,7 @@ def _field(text: str) -> tuple[str, Any]:
     if not name.endswith(":"):
         return name, value
     try:
-        return name[:-1], json.loads(value)
+        return name[:-1], json.loads(value, parse_float=read_float)
     except ValueError as error:
         raise click.UsageError(f"{value!r} is not JSON.") from error
 

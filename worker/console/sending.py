@@ -16,7 +16,8 @@ from worker.console.guard import POLICY
 from worker.console.request import JSON, TEMPLATES, ConsoleRequest, with_prefix
 from worker.console.state import AppState
 from worker.console.visitors import PURGE, READ, SEND, Refusal
-from worker.contract.page import page, publishing, types_of
+from worker.contract.document import EXAMPLE_ID
+from worker.contract.page import command_id_name, page, publishing, types_of
 from worker.operations.actions import record_if_reachable
 from worker.operations.sending import FULL, Sender, draft, json_or_text
 from worker.runtime.exceptions import BrokerUnavailable
@@ -55,15 +56,17 @@ def form(request: ConsoleRequest) -> Response:
     commands = _commands(request)
     type = request.field("type") or next(iter(commands))
     message = _command(request, type)
+    id_name = command_id_name(message)
     bodies = [example["payload"] for example in message["examples"]]
+    least = bodies[-1] if bodies else {id_name: EXAMPLE_ID}  # some fields have no example
     content = {
         "types": list(commands),
         "type": type,
         "about": message.get("summary", ""),
         "schema": message["payload"],
-        "fields": fields_of(message["payload"]),
-        "example": {name: v for name, v in bodies[-1].items() if name != "command_id"},
-        "programs": _programs(request, message, bodies[-1]),
+        "fields": fields_of(message["payload"], id_name),
+        "example": {name: v for name, v in least.items() if name != id_name},
+        "programs": _programs(request, message, least),
         "may": {"send": request.may(SEND)},
     }
     return request.answer("send.html", content)
@@ -119,14 +122,14 @@ def _commands(request: ConsoleRequest) -> dict[str, Schema]:
     }
 
 
-def fields_of(schema: Schema) -> list[dict[str, Any]]:
+def fields_of(schema: Schema, id_name: str = "command_id") -> list[dict[str, Any]]:
     """Return a field for each property but the id, which is made where there is none.
 
     Its `kind` is text, choice or json; `choices`: what a choice can be, as JSON writes it.
     """
     fields = []
     for name, about in schema.get("properties", {}).items():
-        if name == "command_id":
+        if name == id_name:
             continue
         types = {*types_of(about)} - {"null"}
         choices = [value for value in about.get("enum", ()) if value is not None]

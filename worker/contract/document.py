@@ -22,6 +22,7 @@ from worker.contract.differences import Json
 from worker.settings import Settings
 
 BINDING = "0.3.0"  # of AMQP in AsyncAPI
+EXAMPLE_ID = "123e4567-e89b-12d3-a456-426614174000"  # for a header whose id the body lacks
 OUTCOMES = {ours.CancelCommand: (ours.CommandCancelled,), ours.SendSnapshot: (ours.SnapshotBegun,)}
 
 
@@ -54,6 +55,7 @@ def command(message: Described, component: Component) -> Json:
         "reply_to": _text("A queue that is sent the outcome, too.", maxLength=255),
     }
     in_examples = {"schema-version": message.version}
+    id_name = message.wire_names["command_id"]
     return {
         **_common(message, owner, "Copied to all that comes of the command."),
         "headers": _headers(message, headers, component, required),
@@ -63,6 +65,7 @@ def command(message: Described, component: Component) -> Json:
             for (name, summary), body in zip(names, message.examples, strict=False)
         ],
         "x-rejections": _codes(rejections(owner)),
+        **({} if id_name == "command_id" else {"x-command-id-field": id_name}),
     }
 
 
@@ -111,9 +114,11 @@ def event(message: Described, component: Component) -> Json:
 
 
 def _example(message: Described, body: Json, owner: Aggregate | None, component: Component) -> Json:
-    headers = {"causation-id": body["command_id"], "schema-version": message.version}
+    values = {name: body[key] for name, key in message.wire_names.items() if key in body}
+    causation_id = values.get("command_id", EXAMPLE_ID)
+    headers = {"causation-id": causation_id, "schema-version": message.version}
     if owner:
-        aggregate_id = body.get(owner.keys[0], body["event_id"])
+        aggregate_id = values.get(owner.keys[0], values.get("event_id", EXAMPLE_ID))
         headers |= {"aggregate-type": owner.name, "aggregate-id": aggregate_id}
         headers["aggregate-version"] = 1
     elif "command_type" in body:

@@ -192,7 +192,9 @@ def lines_to_try(environment: Mapping[str, str], *aggregates: Aggregate) -> Iter
     for schema in aggregates[0].schemas:
         if issubclass(schema, CommandSchema):
             fields = schema().fields.items()
-            asked_for = [f"{n}=…" for n, f in fields if f.required and n != "command_id"]
+            asked_for = [
+                f"{f.data_key or n}=…" for n, f in fields if f.required and n != "command_id"
+            ]
             yield " ".join((f"{command} send {schema.type}", *asked_for, "--wait"))
     yield f"{command} show {aggregates[0].name} ID"
     yield f"{command} dead list"

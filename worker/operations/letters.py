@@ -17,7 +17,7 @@ from persistence.messages.outbox import StoredCommand
 from persistence.operations.letters import DeadLetterViews
 from schemas.codec import parse
 from schemas.message import Undecodable
-from worker.amqp.wire import UNREADABLE, from_store
+from worker.amqp.wire import UNREADABLE, VERSION_HEADER, from_store
 from worker.component import Component
 from worker.consumer.reading import Reader, Received
 from worker.relay.publishing import SENT_AS
@@ -132,7 +132,9 @@ def corrected(
     except Undecodable as error:
         raise NotReplayable(str(error)) from error
     command_id = str(uuid4())
-    encoded = json_text({**content, "command_id": command_id}).encode()
+    version = letter.properties.get("headers", {}).get(VERSION_HEADER, 1)
+    id_name = component.codec.command_id_name(letter.type or "", version)
+    encoded = json_text({**content, id_name: command_id}).encode()
     # What was said of the old body goes, and that its headers could not be decoded.
     old = {n: v for n, v in letter.properties.items() if not n.startswith("content_")}
     old["headers"] = {n: v for n, v in old.get("headers", {}).items() if n != UNREADABLE}

@@ -16,6 +16,7 @@ from persistence.messages.outbox import OutgoingMessage
 from persistence.messages.retries import TURN
 from persistence.operations.commands import WaitingRow
 from schemas.codec import Codec
+from schemas.fields.numbers import read_float
 from schemas.message import Undecodable
 from worker.amqp.broker import Broker
 from worker.amqp.channels import Publisher, Sending
@@ -54,7 +55,7 @@ def draft(
     `typed`: fields that a person has typed as text. What the schema refuses as text is read as
     JSON: `quantity=3`, `paid=true`.
     """
-    content = {"command_id": str(uuid4()), **content}
+    content = {codec.command_id_name(type, version): str(uuid4()), **content}
     try:
         command = codec.decode(type, content, version)
     except Undecodable as error:
@@ -71,7 +72,7 @@ def draft(
 def json_or_text(text: str | bytes) -> Any:
     """Return what JSON says, and all else as text, which a schema refuses in words of its own."""
     try:
-        return json.loads(text, parse_constant=str)
+        return json.loads(text, parse_float=read_float, parse_constant=str)
     except (ValueError, RecursionError):
         return text if isinstance(text, str) else text.decode(errors="backslashreplace")
 

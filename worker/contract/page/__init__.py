@@ -73,7 +73,7 @@ def kind(schema: Json) -> str:
     if part := reference(schema):
         return f"object ({part})"
     if "items" in schema:
-        return f"list: {kind(schema['items'])}"
+        return f"{'set' if schema.get('uniqueItems') else 'list'}: {kind(schema['items'])}"
     if isinstance(schema.get("additionalProperties"), dict):
         return f"names and {kind(schema['additionalProperties'])}"
     if "x-places" in schema:
@@ -91,7 +91,10 @@ def limits(schema: Json) -> Iterator[str]:
     if "x-places" in schema:
         yield f"{schema['x-minimum']} to {schema['x-maximum']}, {schema['x-places']} places"
     least, most = schema.get("minimum", -INT64), schema.get("maximum", INT64 - 1)
-    if (least, most) != (-INT64, INT64 - 1):
+    if "number" in types_of(schema):
+        if schema.keys() & {"minimum", "maximum"}:
+            yield _between(schema.get("minimum"), schema.get("maximum"))
+    elif (least, most) != (-INT64, INT64 - 1):
         yield _between(least if least > -INT64 else None, most if most < INT64 - 1 else None)
     for of, unit in (("Length", "characters"), ("Items", "items"), ("Properties", "names")):
         if f"min{of}" in schema or f"max{of}" in schema:
@@ -137,10 +140,16 @@ def snippets(message: Json, queue: str) -> dict[str, str]:
     return {"JSON": json_text(bodies[0], indent=2), **publishing(message, queue, bodies[-1])}
 
 
+def command_id_name(message: Json) -> str:
+    """Return the name under which the body of a command has its `command_id`."""
+    return str(message.get("x-command-id-field", "command_id"))
+
+
 def publishing(
     message: Json, queue: str, body: Json, url: str = "amqp://guest:guest@localhost:5672"
 ) -> dict[str, str]:
-    values = {"message": message, "queue": queue, "body": body, "url": url}
+    values: Json = {"message": message, "queue": queue, "body": body, "url": url}
+    values["id_name"] = command_id_name(message)
     return {name: _program(f"publish.{name}", values) for name in ("Python", "Node", "curl")}
 
 
