@@ -11,6 +11,7 @@ from domain.handling import CommandHandler, QueryHandler
 from domain.messages import CancelCommand, Command, Event
 from persistence.engine.database import Database
 from persistence.engine.errors import Locked
+from persistence.schema.number_check import guard_number_columns
 from persistence.unit_of_work import ORMRepository, UnitOfWork
 from schemas.codec import Codec
 from schemas.message import Undecodable
@@ -141,4 +142,5 @@ class Component:
     def queries(self, name: str, database: Database) -> QueryHandler[Any]:
         """Return the reads of the aggregates of this name; raise `KeyError` if there are none."""
         aggregate = {aggregate.name: aggregate for aggregate in self.aggregates}[name]
+        guard_number_columns(database)
         return QueryHandler(aggregate.views(database))

@@ -4,9 +4,32 @@ from decimal import Context, Decimal, DecimalException, Inexact, InvalidOperatio
 from typing import Any
 
 import sqlalchemy as sa
+from sqlalchemy.dialects.sqlite.base import SQLiteDialect
+from sqlalchemy.ext.compiler import compiles
 from sqlalchemy.sql import operators
 
 MAX_DIGITS = 18  # as many as an integer of 64 bits has for certain
+
+
+class DecimalInt(sa.BigInteger):
+    """SQLite's column for a decimal: an integer of the smallest unit, such as cents.
+
+    The declared type, `DECIMAL_INT(18,2)`, records the unit. SQLite treats the column as an integer
+    because the name contains `INT`.
+    """
+
+    def __init__(self, digits: int, places: int) -> None:
+        self.digits = digits
+        self.places = places
+
+
+@compiles(DecimalInt)
+def _declare_decimal_int(column_type: DecimalInt, compiler: object, **options: object) -> str:
+    return f"DECIMAL_INT({column_type.digits},{column_type.places})"
+
+
+# Alembic rebuilds a table from its reflection, which would otherwise turn the type into INTEGER.
+SQLiteDialect.ischema_names["DECIMAL_INT"] = DecimalInt
 
 
 class _Exactly(sa.TypeDecorator.Comparator[Decimal], sa.Numeric.Comparator[Decimal]):
@@ -49,7 +72,7 @@ class ExactDecimal(sa.TypeDecorator[Decimal]):
                 " exactly, and no more places than digits"
             )
         super().__init__(digits, places)
-        kept = self.impl_instance.with_variant(sa.BigInteger(), "sqlite")
+        kept = self.impl_instance.with_variant(DecimalInt(digits, places), "sqlite")
         self.impl = self.impl_instance = kept  # type: ignore[assignment]  # of this very column
         self.digits, self.places = digits, places
         self._unit = Decimal(1).scaleb(-places)

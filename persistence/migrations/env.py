@@ -18,8 +18,9 @@ from persistence.engine.database import Database
 from persistence.engine.environment import WrongVariable, database_url
 from persistence.engine.errors import MigrationMissing, Unsuitable
 from persistence.engine.project import program
+from persistence.schema.comparing import alembic_options
 from persistence.schema.history import check_tables, histories, load_all_tables
-from persistence.schema.writing import comparison
+from persistence.schema.rendering import flatten
 
 
 def finish(_: object, __: object, drafts: list[MigrationScript]) -> None:
@@ -28,6 +29,7 @@ def finish(_: object, __: object, drafts: list[MigrationScript]) -> None:
         with suppress(MigrationMissing):  # which is why there is a draft
             check_tables(database)
     for draft in drafts:
+        refuse_type_changes(draft)
         name = draft.rev_id or ""
         if re.fullmatch("[0-9a-f]{12}", name):  # as Alembic names what is given no name
             draft.rev_id = history.next_name(draft.message or "")
@@ -35,6 +37,17 @@ def finish(_: object, __: object, drafts: list[MigrationScript]) -> None:
         if draft.head in (None, "head"):  # the command line says None
             draft.head = tuple_rev_as_scalar(history.before(name))  # type: ignore[assignment]  # takes several
             draft.splice = True  # the other branch may begin there
+
+
+def refuse_type_changes(draft: MigrationScript) -> None:
+    """Refuse a draft that changes a column's type: Alembic would cast or relabel the values."""
+    for operations in draft.upgrade_ops_list:
+        for operation in flatten(operations):
+            if getattr(operation, "modify_type", None) is not None:
+                raise Unsuitable(
+                    f"The type of {operation.table_name}.{operation.column_name} has changed.",
+                    f'Write this migration with `{program()} new migration "what it does"`.',
+                )
 
 
 if aggregates := context.config.get_alembic_option("aggregates"):  # in a project's pyproject.toml
@@ -51,7 +64,7 @@ try:
         context.configure(
             connection=connection,
             version_table=history.version_table,
-            **comparison(),
+            **alembic_options(),
             process_revision_directives=finish,
             output_buffer=script,
             transactional_ddl=True,  # SQLite can do it too, as our engine begins its transactions

@@ -23,9 +23,10 @@ from persistence.engine.errors import MigrationMissing, Unsuitable, driver_error
 from persistence.tables import MACHINERY, dead_letters, inbox, outbox, retries, senders
 
 MIGRATIONS = Path(__file__).parents[1] / "migrations"
-# What may harm rows that are there, such as all SQL but CREATE, or leaves somebody a choice.
+# Steps that may change existing rows, such as all SQL but CREATE, or that need a person's decision.
 _HARMS = re.compile(
     r"\b(drop_\w+|alter_column|rename_table|get_bind|execute(?!\(\W*CREATE ))\(|: choose it\."
+    r"|\bsteps\.(?!fill_with_class_default)[a-z_]+\("
 )
 
 

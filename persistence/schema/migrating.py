@@ -80,7 +80,7 @@ def apply(database: Database, tell: Tell = lambda **_: None) -> bool:
             load_all_tables()  # which a migration may need
             for state in states:
                 for migration in state.missing:
-                    _take(state, migration)
+                    apply_migration(state, migration)
             if database.is_postgresql and not states[0].is_newer:  # else a later release decides
                 reset_privileges(connection)
         finally:
@@ -132,7 +132,7 @@ def _leave_clone(connection: Connection) -> None:
         connection.commit()
 
 
-def _take(state: State, migration: Script) -> None:
+def apply_migration(state: State, migration: Script) -> None:
     """Apply a migration; others who hold a lock that it needs work between the tries."""
     commits: list[Connection] = []  # of a part of it, which cannot begin again
     event.listen(state.connection, "commit", commits.append)

@@ -15,6 +15,7 @@ from persistence.operations.audit import keep_for, record
 from persistence.operations.processes import CONSUMER, RELAY
 from persistence.schema import migrating
 from persistence.schema.history import require_additions, revisions
+from persistence.schema.number_check import check_number_columns, guard_number_columns
 from worker.amqp import topology
 from worker.cli.common import actor_name, extra, prepare, reading
 from worker.cli.verifying import warn_about_stored_aggregates
@@ -55,6 +56,7 @@ def migrate() -> None:
         now = sorted(revisions(database))
         if before != now:  # only now the audit is sure to be there
             record(database, settings.component_name, actor, "migrate", {"from": before, "to": now})
+        check_number_columns(database)
     with settings.open_database(read_only=True) as reader:
         warn_about_stored_aggregates(reader)
     state = "up to date" if is_ours else "newer than this program, which is fine"
@@ -99,6 +101,8 @@ def _work(name: str, supervised_by: int | None, pulse: int | None, named: str | 
     stop = StopFlag(settings.drain_timeout, supervised_by)
     stop.install()
     component = compose(settings)
+    if not component.database.is_postgresql:
+        guard_number_columns(component.database)
     component.tracing = tracing_of(settings.component_name)
     # What is imported by now stays: the collector need not look at it again and again. Nor need it
     # look at a batch that is being worked on, of which nothing will be left.
@@ -162,8 +166,8 @@ def console() -> None:
     settings = prepare("console")
     server = extra("console", "worker.console.server")
     console_settings = extra("console", "worker.console.visitors").read_console_settings()
-    with reading(settings):
-        pass  # the schema fits
+    with reading(settings) as (database, _):
+        check_number_columns(database)
     with _naming_the_port("CONSOLE", console_settings.host, console_settings.port):
         tell = partial(click.echo, f"The console is at {console_settings.address}", err=True)
         server.serve(settings, console_settings, tell)

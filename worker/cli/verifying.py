@@ -8,6 +8,7 @@ import click
 
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
+from persistence.schema.number_check import check_number_columns
 from worker.aggregate_entry import Aggregate
 from worker.cli.common import is_for_people, option, prepare, reading
 from worker.composition import aggregates_of_environment, compose
@@ -23,6 +24,7 @@ def verify(names: tuple[str, ...]) -> None:
     faulty = 0
     output = _Output()
     with reading(settings) as (database, _):
+        check_number_columns(database)
         for aggregate in aggregates:
             for page in check_all(aggregate, database):
                 checked += page.aggregate_count

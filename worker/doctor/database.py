@@ -10,6 +10,7 @@ from persistence.engine.project import program
 from persistence.operations import server
 from persistence.schema.history import check_tables, is_no_file, revisions
 from persistence.schema.migrating import check_schema
+from persistence.schema.number_check import check_number_columns
 from persistence.schema.privileges import Grant, find_wrong_privileges
 from persistence.unit_of_work import require_write
 from worker.doctor.report import DATABASE, Finding, Findings, Queue
@@ -81,7 +82,9 @@ def _server(database: Database, settings: dict[str, str]) -> Findings:
 
 def schema(database: Database) -> Finding:
     """Raises `Unsuitable` where it is behind."""
-    if check_schema(database):
+    is_current = check_schema(database)
+    check_number_columns(database)
+    if is_current:
         check_tables(database)
         at = ", ".join(sorted(revisions(database)))
         return DATABASE.ok(f"The schema is up to date (at {at}).")

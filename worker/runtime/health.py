@@ -18,6 +18,7 @@ from persistence.engine.project import program
 from persistence.operations.processes import ACTIVE, NO_BROKER
 from persistence.schema.history import check_tables
 from persistence.schema.migrating import check_schema
+from persistence.schema.number_check import check_number_columns
 from persistence.unit_of_work import require_write
 from worker.runtime.logs import Outage, log
 from worker.runtime.metrics import Metrics
@@ -162,6 +163,7 @@ def require_schema(database: Database) -> None:
         check_tables(database)
     else:
         log.warning("the database schema is newer than this program")
+    check_number_columns(database)
 
 
 def for_strangers(reasons: str | None) -> str | None:

@@ -212,12 +212,11 @@ def test_a_type_of_our_own_is_written_as_what_it_is_in_the_database(alembic, tmp
     written = " ".join(script.read_text().split()).replace("( ", "(")
     compile(script.read_text(), script.name, "exec")
     assert "from sqlalchemy.dialects import postgresql" in written
-    exact = 'sa.Numeric(precision=18, scale=2).with_variant(sa.BigInteger(), "sqlite")'
     for column in (
         'sa.Column("paid", sa.Numeric(precision=12, scale=2)',
         'sa.Column("at", sa.DateTime(timezone=True)',
         'sa.Column("notes", postgresql.JSONB(',
-        f'sa.Column("price", {exact}',
+        'sa.Column("price", ExactDecimal(18, 2)',
         'sa.Column("level", sa.Text()',
         'sa.Column("lines", sa.Text()',
     ):

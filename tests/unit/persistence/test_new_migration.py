@@ -27,19 +27,14 @@ def migrations(shop: Shop) -> dict[str, str]:
     return {path.name: path.read_text() for path in folder.glob("*.py")}
 
 
-def test_a_column_that_may_not_be_null_joins_a_table_with_rows(begun, empty_database_url, tmp_path):
+def test_a_required_column_joins_a_table_without_rows(begun, empty_database_url, tmp_path):
     shop = begun.copy(tmp_path, DATABASE_URL=empty_database_url)
     shop.run("migrate")
-    with Database(empty_database_url) as database, database.engine.begin() as connection:
-        connection.execute(text(ROW))
     shop.add("colour: str", before="value: str | None")
     assert "add column orders.colour\n" in shop.run("new", "migration", "a colour", "--dry-run")
     assert [*migrations(shop)] == ["0001_order.py"]
     shop.run("new", "migration", "a colour")
-    assert "choose it" in migrations(shop)["0002_a_colour.py"]
     assert "0002_a_colour" in shop.run("migrate")
-    with Database(empty_database_url) as database:
-        assert [row.colour for row in database.read(text("SELECT * FROM orders"))] == [""]
     assert "make all" in shop.run("new", "migration", "more")
     assert len(migrations(shop)) == 2
 

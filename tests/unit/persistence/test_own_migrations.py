@@ -9,9 +9,9 @@ import pytest
 from alembic import command
 from alembic.config import Config
 from alembic.util import CommandError
-from sqlalchemy import Column, Table, Text, Uuid, text
+from sqlalchemy import Column, Table, Uuid, text
 
-from persistence.columns import metadata
+from persistence.columns import ExactDecimal, metadata
 from persistence.engine.database import Database
 from persistence.engine.errors import Unsuitable
 from persistence.schema import migrating
@@ -124,7 +124,7 @@ def test_what_alembic_writes_passes_the_linter(alembic, tmp_path):
     command.upgrade(alembic, "heads")
     alembic.set_main_option("path_separator", "newline")
     alembic.set_main_option("version_locations", f"{FOLDER}/versions\n{tmp_path}")
-    columns = Column("id", Uuid, primary_key=True), Column("notes", Text)
+    columns = Column("id", Uuid, primary_key=True), Column("fee", ExactDecimal(9, 2))
     made = Table("sample_notes", metadata, *columns)
     try:
         command.revision(alembic, "notes", autogenerate=True, version_path=str(tmp_path))

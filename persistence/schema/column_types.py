@@ -1,0 +1,143 @@
+"""What a column type says about its values: the format of a number, the content of a text."""
+
+from dataclasses import dataclass, is_dataclass
+from enum import Enum
+from typing import Any, Literal, get_args, get_origin
+
+import sqlalchemy as sa
+from alembic.runtime.migration import MigrationContext
+from sqlalchemy.types import TypeEngine
+
+from domain.attributes import kind_of
+from persistence.columns import ValueObject
+from persistence.columns.choices import Choice, LiteralText
+from persistence.columns.decimals import DecimalInt
+from persistence.engine.bulk import plain
+
+ColumnType = TypeEngine[Any]
+
+
+@dataclass(frozen=True)
+class NumberFormat:
+    """The exact numbers that a column holds: `lowest` to `highest` units of 10 ** -`places`."""
+
+    places: int
+    lowest: int
+    highest: int
+
+    @classmethod
+    def of_decimal(cls, digits: int, places: int) -> "NumberFormat":
+        return cls(places, -(10**digits - 1), 10**digits - 1)
+
+    @classmethod
+    def of_integer(cls, bits: int) -> "NumberFormat":
+        return cls(0, -(2 ** (bits - 1)), 2 ** (bits - 1) - 1)
+
+    def includes(self, other: "NumberFormat") -> bool:
+        """Tell whether every number of the other format fits this one."""
+        if other.places > self.places:
+            return False
+        factor: int = 10 ** (self.places - other.places)
+        return self.lowest <= other.lowest * factor and other.highest * factor <= self.highest
+
+
+def number_format(column_type: ColumnType) -> NumberFormat | None:
+    """Return the format of an integer or fixed-point type, and None for any other type."""
+    match plain(column_type):
+        case DecimalInt(digits=digits, places=places):
+            return NumberFormat.of_decimal(digits, places)
+        case sa.BigInteger():
+            return NumberFormat.of_integer(64)
+        case sa.SmallInteger():
+            return NumberFormat.of_integer(16)
+        case sa.Integer():
+            return NumberFormat.of_integer(32)
+        case sa.Numeric(precision=int(digits), scale=places):
+            return NumberFormat.of_decimal(digits, places or 0)
+    return None
+
+
+def exact_format(column_type: ColumnType) -> NumberFormat | None:
+    """Return the format of a type that both databases store exactly: an integer or `ExactDecimal`.
+
+    A plain `Numeric` is none of these, because SQLite stores it as a float.
+    """
+    return number_format(column_type) if isinstance(on_sqlite(column_type), sa.Integer) else None
+
+
+def on_sqlite(column_type: ColumnType) -> ColumnType:
+    """Return the type by which SQLite stores such a column."""
+    stored = plain(column_type)
+    return stored._variant_mapping.get("sqlite", stored)
+
+
+class TextOf(sa.Text):
+    """A `TEXT` column in a migration, with a note on what the text stands for.
+
+    Strings, enums and value objects have the same SQL type. The note lets `new migration` see that
+    a field has changed from one to another.
+
+    Args:
+        content: `"str"`, `"enum"`, `"object"` for a dataclass, or a collection such as
+            `"list[object]"`.
+    """
+
+    def __init__(self, content: str) -> None:
+        super().__init__()
+        self.content = content
+
+
+def text_content(column_type: ColumnType) -> str | None:
+    """Return the note that `TextOf` has for this type, or None if the content is not known."""
+    if isinstance(column_type, TextOf):
+        return column_type.content
+    if isinstance(column_type, ValueObject):
+        return _describe(column_type.kind)
+    if isinstance(column_type, Choice | LiteralText):
+        return "enum"
+    return "str" if type(column_type) is sa.Text else None
+
+
+def _describe(hint: Any) -> str:
+    """Describe a stored type without class names, so that renaming a class changes nothing."""
+    kind = kind_of(hint).type
+    origin, arguments = get_origin(kind), get_args(kind)
+    if origin in (list, tuple):
+        return f"list[{_describe(arguments[0])}]"
+    if origin in (set, frozenset):
+        return f"set[{_describe(arguments[0])}]"
+    if origin is dict:
+        return f"dict[{_describe(arguments[1])}]"
+    if origin is Literal or (isinstance(kind, type) and issubclass(kind, Enum)):
+        return "enum"
+    return "object" if is_dataclass(kind) else str(kind.__name__)
+
+
+def types_differ(declared: ColumnType, wanted: ColumnType) -> bool:
+    """Tell whether the type that a migration declared differs from the one that a class needs."""
+    # A bare `sa.Text()` in a migration may hold anything.
+    if isinstance(declared, TextOf) and text_content(wanted) not in (None, declared.content):
+        return True
+    formats = number_format(declared), number_format(wanted)
+    if None not in formats:
+        return formats[0] != formats[1]
+    # PostgreSQL distinguishes all the types that SQLite does, and more.
+    postgresql = MigrationContext.configure(dialect_name="postgresql").impl
+    return postgresql.compare_type(sa.Column("old", declared), sa.Column("new", wanted))
+
+
+def require_python_type(column_type: ColumnType, value: object) -> None:
+    """Raise `TypeError` for a value that an integer or text column would coerce, or keep as it is.
+
+    SQLite stores 1.5 in an integer column. The other column types check their values themselves.
+    """
+    for sql_type, python_type in ((sa.Integer, int), (sa.String, str)):
+        is_checked = isinstance(column_type, sql_type) and not isinstance(column_type, sa.Enum)
+        if is_checked and not isinstance(value, python_type | None):
+            raise TypeError(f"the column takes {python_type.__name__}, not {type(value).__name__}")
+
+
+def is_same_value(column_type: ColumnType, written: object, loaded: object) -> bool:
+    """Tell whether a value was loaded as it was written."""
+    # A dataclass need not define `==`, and `ValueObject` refuses what it cannot store exactly.
+    return isinstance(column_type, ValueObject) or written == loaded

@@ -1,0 +1,125 @@
+"""The comparison of the program's tables with those that its migrations make."""
+
+import warnings
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import Any
+
+import sqlalchemy as sa
+from alembic.autogenerate import produce_migrations
+from alembic.operations import ops
+from alembic.runtime.migration import MigrationContext
+
+from persistence.columns import metadata
+from persistence.columns.decimals import DecimalInt
+from persistence.engine import project
+from persistence.engine.database import Database
+from persistence.engine.errors import MigrationMissing, Unsuitable, driver_errors
+from persistence.schema.column_types import ColumnType, exact_format, types_differ
+from persistence.schema.history import check_tables, histories, load_all_tables
+from persistence.schema.migrating import check_schema
+from persistence.schema.rendering import flatten, render_item
+from persistence.schema.scratch import column_types, scratch_database
+
+_SAMPLE_TABLE = "entities"  # The component's migrations make it in every project.
+
+
+@dataclass(frozen=True)
+class Comparison:
+    """How the program's tables differ from those of the migrations.
+
+    Attributes:
+        operations: Alembic's operations that would remove the differences.
+        unused_tables: The column names of each table that the program no longer has.
+    """
+
+    operations: ops.UpgradeOps
+    unused_tables: dict[str, set[str]]
+
+
+def compare_with_migrations(database: Database) -> Comparison:
+    """Compare the tables with a scratch database, so that the result is the same everywhere.
+
+    Args:
+        database: Used instead if it is a PostgreSQL database and a migration only runs there.
+
+    Raises:
+        Unsuitable: The migrations cannot be applied.
+    """
+    load_all_tables()
+    try:
+        with scratch_database() as scratch:
+            comparison = _compare(scratch)
+            _add_expression_indexes(comparison.operations, scratch)
+            return comparison
+    except Unsuitable as error:
+        if not database.is_postgresql:
+            raise
+        _require_migrated(database, error)
+    with driver_errors(), database.engine.connect() as connection:
+        return _compare(connection)
+
+
+def _require_migrated(database: Database, failure_on_sqlite: Unsuitable) -> None:
+    try:
+        is_current = check_schema(database)
+    except Unsuitable as error:
+        raise Unsuitable(f"{error} On an empty SQLite database: {failure_on_sqlite}") from error
+    if not is_current:
+        raise Unsuitable(
+            "The database has migrations of a later release, with which nothing is compared.",
+            "Let DATABASE_URL name another one.",
+        )
+    with suppress(MigrationMissing):  # That is the reason for a new migration.
+        check_tables(database)
+
+
+def _compare(connection: sa.Connection) -> Comparison:
+    options = alembic_options() | {"compare_type": _compare_declared_type}
+    with warnings.catch_warnings():
+        warnings.filterwarnings("ignore", ".*expression-based index")  # They are compared below.
+        draft = produce_migrations(MigrationContext.configure(connection, opts=options), metadata)
+    unused = set(sa.inspect(connection).get_table_names()) - set(metadata.tables)
+    if project.migrations():
+        unused.discard(_SAMPLE_TABLE)
+    columns = {table: set(column_types(connection, table)) for table in sorted(unused)}
+    return Comparison(draft.upgrade_ops_list[0], columns)
+
+
+def _add_expression_indexes(operations: ops.UpgradeOps, scratch: sa.Connection) -> None:
+    """Add the new indexes on expressions, which Alembic does not compare on SQLite."""
+    known = set(scratch.scalars(sa.text("SELECT name FROM sqlite_master WHERE type = 'index'")))
+    known |= {one.index_name for one in flatten(operations) if isinstance(one, ops.CreateIndexOp)}
+    for table in histories()[-1].tables:
+        for index in sorted(table.indexes, key=lambda index: str(index.name)):
+            has_expression = any(not isinstance(part, sa.Column) for part in index.expressions)
+            if has_expression and index.name not in known:
+                operations.ops.append(ops.CreateIndexOp.from_index(index))
+
+
+def alembic_options() -> dict[str, Any]:
+    """Return the options by which Alembic compares a database with the project's own tables."""
+    names = {table.name for table in histories()[-1].tables}
+    return {
+        "target_metadata": metadata,
+        "render_item": render_item,
+        "compare_type": _compare_stored_type,
+        "include_name": lambda name, kind, _: kind != "table" or name in names,
+        "include_object": lambda _, name, kind, *__: kind != "table" or name in names,
+    }
+
+
+def _compare_declared_type(
+    context: object, old_column: object, new_column: object, old: ColumnType, new: ColumnType
+) -> bool:
+    return types_differ(old, new)
+
+
+def _compare_stored_type(
+    context: MigrationContext, old_column: object, new_column: object, old: Any, new: ColumnType
+) -> bool | None:
+    """Compare numbers on SQLite by their places, as far as they are recorded; None: ask Alembic."""
+    wanted = exact_format(new)
+    if context.dialect.name != "sqlite" or wanted is None or not isinstance(old, sa.BigInteger):
+        return None
+    return isinstance(old, DecimalInt) and old.places != wanted.places

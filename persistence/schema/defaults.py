@@ -1,0 +1,134 @@
+"""The default of a new field, as the value that existing rows get."""
+
+import sys
+from collections.abc import Callable
+from dataclasses import MISSING, dataclass
+from datetime import datetime
+from typing import Any
+
+import sqlalchemy as sa
+from sqlalchemy.dialects import postgresql, sqlite
+
+from persistence.aggregates.mapping_checks import mappers
+from persistence.columns import Timestamp
+from persistence.engine import project
+from persistence.engine.bulk import plain
+from persistence.engine.errors import Unsuitable
+from persistence.schema.column_types import ColumnType, is_same_value, require_python_type
+
+Factory = Callable[[], Any]
+
+_FACTORY_CALLS = 32  # Enough to notice a factory that picks one of two values at random.
+_CLOCK_FUNCTIONS = frozenset({"now", "utcnow", "today", "time", "time_ns", "localtime", "gmtime"})
+
+
+@dataclass(frozen=True)
+class ConstantDefault:
+    """A default that is always the same, as the text of a `DEFAULT` clause for each database."""
+
+    on_sqlite: str
+    on_postgresql: str
+
+
+@dataclass(frozen=True)
+class ComputedDefault:
+    """A default that has to be computed for each row, such as `uuid4`; `sample` is one result."""
+
+    sample: Any
+
+
+def default_factory(column: sa.Column[Any]) -> Factory | None:
+    """Return a function that gives the default of a column's field, if the field has a default."""
+    for aggregate in project.module().AGGREGATES:
+        aggregate.mapping.apply()
+        for mapper in mappers(sa.inspect(aggregate.mapping.dto), set()):
+            fields = getattr(mapper.class_, "__dataclass_fields__", {})
+            for attribute in mapper.column_attrs:
+                if attribute.columns[0] is column and attribute.key in fields:
+                    field = fields[attribute.key]
+                    if field.default_factory is not MISSING:
+                        factory: Factory = field.default_factory
+                        return factory
+                    if field.default is not MISSING:
+                        return _constant(field.default)
+    if isinstance(column.default, sa.ColumnDefault) and column.default.is_scalar:
+        return _constant(column.default.arg)
+    return None
+
+
+def _constant(value: Any) -> Factory:
+    return lambda: value
+
+
+def default_for_old_rows(column: sa.Column[Any]) -> ConstantDefault | ComputedDefault | None:
+    """Return the default of a new column's field; None if it has none, or if that is None.
+
+    Raises:
+        Unsuitable: The default cannot be stored, or would not be loaded as the same value.
+    """
+    factory = default_factory(column)
+    if factory is None:
+        return None
+    try:
+        value, reads_clock = _call_and_watch_clock(factory)
+        _require_round_trip(column.type, with_time_zone(column.type, value))
+        samples = [value, *(factory() for _ in range(_FACTORY_CALLS))]
+        texts = {_as_text(column.type, sample, sqlite.dialect()) for sample in samples}
+    except Exception as error:  # The factory and the class are the project's code.
+        raise Unsuitable(
+            f"The default of {column} cannot be stored: {type(error).__name__}: {error}.",
+            "Correct the default in the class.",
+        ) from error
+    if all(sample is None for sample in samples):
+        return None
+    has_no_literal = isinstance(plain(column.type), sa.JSON | sa.LargeBinary | sa.ARRAY)
+    if reads_clock or len(texts) > 1 or has_no_literal:
+        return ComputedDefault(value)
+    return ConstantDefault(
+        on_sqlite=_as_text(column.type, value, sqlite.dialect()),
+        on_postgresql=_as_text(column.type, value, postgresql.dialect()),  # type: ignore[no-untyped-call]  # SQLAlchemy's
+    )
+
+
+def with_time_zone(column_type: ColumnType, value: Any) -> Any:
+    """Return a default as its column reads it: a time without a zone is local time."""
+    is_time = isinstance(column_type, Timestamp) and isinstance(value, datetime)
+    return value.astimezone() if is_time and value.tzinfo is None else value
+
+
+def _call_and_watch_clock(factory: Factory) -> tuple[Any, bool]:
+    """Call a factory, and tell whether it read the clock.
+
+    Comparing results cannot tell: `date.today` returns the same value all day.
+    """
+    called: set[str] = set()
+
+    def note_call(frame: object, event: str, function: Any) -> None:
+        if event == "c_call":
+            called.add(function.__name__)
+
+    previous = sys.getprofile()
+    sys.setprofile(note_call)
+    try:
+        value = factory()
+    finally:
+        sys.setprofile(previous)
+    return value, bool(called & _CLOCK_FUNCTIONS)
+
+
+def _require_round_trip(column_type: ColumnType, value: Any) -> None:
+    """Store the value in a database in memory, and raise unless it comes back equal."""
+    if isinstance(plain(column_type), sa.ARRAY):
+        return  # SQLite has no arrays.
+    require_python_type(column_type, value)
+    engine = sa.create_engine("sqlite://", poolclass=sa.NullPool)
+    with engine.connect() as connection:
+        loaded = connection.scalar(sa.select(sa.literal(value, column_type)))
+    if not is_same_value(column_type, value, loaded):
+        raise ValueError(f"{value!r} would be loaded as {loaded!r}")
+
+
+def _as_text(column_type: ColumnType, value: Any, dialect: sa.Dialect) -> str:
+    bind = column_type.dialect_impl(dialect).bind_processor(dialect)
+    stored = bind(value) if bind else value
+    return str(int(stored) if isinstance(stored, bool) else stored)

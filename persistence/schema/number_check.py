@@ -1,0 +1,141 @@
+"""The check that no column of the database would change the numbers of its class."""
+
+import logging
+from collections.abc import Iterator
+from functools import cache
+from pathlib import Path
+from weakref import WeakSet
+
+import sqlalchemy as sa
+
+from persistence.columns import metadata
+from persistence.engine import project
+from persistence.engine.bulk import plain
+from persistence.engine.database import Database
+from persistence.engine.errors import Unsuitable, driver_errors
+from persistence.schema.column_types import ColumnType, exact_format, number_format
+from persistence.schema.history import histories
+from persistence.schema.scratch import column_types, scratch_database
+from persistence.tables import MACHINERY
+
+log = logging.getLogger(__name__)
+
+_NUMBER_TYPES = (sa.Integer, sa.Numeric, sa.Float)
+_guarded: WeakSet[Database] = WeakSet()
+
+
+def check_number_columns(database: Database) -> None:
+    """Refuse a database in which a column would round or rescale numbers.
+
+    A missing column is not reported here, so the check also works on a newer schema.
+
+    Raises:
+        Unsuitable: There is such a column. The message names it.
+    """
+    with driver_errors(), database.autocommit_connection() as connection:
+        _check(connection)
+
+
+def guard_number_columns(database: Database) -> None:
+    """Run the check before the first transaction, and on SQLite again after each schema change.
+
+    On SQLite, a migration that changes places multiplies the stored integers. A process that went
+    on with its old class would read and write wrong amounts.
+    """
+    if database in _guarded:
+        return
+    _guarded.add(database)
+    is_postgresql = database.is_postgresql
+    checked_version: int | None = None
+
+    def check_if_changed(connection: sa.Connection) -> None:
+        nonlocal checked_version
+        if not connection.get_execution_options().get("begin", True):
+            return  # No transaction: these connections inspect the database, and read no rows.
+        version = 0
+        if not is_postgresql:
+            version = connection.exec_driver_sql("PRAGMA schema_version").scalar_one()
+        if version != checked_version:
+            _check(connection)
+            checked_version = version
+
+    sa.event.listen(database.engine, "begin", check_if_changed)
+
+
+def _check(connection: sa.Connection) -> None:
+    if mismatches := list(_find_mismatches(connection)):
+        program = project.program()
+        raise Unsuitable(
+            f"Numbers would be changed: {'; '.join(mismatches)}.",
+            f'If the class has changed, run `{program} new migration "what it does"` and'
+            f" `{program} migrate`. If a newer release has changed the column, run that release.",
+        )
+
+
+def _find_mismatches(connection: sa.Connection) -> Iterator[str]:
+    is_sqlite = connection.dialect.name == "sqlite"
+    for table in [table for table in metadata.tables.values() if table not in MACHINERY]:
+        stored_types = column_types(connection, table.name)
+        for column in table.columns:
+            stored = stored_types.get(column.name)
+            if is_sqlite and isinstance(stored, sa.BIGINT):
+                stored = _declared_type(table.name, column.name)
+            if stored is not None and _changes_numbers(stored, column.type, is_sqlite=is_sqlite):
+                yield (
+                    f"the column {table.name}.{column.name} is {_describe(stored)}, but its class"
+                    f" needs {_describe(column.type)}"
+                )
+
+
+def _changes_numbers(stored: ColumnType, wanted: ColumnType, *, is_sqlite: bool) -> bool:
+    stored, plain_wanted = plain(stored), plain(wanted)
+    if isinstance(plain_wanted, sa.String):
+        return isinstance(stored, _NUMBER_TYPES)  # "007" would become 7.
+    if isinstance(plain_wanted, sa.Double):
+        is_single_precision = isinstance(stored, sa.REAL) and not is_sqlite
+        return is_single_precision or not isinstance(stored, sa.Float)
+    wanted_format = exact_format(wanted)
+    if wanted_format is None:
+        return False
+    stored_format = number_format(stored)
+    if stored_format is None:
+        return isinstance(stored, sa.Float | sa.String)
+    if is_sqlite or isinstance(plain_wanted, sa.Integer):
+        # The class has no limit to compare: a value that is too large fails, and is not changed.
+        return stored_format.places != wanted_format.places
+    return not stored_format.includes(wanted_format)
+
+
+def _describe(column_type: ColumnType) -> str:
+    stored = plain(column_type)
+    number = number_format(stored)
+    if number is None:
+        return type(stored).__name__.upper()
+    if isinstance(stored, sa.Integer) and not number.places:
+        return "an integer"
+    return f"a decimal with {len(str(number.highest))} digits and {number.places} places"
+
+
+def _declared_type(table: str, column: str) -> ColumnType | None:
+    """Return the type that the migrations gave a column, which SQLite only knows as `BIGINT`."""
+    folders = tuple(folder for history in histories() for folder in history.folders)
+    return _declared_types(folders).get((table, column))
+
+
+@cache
+def _declared_types(folders: tuple[Path, ...]) -> dict[tuple[str, str], ColumnType]:
+    """Replay the migrations once. `folders`, where they are, is the key of the cache."""
+    try:
+        with scratch_database() as scratch:
+            return {
+                (table, column): declared
+                for table in sa.inspect(scratch).get_table_names()
+                for column, declared in column_types(scratch, table).items()
+            }
+    except Unsuitable as error:
+        log.warning(
+            "The places of BIGINT columns are not checked, because a migration fails on an empty"
+            " database. %s",
+            error,
+        )
+        return {}

@@ -1,0 +1,96 @@
+"""Python source for the types and operations in a migration file."""
+
+from typing import Any, Literal
+
+import sqlalchemy as sa
+from alembic.autogenerate import render_python_code
+from alembic.autogenerate.api import AutogenContext
+from alembic.autogenerate.render import _repr_type
+from alembic.operations import ops
+from alembic.runtime.migration import MigrationContext
+
+from persistence.columns import ExactDecimal
+from persistence.columns.decimals import MAX_DIGITS, DecimalInt
+from persistence.engine.bulk import plain
+from persistence.schema.column_types import ColumnType, exact_format, on_sqlite, text_content
+from persistence.schema.defaults import ConstantDefault
+
+Operations = ops.UpgradeOps | ops.DowngradeOps
+
+# Everything that a migration may use. The imports that it does not use are removed afterwards.
+IMPORTS = """\
+from sqlalchemy.dialects import postgresql, sqlite
+from persistence.columns import ExactDecimal
+from persistence.schema import steps"""
+
+
+class DefaultPerDatabase(sa.DefaultClause):
+    """A column's default whose stored form may depend on the database."""
+
+    def __init__(self, default: ConstantDefault) -> None:
+        super().__init__(default.on_sqlite)
+        self.source = repr(default.on_postgresql)
+        if default.on_sqlite != default.on_postgresql:
+            is_sqlite = 'op.get_context().dialect.name == "sqlite"'
+            self.source = f"{default.on_sqlite!r} if {is_sqlite} else {self.source}"
+
+
+def render_item(kind: str, item: object, context: AutogenContext) -> str | Literal[False]:
+    """Write a type without the project's classes, which a migration outlives.
+
+    This is Alembic's hook of the same name: False leaves the item to Alembic.
+    """
+    if isinstance(item, DefaultPerDatabase):
+        return item.source
+    if not isinstance(item, sa.types.TypeEngine):
+        return False
+    stored = plain(item)
+    if isinstance(stored, sa.Numeric) and exact_format(item):
+        digits = stored.precision or 0
+        if digits <= MAX_DIGITS:
+            context.imports.add("from persistence.columns import ExactDecimal")
+            return repr(ExactDecimal(digits, stored.scale or 0))
+    if isinstance(stored, sa.Integer) and isinstance(on_sqlite(stored), DecimalInt):
+        return f"sa.{type(stored).__name__}()"  # A former decimal, as `change_number` declares it.
+    return isinstance(item, sa.TypeDecorator) and _repr_type(item.impl_instance, context)
+
+
+def _render_with_text_content(
+    kind: str, item: object, context: AutogenContext
+) -> str | Literal[False]:
+    """Write an item for a project's migration, in which a text column records what it holds."""
+    if isinstance(item, sa.types.TypeEngine) and (content := text_content(item)):
+        return f'steps.TextOf("{content}")'
+    return render_item(kind, item, context)
+
+
+def render_type(column_type: ColumnType) -> str:
+    """Return the expression for a type in a migration."""
+    options = {
+        "sqlalchemy_module_prefix": "sa.",
+        "user_module_prefix": None,
+        "render_item": _render_with_text_content,
+    }
+    context = AutogenContext(MigrationContext.configure(dialect_name="sqlite"), opts=options)
+    return _repr_type(column_type, context)
+
+
+def render_operations(operations: Operations) -> list[str]:
+    """Return the lines of code for Alembic's operations, without indentation."""
+    if operations.is_empty():
+        return []
+    # SQLite can only do these by rebuilding the table, for which Alembic needs a batch.
+    rebuilding = ops.AlterColumnOp, ops.AddConstraintOp, ops.DropConstraintOp
+    is_batch = any(isinstance(one, rebuilding) for one in flatten(operations))
+    code = render_python_code(
+        operations, render_as_batch=is_batch, render_item=_render_with_text_content
+    )
+    lines = (line.removeprefix("    ") for line in code.splitlines())
+    return [line for line in lines if not line.startswith("# ###")]
+
+
+def flatten(operation: Any) -> list[Any]:
+    """Return the single operations in a container of operations."""
+    if isinstance(operation, ops.OpContainer):
+        return [single for inner in operation.ops for single in flatten(inner)]
+    return [operation]

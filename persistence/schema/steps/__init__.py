@@ -1,0 +1,36 @@
+"""Steps for migrations that keep stored values right, on SQLite and PostgreSQL alike.
+
+A step either does all of its work or raises `MigrationStopped`, which rolls the migration back.
+Migration files import this package, so its names and their behaviour do not change.
+
+Example:
+    from persistence.schema import steps
+
+    def upgrade() -> None:
+        steps.fill_column("orders", "colour", sa.Text(), lambda: "black")
+        steps.set_nullable("orders", "colour", False)
+"""
+
+from persistence.schema.column_types import TextOf
+from persistence.schema.steps.altering import SqlDefault
+from persistence.schema.steps.filling import fill_column, fill_with_class_default, set_nullable
+from persistence.schema.steps.json_values import rewrite_json
+from persistence.schema.steps.numbers import change_number
+from persistence.schema.steps.renaming import rename_aggregate, stop_if_rows, stop_if_values
+from persistence.schema.steps.retyping import convert_column
+from persistence.schema.steps.rows import MigrationStopped
+
+__all__ = [
+    "MigrationStopped",
+    "SqlDefault",
+    "TextOf",
+    "change_number",
+    "convert_column",
+    "fill_column",
+    "fill_with_class_default",
+    "rename_aggregate",
+    "rewrite_json",
+    "set_nullable",
+    "stop_if_rows",
+    "stop_if_values",
+]

@@ -1,0 +1,148 @@
+"""Changing the definition of one column, while everything else about its table stays."""
+
+import re
+from dataclasses import dataclass, replace
+from enum import Enum
+
+import sqlalchemy as sa
+from alembic import op
+
+from persistence.schema.column_types import ColumnType
+from persistence.schema.steps.rows import MigrationStopped, is_sqlite, quote, run_sql
+
+# A comment, a quoted name or string, a word, or any other character.
+_SQL_TOKEN = re.compile(
+    r"""--[^\n]*|/\*.*?\*/|'(?:[^']|'')*'|"(?:[^"]|"")*"|`[^`]*`|\[[^\]]*\]|\w+|\S""", re.DOTALL
+)
+_OLD_TABLE = "_table_before_rebuild"
+
+
+class SqlDefault(Enum):
+    """A default that the database computes, for rows that workers of an older release insert."""
+
+    NOW = "strftime('%Y-%m-%d %H:%M:%f000', 'now')", "now()"
+    RANDOM_UUID = "lower(hex(randomblob(16)))", "gen_random_uuid()"
+
+    def sql(self) -> str:
+        """Return the expression for the database that is being migrated."""
+        on_sqlite, on_postgresql = self.value
+        return str(on_sqlite if is_sqlite() else on_postgresql)
+
+
+@dataclass(frozen=True)
+class Definition:
+    """The parts of a column's definition that a step can change. `type` and `default` are SQL."""
+
+    type: str
+    nullable: bool
+    default: str | None
+
+    def with_type(self, column_type: ColumnType) -> "Definition":
+        compiler = op.get_bind().dialect.type_compiler_instance
+        sql = compiler.process(column_type, type_expression=sa.Column("any", column_type))
+        return replace(self, type=sql)
+
+
+def read_definition(table: str, column: str) -> Definition:
+    """Return a column's definition; raise `MigrationStopped` if there is no such column."""
+    if is_sqlite():
+        name = table
+        query = """SELECT type, NOT "notnull", dflt_value FROM pragma_table_xinfo(:table)
+            WHERE name = :column"""
+    else:
+        name = quote(table)
+        query = """SELECT format_type(atttypid, atttypmod), NOT attnotnull,
+                pg_get_expr(adbin, adrelid)
+            FROM pg_attribute LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
+            WHERE attrelid = to_regclass(:table) AND attname = :column"""
+    row = op.get_bind().execute(sa.text(query), {"table": name, "column": column}).one_or_none()
+    if row is None:
+        raise MigrationStopped(f"There is no column {table}.{column}")
+    return Definition(row[0], bool(row[1]), row[2])
+
+
+def redefine(table: str, column: str, new: Definition, values: str | None = None) -> None:
+    """Give a column a new definition. `values` is SQL that computes its values from the old row."""
+    if is_sqlite():
+        _rebuild_sqlite_table(table, column, new, values or quote(column))
+        return
+    old = read_definition(table, column)
+    actions = ["DROP DEFAULT"]
+    if values or new.type != old.type:
+        actions.append(f"TYPE {new.type}" + (f" USING {values}" if values else ""))
+    if new.default is not None:
+        actions.append(f"SET DEFAULT {new.default}")
+    actions.append("DROP NOT NULL" if new.nullable else "SET NOT NULL")
+    for action in actions:
+        run_sql(f"ALTER TABLE {quote(table)} ALTER COLUMN {quote(column)} {action}")
+
+
+def _rebuild_sqlite_table(table: str, column: str, new: Definition, values: str) -> None:
+    """Create the table again from its own SQL, and copy the rows.
+
+    Alembic's batch mode rebuilds a table from its reflection instead. That loses triggers and
+    indexes on expressions, and it casts values: the text 2026-01-31 becomes the date 2026.
+    """
+    connection = op.get_bind()
+    if run_sql("PRAGMA foreign_keys").scalar_one():
+        raise MigrationStopped(f"{table} cannot be rebuilt while `PRAGMA foreign_keys` is on")
+    statements = sa.text(
+        "SELECT sql FROM sqlite_master WHERE tbl_name = :table COLLATE NOCASE AND sql IS NOT NULL"
+        " ORDER BY type <> 'table', rowid"
+    )
+    create_table, *indexes_and_triggers = connection.scalars(statements, {"table": table})
+    stored_columns = sa.text("SELECT name FROM pragma_table_xinfo(:table) WHERE NOT hidden")
+    names = connection.scalars(stored_columns, {"table": table}).all()
+    create_table = _edit_create_table(create_table, column, read_definition(table, column), new)
+
+    # In legacy mode, foreign keys, views and triggers elsewhere keep the table's original name.
+    run_sql("PRAGMA legacy_alter_table = ON")
+    run_sql(f"ALTER TABLE {quote(table)} RENAME TO {_OLD_TABLE}")
+    run_sql("PRAGMA legacy_alter_table = OFF")
+    run_sql(create_table)
+    if read_definition(table, column) != new:
+        raise MigrationStopped(f"The SQL that defines {table}.{column} is not understood")
+    if re.search(r"\bAUTOINCREMENT\b", create_table, re.IGNORECASE):
+        keep_counter = sa.text("UPDATE sqlite_sequence SET name = :table WHERE name = :old")
+        connection.execute(keep_counter, {"table": table, "old": _OLD_TABLE})
+    targets = ", ".join(map(quote, names))
+    sources = ", ".join(values if name == column else quote(name) for name in names)
+    run_sql(f"INSERT INTO {quote(table)} ({targets}) SELECT {sources} FROM {_OLD_TABLE}")  # noqa: S608 - names are quoted
+    run_sql(f"DROP TABLE {_OLD_TABLE}")
+    for statement in indexes_and_triggers:
+        run_sql(statement)
+
+
+def _edit_create_table(sql: str, column: str, old: Definition, new: Definition) -> str:
+    """Replace the type, `DEFAULT` and `NOT NULL` of a column, and keep its other constraints."""
+    start, end = _find_column(sql, column)
+    rest = sql[start:end].strip()[len(old.type) :]
+    if old.default is not None:
+        default = re.escape(old.default)
+        rest = re.sub(rf"(?i)\bDEFAULT\s*(\(\s*{default}\s*\)|{default})", "", rest, count=1)
+    if not old.nullable:
+        rest = re.sub(r"(?i)(?<!\bIS )\bNOT\s+NULL\b", "", rest, count=1)
+    parts = [new.type]
+    if new.default is not None:
+        is_literal = re.fullmatch(r"'(?:[^']|'')*'|-?[\w.]+", new.default)
+        parts.append(f"DEFAULT {new.default}" if is_literal else f"DEFAULT ({new.default})")
+    if not new.nullable:
+        parts.append("NOT NULL")
+    definition = " ".join([*parts, rest.strip()]).rstrip()
+    return f"{sql[:start]} {definition}{sql[end:]}"
+
+
+def _find_column(create_table: str, column: str) -> tuple[int, int]:
+    """Return where a column's definition starts, after its name, and where it ends."""
+    depth, start, end, previous = 0, None, 0, ""
+    for match in _SQL_TOKEN.finditer(create_table):
+        token = match[0]
+        if token.startswith(("--", "/*")):
+            continue
+        if depth == 1 and start is not None and token in (",", ")"):
+            return start, end
+        if depth == 1 and previous in ("(", ",") and token.strip("\"`[]'") == column:
+            start = match.end()
+        depth += {"(": 1, ")": -1}.get(token, 0)
+        end, previous = match.end(), token
+    raise MigrationStopped(f"The SQL that defines the column {column} is not understood")

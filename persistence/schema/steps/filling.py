@@ -1,0 +1,98 @@
+"""The steps that give existing rows a value for a new or newly required field."""
+
+from collections.abc import Callable
+from dataclasses import replace
+from typing import Any
+
+import sqlalchemy as sa
+
+from persistence.columns import metadata
+from persistence.schema.column_types import ColumnType, types_differ
+from persistence.schema.defaults import default_factory, with_time_zone
+from persistence.schema.steps.altering import SqlDefault, read_definition, redefine
+from persistence.schema.steps.retyping import as_class_sees_it
+from persistence.schema.steps.rows import (
+    MigrationStopped,
+    count_rows,
+    lock_against_writes,
+    quote,
+    rewrite_rows,
+)
+
+
+def fill_column(table: str, column: str, column_type: ColumnType, value: Callable[[], Any]) -> None:
+    """Give a value to each row in which a column is NULL.
+
+    Args:
+        table: The name of the table.
+        column: The name of the column.
+        column_type: The type of the column, by which the values are written.
+        value: Called once for each row, such as `lambda: "black"` or `uuid4`.
+
+    Raises:
+        MigrationStopped: A value cannot be stored exactly.
+    """
+    source = sa.column(column, sa.types.NULLTYPE)
+    written_as = as_class_sees_it(column_type)
+    rewrite_rows(table, source, column, written_as, lambda _: value(), source.is_(None))
+
+
+def fill_with_class_default(
+    table: str,
+    column: str,
+    column_type: ColumnType,
+    *,
+    nullable: bool,
+    sql_default: SqlDefault | None = None,
+) -> None:
+    """Fill a new column by calling its field's `default_factory` for each row.
+
+    This is for factories whose results differ, such as `uuid4`. The class is looked up when the
+    migration runs, and only if the table has rows.
+
+    Args:
+        table: The name of the table.
+        column: The name of the column, which has been added as nullable.
+        column_type: The type of the column.
+        nullable: Whether the column allows NULL afterwards.
+        sql_default: The default for rows that workers of an older release insert.
+
+    Raises:
+        MigrationStopped: The table has rows, and the class no longer has this field and default.
+    """
+    lock_against_writes(table)
+    if count_rows(table, f"{quote(column)} IS NULL"):
+        present = metadata.tables[table].c.get(column) if table in metadata.tables else None
+        factory = None if present is None else default_factory(present)
+        if present is None or factory is None or types_differ(column_type, present.type):
+            raise MigrationStopped(
+                f"{table}.{column} needs the default of its field, but the class has changed since"
+                " this migration was written. Before this step, add"
+                f' `steps.fill_column("{table}", "{column}", TYPE, lambda: VALUE)`'
+            )
+        fill_column(table, column, present.type, lambda: with_time_zone(present.type, factory()))
+    default = sql_default.sql() if sql_default else None
+    definition = read_definition(table, column)
+    redefine(table, column, replace(definition, nullable=nullable, default=default))
+
+
+def set_nullable(table: str, column: str, nullable: bool) -> None:
+    """Allow or forbid NULL in a column.
+
+    Args:
+        table: The name of the table.
+        column: The name of the column.
+        nullable: Whether the column allows NULL afterwards.
+
+    Raises:
+        MigrationStopped: NULL is to be forbidden, and a row has no value.
+    """
+    lock_against_writes(table)
+    definition = read_definition(table, column)
+    if not nullable and (count := count_rows(table, f"{quote(column)} IS NULL")):
+        raise MigrationStopped(
+            f"{table}.{column} is required, but {count} row(s) have no value for it. Before this"
+            f' step, add `steps.fill_column("{table}", "{column}", TYPE, lambda: VALUE)`'
+        )
+    if definition.nullable != nullable:
+        redefine(table, column, replace(definition, nullable=nullable))

@@ -1,0 +1,102 @@
+"""The step that converts between integers and decimals, and between digits and places."""
+
+import re
+from dataclasses import replace
+from decimal import Decimal
+from fractions import Fraction
+from math import ceil, floor
+
+import sqlalchemy as sa
+
+from persistence.columns.decimals import DecimalInt
+from persistence.engine.bulk import plain
+from persistence.schema.column_types import ColumnType, NumberFormat, exact_format, number_format
+from persistence.schema.steps.altering import read_definition, redefine
+from persistence.schema.steps.rows import (
+    MigrationStopped,
+    count_rows,
+    is_sqlite,
+    lock_against_writes,
+    quote,
+)
+
+_INTEGER_DIGITS = 19  # of a 64-bit integer
+_CONSTANT = re.compile(r"\(?'?(-?\d+(?:\.\d+)?)'?\)?(?:::[\w ]+)?")
+
+
+def change_number(table: str, column: str, *, old: ColumnType, new: ColumnType) -> None:
+    """Change the type of an integer or decimal column, and keep every value.
+
+    The column's default is converted too, or dropped if it does not fit the new type.
+
+    Args:
+        table: The name of the table.
+        column: The name of the column.
+        old: The present type: an integer type or `ExactDecimal`. It gives the stored places on
+            SQLite if the column is a `BIGINT`, which does not record them.
+        new: The new type: an integer type or `ExactDecimal`.
+
+    Raises:
+        MigrationStopped: A stored value does not fit the new type.
+    """
+    old_format, new_format = number_format(old), exact_format(new)
+    if old_format is None or new_format is None:
+        raise MigrationStopped(
+            f"{table}.{column}: change_number takes integers and ExactDecimal; use convert_column"
+        )
+    lock_against_writes(table)
+    definition = read_definition(table, column)
+    name = quote(column)
+    if is_sqlite():
+        recorded = re.fullmatch(r"DECIMAL_INT\(\d+, ?(\d+)\)", definition.type)
+        stored_places = int(recorded[1]) if recorded else old_format.places
+        factor = Fraction(10) ** (new_format.places - stored_places)
+        misfit = _misfit_on_sqlite(name, factor, new_format)
+        values = f"{name} * {factor.numerator} / {factor.denominator}"
+        if isinstance(plain(new), sa.Integer) and (stored_places or recorded):
+            # A release that still has the decimal would take a BIGINT for its own column.
+            new = new.with_variant(DecimalInt(_INTEGER_DIGITS, 0), "sqlite")
+    else:
+        factor = Fraction(10) ** new_format.places
+        misfit = _misfit_on_postgresql(name, new_format)
+        values = None
+    if count := count_rows(table, misfit):
+        raise MigrationStopped(
+            f"{table}.{column} cannot be converted: {count} stored value(s) would be rounded or are"
+            " too large for the new type. Choose a wider type, or correct these values first"
+        )
+    default = _convert_default(definition.default, factor, new_format, f"{table}.{column}")
+    redefine(table, column, replace(definition.with_type(new), default=default), values)
+
+
+def _misfit_on_sqlite(name: str, factor: Fraction, new: NumberFormat) -> str:
+    """Return the condition for values that do not fit, without a product that could overflow."""
+    limits = NumberFormat.of_integer(64)
+    lowest = max(ceil(new.lowest / factor), limits.lowest)
+    highest = min(floor(new.highest / factor), limits.highest)
+    return (
+        f"typeof({name}) NOT IN ('integer', 'null') OR {name} % {factor.denominator} <> 0"
+        f" OR {name} NOT BETWEEN {lowest} AND {highest}"
+    )
+
+
+def _misfit_on_postgresql(name: str, new: NumberFormat) -> str:
+    units = f"{name}::numeric * {10**new.places}"
+    return f"{units} <> trunc({units}) OR {units} NOT BETWEEN {new.lowest} AND {new.highest}"
+
+
+def _convert_default(
+    default: str | None, factor: Fraction, new: NumberFormat, place: str
+) -> str | None:
+    """Return the SQL of the new default. `factor` turns the old one into units of the new type."""
+    if default is None:
+        return None
+    constant = _CONSTANT.fullmatch(default)
+    if constant is None:
+        if is_sqlite() and factor != 1:
+            raise MigrationStopped(f"The default of {place} is not a number: drop it first")
+        return default
+    units = Fraction(constant[1]) * factor
+    if units.denominator != 1 or not new.lowest <= units <= new.highest:
+        return None
+    return str(units) if is_sqlite() else f"{Decimal(int(units)).scaleb(-new.places):f}"

@@ -1,0 +1,64 @@
+"""The step that changes the type of a column by a function that a person writes."""
+
+from collections.abc import Callable
+from dataclasses import replace
+from typing import Any
+
+import sqlalchemy as sa
+from alembic import op
+
+from persistence.columns import Timestamp
+from persistence.schema.column_types import ColumnType
+from persistence.schema.steps.altering import read_definition, redefine
+from persistence.schema.steps.rows import MigrationStopped, quote, rewrite_rows, run_sql
+
+_CONVERTED = "_converted_value"
+
+
+def convert_column(
+    table: str,
+    column: str,
+    *,
+    old: ColumnType,
+    new: ColumnType,
+    convert: Callable[[Any], Any] | None,
+) -> None:
+    """Change the type of a column, and convert each value in Python.
+
+    NULL stays NULL. Indexes and constraints stay. The column's default is dropped, because it is a
+    value of the old type.
+
+    Args:
+        table: The name of the table.
+        column: The name of the column.
+        old: The present type, by which the values are read.
+        new: The new type, by which the results are written.
+        convert: Returns the new value for an old one. Enums and value objects are text here: the
+            member's value, or JSON. With None, the step stops and asks for a function.
+
+    Raises:
+        MigrationStopped: There is no function, it has raised, or a result cannot be stored exactly.
+
+    Example:
+        steps.convert_column(
+            "orders", "due", old=steps.TextOf("str"), new=sa.Date(), convert=date.fromisoformat
+        )
+    """
+    if convert is None:
+        raise MigrationStopped(
+            f"The type of {table}.{column} has changed, and its values need converting. In this"
+            " migration, replace `convert=None` by a function that returns the new value for an old"
+            " one, such as `convert=date.fromisoformat`, or `convert=str` to keep the text"
+        )
+    definition = replace(read_definition(table, column), default=None)
+    op.add_column(table, sa.Column(_CONVERTED, new))
+    source = sa.column(column, as_class_sees_it(old))
+    rewrite_rows(table, source, _CONVERTED, as_class_sees_it(new), convert, source.is_not(None))
+    redefine(table, column, definition.with_type(new), _CONVERTED)
+    run_sql(f"ALTER TABLE {quote(table)} DROP COLUMN {_CONVERTED}")
+
+
+def as_class_sees_it(column_type: ColumnType) -> ColumnType:
+    """Return the type by which to read and write values: SQLite alone would drop a time zone."""
+    is_timestamp = isinstance(column_type, sa.DateTime) and column_type.timezone
+    return Timestamp() if is_timestamp else column_type

@@ -1,0 +1,114 @@
+"""Reading and rewriting the rows of a table in a migration, one page at a time."""
+
+from collections.abc import Callable, Iterator, Sequence
+from typing import Any
+
+import sqlalchemy as sa
+from alembic import op
+
+from persistence.schema.column_types import ColumnType, is_same_value, require_python_type
+
+PAGE_ROWS = 1000
+
+Key = tuple[Any, ...]  # The primary key of a row.
+
+
+class MigrationStopped(Exception):
+    """A step cannot go on without changing or losing a value. The message says what to do."""
+
+
+def is_sqlite() -> bool:
+    return op.get_bind().dialect.name == "sqlite"
+
+
+def quote(name: str) -> str:
+    return op.get_bind().dialect.identifier_preparer.quote_identifier(name)
+
+
+def run_sql(statement: str) -> sa.CursorResult[Any]:
+    """Run SQL as it is: a colon or a percent sign in it is not a parameter."""
+    return op.get_bind().exec_driver_sql(statement, execution_options={"no_parameters": True})
+
+
+def lock_against_writes(table: str) -> None:
+    """Keep workers from writing until the migration ends. On SQLite, the transaction does that."""
+    if not is_sqlite():
+        run_sql(f"LOCK TABLE {quote(table)} IN EXCLUSIVE MODE")
+
+
+def count_rows(table: str, condition: str) -> int:
+    query = f"SELECT count(*) FROM {quote(table)} WHERE {condition}"  # noqa: S608 - our own SQL
+    count: int = run_sql(query).scalar_one()
+    return count
+
+
+def rewrite_rows(
+    table: str,
+    source: sa.ColumnClause[Any],
+    target: str,
+    target_type: ColumnType,
+    compute: Callable[[Any], Any],
+    where: sa.ColumnElement[bool],
+) -> None:
+    """Set the column `target` to `compute(source)` in the rows that match `where`.
+
+    Raises:
+        MigrationStopped: `compute` has raised, or its result is not read back as the same value.
+    """
+    connection = op.get_bind()
+    lock_against_writes(table)
+    key_names = sa.inspect(connection).get_pk_constraint(table)["constrained_columns"]
+    if not key_names:
+        raise MigrationStopped(f"{table} has no primary key to read it by: use SQL instead")
+    keys: list[sa.ColumnClause[Any]] = [sa.column(name) for name in key_names]
+    parameter_names = ["_value", *(f"_key_{name}" for name in key_names)]
+    update = (
+        sa.update(sa.table(table, sa.column(target, target_type)))
+        .where(*(key == sa.bindparam(f"_key_{key.name}") for key in keys))
+        .values({target: sa.bindparam("_value", type_=target_type)})
+    )
+    read_old = sa.select(*keys, source).select_from(sa.table(table)).where(where)
+    read_new = sa.select(*keys, sa.column(target, target_type)).select_from(sa.table(table))
+
+    def place(key: Key) -> str:
+        return f"{table}.{source.name} of the row {', '.join(map(str, key))}"
+
+    for page in _pages(read_old, keys):
+        values = {key: _compute(compute, old, target_type, place(key)) for key, old in page.items()}
+        rows = [(value, *key) for key, value in values.items()]
+        connection.execute(update, [dict(zip(parameter_names, row, strict=True)) for row in rows])
+        for key, stored in _read(read_new.where(sa.tuple_(*keys).in_(list(values)))).items():
+            if not is_same_value(target_type, values[key], stored):
+                raise MigrationStopped(
+                    f"{place(key)} would not be stored exactly: return a value of the column's"
+                    " type, and give a time its zone"
+                )
+
+
+def _read(query: sa.Executable) -> dict[Key, Any]:
+    """Return the last column of each row, by the columns before it."""
+    return {tuple(row[:-1]): row[-1] for row in op.get_bind().execute(query)}
+
+
+def _pages(query: Any, keys: Sequence[sa.ColumnClause[Any]]) -> Iterator[dict[Key, Any]]:
+    first_page = query.order_by(*keys).limit(PAGE_ROWS)
+    next_page = first_page
+    while page := _read(next_page):
+        yield page
+        last_key = next(reversed(page))
+        next_page = first_page.where(sa.tuple_(*keys) > sa.tuple_(*last_key))
+
+
+def _compute(compute: Callable[[Any], Any], old: Any, target_type: ColumnType, place: str) -> Any:
+    dialect = op.get_bind().dialect
+    try:
+        value = compute(old)
+        if bind := target_type.dialect_impl(dialect).bind_processor(dialect):
+            bind(value)  # Refuse it here, where the row is known.
+        require_python_type(target_type, value)
+    except Exception as error:  # `compute` is the project's code.
+        raise MigrationStopped(
+            f"{place} cannot be converted ({type(error).__name__}: {error}). Correct the row, or"
+            " the function in the migration"
+        ) from error
+    return value
