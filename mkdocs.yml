@@ -47,6 +47,7 @@ nav:
       - Mistakes reported at the start: mistakes.md
       - Fields and columns: fields.md
       - From a clone to a project: from-a-clone.md
+      - Change a class that has data: changing-classes.md
       - Changing messages: versions.md
       - Compatible and incompatible changes: changes.md
   - Use a component:

@@ -1,0 +1,283 @@
+# This goes with the sample aggregate.
+"""A project with data goes through the changes of docs/changing-classes.md, on both databases."""
+
+import re
+from datetime import UTC, datetime
+from uuid import UUID
+
+import pytest
+import sqlalchemy as sa
+
+from persistence.engine.database import Database
+from persistence.tables import removed
+from tests.support.changing import ChangingShop, edit, follow_comment
+from tests.support.project import ROOT
+from tests.support.shop import Shop
+
+pytestmark = pytest.mark.slow
+FIRST, SECOND = "id=UUID(int=1)", "id=UUID(int=2)"
+SIZE = 'class Size(Enum):\n    SMALL = "small"\n    LARGE = "large"\n'
+
+
+def address(*parts: str) -> str:
+    return "\n    ".join(["@dataclass(frozen=True)\nclass Address:", *parts]) + "\n"
+
+
+@pytest.fixture(scope="module")
+def begun(tmp_path_factory: pytest.TempPathFactory) -> Shop:
+    return Shop.begin(tmp_path_factory.mktemp("begun"))
+
+
+@pytest.fixture
+def shop(begun, tmp_path, sqlite_database, postgresql_database) -> ChangingShop:
+    return ChangingShop(begun, tmp_path, sqlite_database, postgresql_database)
+
+
+def begin(shop: ChangingShop, fields: list[str], *orders: str, classes: str = "") -> None:
+    shop.define(*fields, classes=classes)
+    if fields:
+        shop.write_migration()
+    shop.migrate()
+    shop.store(*orders)
+
+
+def write_on_both(shop: ChangingShop):
+    """Write the migration on each database, and check that it is the same file."""
+    on_sqlite = shop.write_migration(shop.urls[0])
+    text = on_sqlite.read_text()
+    on_sqlite.unlink()
+    path = shop.write_migration(shop.urls[1])
+    assert path.read_text() == text
+    return path
+
+
+def assert_nothing_is_missing(shop: ChangingShop) -> None:
+    assert "make all" in shop.run(shop.urls[0], "shop", "new", "migration", "more")
+
+
+def write_by_hand(shop: ChangingShop, body: str) -> None:
+    newest = max(path.stem for path in shop.migrations.glob("0*.py"))
+    name = f"{int(newest[:4]) + 1:04}_by_hand"
+    header = "from alembic import op\nfrom persistence.schema import steps\n"
+    revisions = f"revision, down_revision = {name!r}, {newest!r}\n"
+    (shop.migrations / f"{name}.py").write_text(f"{header}{revisions}{body}")
+
+
+def example(containing: str) -> str:
+    page = (ROOT / "docs/changing-classes.md").read_text()
+    (block,) = (b for b in re.findall(r"```python\n(.*?)```", page, re.DOTALL) if containing in b)
+    return block
+
+
+def test_old_rows_get_each_kind_of_default(shop):
+    begin(shop, [], FIRST, SECOND)
+    started = datetime.now(UTC)
+    shop.define(
+        'roles: tuple[str, ...] = field(default_factory=lambda: ("reader",))',
+        'home: Address = Address("50% :x", date(2020, 1, 2))',
+        'work: Address | None = field(default_factory=lambda: Address("Brno", date(2020, 1, 2)))',
+        'fee: Number(9, 2) = field(default_factory=lambda: Decimal("1.00"))',
+        "ratio: float = 0.1",
+        'mode: Literal["a", "b"] = "b"',
+        'tags: frozenset[str] = frozenset({"y", "x"})',
+        "token: UUID = field(default_factory=uuid4)",
+        "seen: datetime = field(default_factory=lambda: datetime.now(UTC))",
+        "day: date = field(default_factory=date.today)",
+        "secret: str = field(default_factory=token_hex)",
+        classes=address("city: str", "since: date"),
+    )
+    migration = write_on_both(shop).read_text()
+    assert f"{started:%Y-%m}" not in migration
+    shop.migrate()
+    for url in shop.urls:
+        first, second = shop.orders(url)
+        assert (first["roles"], first["fee"]) == (["reader"], "1.00")
+        assert (first["ratio"], first["mode"], first["tags"]) == (0.1, "b", ["x", "y"])
+        assert first["home"] == {"city": "50% :x", "since": "2020-01-02"}
+        assert first["work"] == {"city": "Brno", "since": "2020-01-02"}
+        assert first["token"] != second["token"]
+        assert first["secret"] != second["secret"]
+        assert datetime.fromisoformat(first["seen"]) > started
+
+
+@pytest.mark.long
+def test_an_older_worker_can_insert_rows_without_a_new_id_or_time(shop):
+    begin(shop, [], FIRST)
+    shop.define(
+        "token: UUID = field(default_factory=uuid4)",
+        "seen: datetime = field(default_factory=lambda: datetime.now(UTC))",
+    )
+    shop.write_migration()
+    shop.migrate()
+    shop.define()
+    shop.store(SECOND, "id=UUID(int=3)")
+    shop.define("token: UUID", "seen: datetime")
+    for url in shop.urls:
+        assert len({order["token"] for order in shop.orders(url)}) == 3
+
+
+def test_numbers_keep_their_values_and_are_refused_until_they_are_converted(shop):
+    fields = ["total: Number(18, 2) = Decimal(1)", "pieces: int = 0", "weight: Number(9, 2) = 0"]
+    begin(shop, fields, f'{FIRST}, total=Decimal("12.50"), pieces=12, weight=Decimal(3)')
+    shop.define("total: Number(18, 4) = 0", "pieces: Number(18, 4) = 0", "weight: int = 0")
+    for url in shop.urls:
+        said = shop.refusal(url, "shop", "consume")
+        assert all(f"orders.{name} is" in said for name in ("total", "pieces", "weight"))
+    write_on_both(shop)
+    shop.migrate()
+    shop.expect(total=["12.5000"], pieces=["12.0000"], weight=[3])
+    assert_nothing_is_missing(shop)
+
+
+@pytest.mark.long
+def test_a_number_that_does_not_fit_its_new_type_stays_as_it_is(shop):
+    begin(shop, ["total: Number(18, 2) = 0"], f'{FIRST}, total=Decimal("12.50")')
+    shop.define("total: int = 0")
+    path = shop.write_migration()
+    shop.migration_stops("orders.total cannot be converted")
+    path.unlink()
+    shop.define("total: Number(18, 2) = 0")
+    shop.expect(total=["12.50"])
+
+
+@pytest.mark.long
+def test_a_column_without_recorded_places_is_compared_with_its_migration(shop):
+    shop.define("total: Number(18, 2) = 0", "pieces: int = 0")
+    path = shop.write_migration()
+    unrecorded = 'sa.Numeric(precision=18, scale=2).with_variant(sa.BigInteger(), "sqlite")'
+    path.write_text(path.read_text().replace("ExactDecimal(18, 2)", unrecorded))
+    shop.migrate()
+    shop.store(f'{FIRST}, total=Decimal("12.50"), pieces=12')
+    assert_nothing_is_missing(shop)
+    shop.run(shop.urls[0], "alembic", "check")
+    shop.define("total: int = 0", "pieces: Number(18, 2) = 0")
+    said = shop.refusal(shop.urls[0], "orders")
+    assert "orders.total is a decimal with 18 digits and 2 places" in said
+    assert "orders.pieces is an integer" in said
+    shop.define("total: Number(18, 4) = 0", "pieces: Number(18, 2) = 0")
+    write_on_both(shop)
+    shop.migrate()
+    shop.expect(total=["12.5000"], pieces=["12.00"])
+
+
+@pytest.mark.long
+def test_every_program_refuses_places_that_a_newer_release_has_changed_on_sqlite(shop):
+    begin(shop, ["total: Number(18, 2) = 0"], f"{FIRST}, total=Decimal(12)")
+    shop.define("total: int = 0")
+    path = shop.write_migration()
+    shop.migrate()
+    path.unlink()
+    shop.define("total: Number(18, 2) = 0")
+    for words in (["consume"], ["relay"], ["run"], ["migrate"], ["show", str(UUID(int=1))]):
+        assert "orders.total is an integer" in shop.refusal(shop.urls[0], "shop", *words)
+
+
+def test_another_change_of_type_stops_until_a_person_has_completed_it(shop):
+    begin(shop, ['due: str = ""', 'size: str = ""'], f'{FIRST}, due="2026-01-31", size="L"')
+    shop.define("due: date | None = None", "size: Size = Size.SMALL", classes=SIZE)
+    path = write_on_both(shop)
+    shop.migration_stops("The type of orders.due has changed")
+    edit(path, "convert=None", "convert=date.fromisoformat")
+    edit(path, "import sqlalchemy", "from datetime import date\nimport sqlalchemy")
+    shop.migration_stops("The type of orders.size has changed")
+    edit(path, "convert=None", 'convert={"L": "large"}.__getitem__')
+    shop.migrate()
+    shop.expect(due=["2026-01-31"], size=["large"])
+    assert_nothing_is_missing(shop)
+
+
+@pytest.mark.long
+def test_a_required_field_stops_until_old_rows_are_given_a_value(shop):
+    begin(shop, [], FIRST)
+    shop.define("home: Address", classes=address("city: str"))
+    path = write_on_both(shop)
+    shop.migration_stops("orders.home is required, but 1 row(s) have no value")
+    edit(path, r"#     (steps.fill_column.*?)VALUE", r"""\1'{"city":"Brno"}'""")
+    shop.migrate()
+    shop.expect(home=[{"city": "Brno"}])
+    assert_nothing_is_missing(shop)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("field", ["pieces: int = 1.5", 'fee: Number(9, 2) = Decimal("0.001")'])
+def test_a_default_that_cannot_be_stored_is_not_proposed(begun, tmp_path, sqlite_database, field):
+    shop = ChangingShop(begun, tmp_path, sqlite_database)
+    shop.define(field)
+    assert field.partition(":")[0] in shop.refusal(sqlite_database, "shop", "new", "migration", "x")
+
+
+def test_a_renamed_field_keeps_its_values_and_a_removed_one_is_dropped(shop):
+    begin(shop, ['colour: str = ""', 'note: str = ""'], f'{FIRST}, colour="red", note="kept"')
+    shop.define('color: str = ""', 'note: str = ""')
+    path = shop.write_migration(shop.urls[1])
+    shop.migration_stops("orders.colour would be dropped with 1 value(s)")
+    follow_comment(path)
+    shop.define('color: str = ""')
+    write_on_both(shop)
+    shop.migrate()
+    shop.expect(color=["red"])
+
+
+def test_parts_and_enum_members_are_changed_as_the_page_shows(shop):
+    fields = ["address: Address | None = None", "size: Size = Size.SMALL"]
+    classes = SIZE + '    HUGE = "huge"\n' + address("zip: str", "floor: str", "fax: str")
+    order = f'{FIRST}, address=Address("0123", "4", "none"), size=Size.HUGE'
+    begin(shop, fields, order, SECOND, classes=classes)
+    classes = (
+        SIZE + '    TINY = "tiny"\n' + address("postcode: str", "floor: int", 'bell: str = "x"')
+    )
+    shop.define(*fields, classes=classes)
+    assert_nothing_is_missing(shop)
+    write_by_hand(shop, example("rewrite_json"))
+    write_by_hand(shop, example("'huge'"))
+    shop.migrate()
+    shop.expect(
+        address=[{"postcode": "0123", "floor": 4, "bell": "x"}, None], size=["large", "small"]
+    )
+
+
+def test_a_renamed_aggregate_takes_its_rows_and_removed_versions_along(shop):
+    begin(shop, [], f'{FIRST}, value="kept"')
+    row = {
+        "component": "shop",
+        "aggregate_type": "order",
+        "aggregate_id": UUID(int=9),
+        "version": 3,
+    }
+    for url in shop.urls:
+        with Database(url) as database:
+            database.write(sa.insert(removed), row)
+    edit(shop.folder / "shop/component.py", 'name="order"', 'name="purchase"')
+    path = write_on_both(shop)
+    shop.migration_stops("The data of orders would be left behind")
+    follow_comment(path)
+    shop.migrate()
+    shop.expect(value=["kept"])
+    assert_nothing_is_missing(shop)
+    for url in shop.urls:
+        with Database(url) as database:
+            assert database.read(sa.select(removed.c.aggregate_type)) == [("purchase",)]
+
+
+@pytest.mark.long
+def test_an_aggregate_is_added_and_removed_beside_one_that_has_data(shop):
+    begin(shop, [], f'{FIRST}, value="kept"')
+    shop.run(shop.urls[0], "shop", "new", "aggregate", "invoice")
+    shop.migrate()
+    shop.run(shop.urls[1], "shop", "remove", "aggregate", "invoice", "--yes")
+    shop.migrate()
+    shop.expect(value=["kept"])
+
+
+@pytest.mark.long
+def test_a_project_whose_migrations_need_postgresql_is_compared_there(
+    begun, tmp_path, postgresql_database
+):
+    shop = ChangingShop(begun, tmp_path, postgresql_database)
+    write_by_hand(shop, "def upgrade():\n    op.execute('SELECT now()')\n")
+    begin(shop, [], FIRST)
+    for places in (2, 4):
+        shop.define(f'total: Number(18, {places}) = Decimal("12.5")')
+        shop.write_migration()
+        shop.migrate()
+    shop.expect(total=["12.5000"])
