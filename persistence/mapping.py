@@ -23,6 +23,7 @@ from persistence.columns import (
     metadata,
 )
 from persistence.engine.errors import MappingError
+from persistence.engine.identifiers import check_column_name
 
 _TYPES: dict[Any, Any] = {
     str: sa.Text,
@@ -68,6 +69,21 @@ class Mapping:
         if sa.inspect(self.dto, raiseerr=False) is None:
             mapper = registry(metadata=self.table.metadata)
             mapper.map_imperatively(self.dto, self.table, properties=dict(self.properties))
+
+    def check_column_names(self, *, is_postgresql: bool) -> None:
+        """Look for columns, also of the parts, whose names PostgreSQL cannot have.
+
+        Args:
+            is_postgresql: Whether the database is PostgreSQL. SQLite only causes a warning.
+
+        Raises:
+            MappingError: There is such a column, and the database is PostgreSQL.
+        """
+        for column in self.table.columns:
+            place = f"{name_of(self.dto)}.{column.key}"
+            check_column_name(column, place, is_postgresql=is_postgresql)
+        for part in self.parts:
+            part.check_column_names(is_postgresql=is_postgresql)
 
     def column(self, attribute: str) -> sa.Column[Any]:
         """Return the column behind an attribute; raise `MappingError` if there is none."""

@@ -21,7 +21,7 @@ from persistence.aggregates.load_errors import (
     table_of,
 )
 from persistence.aggregates.mapped_values import enable_value_checks
-from persistence.aggregates.mapping_checks import check_column_names, check_mapping
+from persistence.aggregates.mapping_checks import check_mapping
 from persistence.aggregates.objects_map import ObjectsMap, OwnSession
 from persistence.aggregates.unknown_parts import LostParts
 from persistence.engine import errors
@@ -97,7 +97,6 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         """Return what a repository works with. `removable`: some may be removed."""
         if dto_class not in self._dtos:
             check_mapping(dto_class)
-            check_column_names(dto_class, self._database.engine.name)
             enable_value_checks(dto_class)
             removed = Removed(self._transaction, self._component, name) if removable else None
             self._dtos[dto_class] = (

@@ -43,17 +43,23 @@ def compose(settings: Settings, aggregates: Iterable[Aggregate] | None = None) -
     component.handlers(unit_of_work)
     for entry in entries:
         entry.views(component.database)
+        entry.mapping.check_column_names(is_postgresql=component.database.is_postgresql)
     return component
 
 
-def check_classes() -> None:
+def check_classes(settings: Settings) -> None:
     """Check the classes of the project's aggregates, without creating a handler or a dependency.
 
     Raises:
         DefinitionError: A class of the project has a mistake.
         CatalogueError: Messages, schemas and handlers do not fit each other.
+        MappingError: The database cannot have a column for a field.
     """
-    catalogue(aggregates_of_environment())
+    entries = aggregates_of_environment()
+    catalogue(entries)
+    with settings.open_database() as database:  # no connection is opened
+        for entry in entries:
+            entry.mapping.check_column_names(is_postgresql=database.is_postgresql)
 
 
 def aggregates_of_environment() -> tuple[Aggregate, ...]:

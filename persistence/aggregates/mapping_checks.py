@@ -1,6 +1,5 @@
 """Checks, made at the start, that a DTO fits its tables."""
 
-import logging
 from collections.abc import Iterator
 from dataclasses import fields, is_dataclass
 from functools import cache
@@ -16,11 +15,8 @@ from domain.attributes import field_type, kind_of, name_of
 from persistence.columns import FiniteFloat
 from persistence.engine import bulk
 from persistence.engine.errors import MappingError
-from persistence.engine.identifiers import postgresql_name_error
 
 _ROUNDED = "use Decimal and a column ExactDecimal(digits, places)"
-
-_log = logging.getLogger(__name__)
 
 
 @cache
@@ -46,22 +42,6 @@ def check_mapping(dto_class: type[Any]) -> None:
         _check_fields(mapper, is_part=mapper is not root)
         for name, column in mapped_columns(mapper):
             _check_numbers(mapper.class_, name, column)
-
-
-@cache
-def check_column_names(dto_class: type[Any], dialect_name: str) -> None:
-    """Look for columns whose names PostgreSQL cannot have. On SQLite they only cause a warning.
-
-    Raises:
-        MappingError: There is such a column, and the database is PostgreSQL.
-    """
-    for mapper in mappers(sa.inspect(dto_class), set()):
-        for name, column in mapped_columns(mapper):
-            error = None if column.system else postgresql_name_error(column.name)
-            if error and dialect_name == "postgresql":
-                raise MappingError(f"{name_of(mapper.class_)}.{name} {error}")
-            if error:
-                _log.warning("%s.%s %s.", name_of(mapper.class_), name, error)
 
 
 def _check_numbers(dto_class: type[Any], name: str, column: sa.Column[Any]) -> None:

@@ -1,6 +1,14 @@
 """Names of tables and columns: which need quotes, and which PostgreSQL cannot have."""
 
+import logging
+from functools import cache
+from typing import Any
+
 import sqlalchemy as sa
+
+from persistence.engine.errors import MappingError
+
+_log = logging.getLogger(__name__)
 
 _MAX_NAME_BYTES = 63  # PostgreSQL truncates a longer name
 _SYSTEM_COLUMNS = frozenset({"cmax", "cmin", "ctid", "tableoid", "xmax", "xmin"})
@@ -25,15 +33,32 @@ def quote_all_keywords(dialect: sa.Dialect) -> None:
     preparer.reserved_words = preparer.reserved_words | _MORE_KEYWORDS.get(dialect.name, set())
 
 
-def postgresql_name_error(column_name: str) -> str | None:
-    """Return why PostgreSQL cannot have a column of this name, and the remedy; None if it can."""
-    if column_name in _SYSTEM_COLUMNS:
-        reason = f"every table there has a system column {column_name}"
-    elif len(column_name.encode()) > _MAX_NAME_BYTES:
+def check_column_name(column: sa.Column[Any], field: str, *, is_postgresql: bool) -> None:
+    """Report a column whose name PostgreSQL cannot have. On SQLite, log one warning.
+
+    Args:
+        column: The column.
+        field: The class and the field that it stores, for the message.
+        is_postgresql: Whether the database is PostgreSQL.
+
+    Raises:
+        MappingError: The database is PostgreSQL, and cannot have this column.
+    """
+    if column.name in _SYSTEM_COLUMNS and not column.system:
+        reason = f"every table there has a system column {column.name}"
+    elif len(column.name.encode()) > _MAX_NAME_BYTES:
         reason = f"the name of a column has at most {_MAX_NAME_BYTES} bytes there"
     else:
-        return None
-    return (
-        f"cannot be stored on PostgreSQL, because {reason}: rename the field, or map it to a column"
-        " of another name"
+        return
+    message = (
+        f"{field} cannot be stored on PostgreSQL, because {reason}: rename the field, or map it to"
+        " a column of another name"
     )
+    if is_postgresql:
+        raise MappingError(message)
+    _warn_once(column, message)
+
+
+@cache
+def _warn_once(column: sa.Column[Any], message: str) -> None:
+    _log.warning("%s.", message)

@@ -47,7 +47,7 @@ class Container(Field[Any]):
         return {"type": self._type}
 
     def _read(self, number: int, items: Iterable[tuple[Any, Any]]) -> dict[Any, Any]:
-        """Return the values by place; raise that it is the wrong number, or what is wrong where."""
+        """Return the items by index or key; raise `ValidationError` for a wrong count or item."""
         if number < self._min or (self._max is not None and number > self._max):
             most = "or more" if self._max is None else f"to {self._max}"
             raise self.refusal(f"Has {number} items: {self._min} {most} are allowed.")
@@ -149,7 +149,7 @@ def sort_key(item: object) -> tuple[Any, ...]:
 
 
 class Mapping(Container):
-    """A JSON object whose names are data: a dictionary from text to values of one field."""
+    """A dictionary with text keys and values of one field, as a JSON object."""
 
     _type = "object"
     invalid = 'Not a JSON object, such as {"name": …}.'

@@ -4,19 +4,24 @@ import json
 import keyword
 import logging
 import re
+import sys
 from dataclasses import dataclass, replace
+from types import ModuleType
 from typing import Dict, List, Tuple  # noqa: UP035 - these spellings are under test
 from uuid import uuid4
 
 import pytest
 import sqlalchemy as sa
+from click.testing import CliRunner
 
 from persistence.engine.bulk import MANY
 from persistence.engine.errors import MappingError
 from schemas import fields
 from schemas.message import CatalogueError, CommandSchema, EventSchema, schemas_of
 from tests.support.component import settings
+from tests.support.project import ROOT
 from tests.support.records import PUT, Records, record_aggregate
+from worker.cli import cli
 from worker.composition import compose
 from worker.console.sending import fields_of
 from worker.contract.document import document
@@ -120,3 +125,18 @@ def test_a_command_is_drafted_with_the_wire_name_of_its_id(renamed):
     assert command.content["Request-Id"] == command.command_id
     payload = document(renamed, "1")["components"]["messages"][PUT]["payload"]
     assert "Request-Id" not in [field["name"] for field in fields_of(payload, "Request-Id")]
+
+
+@pytest.mark.parametrize("words", [["migrate"], ["new", "migration", "more", "--dry-run"]])
+def test_a_name_that_postgresql_cannot_have_is_reported_before_a_migration(
+    postgresql_database, monkeypatch, words
+):
+    module = ModuleType("boxes")
+    module.__file__ = str(ROOT / "boxes.py")  # `new migration` looks for pyproject.toml beside it
+    module.AGGREGATES = (record_aggregate({"xmin": int}),)
+    monkeypatch.setitem(sys.modules, "boxes", module)
+    monkeypatch.setenv("AGGREGATES", "boxes")
+    monkeypatch.setenv("DATABASE_URL", postgresql_database)
+    monkeypatch.setenv("AMQP_URL", settings().amqp_url)
+    with pytest.raises(MappingError, match=r"RecordDTO\.xmin cannot be stored on PostgreSQL"):
+        CliRunner().invoke(cli, words, catch_exceptions=False)

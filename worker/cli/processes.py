@@ -40,7 +40,7 @@ READY_DEADLINE = 5.0  # seconds that the database has to answer who asks whether
 
 def migrate() -> None:
     settings, actor = prepare(), actor_name()
-    check_classes()
+    check_classes(settings)
     tell = partial(log.warning, "a migration waits for another session")
     with settings.open_database() as database:
         before = sorted(revisions(database))

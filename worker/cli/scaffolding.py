@@ -147,7 +147,7 @@ def address(remote: str, commit: str | None = None) -> str:
 
 def new_migration(text: str, dry_run: bool) -> None:
     root, settings = changes.root(), prepare()
-    check_classes()
+    check_classes(settings)
     with settings.open_database() as database:
         differences = Differences(database)
     if not differences.steps:
