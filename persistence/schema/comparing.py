@@ -3,6 +3,7 @@
 import warnings
 from contextlib import suppress
 from dataclasses import dataclass
+from itertools import groupby
 from typing import Any
 
 import sqlalchemy as sa
@@ -79,11 +80,26 @@ def _compare(connection: sa.Connection) -> Comparison:
     with warnings.catch_warnings():
         warnings.filterwarnings("ignore", ".*expression-based index")  # They are compared below.
         draft = produce_migrations(MigrationContext.configure(connection, opts=options), metadata)
+    _sort_unordered_operations(draft.upgrade_ops_list[0])
     unused = set(sa.inspect(connection).get_table_names()) - set(metadata.tables)
     if project.migrations():
         unused.discard(_SAMPLE_TABLE)
     columns = {table: set(column_types(connection, table)) for table in sorted(unused)}
     return Comparison(draft.upgrade_ops_list[0], columns)
+
+
+def _sort_unordered_operations(operations: ops.UpgradeOps) -> None:
+    """Sort the operations that Alembic takes from sets, whose order differs from run to run."""
+    for table_operations in operations.ops:
+        if isinstance(table_operations, ops.ModifyTableOps):
+            runs = (list(run) for _, run in groupby(table_operations.ops, type))
+            table_operations.ops = [one for run in runs for one in sorted(run, key=_sort_key)]
+
+
+def _sort_key(operation: ops.MigrateOperation) -> str:
+    if isinstance(operation, ops.DropColumnOp):
+        return operation.column_name
+    return str(getattr(operation, "constraint_name", ""))  # Other operations keep their order.
 
 
 def _add_expression_indexes(operations: ops.UpgradeOps, scratch: sa.Connection) -> None:

@@ -168,8 +168,8 @@ def test_every_program_refuses_places_that_a_newer_release_has_changed_on_sqlite
     shop.migrate()
     path.unlink()
     shop.define("total: Number(18, 2) = 0")
-    for words in (["consume"], ["relay"], ["run"], ["migrate"], ["show", str(UUID(int=1))]):
-        assert "orders.total is an integer" in shop.refusal(shop.urls[0], "shop", *words)
+    for command in ("consume", "relay", "run", "migrate", "verify", f"show {UUID(int=1)}"):
+        assert "orders.total is an integer" in shop.refusal(shop.urls[0], "shop", *command.split())
 
 
 def test_another_change_of_type_stops_until_a_person_has_completed_it(shop):
@@ -281,3 +281,13 @@ def test_a_project_whose_migrations_need_postgresql_is_compared_there(
         shop.write_migration()
         shop.migrate()
     shop.expect(total=["12.5000"])
+
+
+@pytest.mark.long
+def test_removed_fields_are_dropped_in_the_order_of_their_names(begun, tmp_path, sqlite_database):
+    shop = ChangingShop(begun, tmp_path, sqlite_database)
+    names = list("abcdefgh")
+    shop.define(*(f"{name}: int = 0" for name in names))
+    shop.write_migration()
+    shop.define()
+    assert re.findall(r'drop_column\("orders", "(.)"', shop.write_migration().read_text()) == names
