@@ -1,4 +1,4 @@
-"""What a column type says about its values: the format of a number, the content of a text."""
+"""Descriptions of column types: the format of a number, and the content of a text."""
 
 from dataclasses import dataclass, is_dataclass
 from enum import Enum
@@ -72,7 +72,7 @@ def on_sqlite(column_type: ColumnType) -> ColumnType:
 
 
 class TextOf(sa.Text):
-    """A `TEXT` column in a migration, with a note on what the text stands for.
+    """A `TEXT` column in a migration, with a note on the kind of its content.
 
     Strings, enums and value objects have the same SQL type. The note lets `new migration` see that
     a field has changed from one to another.
@@ -101,7 +101,8 @@ def text_content(column_type: ColumnType) -> str | None:
 def _describe(hint: Any) -> str:
     """Describe a stored type without class names, so that renaming a class changes nothing."""
     kind = kind_of(hint).type
-    origin, arguments = get_origin(kind), get_args(kind)
+    origin = get_origin(kind)
+    arguments = get_args(kind)
     if origin in (list, tuple):
         return f"list[{_describe(arguments[0])}]"
     if origin in (set, frozenset):

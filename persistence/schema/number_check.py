@@ -88,7 +88,8 @@ def _find_mismatches(connection: sa.Connection) -> Iterator[str]:
 
 
 def _changes_numbers(stored: ColumnType, wanted: ColumnType, *, is_sqlite: bool) -> bool:
-    stored, plain_wanted = plain(stored), plain(wanted)
+    stored = plain(stored)
+    plain_wanted = plain(wanted)
     if isinstance(plain_wanted, sa.String):
         return isinstance(stored, _NUMBER_TYPES)  # "007" would become 7.
     if isinstance(plain_wanted, sa.Double):

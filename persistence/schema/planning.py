@@ -38,7 +38,8 @@ class _Function:
 def plan_migration(comparison: Comparison) -> tuple[list[str], list[str]]:
     """Return the lines of `upgrade` and `downgrade`. The comparison's operations are changed."""
     operations = comparison.operations
-    up, down = _Function(), _Function()
+    up = _Function()
+    down = _Function()
     _guard_renamed_tables(comparison, up, down)
     _guard_renamed_columns(operations, up, down)
     for table_operations in operations.ops:
@@ -122,7 +123,8 @@ def _plan_changed_column(operation: ops.AlterColumnOp, up: _Function, down: _Fun
 
 def _change_type(names: str, old: ColumnType, new: ColumnType) -> list[str]:
     arguments = f"{names}, old={render_type(old)}, new={render_type(new)}"
-    old_format, new_format = number_format(old), exact_format(new)
+    old_format = number_format(old)
+    new_format = exact_format(new)
     if old_format is None or new_format is None:
         advice = "Replace None by a function that returns the new value for an old one."
         return [*comment(advice), f"steps.convert_column({arguments}, convert=None)"]
@@ -160,7 +162,8 @@ def _guard_renamed_tables(comparison: Comparison, up: _Function, down: _Function
     for old, old_columns in comparison.unused_tables.items():
         offers = []
         for new_table in (operation.to_table() for operation in created):
-            new, columns = new_table.name, set(new_table.columns.keys())
+            new = new_table.name
+            columns = set(new_table.columns.keys())
             are_aggregates = new in names and old_columns >= _AGGREGATE_COLUMNS
             if not are_aggregates and columns != old_columns:
                 continue

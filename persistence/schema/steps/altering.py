@@ -144,5 +144,6 @@ def _find_column(create_table: str, column: str) -> tuple[int, int]:
         if depth == 1 and previous in ("(", ",") and token.strip("\"`[]'") == column:
             start = match.end()
         depth += {"(": 1, ")": -1}.get(token, 0)
-        end, previous = match.end(), token
+        end = match.end()
+        previous = token
     raise MigrationStopped(f"The SQL that defines the column {column} is not understood")

@@ -39,7 +39,8 @@ def change_number(table: str, column: str, *, old: ColumnType, new: ColumnType) 
     Raises:
         MigrationStopped: A stored value does not fit the new type.
     """
-    old_format, new_format = number_format(old), exact_format(new)
+    old_format = number_format(old)
+    new_format = exact_format(new)
     if old_format is None or new_format is None:
         raise MigrationStopped(
             f"{table}.{column}: change_number takes integers and ExactDecimal; use convert_column"

@@ -77,12 +77,19 @@ def rewrite_rows(
         values = {key: _compute(compute, old, target_type, place(key)) for key, old in page.items()}
         rows = [(value, *key) for key, value in values.items()]
         connection.execute(update, [dict(zip(parameter_names, row, strict=True)) for row in rows])
-        for key, stored in _read(read_new.where(sa.tuple_(*keys).in_(list(values)))).items():
+        for key, stored in _read(read_new.where(_has_key(keys, list(values)))).items():
             if not is_same_value(target_type, values[key], stored):
                 raise MigrationStopped(
                     f"{place(key)} would not be stored exactly: return a value of the column's"
                     " type, and give a time its zone"
                 )
+
+
+def _has_key(keys: Sequence[sa.ColumnClause[Any]], ordered: list[Key]) -> sa.ColumnElement[bool]:
+    """Match these keys. Without the range, SQLite scans the table for a key of several columns."""
+    key = sa.tuple_(*keys)
+    in_range = (key >= sa.tuple_(*ordered[0])) & (key <= sa.tuple_(*ordered[-1]))
+    return in_range & key.in_(ordered)
 
 
 def _read(query: sa.Executable) -> dict[Key, Any]:

@@ -291,3 +291,14 @@ def test_json_stays_as_it_is_if_the_function_fails_or_returns_nothing(items, cha
         lambda: steps.rewrite_json("items", "value", change)
     )
     assert items.values(TEXT) == stored
+
+
+def test_rows_with_a_key_of_several_columns_are_each_rewritten_once(items):
+    keys = sa.Column("id", sa.Uuid), sa.Column("line", sa.Integer)
+    lines = [{"id": UUID(int=n // 3), "line": n % 3, "value": f"[{n}]"} for n in range(7)]
+    with items.migration():
+        primary_key = sa.PrimaryKeyConstraint("id", "line")
+        table = op.create_table("items", *keys, sa.Column("value", sa.Text), primary_key)
+        op.bulk_insert(table, lines)
+        steps.rewrite_json("items", "value", lambda values: [*values, 0])
+    assert sorted(items.values(TEXT)) == [f"[{n},0]" for n in range(7)]
