@@ -32,8 +32,8 @@ class Meta:
 
     digits: int | None = None
     places: int | None = None
-    min: int | Decimal | None = None
-    max: int | Decimal | None = None
+    min: int | float | Decimal | None = None
+    max: int | float | Decimal | None = None
     min_length: int | None = None
     max_length: int | None = None
     min_items: int | None = None

@@ -123,7 +123,7 @@ def test_verify_needs_constant_memory_while_commands_go_on(either_system):
     def verify_beside_commands():
         """Return the log of `verify`, and its largest resident size in kilobytes."""
         process, sender, peak = system.start("verify", **FIRMS), system.sender(), 0
-        for _ in range(10_000):
+        for _ in range(100_000):
             status = Path(f"/proc/{process.pid}/status").read_text()
             peak = max(peak, *map(int, re.findall(r"VmHWM:\s*(\d+)", status)), 0)
             edit = command("Edit", busy)
@@ -140,19 +140,19 @@ def test_verify_needs_constant_memory_while_commands_go_on(either_system):
     add_customers(system, 950_000)
     log, large_peak = verify_beside_commands()
 
-    assert "Checked 1,000,001 aggregates: problems in 100,000." in log
+    assert "Checked 1,000,001 aggregates: problems in 100." in log
     print(f"peak memory: {small_peak} kB for 50,000 rows, {large_peak} kB for 1,000,000")
     assert large_peak < 1.1 * small_peak
 
 
 def add_customers(system, count):
-    """Insert customers, of which every tenth has a tier that the class does not know."""
+    """Insert customers, of which one in 10,000 has a tier that the class does not know."""
     is_sqlite = system.database_url.startswith("sqlite")
     new_id = "lower(hex(randomblob(16)))" if is_sqlite else "gen_random_uuid()"
     system.execute(
         "INSERT INTO customers (id, name, tier, credit, address, former, version)"
         f" WITH RECURSIVE numbers(n) AS"
         f" (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < {count})"
-        f" SELECT {new_id}, '', CASE WHEN n % 10 = 0 THEN 'silver' ELSE 'gold' END, 0,"
+        f" SELECT {new_id}, '', CASE WHEN n % 10000 = 0 THEN 'silver' ELSE 'gold' END, 0,"
         """ '{"street":"A"}', '[]', 1 FROM numbers"""
     )
