@@ -1,5 +1,6 @@
 """The component's own tables; the modules of messages/ say how their rows come and go."""
 
+from datetime import UTC, datetime
 from typing import Any
 
 import sqlalchemy as sa
@@ -67,6 +68,8 @@ outbox = _numbered(
     },
 )
 
+NEVER = datetime(9000, 1, 1, tzinfo=UTC)  # `due_at` of a command that waits for its turn
+
 retries = _numbered(
     "retries",
     sa.Column("due_at", Timestamp, nullable=False),
@@ -94,8 +97,10 @@ retries = _numbered(
     sa.Column("starts", sa.Integer, nullable=False, server_default="0"),
     sa.Index("ix_retries_due", "component", "due_at", "id"),
     sa.Index(None, "component", "command_id"),
-    sa.Index("ix_retries_lines", "component", "line", **_where("line IS NOT NULL")),
-    sa.Index("ix_retries_joins", "component", "joins", **_where("joins IS NOT NULL")),
+    sa.Index(
+        "ix_retries_line_order", "component", "line", "place", "id", **_where("line IS NOT NULL")
+    ),
+    sa.Index("ix_retries_joins_order", "joins", "due_at", "id", **_where("joins IS NOT NULL")),
     sa.Index("ix_retries_sent", "component", **_where("sends > 0")),
 )
 

@@ -30,6 +30,7 @@ from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import driver_errors, of_our_engine
 from persistence.messages.dead_letters import DeadLetters
 from persistence.messages.inbox import Inbox, InboxEntry
+from persistence.messages.list_heads import ListHead, read_list_heads
 from persistence.messages.outbox import RETRYING, Outbox, OutgoingMessage, relay_name
 from persistence.messages.retries import Retries
 
@@ -151,6 +152,12 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         """Return the events of the current command, in the order in which they were saved."""
         return self._saved
 
+    def list_heads(
+        self, keys: Iterable[UUID], ignored_row_ids: Iterable[int], now: datetime
+    ) -> dict[UUID, ListHead]:
+        """Return the first row of each of these wait lists, leaving out some rows."""
+        return read_list_heads(self._transaction, self._component, keys, ignored_row_ids, now)
+
     def lost_parts(self) -> list[LostParts]:
         """Return the stored parts of value objects that the written changes have dropped."""
         return [lost for dtos in self._dtos.values() for lost in dtos.lost_parts]
@@ -184,8 +191,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         channel, news = relay_name(self._component), " ".join(self.outbox.kinds)
         writes: list[Change | Part] = [self.inbox.changed, *self.retries.changes, *new]
         yield from steps_to_write(self._transaction, writes, channel, news)
-        yield self.retries.write_moves
-        yield self.retries.write_turns
+        yield self.retries.finish_writing
 
 
 class _InMemory(AbstractContextManager[None]):

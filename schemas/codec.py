@@ -141,6 +141,26 @@ class Codec:
             fields = self._catalogue.upcast(schema, normal(schema, content))
         return schema.message(**fields)
 
+    def command_class(self, type: str, version: int) -> Any:
+        """Return the class of the command with this public name and version, or None."""
+        schema = self._catalogue.commands.get((type, version))
+        return schema.message if schema else None
+
+    def id_in(self, type: str, version: int, content: dict[str, Any], field: str) -> UUID | None:
+        """Return the id that a command's `field` would get, without running code of the project.
+
+        An earlier version may have another name for it. Then its first id is taken.
+        """
+        schema_fields = self._catalogue.commands[type, version].fields
+        attributes = {each.attribute or name: name for name, each in schema_fields.items()}
+        names = (
+            [attributes[field]] if field in attributes else schema_fields.keys() - {"command_id"}
+        )
+        for name in (name for name in schema_fields if name in names):
+            if found := uuid_or_none(content.get(schema_fields[name].data_key or name)):
+                return found
+        return None
+
     def encode(self, message: Command | Event) -> EncodedEvent:
         """Return the message's public type, its newest schema version and its body."""
         schema = self._catalogue.by_class[type(message)]

@@ -2,7 +2,7 @@
 
 import os
 import sys
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from functools import cached_property, lru_cache
 from typing import Any
 from uuid import UUID
@@ -17,19 +17,27 @@ from schemas.codec import Codec
 from schemas.message import Undecodable
 from worker.aggregate_entry import Aggregate, Named
 from worker.runtime.exceptions import Quit
-from worker.runtime.presence import Activity
 from worker.runtime.tracing import Tracing
 from worker.settings import Settings, why_not_allowed
 
 __all__ = ["Aggregate", "Component", "Handlers"]
 
+# Called between the steps of a batch, each of which may be slow. It may raise to end the batch.
+Heartbeat = Callable[[], None]
+
+
+def no_heartbeat() -> None:
+    """Do nothing: for work outside a consumer, which has no connection to keep alive."""
+
 
 class Handlers:
     """The command handlers of all aggregates, in one unit of work."""
 
-    def __init__(self, component: "Component", unit_of_work: UnitOfWork) -> None:
+    def __init__(
+        self, component: "Component", unit_of_work: UnitOfWork, heartbeat: Heartbeat
+    ) -> None:
         self._process = os.getpid()
-        self._alive = component.alive
+        self._heartbeat = heartbeat
         self._owners = component.owners
         self._repositories: dict[str, ORMRepository[Any]] = {}
         self._handlers: dict[type[Command], CommandHandler[Any]] = {}
@@ -42,8 +50,13 @@ class Handlers:
                 handler.register(listener(unit_of_work))
             self._handlers |= dict.fromkeys(aggregate.handler.commands(), handler)
 
-    def lock(self, commands: Iterable[Command], *, wait: bool = True) -> set[Named]:
-        """Lock and load all that these name. Unless we `wait`, return what others hold."""
+    def lock(
+        self, commands: Iterable[Command], *, wait: bool = True, skipped_kinds: Collection[str] = ()
+    ) -> set[Named]:
+        """Lock and load the aggregates that the commands name, and return those that were skipped.
+
+        Those of `skipped_kinds` are skipped, and without `wait` those that others have locked.
+        """
         ids: dict[str, set[UUID]] = {kind: set() for kind in self._repositories}
         for command in commands:
             if owner := self._owners.get(type(command)):
@@ -51,7 +64,10 @@ class Handlers:
                     ids[kind].add(aggregate_id)
         taken: set[Named] = set()
         for kind, wanted in ids.items():
-            self._alive()
+            if kind in skipped_kinds:
+                taken.update((kind, aggregate_id) for aggregate_id in wanted)
+                continue
+            self._heartbeat()
             try:
                 left_out = self._repositories[kind].lock(wanted, wait=wait)
             except Locked as error:
@@ -93,9 +109,6 @@ class Component:
         self.codec = codec
         self.why_not_allowed = lru_cache(1000)(self._why_not_allowed)
         self.tracing = Tracing()
-        # Called between the steps of a batch, each of which may be slow; what it raises ends it.
-        self.alive: Callable[[], None] = lambda: None
-        self.activity = Activity()
         self.database = settings.open_database()
 
     @cached_property
@@ -129,11 +142,16 @@ class Component:
     def aggregate_id(self, command: Command | None) -> UUID | None:
         return owner.key(command) if command and (owner := self.owners.get(type(command))) else None
 
-    def unit_of_work(self) -> UnitOfWork:
-        return UnitOfWork(self.database, self.settings.component_name, self.alive)
+    def aggregate_id_in(self, type: str, version: int, content: dict[str, Any]) -> UUID | None:
+        """Return the aggregate's id in a message, without creating a command of the project."""
+        owner = self.owners.get(self.codec.command_class(type, version))
+        return self.codec.id_in(type, version, content, owner.keys[0]) if owner else None
 
-    def handlers(self, unit_of_work: UnitOfWork) -> Handlers:
-        return Handlers(self, unit_of_work)
+    def unit_of_work(self, heartbeat: Heartbeat = no_heartbeat) -> UnitOfWork:
+        return UnitOfWork(self.database, self.settings.component_name, heartbeat)
+
+    def handlers(self, unit_of_work: UnitOfWork, heartbeat: Heartbeat = no_heartbeat) -> Handlers:
+        return Handlers(self, unit_of_work, heartbeat)
 
     def read_database(self) -> Database:
         settings = self.settings

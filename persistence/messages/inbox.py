@@ -1,16 +1,19 @@
 """The inbox: the known commands, so that each takes effect once, even if it is repeated."""
 
 from collections.abc import Iterable
+from datetime import datetime
+from functools import cache
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from sqlalchemy import bindparam, cast, null, select, union_all
+from sqlalchemy import Executable, bindparam, cast, null, select, union_all
 
 from persistence.engine.bulk import OneOf, Part, by_uuid, own
 from persistence.engine.database import Transaction
 from persistence.engine.errors import Collision
 from persistence.messages.outbox import OutgoingMessage
-from persistence.tables import inbox, retries
+from persistence.messages.wait_lists import keys_with_wait_list, list_parameters
+from persistence.tables import inbox
 
 _KEY = [column.name for column in inbox.primary_key]
 
@@ -38,18 +41,25 @@ class Inbox:
         self._read: dict[UUID, tuple[str, int]] = {}  # status and attempt, as the table had them
         self._recorded: set[UUID] = set()
 
-    def read(self, command_ids: Iterable[UUID], aggregate_ids: Iterable[UUID] = ()) -> set[UUID]:
-        """Read these commands and, with the same query, return which aggregates have a line."""
-        ids = {"ids": list(command_ids), "lines": list(aggregate_ids)}
-        rows = self._transaction.read(_known_or_waiting, {"component": self._component, **ids})
-        lines = set()
-        for row in rows:
-            if row.status is None:
-                lines.add(row.command_id)
-                continue
-            self._entries[row.command_id] = InboxEntry(*row)
-            self._read[row.command_id] = row.status, row.attempt
-        return lines
+    def read(self, command_ids: Iterable[UUID]) -> None:
+        """Read the entries of these commands."""
+        parameters = {"component": self._component, "ids": list(command_ids)}
+        self._remember(self._transaction.read(_known, parameters))
+
+    def read_with_wait_lists(
+        self, command_ids: Iterable[UUID], list_keys: Iterable[UUID], now: datetime
+    ) -> set[UUID]:
+        """Read the entries and, in the same round trip, return the keys that have a wait list."""
+        statement = _known_or_waiting(self._transaction.is_postgresql)
+        parameters = list_parameters(self._component, list_keys, now) | {"ids": list(command_ids)}
+        rows = self._transaction.read(statement, parameters | {"component": self._component})
+        self._remember(row for row in rows if row.status is not None)
+        return {row.command_id for row in rows if row.status is None}
+
+    def _remember(self, rows: Iterable[Any]) -> None:
+        for command_id, digest, status, attempt in rows:
+            self._entries[command_id] = InboxEntry(command_id, digest, status, attempt)
+            self._read[command_id] = status, attempt
 
     def get(self, command_id: UUID | None) -> InboxEntry | None:
         return self._entries.get(command_id) if command_id else None
@@ -116,8 +126,10 @@ _outcome = select(inbox.c.outcome).where(
 )
 _columns = [inbox.c[name] for name in ("command_id", "digest", "status", "attempt")]
 _known = own(inbox, *_columns).where(OneOf(inbox.c.command_id))
-# The row of an aggregate with waiting commands has only its id.
-_nulls = (cast(null(), column.type).label(column.name) for column in _columns[1:])
-_is_line = retries.c.line.is_not(None), OneOf(retries.c.line, "lines")
-_lines = own(retries, retries.c.line, *_nulls).where(*_is_line)
-_known_or_waiting = union_all(_known, _lines.distinct())
+
+
+@cache
+def _known_or_waiting(is_postgresql: bool) -> Executable:
+    """Return the query for inbox entries, and for rows that have only the key of a wait list."""
+    nulls = (cast(null(), column.type).label(column.name) for column in _columns[1:])
+    return union_all(_known, keys_with_wait_list(is_postgresql).add_columns(*nulls))

@@ -21,7 +21,7 @@ from persistence.operations.groups import EVERY, by_another_index
 from persistence.operations.letters import DeadLetterViews, in_batches, pages
 from persistence.operations.texts import says
 from persistence.relay import all_old_rows
-from persistence.tables import inbox, outbox, retries, senders
+from persistence.tables import NEVER, inbox, outbox, retries, senders
 
 SEARCHED = 20_000  # of the latest commands, or of the events to send: no index leads to them
 BATCH = 1000  # commands moved in one transaction
@@ -145,7 +145,7 @@ class WaitingCause(NamedTuple):
 
 
 why = func.coalesce(retries.c.reason, waiting.ATTEMPT)  # older releases write none
-_has_time = retries.c.due_at != waiting.NEVER
+_has_time = retries.c.due_at != NEVER
 _ROW = (
     *(retries.c.command_id, retries.c.attempt, why, retries.c.sends),
     *(case((_has_time, retries.c.due_at)), inbox.c.recorded_at, retries.c.error),
@@ -240,6 +240,7 @@ class Waiting:
             with driver_errors(), self.database.engine.begin() as connection:
                 ids = list(command_ids[start : start + BATCH])
                 moved.update(connection.execute(due, {"ids": ids}).scalars())
+                waiting.notify_consumer(connection, self.component)
         return moved
 
     def _select(self, *columns: Any) -> Select[Any]:

@@ -49,14 +49,14 @@ _events = own(outbox, outbox.c.timestamp).where(outbox.c.reply_to.is_(None))
 _WAITING = _in_one_row(
     _count_some(outbox),
     _events.order_by(outbox.c.id).limit(1),
-    _count_some(retries, waiting.is_attempt, waiting.has_no_date),
+    _count_some(retries, waiting.has_no_date),
 )
 _facts = own(retries, why.label("reason"), sa.func.length(retries.c.body))
-_of_all = _facts.where(waiting.is_attempt).limit(sa.bindparam("most")).subquery().c
+_of_all = _facts.limit(sa.bindparam("most")).subquery().c
 _BY_REASON = sa.select(_of_all[0], sa.func.count(), sa.func.sum(_of_all[1])).group_by(_of_all[0])
 _failed = retries.c.error.is_not(None) & (why == waiting.ATTEMPT)
 _MOMENTS = _in_one_row(
-    waiting.NEXT_DUE,
+    own(retries, sa.func.min(retries.c.due_at)),
     own(dead_letters, sa.func.max(dead_letters.c.died_at)),
     own(inbox, sa.func.min(inbox.c.recorded_at)).where(inbox.c.status != RETRYING),
     own(inbox, sa.func.max(inbox.c.recorded_at)),

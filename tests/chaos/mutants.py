@@ -12,6 +12,7 @@ from typing import Any
 
 import pika
 from sqlalchemy import select
+from worker.consumer.batches import Batches
 
 from persistence.engine import locks
 from persistence.engine.bulk import WAS, Part
@@ -24,7 +25,6 @@ from tests.support.misbehaving import held
 from worker.cli import main
 from worker.consumer import consumer, steps
 from worker.consumer.active import ActiveLock
-from worker.consumer.batches import Batches
 from worker.consumer.consumer import Storage
 from worker.relay import publishing
 from worker.runtime.health import require_schema

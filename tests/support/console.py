@@ -21,7 +21,7 @@ from worker.component import Aggregate
 from worker.console.server import config_of, make_app
 from worker.console.state import AppState
 from worker.console.visitors import ConsoleSettings, Token
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
 from worker.dev.processes import free_port
 from worker.settings import Settings
 
@@ -75,7 +75,7 @@ def console(
 
 def bury(database: Database, body: Any, type: str = "thing.UpdateValue") -> int:
     """Let a message become a dead letter; return its number."""
-    Processor(component(database)).apply([read(type, body)])
+    BatchProcessor(component(database)).apply([read(type, body)])
     return DeadLetterViews(database, "tests").newest(EVERY, 1)[0].id
 
 

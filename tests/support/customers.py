@@ -14,8 +14,8 @@ from tests.support.component import rows, settings
 from tests.support.messages import MAX_BYTES, message
 from worker.amqp.wire import Message
 from worker.composition import compose
-from worker.consumer.reading import Reader
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
+from worker.consumer.decoding import Decoder
 
 
 def command(type: str, aggregate_id: UUID, **fields: Any) -> Message:
@@ -53,12 +53,12 @@ class Customers:
         self._component = compose(settings(self.url, max_attempts=1), AGGREGATES)
         self._component.database.dispose()
         self._component.database = database
-        self._reader = Reader(self._component.codec, MAX_BYTES)
+        self._reader = Decoder(self._component.codec, MAX_BYTES)
 
     def apply(self, *messages: Message) -> dict[str, int]:
         """Apply one batch, and count its commands by their results."""
-        batch = [self._reader.read(each) for each in messages]
-        return dict(Counter(Processor(self._component).apply(batch)))
+        batch = [self._reader.decode(each) for each in messages]
+        return dict(Counter(BatchProcessor(self._component).apply(batch)))
 
     def create(self, kind: str = "customer", count: int = 1) -> list[UUID]:
         ids = [uuid4() for _ in range(count)]

@@ -19,11 +19,11 @@ from persistence.unit_of_work import UnitOfWork
 from worker.amqp.broker import Broker
 from worker.amqp.channels import Intake
 from worker.cli import main
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
 from worker.relay.publishing import Events
 
 CONSUMER_POINTS = {
-    "after receive": (Processor, "apply", "before"),
+    "after receive": (BatchProcessor, "apply", "before"),
     "after inbox read": (Inbox, "read", "after"),
     "before flush": (UnitOfWork, "write", "before"),
     "before commit": (UnitOfWork, "write", "after"),

@@ -11,7 +11,7 @@ from schemas.codec import Codec
 from tests.sample.things import THING
 from worker.amqp.wire import Message, received
 from worker.composition import catalogue
-from worker.consumer.reading import Reader, Received
+from worker.consumer.decoding import Decoded, Decoder
 
 MAX_BYTES = 10_000
 CREATE, UPDATE = "thing.Create", "thing.UpdateValue"
@@ -43,6 +43,6 @@ def message(type: str | None, body: Any, **properties: Any) -> Message:
     return received(BasicProperties(type=type, **properties), data)
 
 
-def read(type: str | None, body: Any, **properties: Any) -> Received:
+def read(type: str | None, body: Any, **properties: Any) -> Decoded:
     """Return what the reader makes of such a message."""
-    return Reader(codec(), MAX_BYTES).read(message(type, body, **properties))
+    return Decoder(codec(), MAX_BYTES).decode(message(type, body, **properties))

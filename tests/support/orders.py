@@ -16,6 +16,7 @@ from persistence.unit_of_work import UnitOfWork
 from tests.sample.aggregates import AGGREGATES
 from tests.sample.order_table import lines, metadata, orders
 from tests.sample.sales import sales
+from tests.support.batch_loops import LoopParts
 from tests.support.component import rows, settings
 from tests.support.intake import FakeIntake
 from tests.support.messages import message
@@ -23,7 +24,7 @@ from worker.amqp.channels import Delivery
 from worker.amqp.wire import Message
 from worker.component import Aggregate, Component
 from worker.composition import compose
-from worker.consumer.batches import Batches, Locks, Pace
+from worker.consumer.batch_size import BatchSizer
 
 # Called with each command that has been handled, and the session; may raise.
 Mischief = Callable[[Command, Session], None]
@@ -72,7 +73,9 @@ class World:
         self.statements.clear()
         intake = FakeIntake()
         intake.waiting += [Delivery(n, False, one) for n, one in enumerate(messages, 1)]
-        batches = Batches(self.component, intake, Pace(1000, 10), Locks())  # type: ignore[arg-type]  # a stand-in
+        sizer = BatchSizer(1000, 10)
+        parts = LoopParts(self.component, takes_waiting=lambda: False, intake=intake, sizer=sizer)
+        batches = parts.loop
         endings: Counter[str] = Counter()
         while batches.unsettled:
             endings += batches.step()

@@ -19,8 +19,8 @@ from tests.support.component import settings
 from tests.support.messages import message
 from worker.component import Aggregate
 from worker.composition import compose
-from worker.consumer.reading import Reader
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
+from worker.consumer.decoding import Decoder
 
 PUT = "record.Put"
 _table_numbers = count()
@@ -95,9 +95,9 @@ class Records:
 
         A body gets the ids that it lacks. Raises `Refused` if the batch cannot be stored.
         """
-        reader = Reader(self.component.codec, 1_000_000)
-        batch = [reader.read(message(PUT, _with_ids(body))) for body in bodies]
-        Processor(self.component).apply(batch)
+        reader = Decoder(self.component.codec, 1_000_000)
+        batch = [reader.decode(message(PUT, _with_ids(body))) for body in bodies]
+        BatchProcessor(self.component).apply(batch)
         database = self.component.database
         rows = database.read(outbox.select().order_by(outbox.c.id))
         database.write(outbox.delete())

@@ -3,9 +3,10 @@
 from datetime import UTC, datetime, timedelta
 
 from persistence.engine.database import Database
-from persistence.messages.retries import NEVER, DueCommands, retries
+from persistence.messages.due_commands import DueCommands
+from persistence.tables import NEVER, retries
 from tests.support.messages import MAX_BYTES, codec
-from worker.consumer.reading import Reader, Received
+from worker.consumer.decoding import Decoded, Decoder
 
 LONG_AGO = datetime(2000, 1, 1, tzinfo=UTC)  # by every clock: ours and the database's differ
 
@@ -18,7 +19,10 @@ def make_due(database: Database) -> None:
         connection.execute(retries.update().where(has_time).values(due_at=a_moment_ago))
 
 
-def read_due(database: Database, most: int = 1000) -> list[Received]:
+def read_due(database: Database, most: int = 1000) -> list[Decoded]:
     """Return the commands that are due, as a consumer reads them."""
-    reader = Reader(codec(), MAX_BYTES)
-    return [reader.read_row(*each) for each in DueCommands(database, "tests").first(most)]
+    decoder = Decoder(codec(), MAX_BYTES)
+    commands = DueCommands(database, "tests")
+    rows = [candidate.row for candidate in commands.due_rows(database.now(), most)]
+    messages = commands.messages(row.id for row in rows)
+    return [decoder.decode_row(row, messages[row.id]) for row in rows]

@@ -11,7 +11,7 @@ from tests.support.messages import MAX_BYTES, message
 from tests.support.project import ROOT
 from worker.aggregates import AGGREGATES
 from worker.composition import catalogue
-from worker.consumer.reading import Reader
+from worker.consumer.decoding import Decoder
 
 PAGE = (ROOT / "docs" / "wire-format.md").read_text()
 SHOWN = dict(re.findall(r"^```json ([\w.]+)\n(.*?)^```$", PAGE, re.MULTILINE | re.DOTALL))
@@ -22,8 +22,8 @@ EVENTS = {schema.type: schema for schema in OURS.by_class.values()}
 
 @pytest.mark.parametrize("type", COMMANDS)
 def test_a_command_of_the_page_is_read(type: str) -> None:
-    reader = Reader(Codec(OURS), MAX_BYTES)
-    assert reader.read(message(type, SHOWN[type].encode())).fault is None
+    reader = Decoder(Codec(OURS), MAX_BYTES)
+    assert reader.decode(message(type, SHOWN[type].encode())).fault is None
 
 
 @pytest.mark.parametrize("type", [type for type in SHOWN if type not in COMMANDS])

@@ -67,11 +67,6 @@ class Message(NamedTuple):
     timestamp: int | None = None  # seconds since 1970
     is_stored: bool = False  # only then the headers retry-... are certainly ours
 
-    @property
-    def may_be_retry(self) -> bool:
-        """Tell whether it may be a later attempt: older relays publish those without a user."""
-        return bool(self.headers.get(ATTEMPT_HEADER)) and (self.is_stored or self.user_id is None)
-
     def stored(self, **headers: object) -> StoredCommand:
         """Return what it takes to apply the command again, with these headers of ours."""
         properties = {name: value for name in _NAMES if (value := getattr(self, name)) is not None}

@@ -1,37 +1,39 @@
 """The process that takes commands from the queue."""
 
-from collections import deque
 from collections.abc import Iterator
-from contextlib import closing, contextmanager, suppress
+from contextlib import closing, contextmanager
 from functools import partial
 from random import uniform
 from time import monotonic, thread_time
 
 from persistence.engine import errors
 from persistence.operations.processes import end_term, hung_commands
-from persistence.unit_of_work import require_write
 from worker.amqp.broker import Broker
 from worker.amqp.channels import BATCH_BYTES, Intake
 from worker.amqp.topology import Topology
 from worker.component import Component
-from worker.consumer.active import LOOK, ActiveLock, NotActive
-from worker.consumer.batches import Batches, Locks, Pace
+from worker.consumer.active import ActiveLock, NotActive
+from worker.consumer.batch import BatchProcessor
+from worker.consumer.batch_loop import BatchLoop
+from worker.consumer.batch_size import BatchSizer
 from worker.consumer.counting import Counting, Senders
+from worker.consumer.database_outage import DatabaseOutage
 from worker.consumer.dead_letter_queue import DeadLetterQueue
-from worker.consumer.steps import Processor
-from worker.consumer.waiting import Batch, Due
+from worker.consumer.decoding import Decoder
+from worker.consumer.deliveries import Deliveries
+from worker.consumer.locks import KnownLocks
+from worker.consumer.scheduler import Scheduler
 from worker.runtime.exceptions import BrokerUnavailable, Stopped
-from worker.runtime.health import Health, require_schema
+from worker.runtime.health import Health
 from worker.runtime.logs import log
 from worker.runtime.stop import Patience, Pause, StopFlag
 
-BREATH = 0.1  # seconds between two reads while `BATCH_BYTES` are held
+THROTTLED_READ_SECONDS = 0.1  # seconds between two reads while `BATCH_BYTES` are held
 # Seconds of database outage after which we give deliveries back. The broker has a timeout of its
 # own, after which it would end the channel of a consumer that acknowledges nothing.
 GIVE_BACK_AFTER = 300.0
 
 _ALL_WAIT = "every command waits for a lock, or for what the database refuses"
-REMEMBERED = 16  # batches that failed in an outage, to be rehearsed before more are taken
 
 
 class Consumer:
@@ -46,25 +48,29 @@ class Consumer:
         self._settings = settings
         self._stop = stop
         self._health = health
-        self._pace = Pace(settings.batch_size, settings.batch_seconds)
-        self._locks = Locks()
+        self._sizer = BatchSizer(settings.batch_size, settings.batch_seconds)
+        self._locks = KnownLocks()
         self._senders = Senders(component.database, settings.component_name, health.metrics)
         self._pause = Pause(stop, health)
-        component.alive = self._pause.between
-        component.activity = health.activity
+        self._decoder = Decoder(component.codec, settings.max_message_bytes)
+        self._processor = BatchProcessor(component, health.activity, self._pause.between)
         self._topology = Topology(settings, "queue")
-        self._dead_letter_queue = DeadLetterQueue(component, partial(self._connect, "backstop"))
+        self._dead_letter_queue = DeadLetterQueue(
+            settings, self._processor, partial(self._connect, "backstop"), self._deliveries_of
+        )
         self._patience_with_broker = Patience("the broker", BrokerUnavailable, self._pause)
         health.broker_outage = self._patience_with_broker
         self._is_after_outage = False  # of the broker
         self._active = ActiveLock(settings, self._pause)
-        self._storage = Storage(component, health, self._pause, self._active)
+        self._database_outage = DatabaseOutage(
+            component.database, self._processor, health, self._pause, self._active
+        )
         self._counting = Counting(component.database, health)
 
     def run(self) -> None:
         """Consume until the stop flag is set, then drain. Raises `Unsuitable` at the start."""
         try:
-            self._storage.begin()
+            self._database_outage.wait_until_usable()
             while not self._stop:
                 self._serve(self._patience_with_broker(self._open))
         except Stopped:
@@ -90,13 +96,11 @@ class Consumer:
             with broker:
                 self._health.standing_by(connected=True)
                 with self._pause.serving(broker.step, holds=False):
-                    self._storage.wait()
+                    self._database_outage.wait_until_active()
                     self._active.wait_for_queue(broker, after_outage=self._is_after_outage)
                     self._begin_term()
                 with self._subscribed(broker) as intake:
-                    due = Due(self._component, self._active)
-                    batches = Batches(self._component, intake, self._pace, self._locks, due)
-                    self._consume(broker, intake, batches)
+                    self._consume(broker, intake, self._batch_loop(intake))
         except BrokerUnavailable as error:
             self._patience_with_broker.lost(error)
         except NotActive as reason:
@@ -106,6 +110,18 @@ class Consumer:
             self._active.release()  # another consumer may still reach the broker
         if not self._stop:
             self._pause(uniform(0.1, 0.5))  # noqa: S311 - consumers should not reconnect together
+
+    def _batch_loop(self, intake: Intake) -> BatchLoop:
+        component = self._component
+        name = self._settings.component_name
+        scheduler = Scheduler(component.database, name, self._decoder, self._active.takes_waiting)
+        deliveries = self._deliveries_of(intake)
+        return BatchLoop(
+            component, self._processor, deliveries, scheduler, self._sizer, self._locks
+        )
+
+    def _deliveries_of(self, intake: Intake) -> Deliveries:
+        return Deliveries(intake, self._decoder, self._health.activity, self._pause.between)
 
     def _begin_term(self) -> None:
         database, name = self._component.database, self._settings.component_name
@@ -135,7 +151,7 @@ class Consumer:
             self._counting.intake = None
             broker.break_off()
 
-    def _consume(self, broker: Broker, intake: Intake, commands: Batches) -> None:
+    def _consume(self, broker: Broker, intake: Intake, commands: BatchLoop) -> None:
         self._health.working(True)
         log.info("consuming", queue=self._settings.command_queue)
         try:
@@ -143,8 +159,10 @@ class Consumer:
                 self._gather(broker, intake, commands)
                 self._work(commands)
                 self._work(self._dead_letter_queue)
-                if not self._storage.seconds:
-                    self._health.trouble = _ALL_WAIT if commands.all_wait else None
+                if not self._database_outage.seconds:
+                    self._health.trouble = (
+                        _ALL_WAIT if commands.is_blocked_by_locked_tables else None
+                    )
             self._health.working(False)
             self._drain(intake, commands)
         except Stopped:
@@ -152,18 +170,20 @@ class Consumer:
                 log.info("what was not settled goes back to the queue")
             raise
 
-    def _gather(self, broker: Broker, intake: Intake, commands: Batches) -> None:
+    def _gather(self, broker: Broker, intake: Intake, commands: BatchLoop) -> None:
         """Wait for a delivery, then read all that have arrived: batches grow with the load."""
         arrived = len(intake)
-        idle = min(commands.idle, self._dead_letter_queue.idle)
+        idle = min(commands.seconds_until_work, self._dead_letter_queue.seconds_until_work)
         # The commands that are held may have to wait for long. Others should not wait with them, so
         # we still read a little.
-        self._pause.moment(idle if intake.bytes < BATCH_BYTES else min(BREATH, idle))
-        while arrived < len(intake) < self._pace.size and intake.bytes < BATCH_BYTES:
+        self._pause.moment(
+            idle if intake.bytes < BATCH_BYTES else min(THROTTLED_READ_SECONDS, idle)
+        )
+        while arrived < len(intake) < self._sizer.size and intake.bytes < BATCH_BYTES:
             arrived = len(intake)
             broker.step(0)
 
-    def _work(self, batches: Batches | DeadLetterQueue) -> bool:
+    def _work(self, batches: BatchLoop | DeadLetterQueue) -> bool:
         """Settle a batch, and tell whether any command was settled; wait if the database is away.
 
         Waiting may raise `Stopped` and `BrokerUnavailable`.
@@ -174,8 +194,8 @@ class Consumer:
             endings = batches.step()
         except errors.PersistenceError as error:  # No error of the database ends the process.
             self._active.doubt()
-            seconds = self._storage.away(error, batches, batches.failed)
-            if self._storage.seconds > GIVE_BACK_AFTER:
+            seconds = self._database_outage.note_failure(error, batches, batches.batch_for_dry_run)
+            if self._database_outage.seconds > GIVE_BACK_AFTER:
                 raise NotActive("the database does not take our work") from error
             self._pause(seconds)
             return False
@@ -186,13 +206,13 @@ class Consumer:
             self._counting.settled(endings, seconds)
             self._senders.hear(received for received, _ in endings.settled)
             log.debug("batch", commands=endings.total(), seconds=round(seconds, 4), **endings)
-        if self._storage.seconds and (endings or not batches.unsettled):
-            self._storage.passed(batches)
-        if not self._storage.seconds:
+        if self._database_outage.seconds and (endings or not batches.unsettled):
+            self._database_outage.note_success(batches)
+        if not self._database_outage.seconds:
             self._senders.write_if_due()  # also when idle, to store the last ones
         return bool(endings)
 
-    def _drain(self, intake: Intake, commands: Batches) -> None:
+    def _drain(self, intake: Intake, commands: BatchLoop) -> None:
         """Settle the commands that were delivered, and take no more."""
         log.info("draining", commands=len(intake))
         self._dead_letter_queue.stop()
@@ -204,73 +224,3 @@ class Consumer:
             self._pause.moment(0 if any(settled) else 0.05)
         self._senders.write()
         intake.finish()
-
-
-class Storage(Patience):
-    """Tracks an outage of the database, from the first batch that fails until one succeeds."""
-
-    def __init__(
-        self, component: Component, health: Health, pause: Pause, active: ActiveLock
-    ) -> None:
-        handled = (errors.StorageUnavailable, errors.Conflict, errors.Collision, errors.Refused)
-        super().__init__("the database", handled, pause)
-        self._database = component.database
-        self._processor = Processor(component)
-        self._health = health
-        self._active = active
-        self._failing: set[object] = set()
-        self._failed: deque[Batch] = deque(maxlen=REMEMBERED)
-
-    def begin(self) -> None:
-        """Return when work can begin. Raises `Unsuitable`, `DatabaseBehind` included."""
-        self(self._begin)
-
-    def _begin(self) -> None:
-        require_schema(self._database)
-        require_write(self._database)
-
-    def wait(self) -> None:
-        """Return when we are active and a rehearsal succeeds, whatever errors come before."""
-        self(self._try)
-
-    def _try(self) -> None:
-        try:
-            while not self._active.acquire():
-                self.back()
-                self._wait(LOOK)
-            require_write(self._database)
-            if self._failed:  # repeat one on a new session, another each time, and roll it back
-                self._failed.rotate(-1)
-                # With these the database refuses only this batch: a test write has just succeeded.
-                with suppress(errors.Refused, errors.Collision, errors.TooSlow):
-                    self._processor.apply(self._failed[-1], is_rehearsal=True)
-        except errors.Unsuitable as error:
-            # Only at the start does an unsuitable database end the process.
-            raise errors.StorageUnavailable(str(error)) from error
-
-    def lost(self, error: Exception) -> None:
-        self._health.trouble = f"the database does not take our work: {error}"
-        super().lost(error)
-
-    def away(self, error: errors.PersistenceError, worker: object, failed: Batch = ()) -> float:
-        """Note that `worker` cannot do its work; return how many seconds to wait.
-
-        After a long outage, `failed` batches are rehearsed before more commands are taken.
-        """
-        self._failing.add(worker)
-        if failed and failed not in self._failed:
-            self._failed.append(failed)
-        self.lost(error)
-        return self.next_pause()
-
-    def passed(self, worker: object) -> None:
-        """Note that `worker` could do its work, or has none left."""
-        self._failing.discard(worker)
-        if not self._failing:
-            self.back()
-
-    def back(self) -> None:
-        self._failing.clear()
-        self._failed.clear()
-        self._health.trouble = None
-        super().back()

@@ -11,9 +11,10 @@ from persistence.messages.outbox import APPLIED, FAILED, REJECTED, RETRY
 from persistence.operations.commands import Sender, add_senders
 from schemas.fields.numbers import whole
 from worker.amqp.channels import Intake
-from worker.amqp.wire import ATTEMPT_HEADER, VERSION_HEADER, printable
-from worker.consumer.reading import Received
-from worker.consumer.steps import Endings
+from worker.amqp.wire import VERSION_HEADER, printable
+from worker.consumer.batch import BatchResult
+from worker.consumer.decoding import Decoded
+from worker.consumer.older_releases import is_retry
 from worker.runtime.health import Health
 from worker.runtime.logs import Reasons, log
 from worker.runtime.metrics import Metrics
@@ -47,7 +48,7 @@ class Counting:
         about = "Time since the oldest command was published that this consumer has not settled."
         self._metrics.ask_gauge("oldest_waiting_command_seconds", about, self._oldest)
 
-    def settled(self, endings: Endings, seconds: float) -> None:
+    def settled(self, endings: BatchResult, seconds: float) -> None:
         self._settled_at = monotonic()
         self._metrics.batches.observe(seconds)
         self._metrics.batch_commands.observe(endings.total())
@@ -95,13 +96,13 @@ class Senders:
         self._due = monotonic() + INTERVAL
         self._logged = Reasons()
 
-    def hear(self, commands: Iterable[Received]) -> None:
+    def hear(self, commands: Iterable[Decoded]) -> None:
         """Count settled commands; retries are left out, because they were counted before."""
         messages = [each.message for each in commands if each.command is not None]
         self._heard.update(
             (m.type, m.headers.get(VERSION_HEADER, 1), m.app_id, m.user_id)
             for m in messages
-            if ATTEMPT_HEADER not in m.headers or not m.may_be_retry
+            if not (m.headers and is_retry(m))
         )
 
     def write_if_due(self) -> None:

@@ -4,65 +4,78 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from math import inf
 from time import monotonic
-from typing import NoReturn
 
-from persistence.engine.errors import PersistenceError, TooSlow
+from persistence.engine import errors
 from worker.amqp.broker import Broker
 from worker.amqp.channels import Intake
 from worker.amqp.declarations import dead_letter_queue
-from worker.component import Component
-from worker.consumer.batches import Batches, Locks, Pace, Settle
-from worker.consumer.reading import Received
-from worker.consumer.steps import Endings
-from worker.consumer.waiting import Batch
+from worker.consumer.batch import BatchProcessor, BatchResult
+from worker.consumer.decoding import Batch
+from worker.consumer.deliveries import Deliveries
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.runtime.logs import Reasons, log
 from worker.runtime.stop import Backoff
+from worker.settings import Settings
 
-LONGEST = 60.0  # seconds between two attempts to open the connection
-
-
-class Crashed(Batches):
-    """Fails the commands that it takes, without applying them."""
-
-    def _way(self, batch: Batch) -> Settle:
-        return self._processor.give_up
-
-    def _count_failure(self, item: Received, error: PersistenceError) -> Endings:
-        if isinstance(error, TooSlow):  # no handler has run, and another attempt would apply it
-            self._fail([item], error)
-        return super()._count_failure(item, error)
-
-    def _postpone(self, item: Received, error: PersistenceError) -> NoReturn:
-        self._fail([item], error)
+MAX_RECONNECT_SECONDS = 60.0
+MAX_STORE_RETRY_SECONDS = 5.0
+# After these errors commands may still be applied, so they are no reason for an outage.
+_OF_ONE_MESSAGE = (
+    errors.Refused,
+    errors.Collision,
+    errors.Conflict,
+    errors.Doubtful,
+    errors.TooSlow,
+)
 
 
 class DeadLetterQueue:
-    """Settles the dead-letter queue on a connection of its own, which a message may end."""
+    """Settles the dead-letter queue on a connection of its own, which a message may end.
 
-    def __init__(self, component: Component, connect: Callable[[Broker], Broker]) -> None:
-        """`connect` begins to open a second connection beside the given one, without waiting."""
-        self._component = component
+    No command from this queue is ever applied, or stored to be applied later. If the database
+    refuses its dead letter, the message stays unacknowledged and is tried again.
+
+    Args:
+        settings: The component's settings.
+        processor: Runs the transactions.
+        connect: Begins to open a second connection beside the given one, without waiting.
+        deliveries_of: Returns the decoding source for a subscription.
+    """
+
+    batch_for_dry_run: Batch = ()
+
+    def __init__(
+        self,
+        settings: Settings,
+        processor: BatchProcessor,
+        connect: Callable[[Broker], Broker],
+        deliveries_of: Callable[[Intake], Deliveries],
+    ) -> None:
+        self._settings = settings
+        self._processor = processor
         self._connect = connect
-        self._queue = dead_letter_queue(component.settings)
+        self._deliveries_of = deliveries_of
+        self._queue = dead_letter_queue(settings)
         self._broker: Broker | None = None
         self._intake: Intake | None = None
-        self._batches: Crashed | None = None
+        self._taken: Batch = ()
         self._open_at = 0.0
-        self._backoff = Backoff(1.0, LONGEST)
+        self._reconnect_backoff = Backoff(1.0, MAX_RECONNECT_SECONDS)
+        self._store_at = 0.0
+        self._store_backoff = Backoff(0.05, MAX_STORE_RETRY_SECONDS)
         self._logged = Reasons()
         self._stopped = False
-        self._pace = Pace(1, component.settings.batch_seconds)
-        self._locks = Locks()
-        self.failed: Batch = ()  # no command is applied, so none is rehearsed
 
     @property
     def unsettled(self) -> bool:
-        return bool(self._batches and self._batches.unsettled)
+        """Whether a message has been delivered that could be settled now."""
+        return self.seconds_until_work == 0
 
     @property
-    def idle(self) -> float:
-        return self._batches.idle if self._batches else inf
+    def seconds_until_work(self) -> float:
+        if not (self._taken or self._intake):
+            return inf
+        return max(0.0, self._store_at - monotonic())
 
     def serve(self, main: Broker) -> None:
         """Open the connection when it is time to, then consume; `main` keeps it alive."""
@@ -72,16 +85,32 @@ class DeadLetterQueue:
                     self._broker = self._connect(main)
             elif self._broker.lost:
                 raise self._broker.lost
-            elif self._batches is None and self._broker.is_open:
-                kept = self._component.settings.correlation_headers
+            elif self._intake is None and self._broker.is_open:
+                kept = self._settings.correlation_headers
                 self._intake = Intake(self._broker, self._queue, 1, kept)
-                self._batches = Crashed(self._component, self._intake, self._pace, self._locks)
 
-    def step(self) -> Endings:
+    def step(self) -> BatchResult:
+        """Make a dead letter of the next message. Raises a `PersistenceError` in an outage."""
+        if self._intake is None or not self.unsettled:
+            return BatchResult()
         with self._losses():
-            if self._batches:
-                return self._batches.step()
-        return Endings()
+            return self._settle_next(self._deliveries_of(self._intake))
+        return BatchResult()
+
+    def _settle_next(self, deliveries: Deliveries) -> BatchResult:
+        batch = self._taken = self._taken or deliveries.take(1)
+        try:
+            result = self._processor.fail(batch)
+        except _OF_ONE_MESSAGE as error:
+            if self._logged.is_new(str(error)):
+                log.error("cannot store a dead letter", queue=self._queue, error=str(error))
+            self._store_at = monotonic() + self._store_backoff.next_pause()
+            return BatchResult()
+        self._store_backoff.reset()
+        if self._taken:  # Otherwise the connection was lost meanwhile, and the tag is void.
+            self._taken = ()
+            deliveries.acknowledge(batch)
+        return result
 
     def stop(self) -> None:
         """Stop consuming; commands that were delivered may still be settled."""
@@ -92,7 +121,10 @@ class DeadLetterQueue:
 
     def close(self) -> None:
         """Close the connection; unsettled commands return to the queue."""
-        broker, self._broker, self._intake, self._batches = self._broker, None, None, None
+        broker = self._broker
+        self._broker = None
+        self._intake = None
+        self._taken = ()
         if broker:
             broker.close()
 
@@ -104,9 +136,9 @@ class DeadLetterQueue:
         except BrokerUnavailable as error:
             reason = str(error)
             self.close()
-            if monotonic() > self._open_at + LONGEST:  # it was open for long
-                self._backoff.reset()
+            if monotonic() > self._open_at + MAX_RECONNECT_SECONDS:  # it was open for long
+                self._reconnect_backoff.reset()
                 self._logged.clear()
             if self._logged.is_new(reason):
                 log.error("cannot take from the backstop queue", queue=self._queue, error=reason)
-            self._open_at = monotonic() + self._backoff.next_pause()
+            self._open_at = monotonic() + self._reconnect_backoff.next_pause()

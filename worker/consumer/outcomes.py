@@ -8,23 +8,20 @@ from collections.abc import Mapping, Sequence
 from functools import cache
 from logging import DEBUG, WARNING
 from typing import Any
-from uuid import UUID
 
-from domain.exceptions import DomainError, NotFound
 from domain.messages import Event
 from persistence.aggregates.identity_map import SavedEvent
+from persistence.aggregates.load_errors import AggregateLoadError
 from persistence.engine.masking import without_secrets
-from persistence.messages.dead_letters import CANCELLED
-from persistence.messages.outbox import RETRYING, DeadLetter, Outbox, OutgoingMessage
+from persistence.messages.outbox import DeadLetter, Outbox, OutgoingMessage
 from persistence.relay import OutboxRow
-from persistence.unit_of_work import UnitOfWork
 from schemas.codec import EncodedEvent
 from schemas.message import Undecodable
 from worker.amqp import wire
 from worker.amqp.declarations import dead_letter_queue
 from worker.amqp.wire import Message, carried, printable
 from worker.component import Component
-from worker.consumer.reading import TOO_LARGE, Reader, Received
+from worker.consumer.decoding import TOO_LARGE, Decoded
 from worker.runtime.logs import log
 
 IN_DEV = "STARTED_BY_DEV" in os.environ  # who reads the log is who writes the program
@@ -94,7 +91,7 @@ class Outcomes:
     def is_ours(self, queue: str) -> bool:
         return queue in (self._settings.command_queue, dead_letter_queue(self._settings))
 
-    def reply(self, received: Received, outcome: OutgoingMessage) -> None:
+    def reply(self, received: Decoded, outcome: OutgoingMessage) -> None:
         """Send the outcome to all who ask for it, each with a `correlation_id` of its own."""
         if not (received.message.reply_to or received.row):
             return
@@ -124,7 +121,7 @@ def _trace(headers: dict[str, Any]) -> dict[str, str]:
 
 
 def letter(
-    received: Received,
+    received: Decoded,
     kind: str,
     reason: str,
     *,
@@ -145,35 +142,16 @@ def letter(
     )
 
 
-def letter_of_fault(received: Received, fault: Undecodable) -> DeadLetter:
+def letter_of_fault(received: Decoded, fault: Undecodable) -> DeadLetter:
     return letter(received, fault.kind, fault.reason, errors=fault.errors, error=fault.bug)
 
 
-class NotWaiting(DomainError):
-    """The command has ended."""
-
-    code = "not-waiting"
-
-
-def find_waiting(unit: UnitOfWork, command_id: UUID, reader: Reader) -> tuple[Received, DeadLetter]:
-    """Return a waiting command, and the dead letter that it becomes when it is cancelled.
-
-    Raises `NotFound` if the inbox does not know the command, or `NotWaiting`. If another
-    transaction settles the command before ours commits, our commit raises a `Collision`.
-    """
-    if unit.inbox.get(command_id) is None:
-        unit.inbox.read([command_id])
-    if (known := unit.inbox.get(command_id)) is None:
-        raise NotFound("command", command_id)
-    stored = unit.retries.find(command_id, known.attempt) if known.status == RETRYING else None
-    if stored is None:
-        raise NotWaiting(f"The command {command_id} does not wait.")
-    row, command = stored
-    received = reader.read_row(row, command)
-    before = f" Before that: {row.error}" if row.error else ""
-    reason = f"Cancelled while it waited for attempt {known.attempt}.{before}"
-    history = str(received.message.headers.get(wire.HISTORY_HEADER) or "").split()
-    return received, letter(received, CANCELLED, reason, attempts=history)
+def summary_of(error: Exception) -> str:
+    """Return what the log says of an error: nothing that could quote a sender's data."""
+    name = type(error).__name__
+    if isinstance(error, AggregateLoadError):
+        return f"{name}: {error.failure.place} of {error.failure.aggregate_id}"
+    return name
 
 
 def reason_of(error: Exception) -> str:
@@ -203,7 +181,7 @@ def _end(text: str, size: int) -> str:
     return text.encode()[-size:].decode(errors="ignore")
 
 
-def line_about(component: Component, received: Received, event: str, **more: object) -> Line:
+def line_about(component: Component, received: Decoded, event: str, **more: object) -> Line:
     """Return a log line about a command, with the ids that people search for."""
     message = received.message
     named = {
@@ -244,11 +222,11 @@ class Failures:
         self._component = component
         self._lines: list[tuple[int, Line]] = []  # with their levels
 
-    def add(self, event: str, received: Received, attempt: int, error: str, **more: object) -> None:
+    def add(self, event: str, received: Decoded, attempt: int, error: str, **more: object) -> None:
         line = line_about(self._component, received, event, attempt=attempt, error=error, **more)
         self._lines.append((WARNING, line))
 
-    def add_traceback(self, received: Received, error: Exception) -> None:
+    def add_traceback(self, received: Decoded, error: Exception) -> None:
         """Add the traceback: whole in `dev`, else without words and at the level debug."""
         if IN_DEV or log.is_enabled_for(DEBUG):
             text = traceback_of(error) if IN_DEV else frames_of(error)

@@ -15,7 +15,7 @@ from persistence.operations.commands import sent_again
 from schemas.message import Undecodable
 from worker.amqp.wire import from_store
 from worker.component import Component
-from worker.consumer.reading import Reader
+from worker.consumer.decoding import Decoder
 from worker.contract.differences import Json, Parts, differences, reference
 from worker.relay.publishing import SENT_AS
 from worker.runtime.exceptions import Unusable
@@ -213,7 +213,7 @@ def check(now: Json, released: dict[str, Json], accepted: list[Accepted], today:
 
 def unreadable(component: Component, database: Database) -> Counter[str]:
     """Return of which commands today's schemas cannot read how many, and why."""
-    reader = Reader(component.codec, component.settings.max_message_bytes)
+    reader = Decoder(component.codec, component.settings.max_message_bytes)
     # What was no command when it came cannot have become one less readable.
     never_read = {"malformed", "unknown-type", "invalid", "too-large", "command-id-reused"}
     counts: Counter[str] = Counter()
@@ -222,7 +222,7 @@ def unreadable(component: Component, database: Database) -> Counter[str]:
         if not is_whole or row.kind in never_read or SENT_AS in row.properties:
             continue
         message = from_store(StoredCommand(row.body, row.properties))
-        fault = reader.read(message).fault
+        fault = reader.decode(message).fault
         if isinstance(fault, Undecodable):
             place = "retries" if row.kind is None else "dead letters"
             which, version = message.type or "no type", message.headers.get("schema-version", 1)

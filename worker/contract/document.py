@@ -16,8 +16,8 @@ from worker.amqp.declarations import DELIVERY_LIMIT, dead_letter_queue
 from worker.amqp.wire import EXPECTED_HEADER, NEW_HEADER
 from worker.component import Aggregate, Component
 from worker.composition import catalogue
-from worker.consumer.outcomes import NotWaiting
-from worker.consumer.reading import DELAY, DELIVER_AT, LONGEST
+from worker.consumer.builtin import NotWaiting
+from worker.consumer.headers import DELAY, DELIVER_AT, MAX_DELAY
 from worker.contract.differences import Json
 from worker.settings import Settings
 
@@ -254,7 +254,7 @@ def _channels(contract: Contract, settings: Settings) -> Json:
             "bindings": _amqp({"is": "queue", "queue": queue}),
             "x-queue-type": "quorum",
             "x-max-message-bytes": settings.max_message_bytes,
-            "x-max-delay-days": LONGEST.days,
+            "x-max-delay-days": MAX_DELAY.days,
             "x-command-id-days": settings.inbox_retention_days,
             "x-keeps-order": settings.keeps_order,
         },

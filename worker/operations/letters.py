@@ -19,7 +19,7 @@ from schemas.codec import parse
 from schemas.message import Undecodable
 from worker.amqp.wire import UNREADABLE, VERSION_HEADER, from_store
 from worker.component import Component
-from worker.consumer.reading import Reader, Received
+from worker.consumer.decoding import Decoded, Decoder
 from worker.relay.publishing import SENT_AS
 from worker.runtime.exceptions import Missing, NotReplayable, Unusable
 from worker.runtime.showing import json_text
@@ -56,12 +56,14 @@ def find_letter(views: DeadLetterViews, letter_id: int) -> DeadLetterView:
     raise Missing(f"There is no dead letter {letter_id}.")
 
 
-def read_stored(component: Component, command: StoredCommand) -> Received:
+def read_stored(component: Component, command: StoredCommand) -> Decoded:
     """Read a command as the consumers would, who may read more than a release before could."""
-    return Reader(component.codec, component.settings.max_message_bytes).read(from_store(command))
+    return Decoder(component.codec, component.settings.max_message_bytes).decode(
+        from_store(command)
+    )
 
 
-def read_letter(component: Component, letter: DeadLetterView) -> Received | None:
+def read_letter(component: Component, letter: DeadLetterView) -> Decoded | None:
     """Return the command, None for an event or a reply. Raises `NotReplayable` for all else."""
     if not letter.is_whole:
         raise NotReplayable(
@@ -123,7 +125,7 @@ def preview(component: Component, views: DeadLetterViews, ids: Sequence[int]) ->
 
 def corrected(
     component: Component, letter: DeadLetterView, body: bytes
-) -> tuple[DeadLetterView, Received]:
+) -> tuple[DeadLetterView, Decoded]:
     """Return the letter with this body and a new id, and its command. Raises `NotReplayable`."""
     if SENT_AS in letter.properties:
         raise NotReplayable("It was an event or a reply; only a command can be corrected.")

@@ -19,7 +19,9 @@ from persistence.operations.letters import DeadLetterViews, origin
 from persistence.unit_of_work import UnitOfWork
 from worker.amqp import wire
 from worker.component import Component
-from worker.consumer.reading import Received
+from worker.consumer.decoding import Decoded
+from worker.consumer.older_releases import has_digest
+from worker.consumer.wait_lists import wait_list_key
 from worker.operations.letters import corrected, owner_of, read_letter
 from worker.relay.publishing import put_back
 from worker.runtime.exceptions import NotReplayable, Stopped
@@ -192,7 +194,7 @@ class Sending:
             return [command for letter_id in letter_ids for command in self.send([letter_id])]
 
     def _transaction(self, letter_ids: Sequence[int]) -> list[replays.Replayed]:
-        read: dict[int, tuple[DeadLetterView, Received | None]] = {}
+        read: dict[int, tuple[DeadLetterView, Decoded | None]] = {}
         sent: dict[int, replays.Replayed | None] = {}
         left: dict[int, str] = {}
         with self.component.unit_of_work() as unit:
@@ -221,7 +223,7 @@ class Sending:
         return [command for command in sent.values() if command]
 
     def _send(
-        self, unit: UnitOfWork, letter: DeadLetterView, received: Received | None
+        self, unit: UnitOfWork, letter: DeadLetterView, received: Decoded | None
     ) -> replays.Replayed | None:
         """Let a command wait as one that is due; put an event or a reply into the outbox."""
         if received is None:
@@ -238,13 +240,14 @@ class Sending:
         }
         unit.inbox.record(entry)
         command = received.message.stored(**marks)
-        unit.retries.add(command, unit.now(), entry.command_id, entry.attempt)
+        key = wait_list_key(self.component, received)  # It joins its aggregate's wait list now.
+        unit.retries.add(command, unit.now(), entry.command_id, entry.attempt, joins=key)
         # An older release has written no fingerprint.
         cause = letter.kind, letter.type, letter.reason, letter.traceback
         return replays.Replayed(entry.command_id, letter.fingerprint or fingerprint(*cause))
 
 
-def _opened(unit: UnitOfWork, received: Received) -> InboxEntry:
+def _opened(unit: UnitOfWork, received: Decoded) -> InboxEntry:
     """Return the inbox entry of a command that waits for its next attempt."""
     assert received.command_id is not None  # where there is none, the fault said so
     entry = unit.inbox.get(received.command_id)
@@ -252,7 +255,7 @@ def _opened(unit: UnitOfWork, received: Received) -> InboxEntry:
         return InboxEntry(received.command_id, received.digest, RETRYING, 1, None)
     if entry.status != FAILED:
         raise NotReplayable(f"The command {entry.command_id} is {entry.status}; that stands.")
-    if not received.has_digest(entry.digest):
+    if not has_digest(received, entry.digest):
         raise NotReplayable(
             f"Another content came first as the command {entry.command_id};"
             " this one must be sent under a command_id of its own."

@@ -23,7 +23,8 @@ from worker.amqp.channels import Publisher, Sending
 from worker.amqp.topology import PRECONDITION_FAILED
 from worker.amqp.wire import DIRECT_REPLY, Message, printable, properties_of_new_command
 from worker.component import Component
-from worker.consumer.settlement import Settlement
+from worker.consumer.builtin import BuiltinHandlers
+from worker.consumer.recorder import Recorder
 from worker.operations.letters import read_stored
 from worker.runtime.exceptions import BrokerUnavailable, QueueMissing
 from worker.runtime.showing import json_text
@@ -215,11 +216,11 @@ def cancel_at_once(component: Component, ids: Sequence[UUID]) -> set[UUID]:
     """Cancel commands in one transaction; return those that were waiting."""
     ended = set()
     with component.unit_of_work() as unit:
-        settlement = Settlement(unit, component.handlers(unit), component)
+        handlers = BuiltinHandlers(unit, component, Recorder(unit, component))
         unit.inbox.read(ids)
         for command_id in ids:
             with suppress(DomainError):
-                settlement.cancel(command_id)
+                handlers.cancel(command_id)
                 ended.add(command_id)
         unit.commit()
     return ended

@@ -13,7 +13,7 @@ from uuid import UUID, uuid4
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, StorageUnavailable
 from persistence.engine.project import release
-from persistence.messages.retries import count_starts
+from persistence.messages.crash_counts import CrashCounts
 from persistence.operations import processes
 from persistence.operations.processes import ACTIVE, INTERVAL, LATE, Sign, Span, note_hung, say
 from worker.runtime.logs import Reasons, log
@@ -36,7 +36,7 @@ class Activity:
     command: UUID | None = None  # whose handler runs at this moment
     hung: Callable[[UUID], None] = lambda _: None  # notes that this command hung
     hanging: set[UUID] = field(default_factory=set)  # commands whose handlers hung before
-    started: set[int] = field(default_factory=set)  # rows of waiting commands, as they are counted
+    crash_counts: CrashCounts = field(default_factory=CrashCounts)
     cut_off: Callable[[], None] = lambda: None  # takes these counts back: a stop is nobody's fault
 
 
@@ -86,8 +86,7 @@ class Presence(Thread):
         self._note(lambda: note_hung(self._database, self._component, self._who[0], command))
 
     def _cut_off(self) -> None:
-        if started := set(self._activity.started):
-            self._note(lambda: count_starts(self._database, started, -1))
+        self._note(lambda: self._activity.crash_counts.lower_counts(self._database))
 
     def _note(self, question: Callable[[], None]) -> None:
         # The database may not answer, and then whoever ends the process shall do so all the same.

@@ -28,7 +28,7 @@ from persistence.unit_of_work import UnitOfWork
 from schemas.message import Undecodable
 from worker.component import Aggregate
 from worker.composition import aggregates_of_environment, compose
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
 from worker.operations.letters import read_stored
 from worker.settings import Settings, read_settings
 
@@ -234,7 +234,7 @@ class Wire:
         command = StoredCommand(json.dumps(body).encode(), {"type": type, "headers": headers})
         database, in_order = self.component.database, outbox.select().order_by(outbox.c.id)
         before = len(database.read(in_order))
-        Processor(self.component).apply([read_stored(self.component, command)])
+        BatchProcessor(self.component).apply([read_stored(self.component, command)])
         rows = database.read(in_order)[before:]
         return [Published(row.type, json.loads(row.body), row.headers) for row in rows]
 

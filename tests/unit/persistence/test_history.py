@@ -11,13 +11,13 @@ from persistence.operations import commands
 from persistence.operations.commands import Commands, KnownEvent
 from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
 
 
 @pytest.fixture
 def thing(database: Database) -> UUID:
     """A thing that was made and changed twice, beside another one."""
-    thing_id, processor = uuid4(), Processor(component(database))
+    thing_id, processor = uuid4(), BatchProcessor(component(database))
     processor.apply([read(CREATE, create(thing_id)), read(CREATE, create())])
     processor.apply([read(UPDATE, update(thing_id, "one"))])
     processor.apply([read(UPDATE, update(thing_id, "two"))])

@@ -49,8 +49,8 @@ from tests.support.messages import CREATE, create, read
 from tests.support.postgresql import connect
 from tests.support.project import PACKAGES, PYTHON, ROOT, environment
 from tests.support.waiting import hold, wait_for
+from worker.consumer.batch import BatchProcessor
 from worker.consumer.consumer import Consumer
-from worker.consumer.steps import Processor
 from worker.relay.relay import Relay
 from worker.runtime.health import Health
 from worker.runtime.stop import StopFlag
@@ -693,7 +693,7 @@ def test_commands_go_on_while_a_migration_waits_for_a_backup(postgresql, own, mo
         sleep(seconds)
 
     monkeypatch.setattr(migrating, "sleep", pause)
-    processor = Processor(component(postgresql))
+    processor = BatchProcessor(component(postgresql))
     with ThreadPoolExecutor(1) as pool, backup(url), connect(url) as observer:
         migrator = pool.submit(migrate, Database(url), tell)
         for _ in range(2):

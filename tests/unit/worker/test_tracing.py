@@ -16,8 +16,8 @@ from persistence.relay import RelaySession
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, create, read
 from worker.amqp.channels import Sending
-from worker.consumer.reading import Received
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
+from worker.consumer.decoding import Decoded
 from worker.relay.publishing import Events
 from worker.runtime.metrics import Metrics
 from worker.runtime.tracing import MOST_LINKS, Tracing
@@ -38,7 +38,7 @@ class World:
         self._database = database
 
     def consume(self, *traceparents: str | None) -> None:
-        Processor(self._component).apply([command(parent) for parent in traceparents])
+        BatchProcessor(self._component).apply([command(parent) for parent in traceparents])
 
     def relay(self) -> list[dict[str, Any]]:
         """Send what is stored, and return the headers of each message."""
@@ -62,7 +62,7 @@ class World:
         return [span for span in self._exporter.get_finished_spans() if span.name == name]
 
 
-def command(traceparent: str | None) -> Received:
+def command(traceparent: str | None) -> Decoded:
     headers = {"traceparent": traceparent} if traceparent else {}
     return read(CREATE, create(uuid4()), headers=headers)
 

@@ -18,7 +18,7 @@ from tests.support.command_line import worker
 from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.cli import common
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
 from worker.operations.actions import Actions
 
 
@@ -36,13 +36,13 @@ def fail(command: Command) -> None:
 
 def came(database: Database, type: str, body: dict[str, Any], **properties: Any) -> str:
     """Let a command come, and return its id."""
-    Processor(component(database)).apply([read(type, body, **properties)])
+    BatchProcessor(component(database)).apply([read(type, body, **properties)])
     return str(body["command_id"])
 
 
 def failed(database: Database, body: dict[str, Any], attempts: int, **properties: Any) -> str:
     """Let the first of so many attempts fail, and return the command's id."""
-    faulty = Processor(component(database, fail, max_attempts=attempts))
+    faulty = BatchProcessor(component(database, fail, max_attempts=attempts))
     faulty.apply([read(CREATE, body, **properties)])
     return str(body["command_id"])
 

@@ -25,8 +25,8 @@ from persistence.tables import dead_letter_groups, dead_letters
 from tests.support.command_line import worker
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
-from worker.consumer.reading import Received
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
+from worker.consumer.decoding import Decoded
 from worker.operations import actions
 
 NAME, OTHER = "Max Müller", "Erika Müller"
@@ -45,7 +45,7 @@ def fail(command: Command) -> None:
         raise RuntimeError(f"no {command.value}")
 
 
-def work(database: Database, name: str) -> list[Received]:
+def work(database: Database, name: str) -> list[Decoded]:
     """Leave an outcome, a waiting command, two dead letters and remarks that have the name."""
     thing = uuid4()
     headers = {"headers": {"user-id": name}}
@@ -56,7 +56,7 @@ def work(database: Database, name: str) -> list[Received]:
         read(UPDATE, update(thing, "a", **{name: "no such field"})),
         read(UPDATE, update(thing, None), **headers),  # only its header says who it was
     ]
-    Processor(component(database, fail)).apply(commands)
+    BatchProcessor(component(database, fail)).apply(commands)
     add_senders(database, "tests", {Sender(UPDATE, 1, name): 1}, database.now())
     Operations(database, "tests").begin(name, {"text": name.upper(), "kind": "failed"}, 1)
     record(database, "tests", name, "dead purge", {"text": name, "letters": 7})
@@ -121,7 +121,7 @@ def test_a_person_is_forgotten_and_repeats_of_each_command_are_known(database):
     waited = commands[2].command_id
     assert before[waited][1] == "retrying"
     assert after == before | {waited: (before[waited][0], "failed")}
-    endings = Processor(component(database)).apply(commands)
+    endings = BatchProcessor(component(database)).apply(commands)
     assert endings == {"duplicate": len(commands)}
 
     assert tables_that_say(database, OTHER) == ours | OF_AGGREGATES | {"retries"}
@@ -207,7 +207,7 @@ def test_numbers_and_names_of_remarks_stay_and_are_not_counted(database):
 def test_an_id_takes_the_contents_and_stays_itself(database):
     thing = uuid4()
     commands = [read(CREATE, create(thing)), read(UPDATE, update(thing, "a"))]
-    Processor(component(database)).apply(commands)
+    BatchProcessor(component(database)).apply(commands)
     relay(database)
     result = forget(database, str(commands[1].command_id).upper(), "--yes", "--json")
     assert json.loads(result.stdout)["rows"] == {"inbox": 1}

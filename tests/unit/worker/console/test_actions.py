@@ -25,7 +25,7 @@ from tests.support.waiting import wait_for
 from tests.unit.worker.operations.test_operation import World
 from worker.console import letters as pages
 from worker.console.visitors import ALL, Token
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
 from worker.operations.letters import content
 
 REPLAYER = Token("ann", frozenset({"read", "replay"}), "token-of-ann-0123456789")
@@ -48,7 +48,7 @@ def waits(database: Database) -> UUID:
         raise RuntimeError("a bug")
 
     body = create()
-    Processor(component(database, fail)).apply([read(CREATE, body)])
+    BatchProcessor(component(database, fail)).apply([read(CREATE, body)])
     return UUID(body["command_id"])
 
 
@@ -130,7 +130,7 @@ def test_a_replay_of_another_number_than_was_seen_is_refused(client, database):
 
 
 def test_more_than_a_hundred_need_their_number_typed(client, database):
-    processor = Processor(component(database))
+    processor = BatchProcessor(component(database))
     for _ in range(101):  # a slow machine leaves a part of a large batch for later
         processor.apply([read(UPDATE, b"{")])
     frozen = {"up_to": DeadLetterViews(database, "tests").last(), "count": 101}
@@ -143,7 +143,7 @@ def test_more_than_a_hundred_need_their_number_typed(client, database):
 
 def test_a_corrected_body_is_checked_first_and_the_audit_names_what_changed(client, database):
     thing = create()
-    Processor(component(database)).apply([read(CREATE, thing)])
+    BatchProcessor(component(database)).apply([read(CREATE, thing)])
     letter = bury(database, wrong(thing_id=thing["thing_id"]))
     place, good = f"/letters/{letter}/correct", json.dumps(update(UUID(thing["thing_id"]), "x"))
     assert client.post(place, data={"body": "{}", "check": 1}).status_code == 409
@@ -211,7 +211,7 @@ def test_a_hold_does_not_end_in_the_past(client, database):
 
 
 def test_a_page_says_why_commands_wait_and_until_when(client, database):
-    thing, processor = uuid4(), Processor(component(database))
+    thing, processor = uuid4(), BatchProcessor(component(database))
     for _ in range(2):
         processor.postpone(read(UPDATE, update(thing)), TooSlow("locked"))
     assert [one["due_at"] is None for one in client.get("/waiting").json()["commands"]] == [
@@ -223,7 +223,10 @@ def test_a_page_says_why_commands_wait_and_until_when(client, database):
 
 
 def test_who_sends_a_command_now_that_waits_behind_another_is_told_so(client, database):
-    processor, (first, second) = Processor(component(database)), (update(UUID(int=1)) for _ in "12")
+    processor, (first, second) = (
+        BatchProcessor(component(database)),
+        (update(UUID(int=1)) for _ in "12"),
+    )
     for one in (first, second):
         processor.postpone(read(UPDATE, one), TooSlow("locked"))
     html = {"accept": "text/html"}
@@ -238,7 +241,7 @@ def test_who_sends_a_command_now_that_waits_behind_another_is_told_so(client, da
 def test_a_reason_that_a_newer_release_has_written_is_shown_as_it_is(client, database):
     thing = uuid4()
     dated = read(UPDATE, update(thing), headers={"x-delay": 10**7})
-    Processor(component(database)).apply([dated])
+    BatchProcessor(component(database)).apply([dated])
     with database.engine.begin() as connection:
         connection.execute(retries.update().values(reason="<quota>"))
     for path in ("/waiting", f"/aggregate?id={thing}"):
@@ -281,7 +284,7 @@ def test_waiting_commands_are_grouped_by_cause_and_sent_by_it(client, database):
         raise RuntimeError(f"no price for {command.thing_id}")
 
     other = waits(database)
-    Processor(component(database, fail)).apply([read(CREATE, create()) for _ in range(4)])
+    BatchProcessor(component(database, fail)).apply([read(CREATE, create()) for _ in range(4)])
     found = client.get("/waiting").json()
     assert [cause["commands"] for cause in found["causes"]] == [4, 1]
     assert "no price for" in found["causes"][0]["error"]
@@ -372,10 +375,10 @@ def test_an_aggregate_is_shown_with_all_that_happened_to_it(client, database):
 
     thing = create()
     thing_id = thing["thing_id"]
-    Processor(component(database)).apply([read(CREATE, thing)])
+    BatchProcessor(component(database)).apply([read(CREATE, thing)])
     letter = bury(database, wrong(thing_id=thing_id))
     waiting = update(UUID(thing_id))
-    Processor(component(database, fail)).apply([read(UPDATE, waiting)])
+    BatchProcessor(component(database, fail)).apply([read(UPDATE, waiting)])
     found = client.get(f"/aggregate?id={thing_id}").json()
     assert found["view"]["id"] == thing_id
     assert [one["id"] for one in found["letters"]] == [letter]
@@ -493,7 +496,7 @@ def test_a_reader_sees_of_a_letter_what_its_page_names(database, monkeypatch):
 def test_who_may_not_purge_cancels_nothing_by_a_command(database):
     waiting = str(waits(database))
     cancelling = read("CancelCommand", {"command_id": str(uuid4()), "cancels": "x"})
-    Processor(component(database)).apply([cancelling])
+    BatchProcessor(component(database)).apply([cancelling])
     (letter,) = rows(database, dead_letters)
     sender = Token("ann", ALL - {"purge"}, "token-of-ann-0123456789")
     body = json.dumps({"cancels": waiting})

@@ -11,8 +11,8 @@ from tests.support.component import component
 from tests.support.console import TestClient, console
 from tests.support.messages import UPDATE, codec, message, update
 from worker.console import server
-from worker.consumer.reading import Reader
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
+from worker.consumer.decoding import Decoder
 
 LARGE, COUNT = 2**20, 30
 SIZES = {"max_message_bytes": 2 * LARGE}
@@ -21,12 +21,12 @@ SIZES = {"max_message_bytes": 2 * LARGE}
 @pytest.fixture
 def thing(sqlite: Database) -> UUID:
     """Return the aggregate of commands that wait for a date: large ones, and then a small one."""
-    thing, reader = uuid4(), Reader(codec(), 2 * LARGE)
-    processor = Processor(component(sqlite, **SIZES))
+    thing, reader = uuid4(), Decoder(codec(), 2 * LARGE)
+    processor = BatchProcessor(component(sqlite, **SIZES))
     for number in range(COUNT + 1):
         value = "x" * (LARGE if number < COUNT else 1)
         headers = {"x-delay": 10**6 + number * 1000}
-        received = reader.read(message(UPDATE, update(thing, value), headers=headers))
+        received = reader.decode(message(UPDATE, update(thing, value), headers=headers))
         assert processor.apply([received]) == {"retrying": 1}
     return thing
 

@@ -18,7 +18,7 @@ from tests.support.processes import SIGN
 from tests.support.waiting import wait_for
 from worker.console import state, watching
 from worker.console.visitors import Token
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
 from worker.doctor.report import Report
 from worker.operations.sending import cancel
 
@@ -90,9 +90,9 @@ def test_commands_that_fail_and_are_tried_again_are_amber_and_red_when_many(
     def fail(command: object) -> None:
         raise RuntimeError("a bug")
 
-    Processor(component(sqlite, fail)).apply([read(CREATE, create()) for _ in range(10)])
+    BatchProcessor(component(sqlite, fail)).apply([read(CREATE, create()) for _ in range(10)])
     assert verdict()[0] == "warm"
-    Processor(component(sqlite, fail)).apply([read(CREATE, create())])
+    BatchProcessor(component(sqlite, fail)).apply([read(CREATE, create())])
     colour, sentence = verdict()
     assert colour == "bad"
     assert '<a href="/waiting">11 commands have failed, and will be tried again' in sentence
@@ -106,7 +106,7 @@ def test_what_hits_more_commands_comes_first(at_work, sqlite, verdict, invalid, 
     def fail(command: object) -> None:
         raise RuntimeError("a bug")
 
-    Processor(component(sqlite, fail)).apply([read(CREATE, create()) for _ in range(failing)])
+    BatchProcessor(component(sqlite, fail)).apply([read(CREATE, create()) for _ in range(failing)])
     for _ in range(invalid):
         bury(sqlite, wrong())
     assert first in verdict()[1]
@@ -125,7 +125,7 @@ def test_what_somebody_has_cancelled_is_no_cause_to_mend(at_work, sqlite, verdic
 
     body = create()
     own = component(sqlite, fail)
-    Processor(own).apply([read(CREATE, body)])
+    BatchProcessor(own).apply([read(CREATE, body)])
     assert cancel(own, UUID(body["command_id"]))
     assert verdict()[0] == "good"
 
@@ -134,7 +134,7 @@ def test_the_words_of_the_latest_failure_are_for_who_may_see_bodies(at_work, sql
     def fail(command: object) -> None:
         raise RuntimeError("a bug")
 
-    Processor(component(sqlite, fail)).apply([read(CREATE, create())])
+    BatchProcessor(component(sqlite, fail)).apply([read(CREATE, create())])
     head = {"authorization": f"Bearer {READER.secret}"}
     with console(sqlite, READER) as client, client:
         wait_for(lambda: client.get("/", headers=head).json()["now"], "a look")

@@ -16,14 +16,14 @@ from tests.support.console import bury, console, console_of, serving, wrong
 from tests.support.messages import CREATE, create, message, read
 from worker.console.state import DAILY, KEPT, Listener, Sample, Samples
 from worker.console.watching import _news, path
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
 
 
 def test_a_sample_tells_what_ended_what_was_given_up_and_what_is_away(database: Database):
     url = database.url.render_as_string(hide_password=False)
     samples = Samples(settings(url))
     samples.look()
-    Processor(component(database)).apply([read(CREATE, create()) for _ in range(3)])
+    BatchProcessor(component(database)).apply([read(CREATE, create()) for _ in range(3)])
     bury(database, wrong())
     samples.look()
     last = samples.last
@@ -44,7 +44,7 @@ def test_a_sample_tells_how_long_the_oldest_command_waits(database: Database):
     samples = Samples(settings(database.url.render_as_string(hide_password=False)))
     samples.look()
     old, new = create(), create()
-    Processor(component(database, fail)).apply([read(CREATE, body) for body in (old, new)])
+    BatchProcessor(component(database, fail)).apply([read(CREATE, body) for body in (old, new)])
     an_hour_ago = database.now() - timedelta(hours=1)
     change = update(inbox).where(inbox.c.command_id == UUID(old["command_id"]))
     with database.engine.begin() as connection:
@@ -58,7 +58,7 @@ def test_a_sample_tells_how_long_the_oldest_command_waits(database: Database):
 
 def test_the_plots_begin_with_what_the_tables_know_of_the_past(database: Database):
     bury(database, wrong())
-    Processor(component(database)).apply([read(CREATE, create()) for _ in range(3)])
+    BatchProcessor(component(database)).apply([read(CREATE, create()) for _ in range(3)])
     now = database.now()
     with database.engine.begin() as connection:
         connection.execute(update(inbox).values(recorded_at=now - timedelta(minutes=30)))
@@ -117,7 +117,7 @@ def test_a_page_that_is_too_slow_costs_its_own_events_and_is_told():
 
 def test_live_events_begin_with_those_that_are_still_kept(sqlite: Database):
     thing = create()
-    Processor(component(sqlite)).apply([read(CREATE, body) for body in (create(), thing)])
+    BatchProcessor(component(sqlite)).apply([read(CREATE, body) for body in (create(), thing)])
     bury(sqlite, wrong())
     heard = {}
     with serving(console_of(settings(sqlite.url.render_as_string(hide_password=False)))) as address:

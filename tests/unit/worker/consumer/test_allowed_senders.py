@@ -19,9 +19,9 @@ from tests.sample.thing_table import things
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
+from worker.consumer.batch import BatchProcessor
+from worker.consumer.decoding import Decoded
 from worker.consumer.outcomes import letter
-from worker.consumer.reading import Received
-from worker.consumer.steps import Processor
 from worker.operations.replaying import replay_one
 from worker.runtime.exceptions import NotReplayable
 from worker.settings import allowed_senders
@@ -37,13 +37,13 @@ class World:
         self.database = database
         self.bug = False
         self.component = component(database, self._sabotage, allowed_senders=RULES)
-        self.processor = Processor(self.component)
+        self.processor = BatchProcessor(self.component)
 
     def _sabotage(self, command: Command) -> None:
         if self.bug:
             raise RuntimeError("a bug")
 
-    def next_attempt(self) -> Received:
+    def next_attempt(self) -> Decoded:
         """Return the waiting command as relays of older releases leave it: they drop its user."""
         make_due(self.database)
         (received,) = read_due(self.database)
@@ -97,7 +97,7 @@ def test_whatever_a_stranger_sends_leaves_its_id_to_who_may_send_a_command(world
 
 @pytest.mark.parametrize("rules", ["thing.Create=shop; thing.UpdateValue=shop", "*=shop"])
 def test_who_may_send_no_command_may_not_send_what_is_none(database, rules):
-    some = Processor(component(database, allowed_senders=allowed_senders(rules)))
+    some = BatchProcessor(component(database, allowed_senders=allowed_senders(rules)))
     odd = [read("thing.Odd", update(uuid4()), user_id=user) for user in ("stranger", "shop")]
     assert some.apply(odd) == {"dead": 1, "failed": 1}
 
@@ -135,7 +135,7 @@ def test_an_attempt_that_was_read_twice_is_settled_and_answered_once(world):
     world.processor.apply([read(CREATE, create(), user_id="shop", reply_to="r")])
     make_due(world.database)
     (attempt,) = read_due(world.database)
-    processor = Processor(component(world.database, allowed_senders=allowed_senders("*=new")))
+    processor = BatchProcessor(component(world.database, allowed_senders=allowed_senders("*=new")))
     assert processor.apply([attempt]) == {"applied": 1}
     assert processor.apply([attempt]) == {"duplicate": 1}
     assert [row["reply_to"] for row in rows(world.database, outbox)] == [None, "r"]
@@ -191,17 +191,17 @@ def test_a_sender_does_not_say_which_letter_is_replayed_first(world):
 # Cancellations
 
 
-def later(type: str, body: dict[str, Any], user: str | None) -> Received:
+def later(type: str, body: dict[str, Any], user: str | None) -> Decoded:
     return read(type, body, user_id=user, headers={"x-delay": 90_000})
 
 
-def cancel(command: Received, **more: Any) -> dict[str, str]:
+def cancel(command: Decoded, **more: Any) -> dict[str, str]:
     return {"command_id": str(uuid4()), "cancels": str(command.command_id), **more}
 
 
 def test_who_may_not_send_a_command_may_not_cancel_it(database):
     rules = allowed_senders("thing.Create=shop; thing.UpdateValue=office")
-    some = Processor(component(database, allowed_senders=rules))
+    some = BatchProcessor(component(database, allowed_senders=rules))
     waiting = later(CREATE, create(), "shop")
     wanted = create()
     wish = cancel(waiting, command_id=wanted["command_id"])
@@ -215,7 +215,7 @@ def test_who_may_not_send_a_command_may_not_cancel_it(database):
 @pytest.mark.parametrize("waits", [True, False])
 def test_a_cancellation_is_cancelled_by_who_may_send_what_it_cancels(database, waits, depth):
     rules = allowed_senders("thing.Create=shop,boss; thing.UpdateValue=office,boss")
-    some = Processor(component(database, allowed_senders=rules))
+    some = BatchProcessor(component(database, allowed_senders=rules))
     last = later(CREATE, create(), "shop")
     if waits:
         some.apply([last])
@@ -231,7 +231,7 @@ def test_a_cancellation_is_cancelled_by_who_may_send_what_it_cancels(database, w
 
 
 def test_without_rules_everybody_cancels_a_cancellation(database):
-    some = Processor(component(database))
+    some = BatchProcessor(component(database))
     wish = later(CANCEL, cancel(read(CREATE, create())), None)
     some.apply([wish])
     assert some.apply([read(CANCEL, cancel(wish))]) == {"applied": 1}
@@ -248,7 +248,7 @@ def test_it_is_refused_also_where_it_could_not_be_tried(world, way):
 
 def test_a_type_without_a_rule_is_everybody_s(database):
     some = component(database, allowed_senders=allowed_senders("thing.Create=shop"))
-    assert Processor(some).apply([read(UPDATE, update(uuid4()))]) == {"rejected": 1}
+    assert BatchProcessor(some).apply([read(UPDATE, update(uuid4()))]) == {"rejected": 1}
 
 
 # Replays
@@ -270,7 +270,7 @@ def test_a_replay_asks_who_may_send_it_by_now(database, kind, user):
         raise RuntimeError("a bug")
 
     free = component(database, fail if kind == "failed" else None, max_attempts=1)
-    processor, body = Processor(free), create(more=1) if kind == "invalid" else create()
+    processor, body = BatchProcessor(free), create(more=1) if kind == "invalid" else create()
     command = read(CREATE, body, user_id=user)
     if kind == "crash":
         processor.give_up([command])
@@ -294,7 +294,7 @@ def test_a_refused_cancellation_is_not_replayed(world):
     waiting = later(CREATE, create(), "shop")
     rules = allowed_senders("thing.Create=shop")
     some = component(world.database, allowed_senders=rules)
-    Processor(some).apply([waiting, read(CANCEL, cancel(waiting), user_id="office")])
+    BatchProcessor(some).apply([waiting, read(CANCEL, cancel(waiting), user_id="office")])
     with pytest.raises(NotReplayable, match="waiting cancel"):
         replay_one(some, world.letters()[0]["id"], "ann")
 
@@ -313,7 +313,7 @@ def test_it_can_be_replayed_once_its_sender_may_send_it(world):
     world.processor.apply([read(CREATE, create(), user_id="new")])
     changed = component(world.database, allowed_senders=allowed_senders("thing.Create=new"))
     replay_one(changed, world.letters()[0]["id"], "ann")
-    assert Processor(changed).apply([world.next_attempt()]) == {"applied": 1}
+    assert BatchProcessor(changed).apply([world.next_attempt()]) == {"applied": 1}
 
 
 def test_what_was_allowed_and_failed_can_be_replayed_although_a_retry_names_no_user(world):

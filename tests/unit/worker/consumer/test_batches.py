@@ -13,6 +13,8 @@ from uuid import UUID, uuid4
 import pytest
 from sqlalchemy import event, text
 from structlog.testing import capture_logs
+from worker.consumer.batches import CLOSED_FOR, FEW, Batches, Locks, Pace, Settle
+from worker.consumer.waiting import QUIET, Due
 
 from persistence.engine.bulk import PAGE_BYTES
 from persistence.engine.database import Database
@@ -42,10 +44,8 @@ from worker.component import Handlers, Named
 from worker.consumer import batches as module
 from worker.consumer import settlement
 from worker.consumer import waiting as due_module
-from worker.consumer.batches import CLOSED_FOR, FEW, Batches, Locks, Pace, Settle
-from worker.consumer.reading import Received
-from worker.consumer.steps import Endings, Processor
-from worker.consumer.waiting import QUIET, Due
+from worker.consumer.batch import BatchProcessor, BatchResult
+from worker.consumer.decoding import Decoded
 
 Objection = Callable[[list[int]], None]
 
@@ -58,10 +58,10 @@ class Objecting(Batches):
     waited: list[bool]
     objection: Objection
 
-    def _way(self, batch: Sequence[Received]) -> Settle:
+    def _way(self, batch: Sequence[Decoded]) -> Settle:
         way = super()._way(batch)
 
-        def settle(batch: Sequence[Received], *, wait: bool) -> Endings:
+        def settle(batch: Sequence[Decoded], *, wait: bool) -> BatchResult:
             asked = [self.tags[one.command_id] for one in batch if one.command_id]
             self.tried.append(asked)
             self.waited.append(wait)
@@ -508,16 +508,16 @@ def test_a_start_is_counted_until_the_process_has_survived_it(world, monkeypatch
     def write(unit: UnitOfWork) -> None:
         raise StorageUnavailable("gone")
 
-    def look_and_survive(processor: Processor) -> None:
+    def look_and_survive(processor: BatchProcessor) -> None:
         during.append(waiting())
         survive(processor)
 
     during: list[tuple[int, bool]] = []
-    survive = Processor._take_back_starts
+    survive = BatchProcessor._take_back_starts
     world.settle(1, objecting(REFUSED, 1))
     again(world, starts)
     monkeypatch.setattr(UnitOfWork, "write", write)
-    monkeypatch.setattr(Processor, "_take_back_starts", look_and_survive)
+    monkeypatch.setattr(BatchProcessor, "_take_back_starts", look_and_survive)
     with pytest.raises(StorageUnavailable):
         world.go_on(fine)
     assert during[-1] == (starts + 1, starts > 0)

@@ -23,8 +23,8 @@ from tests.support.messages import CREATE, create, read
 from worker.amqp.channels import BATCH_BYTES
 from worker.consumer import consumer as module
 from worker.consumer.active import NotActive
+from worker.consumer.batch import BatchResult
 from worker.consumer.consumer import Consumer
-from worker.consumer.steps import Endings
 from worker.runtime.exceptions import BrokerUnavailable, Stopped
 from worker.runtime.health import Health
 from worker.runtime.metrics import Metrics
@@ -36,7 +36,7 @@ GONE = StorageUnavailable("gone")
 class FakeBatches:
     """Ends as it is told to."""
 
-    def __init__(self, *steps: PersistenceError | Endings) -> None:
+    def __init__(self, *steps: PersistenceError | BatchResult) -> None:
         self._steps = list(steps)
         self.failed: deque[Any] = deque()
 
@@ -44,7 +44,7 @@ class FakeBatches:
     def unsettled(self) -> bool:
         return bool(self._steps)
 
-    def step(self) -> Endings:
+    def step(self) -> BatchResult:
         step = self._steps.pop(0)
         if isinstance(step, Exception):
             raise step
@@ -106,8 +106,8 @@ def world(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> World:
     return World(sqlite, monkeypatch)
 
 
-def endings(*kinds: Ending, type: str = "thing.Create", **properties: Any) -> Endings:
-    return Endings([(read(type, {}, **properties), ending) for ending in kinds])
+def endings(*kinds: Ending, type: str = "thing.Create", **properties: Any) -> BatchResult:
+    return BatchResult([(read(type, {}, **properties), ending) for ending in kinds])
 
 
 APPLIED = endings("applied", "applied")
@@ -125,14 +125,14 @@ def test_who_has_sent_what_is_written_when_nothing_more_comes(world):
     world.work(FakeBatches(APPLIED))
     assert seen_senders(world.database, "tests") == []  # it is not yet time
     world.consumer._senders._due = 0
-    world.work(FakeBatches(Endings()))
+    world.work(FakeBatches(BatchResult()))
     assert [seen.sender for seen in seen_senders(world.database, "tests")] == ["shop"]
 
 
 def test_nothing_is_written_of_senders_while_the_database_is_away(world):
     world.consumer._senders.hear([read(CREATE, create(), app_id="shop")])
     world.consumer._senders._due = 0
-    world.work(FakeBatches(GONE, Endings(), APPLIED), 2)
+    world.work(FakeBatches(GONE, BatchResult(), APPLIED), 2)
     assert seen_senders(world.database, "tests") == []
 
 
@@ -200,7 +200,7 @@ def test_during_an_outage_it_is_not_ready_and_says_why(world, monkeypatch):
 
 
 def test_a_batch_that_must_become_smaller_ends_no_outage(world):
-    world.work(FakeBatches(GONE, Endings(), APPLIED), 2)
+    world.work(FakeBatches(GONE, BatchResult(), APPLIED), 2)
     assert world.consumer._storage.seconds > 0
 
 
@@ -295,7 +295,7 @@ def test_a_drain_ends_when_the_queue_has_heard_of_what_was_acknowledged(world):
         def stop(self) -> None:
             said.append("stop what waits")
 
-        def step(self) -> Endings:
+        def step(self) -> BatchResult:
             said.append("settle")
             return super().step()
 

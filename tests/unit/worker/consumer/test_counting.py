@@ -10,8 +10,8 @@ from persistence.messages.outbox import Ending
 from tests.support.messages import codec, message, read
 from worker.amqp.channels import Delivery
 from worker.consumer import counting as module
+from worker.consumer.batch import BatchResult
 from worker.consumer.counting import Counting
-from worker.consumer.steps import Endings
 from worker.runtime.health import Health
 from worker.runtime.metrics import Metrics
 
@@ -28,7 +28,7 @@ class World:
     def settle(self, ending: Ending, age: int | None = None, times: int = 1) -> None:
         timestamp = None if age is None else self.now - age
         settled = (read("thing.Create", {}, timestamp=timestamp), ending)
-        self.counting.settled(Endings([settled] * times), 0.02)
+        self.counting.settled(BatchResult([settled] * times), 0.02)
 
     def has(self, *deliveries: Delivery) -> None:
         intake: Any = SimpleNamespace(oldest=next(iter(deliveries), None))

@@ -11,7 +11,7 @@ from persistence.messages.dead_letters import dead_letters
 from persistence.messages.retries import retries
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, create, read
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
 
 DAY = 24 * 3600 * 1000
 NOT_WHOLE = "x-delay: Not a whole number of milliseconds, such as 5000."
@@ -21,7 +21,7 @@ TOO_FAR = "More than ten years away."
 def comes(database: Database, **headers: Any) -> dict[str, int]:
     """Let a command with these headers come; return how it ended."""
     named = {name.replace("_", "-"): value for name, value in headers.items()}
-    return dict(Processor(component(database)).apply([read(CREATE, create(), headers=named)]))
+    return dict(BatchProcessor(component(database)).apply([read(CREATE, create(), headers=named)]))
 
 
 @pytest.mark.parametrize(

@@ -15,8 +15,8 @@ from tests.support.intake import FakeIntake
 from tests.support.messages import CREATE, create, message
 from worker.amqp.channels import Delivery
 from worker.consumer import dead_letter_queue as module
+from worker.consumer.batch import BatchProcessor
 from worker.consumer.dead_letter_queue import LONGEST, DeadLetterQueue
-from worker.consumer.steps import Processor
 from worker.runtime.exceptions import BrokerUnavailable
 
 
@@ -139,7 +139,7 @@ def test_what_takes_too_long_to_give_up_gets_no_attempt(world, sqlite):
     world.live(2)
     world.queue._batches._cancelled_before = 0.0  # it is our own timeout
     world.intake.waiting.append(Delivery(7, False, message(CREATE, create())))
-    too_slow = patch.object(Processor, "give_up", side_effect=TooSlow("statement timeout"))
+    too_slow = patch.object(BatchProcessor, "give_up", side_effect=TooSlow("statement timeout"))
     with too_slow, suppress(TooSlow):
         world.live(1)
     world.live(1)

@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 from pika import BasicProperties
+from worker.consumer.batches import Batches, Locks, Pace
 
 from persistence.engine.database import Database
 from tests.sample.thing import Thing
@@ -17,7 +18,6 @@ from tests.support.messages import CREATE, create
 from tests.support.project import PACKAGES, ROOT
 from worker.amqp import channels as intake_module
 from worker.amqp.channels import Intake
-from worker.consumer.batches import Batches, Locks, Pace
 from worker.consumer.consumer import Consumer
 from worker.runtime.health import Health
 from worker.runtime.stop import StopFlag

@@ -8,7 +8,7 @@ from datetime import UTC, datetime, timedelta
 from functools import partial
 from random import Random
 from typing import Any
-from unittest.mock import Mock, patch
+from unittest.mock import patch
 from uuid import UUID, uuid4
 
 import pytest
@@ -16,29 +16,33 @@ import pytest
 from domain.messages import Command, CommandID
 from persistence.columns import metadata
 from persistence.engine.database import Database
-from persistence.engine.errors import Locked
+from persistence.messages.crash_counts import CrashCounts
 from persistence.messages.dead_letters import dead_letters
+from persistence.messages.due_commands import DueCommands
 from persistence.messages.inbox import inbox
-from persistence.messages.outbox import DeadLetter, outbox
-from persistence.messages.retries import DueCommands, retries
+from persistence.messages.outbox import outbox
+from persistence.messages.retries import RetryRow
+from persistence.tables import retries
 from persistence.unit_of_work import UnitOfWork
 from tests.sample.thing_table import things
+from tests.support.batch_loops import LoopParts
 from tests.support.component import component, rows
-from tests.support.intake import FakeIntake
 from tests.support.messages import CREATE, UPDATE, create, message, read, update
 from tests.support.retrying import make_due
 from tests.support.triggers import leave_out
+from worker.aggregate_entry import Named
 from worker.amqp.channels import Delivery
 from worker.amqp.wire import Message
-from worker.component import Handlers, Named
-from worker.consumer import outcomes
-from worker.consumer.batches import Batches, Locks, Pace
-from worker.consumer.outcomes import CANCELLED, NotWaiting, find_waiting, letter
-from worker.consumer.reading import Reader, Received
-from worker.consumer.waiting import Due, Lines
+from worker.component import Handlers
+from worker.consumer import scheduler
+from worker.consumer.builtin import BuiltinHandlers, NotWaiting
+from worker.consumer.decisions import wait_after_error
+from worker.consumer.decoding import Decoded
+from worker.consumer.wait_lists import WaitLists
 from worker.operations.replaying import replay_one
 
 THINGS = [UUID(int=2**100 + i) for i in range(3)]
+MAX_STEPS = 500
 ROUNDS = 60  # after which whatever waits must have ended
 
 
@@ -56,7 +60,7 @@ class World:
         self.broken: set[UUID] = set()
         self.queue: list[Message] = []
         self.sent: dict[UUID, list[str]] = defaultdict(list)
-        settings = {"max_attempts": 1000, "ordered_retries": True, **settings}
+        settings = {"max_attempts": 1000, **settings}
         self.component = component(database, self._sabotage, **settings)
         self.consumers = [self._consumer() for _ in range(consumers)]
         for thing in THINGS:
@@ -88,15 +92,14 @@ class World:
         self.queue.append(message("CancelCommand", content))
         return content["command_id"]
 
-    def _consumer(self) -> Batches:
-        due = Due(self.component, Mock(takes_waiting=lambda: True))
-        return Batches(self.component, FakeIntake(), Pace(50, 10), Locks(), due)
+    def _consumer(self) -> LoopParts:
+        return LoopParts(self.component)
 
     def take(self, count: int = 1000, *, acks: bool = True) -> None:
         """Apply what is first in the queue; without `acks`, it comes again."""
         consumer = self.chance.choice(self.consumers)
-        consumer._due.news()
-        consumer._intake.waiting += [Delivery(1, False, one) for one in self.queue[:count]]
+        consumer.scheduler.wake_up()
+        consumer.intake.waiting += [Delivery(1, False, one) for one in self.queue[:count]]
         self._work(consumer)
         if acks:
             del self.queue[:count]
@@ -105,23 +108,41 @@ class World:
         """Let the time of all have come that wait for one, and apply what is due."""
         make_due(self.database)
         consumer = self.chance.choice(self.consumers)
-        consumer._due.news()
-        consumer._due._busy_until = 0.0
+        consumer.scheduler.wake_up()
         self._work(consumer)
 
-    def _work(self, consumer: Batches) -> None:
+    def _work(self, consumer: LoopParts) -> None:
         """Let a consumer do all that it can now; things that others have locked are left out."""
         lock = Handlers.lock
 
-        def leave_out(handlers: Handlers, commands: Any, *, wait: bool = True) -> set[Named]:
+        def leave_out(handlers: Handlers, commands: Any, **options: Any) -> set[Named]:
             taken = {("thing", thing) for thing in self.locked}
-            return taken | lock(handlers, commands, wait=wait)
+            return taken | lock(handlers, commands, **options)
 
         with patch.object(Handlers, "lock", leave_out):
-            consumer._due._share_at = 0.0  # no test waits for the next share
-            while consumer.unsettled or not consumer._due.next_look:
-                consumer.step()
-                consumer._due._share_at = 0.0
+            for _ in range(MAX_STEPS):
+                if consumer.loop.seconds_until_work:
+                    return
+                consumer.loop.step()
+        raise AssertionError("The consumer does not come to rest.")
+
+    def keep_busy(self, thing: UUID, batch_size: int, batches: int) -> list[int]:
+        """Keep the queue full of commands for a thing; return its list's length at each batch.
+
+        The scheduler is never given a share of the time, so it only applies the rows that it owes.
+        """
+        (consumer,) = self.consumers
+        lengths = []
+        with patch.object(scheduler.Scheduler, "take_due", return_value=[]):
+            while len(lengths) < batches:
+                if not consumer.intake:
+                    lengths.append(len(self.waiting()))
+                    for _ in range(batch_size):
+                        self.send(thing)
+                    consumer.intake.waiting += [Delivery(1, False, one) for one in self.queue]
+                    self.queue.clear()
+                consumer.loop.step()
+        return lengths
 
     def die(self, do: Callable[[], None]) -> None:
         """A consumer dies before its commit; another one begins, which has counted nothing."""
@@ -130,7 +151,8 @@ class World:
         self.consumers = [self._consumer() for _ in self.consumers]
 
     def end_process(self, *_: Any) -> None:
-        self.component.activity.started.clear()  # nobody takes back what was counted
+        for consumer in self.consumers:  # nobody lowers the counts that were raised
+            consumer.activity.crash_counts = CrashCounts()
         raise Crash
 
     def waiting(self) -> list[dict[str, Any]]:
@@ -150,7 +172,7 @@ class World:
             self.take()
             if not self.waiting():
                 break
-            DueCommands(self.database, "tests").go_on()
+            DueCommands(self.database, "tests").restart_stalled_lists()
             self.take_due()
         assert not self.waiting()
         self.take()
@@ -246,6 +268,19 @@ def test_a_busy_aggregate_s_line_empties_while_new_commands_go_on_arriving(empty
     assert world.applied(thing) == world.sent[thing]
 
 
+@pytest.mark.parametrize("batch_size", [1, 7])
+def test_a_list_empties_although_each_batch_brings_new_commands_for_it(empty, batch_size):
+    world, thing = World(empty(), 1), THINGS[0]
+    world.line(thing, 14)
+
+    lengths = world.keep_busy(thing, batch_size, batches=20)
+
+    assert lengths[-3:] == [0, 0, 0]
+    assert lengths[1:] == sorted(lengths[1:], reverse=True)
+    world.take()
+    assert world.applied(thing) == world.sent[thing]
+
+
 def test_another_aggregate_never_waits_for_a_line(empty):
     world = World(empty(), 1)
     world.locked = {THINGS[0]}
@@ -301,7 +336,7 @@ def test_one_that_ends_its_processes_is_applied_alone_and_the_others_soon(empty)
 def test_a_long_line_is_applied_a_command_at_a_time_where_each_takes_long(empty):
     world, thing = World(empty(), 1), THINGS[0]
     world.line(thing, 30)
-    world.consumers[0]._processor._seconds = 0
+    world.consumers[0].processor._max_seconds = 0
     world.send(thing)
     world.take()
     assert world.applied(thing) == world.sent[thing]
@@ -414,7 +449,7 @@ def test_a_date_joins_the_line_at_its_time(empty):
     with world.database.engine.begin() as connection:
         has_date = retries.c.joins.is_not(None)
         connection.execute(retries.update().where(has_date).values(due_at=world.database.now()))
-    world.consumers[0]._due.news()
+    world.consumers[0].scheduler.wake_up()
     world._work(world.consumers[0])
     third = world.send(thing)
     world.take()
@@ -424,14 +459,12 @@ def test_a_date_joins_the_line_at_its_time(empty):
 
 def test_a_new_command_comes_behind_what_was_due_before_it(empty):
     """Thousands may be due at once, and a consumer takes only some with each batch."""
-    world, thing = World(empty(), 1), THINGS[0]
+    world, thing = World(empty(), 1, batch_size=2), THINGS[0]
     for other in THINGS[1:]:
         world.send(other, **{"x-delay": 10**6})
     dated = [world.send(thing, **{"x-delay": 10**6 + place}) for place in range(2)]
     world.take()
     pass_by(world, 1001)
-    (consumer,) = world.consumers
-    consumer._pace = Pace(2, 10)
     new = world.send(thing)
     world.take()
     assert world.applied(thing) == [*dated, new]
@@ -450,7 +483,8 @@ def test_what_the_database_refuses_in_a_line_costs_its_neighbours_no_attempt(emp
 def test_a_wish_to_cancel_that_meets_a_lock_waits_like_any_command(empty):
     world = World(empty(), 1)
     wish = read("CancelCommand", {"command_id": str(uuid4()), "cancels": str(uuid4())})
-    assert world.consumers[0]._processor.postpone(wish, Locked("lock timeout")) == {"retrying": 1}
+    wait = wait_after_error("Locked: lock timeout", world.database.now())
+    assert world.consumers[0].processor.defer([wish], wait) == {"retrying": 1}
     assert [(row["reason"], row["line"]) for row in world.waiting()] == [("lock", None)]
 
 
@@ -477,34 +511,43 @@ def test_a_line_that_others_have_locked_is_not_begun(empty):
     assert {row["starts"] for row in world.waiting()} == {0}
 
 
-def careless(unit: UnitOfWork, command_id: UUID, reader: Reader) -> tuple[Received, DeadLetter]:
+find_waiting = BuiltinHandlers._find_waiting
+
+
+def careless(handlers: BuiltinHandlers, command_id: UUID) -> Decoded:
     """Cancel whatever has become of the command."""
     try:
-        return find_waiting(unit, command_id, reader)
+        return find_waiting(handlers, command_id)
     except NotWaiting:
-        ended = read(UPDATE, update(THINGS[0]))._replace(command_id=CommandID(command_id))
-        return ended, letter(ended, CANCELLED, "")
+        row = RetryRow(0, command_id, 1, None, None, 0, None, None, 0, datetime.now(UTC), [])
+        return read(UPDATE, update(THINGS[0]))._replace(command_id=CommandID(command_id), row=row)
 
 
 @pytest.mark.parametrize(
     ("mutant", "finds"),
     [
         (
-            patch.object(DueCommands, "go_on"),
+            patch.object(DueCommands, "restart_stalled_lists"),
             test_a_line_goes_on_whose_first_command_others_have_ended,
         ),
         (
-            patch.object(Lines, "read", lambda *_: set()),
+            patch.object(WaitLists, "note_join"),
             test_a_busy_aggregate_s_line_empties_while_new_commands_go_on_arriving,
         ),
         (
-            patch.object(outcomes, "find_waiting", careless),
+            patch.object(scheduler, "ROWS_OWED_PER_JOIN", 1),
+            partial(
+                test_a_list_empties_although_each_batch_brings_new_commands_for_it, batch_size=7
+            ),
+        ),
+        (
+            patch.object(BuiltinHandlers, "_find_waiting", careless),
             partial(
                 test_each_command_is_applied_or_cancelled_and_never_both, consumers=1, seeds=range
             ),
         ),
     ],
-    ids=["no look for lines", "one by one", "cancel without condition"],
+    ids=["no look for lines", "nothing owed", "one row owed", "cancel without condition"],
 )
 def test_a_mutant_is_caught(empty, mutant, finds):
     with mutant, pytest.raises(AssertionError):
@@ -549,8 +592,7 @@ def on_one_date(world: World, thing: UUID, count: int) -> None:
 @pytest.mark.parametrize("size", [1, 50])
 @pytest.mark.parametrize("fault", ["broken", "locked"])
 def test_commands_of_one_date_keep_their_order_when_the_first_has_to_wait(empty, size, fault):
-    world, thing = World(empty(), 1), THINGS[0]
-    world.consumers[0]._pace = Pace(size, 10)
+    world, thing = World(empty(), 1, batch_size=size), THINGS[0]
     on_one_date(world, thing, 3)
     getattr(world, fault).add(thing)
     world.take()
@@ -560,8 +602,7 @@ def test_commands_of_one_date_keep_their_order_when_the_first_has_to_wait(empty,
 
 
 def test_commands_of_one_date_keep_their_order_wherever_their_rows_lie(empty):
-    world, thing = World(empty(), 1), THINGS[0]
-    world.consumers[0]._pace = Pace(1, 10)
+    world, thing = World(empty(), 1, batch_size=1), THINGS[0]
     on_one_date(world, thing, 3)
     first = world.waiting()[0]
     world.database.write(retries.delete().where(retries.c.id == first["id"]))

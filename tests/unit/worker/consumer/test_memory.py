@@ -13,8 +13,8 @@ from persistence.engine.errors import PersistenceError, StorageUnavailable
 from tests.support.component import Sabotage, component
 from tests.support.messages import UPDATE, codec, create, message, update
 from worker.consumer import steps as memory
-from worker.consumer.reading import Reader
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
+from worker.consumer.decoding import Decoder
 
 LARGE = "x" * 2**20
 HUGE = 2 * 2**20
@@ -37,12 +37,12 @@ def _uncollected() -> Iterator[None]:
     gc.enable()
 
 
-def processor(database: Database, sabotage: Sabotage = nothing) -> Processor:
-    return Processor(component(database, sabotage, max_message_bytes=HUGE))
+def processor(database: Database, sabotage: Sabotage = nothing) -> BatchProcessor:
+    return BatchProcessor(component(database, sabotage, max_message_bytes=HUGE))
 
 
-def apply(processor: Processor, body: Any, type: str = UPDATE) -> None:
-    processor.apply([Reader(codec(), HUGE).read(message(type, body))])
+def apply(processor: BatchProcessor, body: Any, type: str = UPDATE) -> None:
+    processor.apply([Decoder(codec(), HUGE).decode(message(type, body))])
 
 
 def memory_after(work: Callable[[], None]) -> int:

@@ -9,14 +9,14 @@ from persistence.messages.outbox import outbox
 from tests.support.component import component, rows
 from tests.support.messages import read
 from tests.support.mistakes import MISTAKES, REPLY_TO, Mistake
-from worker.consumer.reading import Received
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
+from worker.consumer.decoding import Decoded
 
 # What only somebody who knows Python, its libraries or our program would understand.
 OF_PYTHON = ("codec", "Traceback", "Error", "dict", "<class", "'utf-8' can't", "marshmallow")
 
 
-def of(mistake: Mistake) -> Received:
+def of(mistake: Mistake) -> Decoded:
     return read(
         body=mistake.body, reply_to=REPLY_TO, correlation_id=mistake.name, **mistake.properties
     )
@@ -31,7 +31,7 @@ def test_a_usual_mistake_has_a_reason_that_says_what_to_change(mistake: Mistake)
 
 
 def test_whoever_makes_a_usual_mistake_is_answered(database: Database) -> None:
-    Processor(component(database)).apply([of(mistake) for mistake in MISTAKES])
+    BatchProcessor(component(database)).apply([of(mistake) for mistake in MISTAKES])
     replies = {row["correlation_id"]: row for row in rows(database, outbox) if row["reply_to"]}
     told = {name: json.loads(row["body"]).get("code") for name, row in replies.items()}
     assert told == {mistake.name: mistake.code for mistake in MISTAKES}

@@ -35,8 +35,8 @@ from tests.support.component import component, rows
 from tests.support.messages import CREATE, MAX_BYTES, UPDATE, codec, create, message, update
 from tests.support.retrying import make_due, read_due
 from worker.amqp.wire import Message
-from worker.consumer.reading import Reader, Received
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
+from worker.consumer.decoding import Decoded, Decoder
 from worker.operations.replaying import replay_one
 from worker.runtime.exceptions import NotReplayable
 
@@ -71,7 +71,7 @@ class Model:
     def fails(self, command: Command) -> bool:
         return self.broken and bool(command.command_id.int % 2)
 
-    def apply(self, received: Received) -> None:
+    def apply(self, received: Decoded) -> None:
         command, known = received.command, self._waits(received)
         assert command is not None
         if known is None:
@@ -86,7 +86,7 @@ class Model:
             version = present[1] + 1 if present else 1
             self.things[command.thing_id] = getattr(command, "value", None), version
 
-    def crash(self, received: Received) -> None:
+    def crash(self, received: Decoded) -> None:
         if known := self._waits(received):
             self._fail(known)
 
@@ -95,7 +95,7 @@ class Model:
         known.status, known.attempt = "retrying", known.attempt + 1
         known.firsts = {known.attempt}
 
-    def _waits(self, received: Received) -> Known | None:
+    def _waits(self, received: Decoded) -> Known | None:
         """Return what is known of the command, if it is new or this is its row."""
         assert received.command_id is not None
         known = self.commands[received.command_id]
@@ -125,10 +125,10 @@ class Interleavings(RuleBasedStateMachine):
                 connection.execute(table.delete())
         self._model = Model()
         self._component = component(self.database, self._sabotage, max_attempts=MAX_ATTEMPTS)
-        self._processor = Processor(self._component)
+        self._processor = BatchProcessor(self._component)
         elsewhere = component(self.other, self._sabotage, max_attempts=MAX_ATTEMPTS)
-        self._elsewhere = Processor(elsewhere)
-        self._reader = Reader(codec(), MAX_BYTES)
+        self._elsewhere = BatchProcessor(elsewhere)
+        self._reader = Decoder(codec(), MAX_BYTES)
         self._queue: list[Message] = []
         self._sent: list[Message] = []
         self._only_sent: set[tuple[UUID, int]] = set()  # attempts that only the queue knows
@@ -313,15 +313,15 @@ class Interleavings(RuleBasedStateMachine):
         self._sent.append(one)
         self._queue.append(one)
 
-    def _read(self, messages: Sequence[Message]) -> list[Received]:
-        return [self._reader.read(one) for one in messages]
+    def _read(self, messages: Sequence[Message]) -> list[Decoded]:
+        return [self._reader.decode(one) for one in messages]
 
-    def _applied(self, batch: Sequence[Received]) -> None:
+    def _applied(self, batch: Sequence[Decoded]) -> None:
         for received in batch:
             self._model.apply(received)
             self._remembered(received)
 
-    def _remembered(self, received: Received) -> None:
+    def _remembered(self, received: Decoded) -> None:
         """Any copy brings back the row that an older release has deleted.
 
         Only the one that this release has sent knows of a replay. With another, all attempts count:
@@ -333,7 +333,7 @@ class Interleavings(RuleBasedStateMachine):
             known.firsts.add(received.message.headers.get("retry-first", 1))
             self._only_sent = {one for one in self._only_sent if one[0] != id_}
 
-    def _be_faster(self, batch: Sequence[Received]) -> None:
+    def _be_faster(self, batch: Sequence[Decoded]) -> None:
         try:
             self._elsewhere.apply(batch)
         except Conflict:  # the first has locked a thing

@@ -17,9 +17,9 @@ from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
 from worker.component import Component
+from worker.consumer.batch import BatchProcessor
+from worker.consumer.decoding import Decoded
 from worker.consumer.outcomes import line_about, line_about_outgoing
-from worker.consumer.reading import Received
-from worker.consumer.steps import Processor
 from worker.relay.publishing import give_up_message
 
 TRACE = "4bf92f3577b34da6a3ce929d0e0e4736"
@@ -41,7 +41,7 @@ def failing(sqlite: Database) -> Component:
     return component(sqlite, fail, max_attempts=2)
 
 
-def named(received: Received) -> dict[str, Any]:
+def named(received: Decoded) -> dict[str, Any]:
     """Return what a line about this create command has to have."""
     assert received.command_id is not None
     return {
@@ -53,7 +53,7 @@ def named(received: Received) -> dict[str, Any]:
     }
 
 
-def creating() -> Received:
+def creating() -> Decoded:
     return read(CREATE, create(), correlation_id="order-7", headers=HEADERS)
 
 
@@ -113,7 +113,7 @@ def test_an_event_is_named_by_its_own_id_and_those_of_its_command(parts):
 def test_every_line_about_a_failing_command_names_it(failing):
     received = creating()
     with capture_logs() as logs:
-        Processor(failing).apply([received])
+        BatchProcessor(failing).apply([received])
     assert {line["event"] for line in logs} == {"command settled", "traceback", "attempt failed"}
     assert [line for line in logs if not has(line, named(received))] == []
 
@@ -121,13 +121,13 @@ def test_every_line_about_a_failing_command_names_it(failing):
 def test_the_line_about_a_crash_names_the_command(parts):
     received = creating()
     with capture_logs() as logs:
-        Processor(parts).give_up([received])
+        BatchProcessor(parts).give_up([received])
     (line,) = [line for line in logs if line["event"] == "command given up"]
     assert has(line, named(received))
 
 
 def test_commands_that_end_well_one_by_one_are_no_lines_at_info(parts):
-    processor = Processor(parts)
+    processor = BatchProcessor(parts)
     thing_id = uuid4()
     with capture_logs() as logs:
         for received in (
@@ -144,7 +144,7 @@ def test_commands_that_end_well_one_by_one_are_no_lines_at_info(parts):
 
 def test_nothing_of_a_body_is_ever_logged(failing, parts):
     thing_id, twice = uuid4(), str(uuid4())
-    processor, other = Processor(failing), Processor(parts)
+    processor, other = BatchProcessor(failing), BatchProcessor(parts)
     with capture_logs() as logs:
         other.apply([read(CREATE, create(thing_id))])
         for body in (

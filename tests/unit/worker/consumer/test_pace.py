@@ -1,5 +1,4 @@
 import pytest
-
 from worker.consumer.batches import FIRST, Pace
 
 

@@ -13,8 +13,8 @@ from tests.support.component import component, rows
 from tests.support.messages import CREATE, codec, create, message
 from tests.support.retrying import make_due, read_due
 from worker.consumer import steps as module
-from worker.consumer.reading import Reader, Received
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
+from worker.consumer.decoding import Decoded, Decoder
 from worker.runtime.exceptions import BrokerUnavailable
 
 
@@ -40,14 +40,14 @@ def clock(monkeypatch: pytest.MonkeyPatch) -> Clock:
 
 
 @pytest.fixture
-def processor(database: Database, clock: Clock) -> Processor:
-    return Processor(component(database, clock.tick))
+def processor(database: Database, clock: Clock) -> BatchProcessor:
+    return BatchProcessor(component(database, clock.tick))
 
 
-def commands(count: int) -> Sequence[Received]:
-    reader = Reader(codec(), 10_000)
+def commands(count: int) -> Sequence[Decoded]:
+    reader = Decoder(codec(), 10_000)
     messages = [message(CREATE, create(uuid4())) for _ in range(count)]
-    return [reader.read(one) for one in messages]
+    return [reader.decode(one) for one in messages]
 
 
 def test_a_batch_ends_when_its_time_is_used_up(processor, clock, database):
@@ -71,7 +71,7 @@ def test_a_slow_database_is_no_silence(database, clock):
     steps: list[str] = []
     slow = component(database, lambda command: steps.append("handled"))
     slow.alive = lambda: steps.append("alive")
-    Processor(slow).apply(commands(1))
+    BatchProcessor(slow).apply(commands(1))
     handled = steps.index("handled")
     assert steps[handled - 1] == "alive"
     assert steps[handled + 1 :].count("alive") >= 4, "what is written has four parts or more"
@@ -88,7 +88,7 @@ def test_a_connection_lost_meanwhile_ends_the_batch_and_is_no_fault_of_it(databa
 
     lost.alive = alive
     with pytest.raises(BrokerUnavailable):
-        Processor(lost).apply(commands(1))
+        BatchProcessor(lost).apply(commands(1))
     assert rows(database, inbox) == rows(database, retries) == []
 
 

@@ -16,7 +16,7 @@ from schemas.codec import Codec, digest
 from schemas.message import Catalogue, CommandSchema
 from tests.sample.thing import Create, UpdateValue
 from tests.support.messages import CREATE, MAX_BYTES, UPDATE, create, message, read, update
-from worker.consumer.reading import Reader, Received
+from worker.consumer.decoding import Decoded, Decoder
 
 
 def fault_of(type: str | None, body: object, **properties: object) -> tuple[str, str]:
@@ -336,11 +336,11 @@ class NumbersSchema(CommandSchema):
     b = fields.Mapping(fields.List(fields.Integer()), required=True)
 
 
-def numbers(a: str, b: str, c: str) -> Received:
+def numbers(a: str, b: str, c: str) -> Decoded:
     """Return what is read of a message with these numbers, as they are written."""
     body = f'{{"command_id": "{UUID(int=1)}", "a": {a}, "b": {{"b": [{b}], "c": [{c}]}}}}'
-    reader = Reader(Codec(Catalogue([NumbersSchema])), 10**6)
-    return reader.read(message("thing.Numbers", body.encode()))
+    reader = Decoder(Codec(Catalogue([NumbersSchema])), 10**6)
+    return reader.decode(message("thing.Numbers", body.encode()))
 
 
 WAYS = [("7", "7", "7"), ("7.0", "7.0", "7.0"), ("7", "7.0", "7"), ("7e0", "7", "7.0")]
@@ -378,12 +378,12 @@ class DeepSchema(CommandSchema):
 
 @pytest.mark.parametrize("depth", [10, 700])
 def test_a_deep_repeat_with_another_content_is_told_from_the_first(depth):
-    reader = Reader(Codec(Catalogue([DeepSchema])), MAX_BYTES)
+    reader = Decoder(Codec(Catalogue([DeepSchema])), MAX_BYTES)
 
-    def deep(number: int) -> Received:
+    def deep(number: int) -> Decoded:
         anything = f"{'[' * depth}{number}{']' * depth}"
         body = f'{{"command_id": "{UUID(int=1)}", "anything": {anything}}}'
-        return reader.read(message("thing.Deep", body.encode()))
+        return reader.decode(message("thing.Deep", body.encode()))
 
     assert deep(7).command
     assert not deep(7).has_digest(deep(8).digest)
@@ -552,8 +552,8 @@ def test_what_breaks_without_a_command_id_is_invalid():
         def look(self, data, **kwargs):
             raise Bug("cannot\0look")
 
-    reader = Reader(Codec(Catalogue([Broken])), MAX_BYTES)
-    fault = reader.read(message("number.Even", {"number": 1})).fault
+    reader = Decoder(Codec(Catalogue([Broken])), MAX_BYTES)
+    fault = reader.decode(message("number.Even", {"number": 1})).fault
     assert (fault.kind, fault.reason) == ("invalid", "The program could make no command of it.")
     assert isinstance(fault.bug, Bug)
 
@@ -561,5 +561,5 @@ def test_what_breaks_without_a_command_id_is_invalid():
 ID = {"command_id": str(uuid4())}
 
 
-def reader_of_even() -> Reader:
-    return Reader(Codec(Catalogue([EvenSchema])), MAX_BYTES)
+def reader_of_even() -> Decoder:
+    return Decoder(Codec(Catalogue([EvenSchema])), MAX_BYTES)

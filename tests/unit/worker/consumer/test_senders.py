@@ -11,6 +11,7 @@ import pytest
 from click.testing import CliRunner
 from prometheus_client import generate_latest
 from structlog.testing import capture_logs
+from worker.consumer.batches import Batches, Locks, Pace
 
 from persistence.engine.database import Database
 from persistence.operations.commands import (
@@ -25,7 +26,6 @@ from tests.support.messages import CREATE, UPDATE, create, message, read, update
 from worker.amqp.channels import Delivery
 from worker.amqp.wire import ATTEMPT_HEADER
 from worker.cli import cli
-from worker.consumer.batches import Batches, Locks, Pace
 from worker.consumer.consumer import Consumer
 from worker.consumer.counting import KNOWN, MAX_NAME, Senders
 from worker.runtime.health import Health

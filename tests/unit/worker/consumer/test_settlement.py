@@ -31,8 +31,8 @@ from tests.support.retrying import LONG_AGO, make_due, read_due
 from tests.support.triggers import refuse
 from worker.amqp import wire
 from worker.amqp.wire import HISTORY_HEADER, properties_of_message
-from worker.consumer.reading import Reader, Received
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
+from worker.consumer.decoding import Decoded, Decoder
 
 
 class Bug(Exception):
@@ -48,13 +48,13 @@ class World:
 
     def __init__(self, database: Database) -> None:
         self.database = database
-        self.processor = Processor(component(database))
+        self.processor = BatchProcessor(component(database))
 
     def sabotage(self, sabotage: Sabotage, **settings: Any) -> None:
         """Have this called once a command has been saved; it may raise."""
-        self.processor = Processor(component(self.database, sabotage, **settings))
+        self.processor = BatchProcessor(component(self.database, sabotage, **settings))
 
-    def apply(self, *batch: Received) -> Counter[str]:
+    def apply(self, *batch: Decoded) -> Counter[str]:
         return self.processor.apply(batch)
 
     def thing(self) -> UUID:
@@ -73,14 +73,14 @@ class World:
         found = [row for row in rows(self.database, things) if row["id"] == thing_id]
         return (found[0]["value"], found[0]["version"]) if found else None
 
-    def known(self, received: Received) -> dict[str, Any] | None:
+    def known(self, received: Decoded) -> dict[str, Any] | None:
         """Return what the inbox knows of a command."""
         found = [
             row for row in rows(self.database, inbox) if row["command_id"] == received.command_id
         ]
         return found[0] if found else None
 
-    def status(self, received: Received) -> str | None:
+    def status(self, received: Decoded) -> str | None:
         known = self.known(received)
         return known and known["status"]
 
@@ -95,7 +95,7 @@ class World:
         (letter,) = DeadLetterViews(self.database, "tests").newest(EVERY, 10)
         return letter
 
-    def next_attempt(self) -> Received:
+    def next_attempt(self) -> Decoded:
         """Let the time of the one waiting command have come, and read it as a consumer does."""
         make_due(self.database)
         (received,) = read_due(self.database)
@@ -369,7 +369,7 @@ def test_nobody_has_answers_sent_to_our_own_queues(world, queue):
     assert world.sent() == [(None, "thing.Created")]
 
 
-def outcome_of(world: World, *received: Received) -> Received:
+def outcome_of(world: World, *received: Decoded) -> Decoded:
     """Return the last outcome as it comes to a queue that somebody named as `reply_to`."""
     world.apply(*received)
     row = rows(world.database, outbox)[-1]
@@ -377,7 +377,7 @@ def outcome_of(world: World, *received: Received) -> Received:
     world.forget(outbox)
     encoded = b"".join(properties_of_message(outgoing, "other").encode())
     arrived = wire.received(BasicProperties().decode(encoded), outgoing.body.encode())
-    return Reader(codec(), MAX_BYTES).read(arrived)
+    return Decoder(codec(), MAX_BYTES).decode(arrived)
 
 
 @pytest.mark.parametrize(
@@ -680,7 +680,7 @@ def test_an_exception_that_cannot_say_what_it_is_is_a_bug_too(world, says):
     assert world.apply(read(CREATE, create())) == {"failed": 1}
 
 
-def unbuilt(error: Exception) -> Received:
+def unbuilt(error: Exception) -> Decoded:
     """Return a command that its own class would not build."""
     return read(CREATE, create())._replace(command=None, fault=error)
 
@@ -765,7 +765,7 @@ def test_attempts_are_counted(world):
         received = world.next_attempt()
 
 
-def waiting(world: World, **properties: Any) -> Received:
+def waiting(world: World, **properties: Any) -> Decoded:
     """Let a command fail for a first time; the bug is mended then."""
     received = read(UPDATE, update(world.thing(), "bug"), **properties)
     world.sabotage(failing("bug"))
@@ -831,7 +831,7 @@ def test_the_history_of_a_retry_has_the_first_and_the_last_few_attempts(world):
 # Copies of a waiting command
 
 
-def copy(received: Received, **properties: Any) -> Received:
+def copy(received: Decoded, **properties: Any) -> Decoded:
     """Return the command as somebody sends it again."""
     return read(UPDATE, received.message.body, **properties)
 
@@ -1044,7 +1044,7 @@ def test_a_damaged_message_in_a_row_ends_the_command_that_the_row_names(world, d
 # The last attempt
 
 
-def exhausted(world: World, **properties: Any) -> Received:
+def exhausted(world: World, **properties: Any) -> Decoded:
     """Let a command fail as often as it may, three times."""
     received = read(UPDATE, update(world.thing(), "bug"), **properties)
     world.sabotage(failing("bug"))

@@ -23,15 +23,15 @@ from tests.support.component import component, rows
 from tests.support.messages import CREATE, codec, create, message
 from worker.consumer import consumer as module
 from worker.consumer.consumer import Storage
-from worker.consumer.reading import Reader, Received
+from worker.consumer.decoding import Decoded, Decoder
 from worker.runtime.health import Health
 
 GONE = StorageUnavailable("gone")
 
 
-def commands(count: int) -> list[Received]:
-    reader = Reader(codec(), 10_000)
-    return [reader.read(message(CREATE, create(uuid4()))) for _ in range(count)]
+def commands(count: int) -> list[Decoded]:
+    reader = Decoder(codec(), 10_000)
+    return [reader.decode(message(CREATE, create(uuid4()))) for _ in range(count)]
 
 
 class World:
@@ -50,7 +50,7 @@ class World:
         """Let the first rehearsals fail with these errors."""
         left = list(errors)
 
-        def apply(work: Sequence[Received], *, is_rehearsal: bool) -> None:
+        def apply(work: Sequence[Decoded], *, is_rehearsal: bool) -> None:
             assert is_rehearsal
             self.rehearsed.append(len(work))
             if left:

@@ -9,7 +9,7 @@ import pytest
 from tests.support.messages import CREATE, message
 from worker.amqp.wire import Message
 from worker.consumer import reading as module
-from worker.consumer.reading import deadly
+from worker.consumer.decoding import deadly
 
 MESSAGES = [message(CREATE, {"thing_id": str(number)}) for number in range(6)]
 

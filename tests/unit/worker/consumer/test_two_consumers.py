@@ -18,7 +18,7 @@ from tests.sample.thing_table import things
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
 
 
 class Bug(Exception):
@@ -31,8 +31,8 @@ class World:
     def __init__(self, database: Database, other: Database) -> None:
         self.database = database
         self.failures = 0
-        self.one = Processor(component(database, self._sabotage))
-        self.two = Processor(component(other, self._sabotage))
+        self.one = BatchProcessor(component(database, self._sabotage))
+        self.two = BatchProcessor(component(other, self._sabotage))
 
     def _sabotage(self, command: Command) -> None:
         if self.failures:
@@ -83,7 +83,7 @@ def test_a_failed_attempt_is_counted_once(world):
 
 
 def test_a_command_is_given_up_once(world):
-    world.one = Processor(component(world.database, world._sabotage, max_attempts=1))
+    world.one = BatchProcessor(component(world.database, world._sabotage, max_attempts=1))
     world.two._component.settings = world.one._component.settings
     world.failures = 2
     world.both_apply(CREATE, create())

@@ -20,8 +20,8 @@ from tests.support.component import rows
 from tests.support.messages import CREATE, UPDATE, create, message, update
 from tests.support.orders import World, add, close, drop, place
 from worker.amqp.wire import Message
-from worker.consumer.reading import Reader
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
+from worker.consumer.decoding import Decoder
 
 
 class Bug(Exception):
@@ -311,9 +311,9 @@ def test_a_connection_that_is_lost_under_a_handler_s_sql_is_an_outage(world, thi
         session.execute(text("SELECT pg_terminate_backend(pg_backend_pid())"))
 
     world.mischief = lose
-    reader = Reader(world.component.codec, 10_000)
+    reader = Decoder(world.component.codec, 10_000)
     with pytest.raises(StorageUnavailable):
-        Processor(world.component).apply([reader.read(value(thing_id, "1"))])
+        BatchProcessor(world.component).apply([reader.decode(value(thing_id, "1"))])
 
 
 # What a listener writes by SQL
@@ -391,9 +391,9 @@ def test_an_object_that_a_handler_keeps_is_undone_with_who_changed_it(world, thi
 
 
 def test_a_rehearsal_may_need_savepoints_too(world, thing_id):
-    reader = Reader(world.component.codec, 10_000)
-    Processor(world.component).apply(
-        [reader.read(value(thing_id, "sells, bug"))], is_rehearsal=True
+    reader = Decoder(world.component.codec, 10_000)
+    BatchProcessor(world.component).apply(
+        [reader.decode(value(thing_id, "sells, bug"))], is_rehearsal=True
     )
     assert (world.sold(), rows(world.database, retries)) == ([], [])
 

@@ -16,8 +16,8 @@ from tests.support.component import component, rows, settings
 from tests.support.messages import CREATE, UPDATE, create, message, read, update
 from tests.support.retrying import make_due, read_due
 from worker.composition import compose
-from worker.consumer.reading import Reader, Received
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
+from worker.consumer.decoding import Decoded, Decoder
 from worker.operations.replaying import replay_one
 
 THING_ID = uuid4()
@@ -32,24 +32,24 @@ class Deploy:
 
     def __init__(self, database: Database) -> None:
         self.database = database
-        Processor(component(database)).apply([read(CREATE, create(THING_ID))])
-        self.before = Processor(component(database, broken, max_attempts=2))
+        BatchProcessor(component(database)).apply([read(CREATE, create(THING_ID))])
+        self.before = BatchProcessor(component(database, broken, max_attempts=2))
         url = database.url.render_as_string(hide_password=False)
         self.today = compose(settings(url), [LATER])
         self.today.database.dispose()
         self.today.database = database
 
-    def read(self, type: str | None, body: Any, **properties: Any) -> Received:
-        return Reader(self.today.codec, 10_000).read(message(type, body, **properties))
+    def read(self, type: str | None, body: Any, **properties: Any) -> Decoded:
+        return Decoder(self.today.codec, 10_000).decode(message(type, body, **properties))
 
-    def apply(self, *received: Received) -> dict[str, int]:
-        return dict(Processor(self.today).apply(received))
+    def apply(self, *received: Decoded) -> dict[str, int]:
+        return dict(BatchProcessor(self.today).apply(received))
 
-    def next_attempt(self) -> Received:
+    def next_attempt(self) -> Decoded:
         """Let the time of the one waiting command have come, and read it as today's release."""
         make_due(self.database)
         ((row, command),) = DueCommands(self.database, "tests").first(10)
-        return Reader(self.today.codec, 10_000).read_row(row, command)
+        return Decoder(self.today.codec, 10_000).read_row(row, command)
 
     def value(self) -> str:
         (row,) = rows(self.database, things)
@@ -85,7 +85,7 @@ def test_a_command_of_version_1_among_the_dead_letters_is_applied(deploy):
 
 def test_a_repeat_of_what_the_release_before_has_applied_is_a_duplicate(deploy):
     body = update(THING_ID, "once")
-    Processor(component(deploy.database)).apply([read(UPDATE, body)])
+    BatchProcessor(component(deploy.database)).apply([read(UPDATE, body)])
     assert deploy.apply(deploy.read(UPDATE, body)) == {"duplicate": 1}
 
 
@@ -109,5 +109,5 @@ def test_what_an_upcaster_cannot_do_is_tried_again_as_any_bug(deploy, monkeypatc
     monkeypatch.setattr(UpdateValue1, "upcast", staticmethod(raises))
     url = deploy.database.url.render_as_string(hide_password=False)
     codec = compose(settings(url), [LATER]).codec
-    received = Reader(codec, 10_000).read(message(UPDATE, update(THING_ID)))
+    received = Decoder(codec, 10_000).decode(message(UPDATE, update(THING_ID)))
     assert deploy.apply(received) == {"retrying": 1}

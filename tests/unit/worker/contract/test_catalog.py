@@ -19,7 +19,7 @@ from tests.support.component import settings
 from tests.support.project import ROOT
 from worker.cli import cli, common
 from worker.composition import compose
-from worker.consumer.reading import date_of
+from worker.consumer.decoding import date_of
 from worker.contract.document import document
 from worker.contract.page import page, snippets, subscribing
 

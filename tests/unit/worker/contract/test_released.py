@@ -20,7 +20,7 @@ from tests.support.project import ROOT
 from worker.amqp.wire import Message
 from worker.component import Aggregate
 from worker.composition import aggregates_of_environment, catalogue, compose
-from worker.consumer.reading import Reader
+from worker.consumer.decoding import Decoder
 from worker.contract.document import document
 
 Said = dict[str, Any]
@@ -47,13 +47,13 @@ def commands() -> list[Any]:
 
 @pytest.mark.parametrize(("said", "aggregates"), commands())
 def test_whatever_a_released_contract_says_is_read_by_the_codec_of_today(said, aggregates):
-    reader = Reader(Codec(catalogue(aggregates)), 1_000_000)
+    reader = Decoder(Codec(catalogue(aggregates)), 1_000_000)
 
     @hypothesis_settings(max_examples=25, database=None)
     @given(from_schema(said["payload"]))
     def read(body: Said) -> None:
         headers = {"schema-version": said["x-schema-version"]}
-        received = reader.read(message(said["name"], body, headers=headers))
+        received = reader.decode(message(said["name"], body, headers=headers))
         assert received.fault is None
         assert received.command is not None
 
@@ -68,7 +68,7 @@ def test_a_message_of_a_released_version_is_what_it_was(path: Path):
     aggregates = aggregates_of_environment()
     if sample["channel"] == "commands":
         sent: Message = message(sample["type"], sample["body"], headers=sample["headers"])
-        received = Reader(Codec(catalogue(aggregates)), 10_000).read(sent)
+        received = Decoder(Codec(catalogue(aggregates)), 10_000).decode(sent)
         assert (received.fault, str(received.command_id)) == (None, sample["body"]["command_id"])
     else:
         (said,) = [
@@ -97,7 +97,7 @@ def test_every_version_that_was_released_has_a_sample():
 def test_a_generated_command_finds_what_the_codec_does_not_read():
     """The proof above would fail: without the first version's schema its values are refused."""
     later = [s for s in LATER.schemas if issubclass(s, CommandSchema) and s.version != 1]
-    broken = Reader(Codec(catalogue([LATER])), 10_000)
+    broken = Decoder(Codec(catalogue([LATER])), 10_000)
     assert len(later) == 2
     contract, _ = released()["things 1"]
     payload = contract["components"]["messages"]["thing.UpdateValue"]["payload"]

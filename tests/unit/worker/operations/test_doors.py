@@ -35,7 +35,7 @@ from tests.support.retrying import read_due
 from tests.support.system import System
 from tests.support.waiting import wait_for
 from worker.cli import cli
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
 
 __all__ = ["make_system", "system"]
 
@@ -116,10 +116,10 @@ def databases(sqlite_template: Path, tmp_path: Path) -> Iterator[list[Database]]
     first, second = tmp_path / "by-command-line.db", tmp_path / "by-console.db"
     shutil.copyfile(sqlite_template, first)
     with Database(f"sqlite:///{first}") as database:
-        processor = Processor(component(database, fail, max_attempts=1))
+        processor = BatchProcessor(component(database, fail, max_attempts=1))
         processor.apply([read(CREATE, THING)])
         processor.apply([*(read(UPDATE, body) for body in BROKEN), read(UPDATE, WRONG)])
-        Processor(component(database, fail_to_create)).apply([read(CREATE, WAITING)])
+        BatchProcessor(component(database, fail_to_create)).apply([read(CREATE, WAITING)])
     shutil.copyfile(first, second)
     with Database(f"sqlite:///{first}") as one, Database(f"sqlite:///{second}") as other:
         yield [one, other]
@@ -136,7 +136,7 @@ def working(name: str, database: Database) -> Iterator[None]:
 
     def work() -> None:
         with Database(url) as own:
-            processor = Processor(component(own))
+            processor = BatchProcessor(component(own))
             while not ended.wait(0.01):
                 if due := read_due(own):
                     processor.apply(due)

@@ -18,7 +18,7 @@ from tests.support.console import bury, console, wrong
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.processes import SIGN
 from worker.console.visitors import Token
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
 from worker.operations.actions import Actions
 
 HTML = {"accept": "text/html"}
@@ -40,7 +40,7 @@ def fail(command: object) -> None:
 
 def apply(database: Database, *bodies: dict, attempts: int = 1) -> None:
     batch = [read(UPDATE if "value" in body else CREATE, body) for body in bodies]
-    Processor(component(database, fail, max_attempts=attempts)).apply(batch)
+    BatchProcessor(component(database, fail, max_attempts=attempts)).apply(batch)
 
 
 def states(database: Database, sought: object) -> list[str]:
@@ -125,8 +125,8 @@ def test_events_of_one_batch_are_listed_by_their_versions(database):
 def test_commands_that_wait_for_their_turn_say_why_they_are_not_sent_now(database):
     thing, ordered = uuid4(), component(database, fail, ordered_retries=True)
     behind = [update(thing), update(thing)]
-    Processor(ordered).apply([read(CREATE, create(thing)), read(UPDATE, update(thing, "bug"))])
-    Processor(ordered).apply([read(UPDATE, body) for body in behind])
+    BatchProcessor(ordered).apply([read(CREATE, create(thing)), read(UPDATE, update(thing, "bug"))])
+    BatchProcessor(ordered).apply([read(UPDATE, body) for body in behind])
     with console(database) as client:
         answer = client.post(
             "/waiting/now", data={"id": [body["command_id"] for body in behind]}, headers=HTML
@@ -137,7 +137,7 @@ def test_commands_that_wait_for_their_turn_say_why_they_are_not_sent_now(databas
 def test_a_next_try_in_months_has_its_date(database):
     date = database.now() + timedelta(days=90)
     dated = read(CREATE, create(), headers={"deliver-at": date.isoformat()})
-    Processor(component(database)).apply([dated])
+    BatchProcessor(component(database)).apply([dated])
     with console(database) as client:
         assert f"in 90 days, on {date:%Y-%m-%d}" in client.get("/waiting", headers=HTML).text
 

@@ -19,7 +19,7 @@ from tests.support.console import bury, console, wrong
 from tests.support.messages import CREATE, create, read
 from worker.console import state
 from worker.console.visitors import Token
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
 
 THING, APPLIED, WAITS = (UUID(int=number) for number in (1, 2, 3))
 LOOKS = {
@@ -41,8 +41,8 @@ def filled(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> Iterator[Databa
     monkeypatch.setenv("COMPONENT_NAME", "tests")
     monkeypatch.setenv("AGGREGATES", "tests.sample.things")
     bury(sqlite, wrong())
-    Processor(component(sqlite)).apply([read(CREATE, create(THING, command_id=str(APPLIED)))])
-    Processor(component(sqlite, fail)).apply([read(CREATE, create(command_id=str(WAITS)))])
+    BatchProcessor(component(sqlite)).apply([read(CREATE, create(THING, command_id=str(APPLIED)))])
+    BatchProcessor(component(sqlite, fail)).apply([read(CREATE, create(command_id=str(WAITS)))])
     return sqlite
 
 

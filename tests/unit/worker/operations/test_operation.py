@@ -32,8 +32,8 @@ from tests.sample.thing import UpdateValue
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
-from worker.consumer.reading import Received
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
+from worker.consumer.decoding import Decoded
 from worker.operations import replaying
 from worker.operations.letters import preview
 from worker.operations.replaying import Replaying, Sending, replay_one
@@ -47,10 +47,10 @@ class World:
         self.database = database
         self.broken: dict[UUID, Exception] = {}
         self.component = component(database, self._sabotage, max_attempts=2)
-        self.processor = Processor(self.component)
+        self.processor = BatchProcessor(self.component)
         self.views = DeadLetterViews(database, "tests")
         self.operations = Operations(database, "tests")
-        self.batches: list[list[Received]] = []
+        self.batches: list[list[Decoded]] = []
         self.before_each: Callable[[], object] = lambda: None
 
     def _sabotage(self, command: Command) -> None:
@@ -85,7 +85,7 @@ class World:
             self.batches.append(due)
             self.processor.apply(due)
 
-    def _due(self) -> list[Received]:
+    def _due(self) -> list[Decoded]:
         make_due(self.database)
         return read_due(self.database)
 

@@ -18,8 +18,8 @@ from tests.support import messages, retrying
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
-from worker.consumer.reading import Received
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
+from worker.consumer.decoding import Decoded
 from worker.operations.replaying import replay_one
 from worker.runtime.exceptions import NotReplayable
 
@@ -32,20 +32,20 @@ class World:
         self.bug = True
         settings = {"max_attempts": 2, "max_message_bytes": 2**20}
         self.component = component(database, self._sabotage, **settings)
-        self.processor = Processor(self.component)
+        self.processor = BatchProcessor(self.component)
 
     def _sabotage(self, command: Command) -> None:
         if self.bug:
             raise RuntimeError("the handler has a bug")
 
-    def failed(self) -> Received:
+    def failed(self) -> Decoded:
         """Let a command fail until it is given up."""
         received = read(CREATE, create())
         self.processor.apply([received])
         assert self.processor.apply(self.due()) == {"failed": 1}
         return received
 
-    def due(self) -> list[Received]:
+    def due(self) -> list[Decoded]:
         """Let the time of all have come that wait, and read them as a consumer does."""
         make_due(self.database)
         return read_due(self.database)
@@ -96,7 +96,7 @@ def test_a_replayed_command_may_fail_as_often_as_any(world):
     assert (world.status(), len(letter["attempts"])) == (("failed", 4), 2)
 
 
-@pytest.mark.parametrize("settle", [Processor.apply, Processor.give_up])
+@pytest.mark.parametrize("settle", [BatchProcessor.apply, BatchProcessor.give_up])
 def test_no_copy_of_before_passes_for_the_new_attempt(world, settle):
     received = read(CREATE, create())
     world.processor.apply([received])
@@ -111,7 +111,7 @@ def test_no_copy_of_before_passes_for_the_new_attempt(world, settle):
     assert world.processor.apply(world.due()) == {"applied": 1}
 
 
-def expire(processor: Processor, batch: list[Received]) -> None:
+def expire(processor: BatchProcessor, batch: list[Decoded]) -> None:
     """Give up what has waited in the queue for longer than its sender allowed."""
     (one,) = batch
     deaths = [{"queue": "tests.commands", "reason": "expired"}]
@@ -119,7 +119,7 @@ def expire(processor: Processor, batch: list[Received]) -> None:
     processor.give_up([one._replace(message=one.message._replace(headers=headers))])
 
 
-def postpone(processor: Processor, batch: list[Received]) -> None:
+def postpone(processor: BatchProcessor, batch: list[Decoded]) -> None:
     processor.postpone(*batch, Locked("lock timeout"))
 
 
@@ -253,12 +253,12 @@ def test_a_letter_is_replayed_once(world):
     assert len(rows(world.database, retries)) == 1
 
 
-def meanwhile(world: World, do: Callable[[Processor], object]) -> None:
+def meanwhile(world: World, do: Callable[[BatchProcessor], object]) -> None:
     """Replay the letter; before anything of that is written, somebody else does this."""
     url = world.database.url.render_as_string(hide_password=False)
     write = UnitOfWork.write
     with Database(url) as other:
-        elsewhere = Processor(component(other))
+        elsewhere = BatchProcessor(component(other))
 
         def after_the_other(unit: UnitOfWork) -> None:
             with patch.object(UnitOfWork, "write", write):
@@ -277,7 +277,7 @@ def test_who_settles_a_command_during_its_replay_wins(postgresql):
     with postgresql.engine.begin() as connection:
         connection.execute(dead_letters.insert(), {**letter, "id": letter["id"] + 1})
 
-    def other(elsewhere: Processor) -> None:
+    def other(elsewhere: BatchProcessor) -> None:
         replay_one(elsewhere._component, letter["id"] + 1, "ann")
         elsewhere.apply(world.due())
 

@@ -27,8 +27,8 @@ from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import read_due
 from tests.support.waiting import wait_for
-from worker.consumer.reading import Received
-from worker.consumer.steps import Processor
+from worker.consumer.batch import BatchProcessor
+from worker.consumer.decoding import Decoded
 from worker.operations.actions import Actions
 from worker.operations.replaying import replay_one
 from worker.operations.sending import cancel, described
@@ -41,23 +41,23 @@ class World:
         self.database = database
         self.bug = True
         self.component = component(database, self._sabotage)
-        self.processor = Processor(self.component)
+        self.processor = BatchProcessor(self.component)
         self.waiting = Waiting(database, "tests")
 
     def _sabotage(self, command: Command) -> None:
         if self.bug:
             raise RuntimeError("the handler has a bug")
 
-    def failed(self, type: str = CREATE, body: Any = None, **properties: Any) -> Received:
+    def failed(self, type: str = CREATE, body: Any = None, **properties: Any) -> Decoded:
         """Let the first attempt at a command fail."""
         received = read(type, body or create(), **properties)
         assert self.processor.apply([received]) == {"retrying": 1}
         return received
 
-    def due(self) -> list[Received]:
+    def due(self) -> list[Decoded]:
         return read_due(self.database)
 
-    def cancel(self, received: Received) -> bool:
+    def cancel(self, received: Decoded) -> bool:
         assert received.command_id is not None
         return cancel(self.component, received.command_id)
 
@@ -301,7 +301,7 @@ def test_what_does_not_wait_is_not_cancelled(world):
     assert (rows(world.database, inbox), rows(world.database, dead_letters)) == (before, [])
 
 
-def ended(world: World, commands: Sequence[Received]) -> list[bool]:
+def ended(world: World, commands: Sequence[Decoded]) -> list[bool]:
     """Cancel these; return whether each of them still waited."""
     ids = [command.command_id for command in commands]
     left = Actions(world.component, "ann").cancel(ids)

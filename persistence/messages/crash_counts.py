@@ -1,0 +1,90 @@
+"""The crash counts of waiting commands (column `starts`).
+
+A count is raised before the command runs, in a transaction of its own, and lowered again if the
+process survives. So a count that remains shows that a process ended while it had the command.
+"""
+
+from collections.abc import Iterable
+from datetime import datetime
+from functools import cache
+
+import sqlalchemy as sa
+
+from persistence.columns import Timestamp
+from persistence.engine.bulk import OneOf
+from persistence.engine.database import Database
+from persistence.engine.errors import driver_errors
+from persistence.messages.retries import ATTEMPT
+from persistence.messages.wait_lists import has_id_in
+from persistence.tables import retries
+
+
+class CrashCounts:
+    """Remembers which counts this process has raised. Methods may raise a `PersistenceError`.
+
+    They take the database as an argument, because a thread that ends the process on purpose lowers
+    the counts on a connection of its own.
+    """
+
+    def __init__(self) -> None:
+        self._raised: set[int] = set()
+
+    def raise_counts(self, database: Database, row_ids: Iterable[int]) -> None:
+        """Raise the counts of these rows, but for rows that another transaction has locked."""
+        row_ids = set(row_ids)
+        self._raised |= row_ids  # Before the statement: its answer may get lost.
+        self._raised -= row_ids - _add_to_counts(database, row_ids, 1)
+
+    def lower_counts(self, database: Database) -> None:
+        """Lower every count that was raised: this process has survived."""
+        row_ids = set(self._raised)
+        if row_ids:
+            _add_to_counts(database, row_ids, -1)
+            self._raised -= row_ids
+
+    def forget(self, row_ids: Iterable[int]) -> None:
+        """Forget rows that were deleted, and so have no count to lower."""
+        self._raised.difference_update(row_ids)
+
+
+def delay_after_crash(database: Database, row_id: int, due_at: datetime) -> None:
+    """Make a row wait until `due_at` in case its next run crashes; its list waits with it."""
+    parameters = {"ids": [row_id], "due": due_at, "last_place": database.moment()}
+    with driver_errors(), database.autocommit_connection() as connection:
+        connection.execute(_delaying(database.is_postgresql), parameters)
+
+
+def _add_to_counts(database: Database, row_ids: Iterable[int], addend: int) -> set[int]:
+    """Change the counts, and return the ids of the rows that were changed."""
+    parameters = {"ids": list(row_ids), "addend": addend}
+    with driver_errors(), database.autocommit_connection() as connection:
+        return set(connection.scalars(_adding(database.is_postgresql), parameters))
+
+
+def _unlocked_rows(is_postgresql: bool) -> sa.Update:
+    unlocked = sa.select(retries.c.id).where(OneOf(retries.c.id)).with_for_update(skip_locked=True)
+    return retries.update().where(has_id_in(unlocked, is_postgresql))
+
+
+@cache
+def _adding(is_postgresql: bool) -> sa.Executable:
+    count = retries.c.starts + sa.bindparam("addend", type_=sa.Integer)
+    # A count may be lowered that was never raised, if the database was away.
+    statement = _unlocked_rows(is_postgresql).values(starts=sa.case((count > 0, count), else_=0))
+    if is_postgresql:  # A count need not survive a crash of the server.
+        statement = statement.where(sa.func.set_config("synchronous_commit", "off", True) == "off")
+    return statement.returning(retries.c.id)
+
+
+@cache
+def _delaying(is_postgresql: bool) -> sa.Executable:
+    # A dated row would not delay its list before its time, so it gets a place in the list.
+    is_dated = retries.c.joins.is_not(None)
+    last_place = sa.bindparam("last_place", type_=sa.BigInteger)
+    return _unlocked_rows(is_postgresql).values(
+        due_at=sa.bindparam("due", type_=Timestamp),
+        line=sa.func.coalesce(retries.c.line, retries.c.joins),
+        place=sa.case((is_dated, last_place), else_=retries.c.place),
+        reason=sa.case((is_dated, ATTEMPT), else_=retries.c.reason),
+        joins=None,
+    )

@@ -1,0 +1,208 @@
+"""The statements by which the scheduler finds and reads the waiting commands that are due."""
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Sequence
+from datetime import datetime, timedelta
+from functools import cache
+from itertools import takewhile
+from typing import Any, NamedTuple
+from uuid import UUID
+
+import sqlalchemy as sa
+
+from persistence.columns import Timestamp
+from persistence.engine.bulk import OneOf, Row, own, update_rows
+from persistence.engine.database import Database, Transaction
+from persistence.engine.errors import driver_errors
+from persistence.engine.marks import EVER, Mark
+from persistence.messages import wait_lists
+from persistence.messages.outbox import StoredCommand
+from persistence.messages.retries import ROW_COLUMNS, TURN, RetryRow, row_of
+from persistence.messages.wait_lists import NOW, due_dated_rows, first_id, line_rows
+from persistence.tables import NEVER, retries
+
+# A transaction commits within this time after it has chosen when a row is due.
+MAX_COMMIT_DELAY = timedelta(seconds=10)
+LISTS_PER_SWEEP = 500
+_LOWEST_KEY = UUID(int=0)
+
+
+class Candidate(NamedTuple):
+    """A row that may go into a batch. `shares_list`: it is dated, and not alone in its list."""
+
+    row: RetryRow
+    body_bytes: int
+    shares_list: bool = False
+
+
+class Placement(NamedTuple):
+    """How many dated rows got a place, and the lists in which a locked row was in the way."""
+
+    row_count: int
+    blocked_keys: set[UUID]
+
+
+class DueCommands:
+    """The waiting commands of a component. Each method may raise a `PersistenceError`."""
+
+    def __init__(self, database: Database, component: str) -> None:
+        self._database = database
+        self._component = component
+        self._earliest_due_at = Mark(EVER)
+        self._sweep_start = _LOWEST_KEY
+
+    def continue_places(self) -> None:
+        """Have this process give out higher places than all stored ones, even if its clock lags."""
+        ((last_place,),) = self._read(_LAST_PLACE)
+        self._database.moment(last_place or 0)
+
+    def due_rows(
+        self,
+        now: datetime,
+        limit: int,
+        skipped_keys: Collection[UUID] = (),
+        skipped_row_ids: Collection[int] = (),
+    ) -> list[Candidate]:
+        """Return the rows that have been due for longest, leaving out some lists and rows."""
+        parameters = {"own": self._component, "now": now, "limit": limit}
+        parameters |= {"skipped_keys": list(skipped_keys), "skipped_ids": list(skipped_row_ids)}
+        results = self._earliest_due_at.look(
+            lambda since: self._read(_DUE_ROWS, since=since, **parameters)
+        )
+        if not (skipped_keys or skipped_row_ids):
+            earliest = results[0].due_at if results else now
+            self._earliest_due_at.value = earliest - MAX_COMMIT_DELAY
+        return [Candidate(row_of(result), result[-2], bool(result[-1])) for result in results]
+
+    def next_due_at(self, after: datetime, until: datetime) -> datetime | None:
+        """Return the first time in this period at which a row becomes due."""
+        ((due_at,),) = self._read(_NEXT_DUE_AT, now=after, until=until)
+        return due_at  # type: ignore[no-any-return]  # the column's type
+
+    def first_in_lines(
+        self, keys: Iterable[UUID], rows_per_list: int, now: datetime
+    ) -> dict[UUID, list[Candidate]]:
+        """Return the first rows that have a place in each of these lists, in their order."""
+        statement = _first_rows(line_rows, self._database.is_postgresql)
+        parameters = wait_lists.list_parameters(self._component, keys, now)
+        return _by_list(self._read(statement, rows_per_list=rows_per_list, **parameters))
+
+    def messages(self, row_ids: Iterable[int]) -> dict[int, StoredCommand]:
+        """Return the messages of those of these rows that still exist."""
+        results = self._read(_MESSAGES, ids=list(row_ids))
+        return {row_id: StoredCommand(body, properties) for row_id, body, properties in results}
+
+    def place_dated_rows(
+        self, keys: Collection[UUID], rows_per_list: int, now: datetime
+    ) -> Placement:
+        """Give the first due dated rows of these lists places at the end of their lines.
+
+        Afterwards only the first row of such a list is due. So a long list neither hides other
+        lists in the index of due rows, nor is it read again and again while it is blocked.
+        """
+        is_postgresql = self._database.is_postgresql
+        parameters = wait_lists.list_parameters(self._component, keys, now)
+        statement = _first_rows(due_dated_rows, is_postgresql)
+        dated = _by_list(self._read(statement, rows_per_list=rows_per_list, **parameters))
+        if not dated:
+            return Placement(0, set())
+        keys_with_line = self.first_in_lines(dated, 1, now).keys()
+        row_ids = [each.row.id for candidates in dated.values() for each in candidates]
+        updates: list[Row] = []
+        blocked_keys = set()
+        with driver_errors(), Transaction(self._database) as transaction:
+            locked = set(transaction.execute(_LOCK_DATED, {"ids": row_ids, "now": now}).scalars())
+            for key, candidates in dated.items():
+                # Stop at a row that another transaction holds: later rows would overtake it.
+                rows = list(takewhile(lambda row: row.id in locked, (c.row for c in candidates)))
+                if len(rows) < len(candidates):
+                    blocked_keys.add(key)
+                updates += self._placed(rows, begins_line=key not in keys_with_line)
+            if updates:
+                update_rows(transaction, retries, ["id"], updates)
+                transaction.commit()
+        return Placement(len(updates), blocked_keys)
+
+    def _placed(self, rows: Sequence[RetryRow], *, begins_line: bool) -> list[Row]:
+        """Return the new columns of dated rows of one list."""
+        updates = [
+            {
+                "id": row.id,
+                "line": row.joins,
+                "joins": None,
+                "place": self._database.moment(),
+                "reason": TURN,
+                "due_at": NEVER,
+            }
+            for row in rows
+        ]
+        if begins_line and rows:
+            updates[0]["due_at"] = rows[0].due_at
+        return list(updates)
+
+    def restart_stalled_lists(self) -> None:
+        """Make the first row due in some lists where it waits only for its turn; others next time.
+
+        A transaction that ends a command does this for the next one. But it does not see a row that
+        another transaction is adding at that moment, and skips a row that is locked.
+        """
+        results = self._read(_LIST_KEYS, own=self._component, start=self._sweep_start)
+        keys = [key for (key,) in results]
+        self._sweep_start = max(keys) if len(keys) == LISTS_PER_SWEEP else _LOWEST_KEY
+        if keys:
+            with driver_errors(), Transaction(self._database) as transaction:
+                wait_lists.make_first_rows_due(transaction, self._component, keys)
+                transaction.commit()
+
+    def _read(self, statement: sa.Executable, **parameters: object) -> Sequence[Any]:
+        """Run a query outside any transaction, which saves two round trips."""
+        with driver_errors(), self._database.autocommit_connection() as connection:
+            return connection.execute(statement, {"component": self._component, **parameters}).all()
+
+
+def _by_list(results: Iterable[Any]) -> dict[UUID, list[Candidate]]:
+    lists: dict[Any, list[Candidate]] = defaultdict(list)
+    for result in results:
+        row = row_of(result)
+        lists[row.list_key].append(Candidate(row, result[-1]))
+    for candidates in lists.values():
+        candidates.sort(key=lambda candidate: candidate.row.position)
+    return dict(lists)
+
+
+_CANDIDATE_COLUMNS = [*ROW_COLUMNS, sa.func.length(retries.c.body)]
+
+
+@cache
+def _first_rows(part: wait_lists.ListPart, is_postgresql: bool) -> sa.Executable:
+    return wait_lists.first_rows_of_lists(part, _CANDIDATE_COLUMNS, is_postgresql=is_postgresql)
+
+
+_first_in_line = first_id(line_rows(retries.c.joins))
+_second_dated = first_id(due_dated_rows(retries.c.joins), skip=1)
+_shares_list = sa.case(
+    (retries.c.joins.is_(None), sa.false()),
+    else_=sa.func.coalesce(_first_in_line, _second_dated).is_not(None),
+)
+_list_key = sa.func.coalesce(retries.c.line, retries.c.joins)
+_DUE_ROWS = (
+    own(retries, *_CANDIDATE_COLUMNS, _shares_list)
+    .where(retries.c.due_at >= sa.bindparam("since", type_=Timestamp), retries.c.due_at <= NOW)
+    .where(sa.or_(_list_key.is_(None), ~OneOf(_list_key, "skipped_keys")))
+    .where(~OneOf(retries.c.id, "skipped_ids"))
+    .order_by(retries.c.due_at, retries.c.id)
+    .limit(sa.bindparam("limit"))
+)
+_NEXT_DUE_AT = own(retries, sa.func.min(retries.c.due_at)).where(
+    retries.c.due_at > NOW, retries.c.due_at <= sa.bindparam("until", type_=Timestamp)
+)
+_LAST_PLACE = own(retries, sa.func.max(retries.c.place)).where(retries.c.line.is_not(None))
+_MESSAGES = sa.select(retries.c.id, retries.c.body, retries.c.properties).where(OneOf(retries.c.id))
+# An operator may have moved a row since it was read. `IS TRUE` keeps the plan on the primary key.
+_is_still_due = sa.and_(retries.c.joins.is_not(None), retries.c.due_at <= NOW).is_(sa.true())
+_LOCK_DATED = (
+    sa.select(retries.c.id)
+    .where(OneOf(retries.c.id), _is_still_due)
+    .with_for_update(skip_locked=True)
+)
+_LIST_KEYS = wait_lists.select_list_keys(LISTS_PER_SWEEP)

@@ -1,0 +1,121 @@
+"""SQL that reads the beginning of many wait lists, with one index lookup for each.
+
+No statement here reads a whole list, so its cost does not depend on the number of waiting rows.
+`retries.RetryRow` explains which rows form a list.
+"""
+
+from collections.abc import Callable, Iterable, Sequence
+from datetime import datetime
+from functools import cache
+from typing import Any
+from uuid import UUID
+
+import orjson
+import sqlalchemy as sa
+
+from persistence.columns import Timestamp
+from persistence.engine.database import Transaction
+from persistence.tables import NEVER, retries
+
+# Returns the query for the ids of one part of the list with the given key, in their order.
+ListPart = Callable[[sa.ColumnElement[Any]], sa.Select[Any]]
+
+NOW = sa.bindparam("now", type_=Timestamp)
+_COMPONENT = sa.bindparam("own", type_=sa.Text)
+_ONE = sa.literal_column("1", sa.Integer)
+_rows = retries.alias("in_list")
+
+
+def list_parameters(component: str, keys: Iterable[UUID], now: datetime) -> dict[str, Any]:
+    """Return the parameters that every statement of this module takes."""
+    return {"own": component, "list_keys": orjson.dumps(list(keys)).decode(), "now": now}
+
+
+def line_rows(key: sa.ColumnElement[Any]) -> sa.Select[Any]:
+    """Select the first part of a list: the rows that have a place in it."""
+    query = sa.select(_rows.c.id).where(_rows.c.component == _COMPONENT, _rows.c.line == key)
+    return query.order_by(_rows.c.place, _rows.c.id).correlate_except(_rows)
+
+
+def due_dated_rows(key: sa.ColumnElement[Any]) -> sa.Select[Any]:
+    """Select the second part of a list: the dated rows that are due."""
+    # The concatenation hides the component from the planner. It could else choose the index of all
+    # due rows, and read all of them for each key.
+    is_ours = _rows.c.component.concat("") == _COMPONENT
+    query = sa.select(_rows.c.id).where(_rows.c.joins == key, _rows.c.due_at <= NOW, is_ours)
+    return query.order_by(_rows.c.due_at, _rows.c.id).correlate_except(_rows)
+
+
+def first_id(rows: sa.Select[Any], *, skip: int = 0) -> sa.ColumnElement[Any]:
+    """Return the id of the first of these rows, or NULL."""
+    # Not EXISTS: PostgreSQL may turn that into a join that reads the whole table.
+    return rows.limit(_ONE).offset(sa.literal_column(str(skip))).scalar_subquery()
+
+
+def _key_table(is_postgresql: bool) -> tuple[sa.FromClause, sa.ColumnElement[Any]]:
+    """Return the parameter `list_keys` as a table, and its column with the type of the keys."""
+    text = sa.bindparam("list_keys", type_=sa.Text)
+    if is_postgresql:
+        as_json = sa.cast(text, sa.JSON)
+        table = sa.func.json_array_elements_text(as_json).table_valued("value", name="list_keys")
+        return table, sa.cast(table.c.value, sa.Uuid)
+    table = sa.func.json_each(text).table_valued("value", name="list_keys")
+    return table, sa.func.replace(table.c.value, "-", "", type_=sa.Uuid)
+
+
+def keys_with_wait_list(is_postgresql: bool) -> sa.Select[Any]:
+    """Select those of the keys that have a wait list."""
+    table, key = _key_table(is_postgresql)
+    first = sa.func.coalesce(first_id(line_rows(key)), first_id(due_dated_rows(key)))
+    return sa.select(key).select_from(table).where(first.is_not(None))
+
+
+def first_rows_of_lists(
+    part: ListPart, columns: Sequence[Any], *, is_postgresql: bool
+) -> sa.Select[Any]:
+    """Select the first `rows_per_list` rows of one part of each list, in no particular order."""
+    table, key = _key_table(is_postgresql)
+    first_ids = part(key).limit(sa.bindparam("rows_per_list", type_=sa.Integer))
+    if not is_postgresql:
+        return sa.select(*columns).select_from(table.join(retries, retries.c.id.in_(first_ids)))
+    chosen = first_ids.lateral("chosen")
+    all_ids = sa.select(chosen.c.id).select_from(table.join(chosen, sa.true()))
+    # As an array, the ids are looked up in the primary key whatever the statistics say.
+    id_array = sa.func.array(all_ids.correlate(None).scalar_subquery())
+    return sa.select(*columns).where(retries.c.id == sa.any_(id_array))
+
+
+def make_first_rows_due(transaction: Transaction, component: str, keys: Iterable[UUID]) -> None:
+    """Make the first row of each of these lists due, if it waits only for its turn."""
+    parameters = list_parameters(component, keys, transaction.database.now())
+    statement = _making_first_rows_due(transaction.is_postgresql)
+    transaction.execute(statement, parameters | {"rows_per_list": 1})
+
+
+@cache
+def _making_first_rows_due(is_postgresql: bool) -> sa.Update:
+    firsts = first_rows_of_lists(line_rows, [retries.c.id], is_postgresql=is_postgresql)
+    stalled = firsts.where(retries.c.due_at == NEVER).with_for_update(skip_locked=True)
+    return retries.update().where(has_id_in(stalled, is_postgresql)).values(due_at=NOW)
+
+
+def has_id_in(ids: sa.Select[Any], is_postgresql: bool) -> sa.ColumnElement[bool]:
+    """Return the condition for the rows that a query finds; they are looked up by their key."""
+    ids = ids.correlate(None)
+    if is_postgresql:
+        return retries.c.id == sa.any_(sa.func.array(ids.scalar_subquery()))
+    return retries.c.id.in_(ids)
+
+
+def select_list_keys(limit: int) -> sa.Select[Any]:
+    """Select the keys of the lines from the parameter `start` on, skipping from one to the next."""
+
+    def first_key(condition: sa.ColumnElement[bool]) -> sa.ColumnElement[Any]:
+        query = sa.select(_rows.c.line).where(_rows.c.component == _COMPONENT, condition)
+        return query.order_by(_rows.c.line).limit(_ONE).correlate_except(_rows).scalar_subquery()
+
+    start = first_key(_rows.c.line >= sa.bindparam("start", type_=sa.Uuid))
+    keys = sa.select(start.label("line")).cte("lines", recursive=True)
+    following = sa.select(first_key(_rows.c.line > keys.c.line)).where(keys.c.line.is_not(None))
+    keys = keys.union_all(following)
+    return sa.select(keys.c.line).where(keys.c.line.is_not(None)).limit(limit)

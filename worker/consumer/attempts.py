@@ -1,0 +1,69 @@
+"""Numbers the attempts of a command, and spaces them in time."""
+
+from collections.abc import Sequence
+from datetime import timedelta
+from random import uniform
+from typing import NamedTuple
+
+from persistence.messages.inbox import InboxEntry
+from worker.amqp.wire import ATTEMPT_HEADER, FIRST_HEADER, HISTORY_HEADER, Message, now_text
+
+# The size of headers is limited, so only the times of the first and the latest attempts are kept.
+FIRST_TIMES_KEPT = 3
+LATEST_TIMES_KEPT = 7
+MAX_JITTER_FACTOR = 1.25
+
+
+class Attempt(NamedTuple):
+    """An attempt to apply a command.
+
+    Attributes:
+        number: Its number, as in the inbox. It goes on counting after a replay.
+        first: The number from which `MAX_ATTEMPTS` counts.
+        history: The times at which attempts were made.
+    """
+
+    number: int
+    first: int
+    history: list[str]
+
+    @property
+    def tries(self) -> int:
+        """The number of attempts that count, including this one."""
+        return self.number - self.first + 1
+
+    @property
+    def headers(self) -> dict[str, object]:
+        """The headers that are stored with a command that waits for this attempt."""
+        history = " ".join(self.history)
+        return {ATTEMPT_HEADER: self.number, FIRST_HEADER: self.first, HISTORY_HEADER: history}
+
+    def following(self) -> "Attempt":
+        return self._replace(number=self.number + 1)
+
+
+def current_attempt(message: Message, entry: InboxEntry | None) -> Attempt:
+    """Return the attempt that is being made now."""
+    if entry is None:  # Then the headers do not count: a sender may have set them.
+        return Attempt(1, 1, [now_text()])
+    first = message.headers.get(FIRST_HEADER)
+    if not (isinstance(first, int) and first <= entry.attempt):
+        first = 1
+    times = [*str(message.headers.get(HISTORY_HEADER) or "").split(), now_text()]
+    latest = times[FIRST_TIMES_KEPT:][-LATEST_TIMES_KEPT:]
+    return Attempt(entry.attempt, first, [*times[:FIRST_TIMES_KEPT], *latest])
+
+
+def postponed_attempt(message: Message, entry: InboxEntry | None) -> Attempt:
+    """Return the attempt of a command that waits without having run. Nothing is used up."""
+    if entry is None:
+        return Attempt(1, 1, [])
+    # It gets a new number all the same, so that a copy of its old row is recognized as one.
+    number, first, history = current_attempt(message, entry)
+    return Attempt(number + 1, first + 1, history[:-1])
+
+
+def delay_after(tries: int, retry_delays: Sequence[float]) -> timedelta:
+    """Return the time until the next attempt. The last of the delays is repeated."""
+    seconds = retry_delays[min(tries, len(retry_delays)) - 1]
+    return timedelta(seconds=seconds * uniform(1, MAX_JITTER_FACTOR))  # noqa: S311 - no secret

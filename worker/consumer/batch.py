@@ -1,0 +1,331 @@
+"""The steps of one transaction, and the operations that take a batch of commands through them."""
+
+import gc
+from collections import Counter
+from collections.abc import Callable, Iterator, Sequence, Set
+from contextlib import contextmanager, suppress
+from datetime import datetime
+from logging import DEBUG
+from time import monotonic
+from typing import NamedTuple
+from uuid import UUID
+
+from persistence.engine.errors import NotUndone, PersistenceError
+from persistence.messages.crash_counts import delay_after_crash
+from persistence.messages.inbox import InboxEntry
+from persistence.messages.outbox import Ending
+from persistence.unit_of_work import UnitOfWork
+from worker.aggregate_entry import Named
+from worker.component import Component, Handlers, Heartbeat, no_heartbeat
+from worker.consumer import decisions
+from worker.consumer.attempts import delay_after
+from worker.consumer.decisions import Context, Decision, FailAttempt, Run, Wait, WaitListState
+from worker.consumer.decoding import Batch, Decoded
+from worker.consumer.locks import WAIT_FOR_LOCKS, LockPolicy
+from worker.consumer.outcomes import Failures, line_about
+from worker.consumer.settlement import Settlement
+from worker.consumer.wait_lists import WaitLists, wait_list_key
+from worker.runtime.logs import log
+from worker.runtime.presence import Activity
+
+SHORT_LOCK_TIMEOUT_SECONDS = 0.1  # for the locks that cannot be skipped, such as a table's
+BYTES_BETWEEN_COLLECTIONS = 64 * 2**20
+
+Decide = Callable[[Decoded, InboxEntry | None, WaitListState, Context], Decision]
+
+
+class BatchResult(Counter[str]):
+    """Counts the commands of a batch by their result.
+
+    Attributes:
+        settled: The commands that were settled, each with its result.
+        unfinished: The commands for which there was no time.
+        locked_rows: The waiting commands that were skipped because others have locked their rows.
+        joined_ready_lists: How many commands have joined each wait list that was ready.
+        next_due_at: The earliest time at which a waiting command is due because of this batch.
+        met_long_lock: A command has been waiting for the same lock for long.
+    """
+
+    def __init__(self, settled: Sequence[tuple[Decoded, Ending]] = ()) -> None:
+        super().__init__([ending for _, ending in settled])
+        self.settled = settled
+        self.unfinished: Batch = ()
+        self.locked_rows: Batch = ()
+        self.joined_ready_lists = Counter[UUID]()
+        self.next_due_at: datetime | None = None
+        self.met_long_lock = False
+
+
+class _Written(NamedTuple):
+    """A batch whose changes are written, but not yet committed."""
+
+    result: BatchResult
+    failures: Failures
+    deleted_row_ids: set[int]
+
+
+class BatchProcessor:
+    """Takes batches through one transaction each: all of a batch is committed, or nothing.
+
+    Each operation returns the results of the commands, or raises a `PersistenceError`. Then nothing
+    was committed, or it is unknown whether the commit succeeded, and the batch can be repeated. The
+    caller acknowledges the messages.
+
+    Args:
+        component: The component whose commands these are.
+        activity: Where other threads see what the process is doing.
+        heartbeat: Called between steps, each of which may be slow. It may raise to end the batch.
+    """
+
+    def __init__(
+        self,
+        component: Component,
+        activity: Activity | None = None,
+        heartbeat: Heartbeat = no_heartbeat,
+    ) -> None:
+        self._component = component
+        self._settings = component.settings
+        self._activity = activity or Activity()
+        self._heartbeat = heartbeat
+        self._max_seconds = component.settings.batch_seconds
+        self._bytes_since_collection = 0
+
+    # Operations
+
+    def apply(self, batch: Batch, lock_policy: LockPolicy = WAIT_FOR_LOCKS) -> BatchResult:
+        """Apply commands. One that fails is settled too, and does not affect the others."""
+        with self._counting_crashes(batch), self._written(batch, lock_policy) as (unit, written):
+            return self._commit(unit, written)
+
+    def dry_run(self, batch: Batch) -> BatchResult:
+        """Apply commands and roll back, to learn whether the database would take them."""
+        with self._counting_crashes(batch), self._written(batch, WAIT_FOR_LOCKS) as (_, written):
+            return written.result
+
+    def defer(self, batch: Batch, wait: Wait) -> BatchResult:
+        """Store commands in the wait lists of their aggregates, without running any."""
+
+        def decide(
+            item: Decoded, entry: InboxEntry | None, wait_list: WaitListState, context: Context
+        ) -> Decision:
+            return decisions.decide_deferred(item, entry, wait_list, context, wait)
+
+        return self._settle_without_handlers(batch, decide)
+
+    def fail_attempt(self, batch: Batch, error: Exception) -> BatchResult:
+        """Count a failed attempt for commands whose changes the database has refused."""
+
+        def decide(
+            item: Decoded, entry: InboxEntry | None, wait_list: WaitListState, context: Context
+        ) -> Decision:
+            decision = decisions.decide(item, entry, wait_list, context)
+            return FailAttempt(error) if isinstance(decision, Run) else decision
+
+        return self._settle_without_handlers(batch, decide)
+
+    def fail(self, batch: Batch) -> BatchResult:
+        """Make dead letters of commands from the broker's dead-letter queue."""
+
+        def decide(
+            item: Decoded, entry: InboxEntry | None, _: WaitListState, context: Context
+        ) -> Decision:
+            return decisions.decide_dead_lettered(
+                item, entry, context, self._settings.command_queue
+            )
+
+        return self._settle_without_handlers(batch, decide)
+
+    def lower_crash_counts(self) -> None:
+        """Lower the counts that are still raised because the database was away after a batch."""
+        self._activity.crash_counts.lower_counts(self._component.database)
+
+    # Transactions
+
+    @contextmanager
+    def _written(
+        self, batch: Batch, lock_policy: LockPolicy
+    ) -> Iterator[tuple[UnitOfWork, _Written]]:
+        """Run the handlers and write their changes; the block may commit them.
+
+        A failed command is undone in memory. Where that is not enough, the batch starts again with
+        a savepoint for each command.
+        """
+        headers = (item.message.headers for item in batch)
+        with self._component.tracing.batch(self._settings.command_queue, headers):
+            with self._unit_of_work(batch) as unit:
+                try:
+                    written = self._lock_and_settle(unit, batch, lock_policy)
+                except NotUndone as error:
+                    log.debug("again, with savepoints", commands=len(batch), because=str(error))
+                else:
+                    yield unit, written
+                    return
+            with self._unit_of_work(batch) as unit:
+                unit.use_savepoints()
+                yield unit, self._lock_and_settle(unit, batch, lock_policy)
+
+    def _lock_and_settle(self, unit: UnitOfWork, batch: Batch, lock_policy: LockPolicy) -> _Written:
+        handlers = self._component.handlers(unit, self._heartbeat)
+        locked_by_others = self._lock_aggregates(unit, handlers, batch, lock_policy)
+        return self._settle(unit, handlers, batch, decisions.decide, locked_by_others)
+
+    def _settle_without_handlers(self, batch: Batch, decide: Decide) -> BatchResult:
+        with self._unit_of_work(batch) as unit:
+            handlers = self._component.handlers(unit, self._heartbeat)
+            written = self._settle(unit, handlers, batch, decide, locked_by_others=frozenset())
+            return self._commit(unit, written)
+
+    def _settle(
+        self,
+        unit: UnitOfWork,
+        handlers: Handlers,
+        batch: Batch,
+        decide: Decide,
+        locked_by_others: Set[Named],
+    ) -> _Written:
+        """Do the steps that all operations share, from the locks of the rows to the write."""
+        batch, locked_rows = self._lock_rows(unit, batch)
+        # Read only after all locks, to see what their previous holders have committed.
+        now = unit.now()
+        wait_lists = self._read_inbox_and_wait_lists(unit, batch, locked_by_others, now)
+        hung_ids = self._activity.hanging
+        settlement = Settlement(unit, self._component, handlers, wait_lists, now, hung_ids)
+        settings = self._settings
+        context = Context(
+            now, settings.max_attempts, settings.keeps_order, self._component.why_not_allowed
+        )
+
+        def decide_and_act(item: Decoded) -> Ending:
+            entry = unit.inbox.get(item.command_id)
+            decision = decide(item, entry, wait_lists.state_of(item), context)
+            return settlement.carry_out(item, entry, decision)
+
+        settled = self._for_each_command(batch, decide_and_act)
+        unit.write()
+
+        result = BatchResult(settled)
+        result.unfinished = batch[len(settled) :]
+        result.locked_rows = locked_rows
+        result.joined_ready_lists = wait_lists.joined_ready_lists
+        result.next_due_at = unit.retries.next_due_at
+        result.met_long_lock = settlement.met_long_lock
+        row_ids = {item.row.id for item, _ in settled if item.row}
+        return _Written(result, settlement.failures, row_ids - settlement.kept_row_ids)
+
+    # Steps
+
+    def _lock_aggregates(
+        self, unit: UnitOfWork, handlers: Handlers, batch: Batch, policy: LockPolicy
+    ) -> set[Named]:
+        """Lock and load the aggregates in the order of their ids; return the skipped ones."""
+        if not policy.waits:
+            unit.wait_for_locks(SHORT_LOCK_TIMEOUT_SECONDS)
+        max_attempts = self._settings.max_attempts
+        commands = [
+            item.command
+            for item in batch
+            # Loading its aggregate may be what has crashed the processes.
+            if item.command and not decisions.has_crashed_too_often(item, max_attempts)
+        ]
+        return handlers.lock(commands, wait=policy.waits, skipped_kinds=policy.locked_kinds)
+
+    def _lock_rows(self, unit: UnitOfWork, batch: Batch) -> tuple[Batch, Batch]:
+        """Lock the rows of waiting commands; return the commands to settle, and the skipped ones.
+
+        A command whose row is gone is in neither: it has been cancelled or settled elsewhere.
+        """
+        row_ids = [item.row.id for item in batch if item.row]
+        if not row_ids:
+            return batch, ()
+        locks = unit.retries.lock(row_ids)
+        to_settle = []
+        skipped = []
+        for item in batch:
+            if item.row is None:
+                to_settle.append(item)
+            elif item.row.id in locks.askers:
+                item.row.askers[:] = locks.askers[item.row.id]
+                locks.askers[item.row.id] = item.row.askers  # One list: a duplicate may extend it.
+                to_settle.append(item)
+            elif item.row.id in locks.held_by_others:
+                skipped.append(item)
+        return to_settle, skipped
+
+    def _read_inbox_and_wait_lists(
+        self, unit: UnitOfWork, batch: Batch, locked_by_others: Set[Named], now: datetime
+    ) -> WaitLists:
+        """Read the inbox and, with a second statement only if there are any, the wait lists."""
+        command_ids = {item.command_id for item in batch if item.command_id}
+        keys = {key for item in batch if (key := wait_list_key(self._component, item))}
+        rows = [item.row for item in batch if item.row]
+        keys_with_list = {row.list_key for row in rows if row.list_key}
+        keys_with_list |= unit.inbox.read_with_wait_lists(command_ids, keys - keys_with_list, now)
+        row_ids = [row.id for row in rows]
+        heads = unit.list_heads(keys_with_list, row_ids, now) if keys_with_list else {}
+        return WaitLists(self._component, heads, locked_by_others, now)
+
+    def _for_each_command(
+        self, batch: Batch, settle: Callable[[Decoded], Ending]
+    ) -> list[tuple[Decoded, Ending]]:
+        """Settle one command after the other, until the time of the batch is over."""
+        settled: list[tuple[Decoded, Ending]] = []
+        deadline = monotonic() + self._max_seconds
+        tracing = self._component.tracing
+        is_logged = log.is_enabled_for(DEBUG)
+        try:
+            for item in batch:
+                self._heartbeat()
+                self._activity.command = item.command_id
+                if tracing.is_on:
+                    queue = self._settings.command_queue
+                    with tracing.command(queue, item.message.headers, item.message.message_id):
+                        ending = settle(item)
+                else:  # Even an empty span takes time.
+                    ending = settle(item)
+                settled.append((item, ending))
+                if is_logged:
+                    log.debug(**line_about(self._component, item, "command settled", ending=ending))
+                if monotonic() > deadline:
+                    break
+        finally:
+            self._activity.command = None
+        return settled
+
+    def _commit(self, unit: UnitOfWork, written: _Written) -> BatchResult:
+        """Commit, and then log what would have been untrue after a rollback."""
+        unit.commit()
+        self._activity.crash_counts.forget(written.deleted_row_ids)
+        written.failures.report()
+        for lost in unit.lost_parts():
+            log.warning("a changed value lost parts that its class does not know", **lost._asdict())
+        return written.result
+
+    @contextmanager
+    def _counting_crashes(self, batch: Batch) -> Iterator[None]:
+        """Keep the crash counts of the waiting commands raised while the block runs."""
+        database = self._component.database
+        rows = [item.row for item in batch if item.row]
+        self.lower_crash_counts()
+        try:
+            for row in rows:
+                if row.starts:  # The delay grows slowly, since a restart takes time, too.
+                    delay = delay_after(max(1, row.starts // 2), self._settings.retry_delays)
+                    delay_after_crash(database, row.id, database.now() + delay)
+            if rows:
+                self._activity.crash_counts.raise_counts(database, [row.id for row in rows])
+            yield
+        finally:
+            with suppress(PersistenceError):  # They are lowered before the next batch then.
+                self.lower_crash_counts()
+
+    def _unit_of_work(self, batch: Batch) -> UnitOfWork:
+        """Begin a unit of work, after running the garbage collector if many bytes have passed.
+
+        The collector counts objects, and a large message has as few as a small one. Reference
+        cycles in exceptions and in a project's classes can keep messages in memory until it runs.
+        """
+        self._bytes_since_collection += sum(item.message.size for item in batch)
+        if self._bytes_since_collection >= BYTES_BETWEEN_COLLECTIONS:
+            self._bytes_since_collection = 0
+            gc.collect()
+        return self._component.unit_of_work(self._heartbeat)

@@ -1,0 +1,284 @@
+"""Runs one batch after the other, from the queue and from the table of waiting commands.
+
+A batch has either new commands or waiting ones. While both sources have work, each gets half of the
+time. `recovery.py` decides what follows a failed batch, and this module carries that out.
+"""
+
+from time import monotonic
+from typing import NoReturn
+from uuid import UUID
+
+from persistence.engine.errors import PersistenceError, StorageUnavailable, TooSlow
+from persistence.unit_of_work import require_write
+from worker.component import Component
+from worker.consumer import decisions, recovery
+from worker.consumer.batch import BatchProcessor, BatchResult
+from worker.consumer.batch_size import BatchSizer
+from worker.consumer.decoding import Batch, Decoded
+from worker.consumer.deliveries import Deliveries
+from worker.consumer.locks import KnownLocks, LockPolicy
+from worker.consumer.pending import PendingCommands
+from worker.consumer.recovery import DatabaseState
+from worker.consumer.scheduler import Scheduler
+from worker.runtime.logs import log
+
+WAITING_BATCH_SECONDS = 0.1  # New commands wait for so long at most while the table has work.
+# The server cancels our statements at 0.9 of the deadline, so an earlier end has another cause.
+EARLY_END_SHARE_OF_DEADLINE = 0.8
+
+
+class BatchLoop:
+    """Settles the commands of one subscription to the queue, and the waiting commands.
+
+    Args:
+        component: The component whose commands these are.
+        processor: Runs the transactions.
+        deliveries: The source of new commands.
+        scheduler: The source of waiting commands.
+        sizer: Chooses the size of batches of new commands. It outlives the subscription.
+        locks: The long locks that were met. They outlive the subscription, too.
+
+    Attributes:
+        batch_for_dry_run: After an outage, the commands that show by a dry run that it is over.
+    """
+
+    def __init__(
+        self,
+        component: Component,
+        processor: BatchProcessor,
+        deliveries: Deliveries,
+        scheduler: Scheduler,
+        sizer: BatchSizer,
+        locks: KnownLocks,
+    ) -> None:
+        settings = component.settings
+        self._component = component
+        self._processor = processor
+        self._deliveries = deliveries
+        self._scheduler = scheduler
+        self._locks = locks
+        self._early_end_seconds = EARLY_END_SHARE_OF_DEADLINE * settings.database_deadline
+        slow_command_ids: set[UUID | None] = set()
+        table_seconds = min(WAITING_BATCH_SECONDS, settings.batch_seconds)
+        table_sizer = BatchSizer(settings.batch_size, table_seconds)
+        self._from_queue = PendingCommands(sizer, slow_command_ids)
+        self._from_table = PendingCommands(table_sizer, slow_command_ids)
+        self._failed_source: PendingCommands | None = None
+        self._table_lead_seconds = 0.0  # how much more time the table has had than the queue
+        self._tried = recovery.Tried()
+        self.batch_for_dry_run: Batch = ()
+
+    @property
+    def unsettled(self) -> bool:
+        """Whether commands have been delivered or taken that are not settled yet."""
+        return bool(self._from_queue or self._from_table or self._deliveries)
+
+    @property
+    def seconds_until_work(self) -> float:
+        """The time for which the caller may wait for a message before the next `step`."""
+        policy = self._locks.policy()
+        if self._from_table or self._queue_has_work(policy):
+            return 0.0
+        if self._from_queue:
+            return min(self._locks.seconds_until_table_retry(), self._scheduler.seconds_until_work)
+        return self._scheduler.seconds_until_work
+
+    @property
+    def is_blocked_by_locked_tables(self) -> bool:
+        """Whether there are new commands, and all of them need a table that is locked."""
+        return bool(self._from_queue) and not self._queue_has_work(self._locks.policy())
+
+    def stop(self) -> None:
+        """Take no more waiting commands. Those that were taken stay in the table."""
+        self._scheduler.stop()
+        self._from_table.clear()
+
+    def step(self) -> BatchResult:
+        """Run the next batch. The result is empty if there was none, or if it is to be repeated.
+
+        Raises:
+            PersistenceError: There is an outage. All commands are kept for the next step.
+        """
+        if self._tried.database is DatabaseState.AWAY:
+            require_write(self._component.database)
+            self._tried = recovery.after_test_write(self._tried)
+        self._scheduler.begin()
+        policy = self._locks.policy()
+        pays_debt = self._scheduler.owes_rows
+        source = self._choose_source(policy)
+        if source is None:
+            return BatchResult()
+        started_at = monotonic()
+        batch = self._take_new(policy) if source is self._from_queue else self._take_waiting()
+        result = self._run(source, batch, policy) if batch else BatchResult()
+        seconds = monotonic() - started_at
+        # Rows that are owed count as time of the queue, whose commands have caused them.
+        is_time_of_table = source is self._from_table and not pays_debt
+        self._table_lead_seconds += seconds if is_time_of_table else -seconds
+        return result
+
+    # Choosing the next batch
+
+    def _choose_source(self, policy: LockPolicy) -> PendingCommands | None:
+        queue_has_work = self._queue_has_work(policy)
+        table_has_work = bool(self._from_table) or self._scheduler.seconds_until_work == 0
+        if not (queue_has_work and table_has_work):
+            self._table_lead_seconds = 0.0  # Time that one source does not need is not saved up.
+            if queue_has_work:
+                return self._from_queue
+            return self._from_table if table_has_work else None
+        if self._failed_source:  # A recovery is not interrupted.
+            return self._failed_source
+        if self._scheduler.owes_rows or self._table_lead_seconds < 0:
+            return self._from_table
+        return self._from_queue
+
+    def _queue_has_work(self, policy: LockPolicy) -> bool:
+        if self._deliveries:
+            return True
+        return any(not self._is_held_back(item, policy) for item in self._from_queue)
+
+    def _is_held_back(self, item: Decoded, policy: LockPolicy) -> bool:
+        """Tell whether the table of a new command's own aggregate is locked.
+
+        Such a command stays unacknowledged, so that the backlog stays in the queue.
+        """
+        owner = self._component.owner(item.command) if policy.locked_kinds else None
+        return owner is not None and owner.name in policy.locked_kinds
+
+    def _take_new(self, policy: LockPolicy) -> Batch:
+        pending = self._from_queue
+        if policy.locked_kinds:
+            pending.extend(self._deliveries.take(pending.sizer.size))
+            return pending.next_batch(lambda item: self._is_held_back(item, policy))
+        if not pending:
+            pending.extend(self._deliveries.take(pending.sizer.size))
+        return pending.next_batch()
+
+    def _take_waiting(self) -> Batch:
+        pending = self._from_table
+        self._processor.lower_crash_counts()  # A count that is left would look like a crash.
+        if self._scheduler.owes_rows:
+            pending.clear()  # They are still in the table, and may be among the owed rows.
+            pending.extend(self._scheduler.take_owed(pending.sizer.size))
+        elif not pending:
+            pending.extend(self._scheduler.take_due(pending.sizer.size))
+        return pending.next_batch()
+
+    # Running it
+
+    def _run(self, source: PendingCommands, batch: Batch, policy: LockPolicy) -> BatchResult:
+        started_at = monotonic()
+        try:
+            if batch[0].is_suspected_poison:
+                result = self._defer_suspects(batch)
+            else:
+                result = self._processor.apply(batch, policy)
+        except PersistenceError as error:
+            return self._recover(source, batch, policy, error, monotonic() - started_at)
+        if result:
+            source.sizer.note_duration(result.total(), monotonic() - started_at)
+        self._finish(source, result)
+        self._tried = recovery.after_commit(self._tried, has_pending_commands=bool(source))
+        return result
+
+    def _defer_suspects(self, batch: Batch) -> BatchResult:
+        """Store messages that have returned to the queue twice, before any is applied again.
+
+        So none reaches the queue's delivery limit, and crash counts can find the one at fault.
+        """
+        log.warning("set aside commands with which processes have ended", commands=len(batch))
+        wait = decisions.wait_after_crashes(self._component.database.now())
+        return self._processor.defer(batch, wait)
+
+    def _finish(self, source: PendingCommands, result: BatchResult) -> None:
+        """Acknowledge a committed batch, and pass on what it has shown."""
+        if source is self._from_queue:
+            self._deliveries.acknowledge([item for item, _ in result.settled])
+        source.put_back(result.unfinished)
+        self._scheduler.note_result(result)
+        if result.met_long_lock:
+            self._locks.note_long_lock()
+        self._failed_source = None
+        self.batch_for_dry_run = ()
+
+    # When it fails
+
+    def _recover(
+        self,
+        source: PendingCommands,
+        batch: Batch,
+        policy: LockPolicy,
+        error: PersistenceError,
+        seconds: float,
+    ) -> BatchResult:
+        failed = recovery.FailedBatch(
+            error,
+            size=len(batch),
+            has_waiting_commands=source is self._from_table,
+            waited_for_locks=policy.waits,
+            ended_before_deadline=seconds < self._early_end_seconds,
+        )
+        decision, self._tried = recovery.recover(failed, self._tried)
+        self._failed_source = source
+        match decision:
+            case recovery.Defer():
+                return self._defer(source, batch, decision.error)
+            case recovery.FailCommand():
+                return self._fail_command(source, batch, decision.error)
+            case recovery.Outage():
+                source.put_back(batch)
+                self._begin_outage(decision.error, batch if decision.needs_dry_run else ())
+            case recovery.RepeatWithoutWaiting():
+                source.put_back(batch)
+                self._stop_waiting_for_locks(decision.locked_kind, error)
+            case recovery.Repeat():
+                source.put_back(batch)
+            case recovery.Split(was_too_slow=True):
+                source.put_back(batch)
+                source.sizer.split_into_parts(len(batch), seconds)
+            case recovery.Split():
+                source.put_back(batch)
+                source.sizer.halve(len(batch))
+        return BatchResult()
+
+    def _stop_waiting_for_locks(self, locked_kind: str | None, error: PersistenceError) -> None:
+        self._locks.note_long_lock()
+        if locked_kind:
+            self._locks.note_locked_table(locked_kind)
+        if self.is_blocked_by_locked_tables:
+            self._begin_outage(error, batch_for_dry_run=[next(iter(self._from_queue))])
+
+    def _defer(self, source: PendingCommands, batch: Batch, error: PersistenceError) -> BatchResult:
+        database = self._component.database
+        try:
+            if self._tried.database is not DatabaseState.WRITABLE:
+                require_write(database)  # If no command can be written, this one is not to blame.
+            wait = decisions.wait_after_error(f"{type(error).__name__}: {error}", database.now())
+            result = self._processor.defer(batch, wait)
+        except PersistenceError as second_error:
+            source.put_back(batch)
+            self._begin_outage(StorageUnavailable(str(second_error)), batch)
+        self._finish(source, result)
+        self._tried = recovery.after_deferral(self._tried, has_pending_commands=bool(source))
+        return result
+
+    def _fail_command(
+        self, source: PendingCommands, batch: Batch, error: PersistenceError
+    ) -> BatchResult:
+        if isinstance(error, TooSlow):
+            source.note_slow_command(batch[0])
+        try:
+            result = self._processor.fail_attempt(batch, error)
+        except PersistenceError as second_error:
+            source.put_back(batch)  # Not even the failure can be stored, so the message is kept.
+            reason = f"a refused command cannot be stored: {second_error}"
+            self._begin_outage(StorageUnavailable(reason), batch)
+        self._finish(source, result)
+        self._tried = recovery.after_commit(self._tried, has_pending_commands=bool(source))
+        return result
+
+    def _begin_outage(self, error: PersistenceError, batch_for_dry_run: Batch) -> NoReturn:
+        self.batch_for_dry_run = batch_for_dry_run
+        self._tried = recovery.after_outage(self._tried)
+        raise error

@@ -1,0 +1,123 @@
+"""The handlers of the commands that every component has: `CancelCommand` and `SendSnapshot`."""
+
+from contextlib import suppress
+from uuid import UUID
+
+from domain.exceptions import DomainError, NotFound
+from domain.messages import CancelCommand, CommandCancelled, SendSnapshot, SnapshotBegun
+from persistence.messages.dead_letters import CANCELLED
+from persistence.messages.outbox import RETRYING, OutgoingMessage
+from persistence.operations import replays
+from persistence.unit_of_work import UnitOfWork
+from schemas.message import Undecodable
+from worker.amqp.wire import HISTORY_HEADER, Message
+from worker.component import Component
+from worker.consumer.decoding import Decoded, Decoder
+from worker.consumer.outcomes import letter
+from worker.consumer.recorder import Recorder
+from worker.settings import NOT_ALLOWED
+
+BuiltinCommand = CancelCommand | SendSnapshot
+
+
+class NotWaiting(DomainError):
+    """The command has ended."""
+
+    code = "not-waiting"
+
+
+class BuiltinHandlers:
+    """Handles the built-in commands in one unit of work."""
+
+    def __init__(self, unit: UnitOfWork, component: Component, recorder: Recorder) -> None:
+        self._unit = unit
+        self._component = component
+        self._recorder = recorder
+        self._decoder = Decoder(component.codec, component.settings.max_message_bytes)
+
+    def handle(self, command: BuiltinCommand, message: Message) -> OutgoingMessage:
+        """Apply a command, add its outcome to the outbox, and return that.
+
+        Raises:
+            DomainError: The command is rejected.
+            Undecodable: It is invalid, or its sender may not do this.
+        """
+        if isinstance(command, CancelCommand):
+            outcome = self._handle_cancel(command, message)
+        else:
+            outcome = self._handle_snapshot(command, message)
+        self._unit.outbox.add(outcome)
+        return outcome
+
+    def cancel(self, command_id: UUID) -> None:
+        """Fail a waiting command for an operator. Raises `NotFound` or `NotWaiting`."""
+        self._fail_as_cancelled(self._find_waiting(command_id))
+
+    def _handle_cancel(self, command: CancelCommand, message: Message) -> OutgoingMessage:
+        target = self._find_waiting(command.cancels)
+        if refusal := self._why_not_cancelled(target, message.user_id):
+            raise Undecodable(NOT_ALLOWED, refusal)
+        self._fail_as_cancelled(target)
+        event = CommandCancelled(command_id=command.command_id, cancelled=command.cancels)
+        return self._recorder.outcomes.of_ending(event, message)
+
+    def _find_waiting(self, command_id: UUID) -> Decoded:
+        """Return a waiting command, and lock its row.
+
+        If another transaction settles the command before ours commits, ours raises a `Collision`.
+        """
+        inbox = self._unit.inbox
+        if inbox.get(command_id) is None:
+            inbox.read([command_id])
+        entry = inbox.get(command_id)
+        if entry is None:
+            raise NotFound("command", command_id)
+        is_waiting = entry.status == RETRYING
+        stored = self._unit.retries.find(command_id, entry.attempt) if is_waiting else None
+        if stored is None:
+            raise NotWaiting(f"The command {command_id} does not wait.")
+        return self._decoder.decode_row(*stored)
+
+    def _fail_as_cancelled(self, target: Decoded) -> None:
+        assert target.row is not None
+        reason = f"Cancelled while it waited for attempt {target.row.attempt}."
+        if target.row.error:
+            reason += f" Before that: {target.row.error}"
+        history = str(target.message.headers.get(HISTORY_HEADER) or "").split()
+        dead_letter = letter(target, CANCELLED, reason, attempts=history)
+        self._recorder.failed(target, dead_letter, "It was cancelled before it was applied.")
+
+    def _why_not_cancelled(self, target: Decoded, user: str | None) -> str | None:
+        """Return why this user may not cancel a command; None if they may send it."""
+        for type_ in sorted(self._types_needed_to_cancel(target, user)):
+            if refusal := self._component.why_not_allowed(type_, user):
+                return refusal
+        return None
+
+    def _types_needed_to_cancel(self, target: Decoded, user: str | None) -> set[str]:
+        """Return the types that a user must be allowed to send in order to cancel a command.
+
+        For another user's `CancelCommand`, that is the type which it cancels, or else every type.
+        """
+        is_own = user is not None and user == target.message.user_id
+        if is_own or not isinstance(target.command, CancelCommand):
+            return {target.message.type or ""}
+        with suppress(DomainError):  # That command does not wait any more.
+            inner_target = self._find_waiting(target.command.cancels)
+            if not isinstance(inner_target.command, CancelCommand):
+                return {inner_target.message.type or ""}
+        return {*self._component.ruled} - {SendSnapshot.__name__}
+
+    def _handle_snapshot(self, command: SendSnapshot, message: Message) -> OutgoingMessage:
+        """Store the operation by which the relay sends the snapshot."""
+        kinds = self._component.kinds_in_snapshots(command.aggregates)
+        outcomes = self._recorder.outcomes
+        if not message.reply_to or outcomes.is_ours(message.reply_to):
+            raise Undecodable("invalid", "reply_to: Name your queue, which gets the snapshot.")
+        event = SnapshotBegun(command_id=command.command_id, aggregates=kinds)
+        outcome = outcomes.of_ending(event, message)
+        request = replays.Request(message.reply_to, outcome.correlation_id, outcome.headers)
+        component_name = self._component.settings.component_name
+        row = request.row(component_name, message.user_id or "unknown", command.command_id, kinds)
+        replays.begin(self._unit.session, self._unit.now(), row)
+        return outcome

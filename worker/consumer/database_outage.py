@@ -1,0 +1,99 @@
+"""Tracks an outage of the database, from the first batch that fails until one succeeds."""
+
+from collections import deque
+from contextlib import suppress
+
+from persistence.engine import errors
+from persistence.engine.database import Database
+from persistence.unit_of_work import require_write
+from worker.consumer.active import LOOK, ActiveLock
+from worker.consumer.batch import BatchProcessor
+from worker.consumer.decoding import Batch
+from worker.runtime.health import Health, require_schema
+from worker.runtime.stop import Patience, Pause
+
+MAX_BATCHES_FOR_DRY_RUNS = 16
+
+
+class DatabaseOutage(Patience):
+    """Waits, with a backoff, until the database takes the consumer's work.
+
+    An outage is over when the operation that failed works again, not when a test query does.
+    """
+
+    def __init__(
+        self,
+        database: Database,
+        processor: BatchProcessor,
+        health: Health,
+        pause: Pause,
+        active: ActiveLock,
+    ) -> None:
+        handled = (errors.StorageUnavailable, errors.Conflict, errors.Collision, errors.Refused)
+        super().__init__("the database", handled, pause)
+        self._database = database
+        self._processor = processor
+        self._health = health
+        self._active = active
+        self._failing_loops: set[object] = set()
+        self._batches_for_dry_runs: deque[Batch] = deque(maxlen=MAX_BATCHES_FOR_DRY_RUNS)
+
+    def wait_until_usable(self) -> None:
+        """Return when work can begin. Raises `Unsuitable` if no waiting would help."""
+        self(self._require_usable)
+
+    def wait_until_active(self) -> None:
+        """Return when this consumer is the active one, and the database takes its work."""
+        self(self._become_active)
+
+    def note_failure(
+        self, error: errors.PersistenceError, loop: object, dry_run: Batch = ()
+    ) -> float:
+        """Note that a loop cannot do its work, and return the seconds to wait.
+
+        If the consumer leaves the queue, `dry_run` must succeed before it subscribes again.
+        """
+        self._failing_loops.add(loop)
+        if dry_run and dry_run not in self._batches_for_dry_runs:
+            self._batches_for_dry_runs.append(dry_run)
+        self.lost(error)
+        return self.next_pause()
+
+    def note_success(self, loop: object) -> None:
+        """Note that a loop could do its work, or has none left."""
+        self._failing_loops.discard(loop)
+        if not self._failing_loops:
+            self.back()
+
+    def lost(self, error: Exception) -> None:
+        self._health.trouble = f"the database does not take our work: {error}"
+        super().lost(error)
+
+    def back(self) -> None:
+        self._failing_loops.clear()
+        self._batches_for_dry_runs.clear()
+        self._health.trouble = None
+        super().back()
+
+    def _require_usable(self) -> None:
+        require_schema(self._database)
+        require_write(self._database)
+
+    def _become_active(self) -> None:
+        try:
+            while not self._active.acquire():
+                self.back()
+                self._wait(LOOK)
+            require_write(self._database)
+            self._dry_run_next_batch()
+        except errors.Unsuitable as error:
+            # Only at the start does an unsuitable database end the process.
+            raise errors.StorageUnavailable(str(error)) from error
+
+    def _dry_run_next_batch(self) -> None:
+        """Run one of the batches that failed, another each time, and roll it back."""
+        if self._batches_for_dry_runs:
+            self._batches_for_dry_runs.rotate(-1)
+            # With these errors the database refuses only this batch: a test write has succeeded.
+            with suppress(errors.Refused, errors.Collision, errors.TooSlow):
+                self._processor.dry_run(self._batches_for_dry_runs[-1])

@@ -1,0 +1,252 @@
+"""Decides what happens to a command. These functions read nothing and change nothing.
+
+`decide` goes through the following cases, and the first that fits wins:
+
+1. The message is an event, or its sender may not send it: `Ignore`, or `Fail`.
+2. The inbox knows its `command_id`: `Duplicate`, or `Fail` if the content is another.
+3. The message is invalid: `Fail`.
+4. It has a date in the future: `Wait` for the date. It does not delay other commands until then.
+5. Its aggregate has a wait list: `Wait` at the end of the list, for its turn.
+6. Another transaction has locked a row that it needs: `Wait` for the lock.
+7. Too many processes have crashed while they had it: `Fail`.
+8. The project's classes have raised an exception while it was decoded: `FailAttempt`.
+9. Otherwise: `Run` its handler.
+
+A command that waits is stored as a row of the table `retries` and acknowledged, so commands of
+other aggregates go on. The scheduler puts it into a later batch, where it is decided again.
+
+If the row of an aggregate is locked, a batch first waits for it, for a third of the database's
+deadline. If that times out, the batch is repeated, and for half a minute all batches skip locked
+rows instead of waiting. The command then has `is_locked` set (case 6), begins the wait list of its
+aggregate, and is tried every `LOCK_RETRY_DELAY`. Later commands of the aggregate join the list
+(case 5). A lock uses up none of the command's attempts, so it never fails the command.
+"""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from typing import NamedTuple
+
+from persistence.messages.inbox import InboxEntry
+from persistence.messages.outbox import FAILED, RETRYING
+from persistence.messages.retries import ATTEMPT, DATE, LOCK, TURN
+from persistence.tables import NEVER
+from schemas.message import Undecodable
+from worker.consumer import older_releases
+from worker.consumer.decoding import CRASH, UNKNOWN_TYPE, Decoded
+from worker.consumer.headers import date_of, expected_version
+from worker.settings import NOT_ALLOWED
+
+LOCK_RETRY_DELAY = timedelta(seconds=2)
+
+
+@dataclass(frozen=True, slots=True)
+class Run:
+    """Call the command's handler, provided that the aggregate has the expected version."""
+
+    expected_version: int | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Wait:
+    """Store the command until `due_at`. `error` tells operators why it could not run."""
+
+    reason: str
+    due_at: datetime
+    error: str | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Duplicate:
+    """Do not apply the command again; tell its sender the outcome on request."""
+
+
+@dataclass(frozen=True, slots=True)
+class Fail:
+    """Make a dead letter of the given kind. `fault` has the details of an invalid message."""
+
+    kind: str
+    reason: str
+    fault: Undecodable | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class FailAttempt:
+    """Count a failed attempt: the command waits for the next one, or fails after the last."""
+
+    error: Exception
+
+
+@dataclass(frozen=True, slots=True)
+class Ignore:
+    """Drop an event that has come because the `reply_to` of some command named this queue."""
+
+
+Decision = Run | Wait | Duplicate | Fail | FailAttempt | Ignore
+
+
+class WaitListState(NamedTuple):
+    """What stands between a command and its aggregates.
+
+    Attributes:
+        has_earlier_commands: Other commands of its aggregate wait, and come before it.
+        is_ready: The first of those could run now.
+        is_locked: Another transaction has locked an aggregate that the command names.
+    """
+
+    has_earlier_commands: bool = False
+    is_ready: bool = False
+    is_locked: bool = False
+
+
+class Context(NamedTuple):
+    """The facts that are the same for all commands of a batch.
+
+    Attributes:
+        now: The database's time. A batch reads it once, so that equal dates are decided alike.
+        max_attempts: The setting `MAX_ATTEMPTS`.
+        keeps_order: False if consumers work in parallel (`SINGLE_ACTIVE_CONSUMER=false`).
+        why_not_allowed: Takes a type and a user, and returns the reason for a refusal, or None.
+    """
+
+    now: datetime
+    max_attempts: int
+    keeps_order: bool
+    why_not_allowed: Callable[[str, str | None], str | None]
+
+
+_RUN = Run()
+_WAIT_FOR_TURN = Wait(TURN, NEVER)
+
+
+def decide(
+    item: Decoded, entry: InboxEntry | None, wait_list: WaitListState, context: Context
+) -> Decision:
+    """Decide what happens to a command, given its inbox entry and its wait list."""
+    decision = _decide_from_inbox(item, entry, context)
+    if decision is None and (item.fault or item.message.headers):
+        decision = _decide_from_message(item, entry, context)
+    if decision is not None:
+        return decision
+    if wait_list.has_earlier_commands and not _may_overtake(item, wait_list, context):
+        return _WAIT_FOR_TURN
+    if wait_list.is_locked:
+        return Wait(LOCK, context.now + LOCK_RETRY_DELAY)
+    return _decide_attempt(item, context)
+
+
+def decide_deferred(
+    item: Decoded, entry: InboxEntry | None, wait_list: WaitListState, context: Context, wait: Wait
+) -> Decision:
+    """Decide as `decide` does, except that no command runs: it waits as `wait` says instead."""
+    decision = _decide_from_inbox(item, entry, context) or _decide_from_message(
+        item, entry, context
+    )
+    if decision is not None:
+        return decision
+    return Wait(TURN, NEVER, wait.error) if wait_list.has_earlier_commands else wait
+
+
+def decide_dead_lettered(
+    item: Decoded, entry: InboxEntry | None, context: Context, command_queue: str
+) -> Decision:
+    """Decide about a message that the broker has moved to the dead-letter queue. It never runs."""
+    if decision := _decide_from_inbox(item, entry, context):
+        return decision
+    match item.message.headers.get("x-death"):
+        # The broker puts the latest entry first. Senders and other queues can add entries.
+        case [{"queue": queue, "reason": "expired"}, *_] if queue == command_queue:
+            return Fail("expired", "It waited longer than its sender allowed.")
+    return Fail(
+        CRASH, "Every worker that took this command died, up to the queue's delivery limit."
+    )
+
+
+def wait_after_error(error: str, now: datetime) -> Wait:
+    """Return how a command waits that the database could not take, through no fault of its own."""
+    return Wait(LOCK, now + LOCK_RETRY_DELAY, error)
+
+
+def wait_after_crashes(now: datetime) -> Wait:
+    """Return how a suspected poison message waits: it runs at once, but from its row."""
+    return Wait(ATTEMPT, now, "processes ended while they had this command")
+
+
+def is_awaited_attempt(item: Decoded, entry: InboxEntry | None) -> bool:
+    """Tell whether this is the row for which the inbox entry waits, and not a copy."""
+    if entry is None or entry.status != RETRYING or item.row is None:
+        return False
+    return item.row.attempt == entry.attempt
+
+
+def has_crashed_too_often(item: Decoded, max_attempts: int) -> bool:
+    """Tell whether a command must fail without running, and without loading its aggregates."""
+    # Require two crashes: another command in the batch may have caused the first.
+    return item.row is not None and item.row.starts >= max(2, max_attempts)
+
+
+def _decide_from_inbox(
+    item: Decoded, entry: InboxEntry | None, context: Context
+) -> Decision | None:
+    """Decide cases 1 and 2."""
+    if item.command is None and item.fault is None:
+        return Ignore()
+    message = item.message
+    # Only a message that a sender publishes is checked; a stored one was checked when it came.
+    was_checked = entry is not None and (message.is_stored or older_releases.is_retry(message))
+    refusal = None if was_checked else context.why_not_allowed(message.type or "", message.user_id)
+    if refusal:
+        return Fail(NOT_ALLOWED, refusal)
+    if entry is None or is_awaited_attempt(item, entry):
+        return None
+    is_same_content = older_releases.has_digest(item, entry.digest)
+    if isinstance(item.fault, Undecodable) and not (is_same_content and entry.status == FAILED):
+        return failure_of(item.fault)
+    if not is_same_content:
+        return Fail("command-id-reused", "Another command had this command_id before.")
+    return Duplicate()
+
+
+def _decide_from_message(
+    item: Decoded, entry: InboxEntry | None, context: Context
+) -> Decision | None:
+    """Decide cases 3 and 4."""
+    if isinstance(item.fault, Undecodable) and not _may_be_of_a_newer_release(item, item.fault):
+        return failure_of(item.fault)
+    headers = item.message.headers
+    try:
+        expected_version(headers)
+        date = date_of(headers, context.now) if entry is None else None
+    except Undecodable as fault:
+        return failure_of(fault)
+    return Wait(DATE, date) if date else None
+
+
+def _decide_attempt(item: Decoded, context: Context) -> Decision:
+    """Decide cases 7 to 9."""
+    if has_crashed_too_often(item, context.max_attempts):
+        reason = f"Every process that applied this command ended; there were {item.crash_count}."
+        return Fail(CRASH, reason)
+    if item.fault:
+        return FailAttempt(item.fault)
+    version = expected_version(item.message.headers)
+    return _RUN if version is None else Run(version)
+
+
+def _may_be_of_a_newer_release(item: Decoded, fault: Undecodable) -> bool:
+    """Tell whether the next consumer of a rolling update may know the type of a stored command."""
+    return fault.kind == UNKNOWN_TYPE and item.row is not None and item.command_id is not None
+
+
+def _may_overtake(item: Decoded, wait_list: WaitListState, context: Context) -> bool:
+    """Tell whether a new command may pass a list that only waits for the scheduler.
+
+    Parallel consumers promise no order, and together they would fill a list faster than the one
+    consumer that takes waiting commands can empty it.
+    """
+    return not context.keeps_order and wait_list.is_ready and item.row is None
+
+
+def failure_of(fault: Undecodable) -> Fail:
+    """Return the decision for a message that is invalid."""
+    return Fail(fault.kind, fault.reason, fault)

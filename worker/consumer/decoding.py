@@ -1,0 +1,198 @@
+"""Turns a message into a command, or into the fault that makes it a dead letter."""
+
+import re
+from collections.abc import Sequence
+from contextlib import suppress
+from hashlib import sha256
+from typing import Any, NamedTuple
+
+from domain.messages import Command, CommandID
+from persistence.messages.outbox import StoredCommand
+from persistence.messages.retries import RetryRow
+from schemas.codec import Codec, digest, parse, uuid_or_none
+from schemas.fields.numbers import whole
+from schemas.message import Undecodable
+from worker.amqp import wire
+from worker.amqp.wire import Message, from_store
+from worker.runtime.exceptions import Quit
+
+# A body above the limit is refused. Up to this many times the limit, it is still parsed, so that
+# the `CommandFailed` can name the command.
+_PARSED_MULTIPLE_OF_LIMIT = 4
+TOO_LARGE = "too-large"
+UNKNOWN_TYPE = "unknown-type"
+CRASH = "crash"  # the code and the kind of dead letter of a command that ends its processes
+
+# The beginning of an event that a component has published. It shows that a body is an event if the
+# body is too large to be parsed.
+_EVENT = re.compile(rb'\{\s*"event_id":\s*"[\w-]{36}",\s*"command_id":\s*(null|"[\w-]{36}")')
+
+
+class Decoded(NamedTuple):
+    """A message after decoding. It has a command or a fault; with neither, it is a stray event.
+
+    Attributes:
+        message: The message as it was published.
+        command_id: Its id, if one could be found.
+        digest: The hash of its content, by which a repeat is told from a reused id.
+        command: The command, if the message is valid.
+        fault: An `Undecodable` if it is not, or an exception that the project's classes raised.
+        tag: The delivery tag, if it came from a queue.
+        is_suspected_poison: It has returned to the queue twice, so it may crash its consumer.
+        row: Its row, if it came from the table of waiting commands.
+    """
+
+    message: Message
+    command_id: CommandID | None
+    digest: str
+    command: Command | None = None
+    fault: Exception | None = None
+    tag: int = 0
+    is_suspected_poison: bool = False
+    row: RetryRow | None = None
+
+    @property
+    def is_event(self) -> bool:
+        """Whether it is an event, which came because some `reply_to` named this queue."""
+        return self.command is None and self.fault is None
+
+    @property
+    def crash_count(self) -> int:
+        return self.row.starts if self.row else 0
+
+
+Batch = Sequence[Decoded]
+
+
+class Decoder:
+    """Decodes deliveries and stored rows. Its methods never raise."""
+
+    def __init__(self, codec: Codec, max_message_bytes: int) -> None:
+        self._codec = codec
+        self._max_bytes = max_message_bytes
+
+    def decode(self, message: Message, tag: int = 0, is_suspected_poison: bool = False) -> Decoded:
+        """Return the command or the fault of a message."""
+        content: dict[str, Any] = {}
+        content_digest = ""
+        try:
+            content = self._content(message)
+            content_digest = digest(message.type or "", content)
+            command = self._command(message, content)
+        except BaseException as error:  # A project's schemas and classes can raise anything.
+            fault = error if isinstance(error, Exception) else Quit(error)
+            faulty = _faulty(message, content, content_digest, fault)
+            return faulty._replace(tag=tag, is_suspected_poison=is_suspected_poison)
+        command_id = command.command_id
+        return Decoded(message, command_id, content_digest, command, None, tag, is_suspected_poison)
+
+    def decode_row(self, row: RetryRow, command: StoredCommand) -> Decoded:
+        """Return a waiting command. Its id comes from the row, as the message may be damaged."""
+        item = self.decode(from_store(command))
+        command_id = CommandID(row.command_id) if row.command_id else item.command_id
+        return item._replace(command_id=command_id, row=row)
+
+    def refuse(self, message: Message, tag: int = 0) -> Decoded:
+        """Return the fault of a message that must not be decoded, because that ends the process."""
+        content: dict[str, Any] = {}
+        with suppress(Undecodable):
+            content = self._content(message)
+        content_digest = digest(message.type or "", content) if content else ""
+        fault = Undecodable(CRASH, "The process that reads this message ends.")
+        return _faulty(message, content, content_digest, fault)._replace(tag=tag)
+
+    def _content(self, message: Message) -> dict[str, Any]:
+        if len(message.body) > _PARSED_MULTIPLE_OF_LIMIT * self._max_bytes:
+            raise self._too_large(message)
+        try:
+            return parse(message.body)
+        except Undecodable:
+            if reason := wrong_format(message):  # which says more
+                raise Undecodable("malformed", reason) from None
+            raise
+
+    def _command(self, message: Message, content: dict[str, Any]) -> Command:
+        if len(message.body) > self._max_bytes:
+            raise self._too_large(message)
+        if reason := wrong_format(message):
+            raise Undecodable("malformed", reason)
+        if not message.type:  # some senders put it into the body
+            where = " A field 'type' in the body names none." if "type" in content else ""
+            reason = (
+                f"The message has no type, nor a header of that name.{where} Set the AMQP property"
+                " 'type'; from AMQP 1.0, the application property of that name."
+            )
+            raise Undecodable(UNKNOWN_TYPE, reason)
+        return self._codec.decode(message.type, content, schema_version(message))
+
+    def _too_large(self, message: Message) -> Undecodable:
+        size = len(message.body)
+        return Undecodable(TOO_LARGE, f"The body has {size} bytes, more than {self._max_bytes}.")
+
+
+def schema_version(message: Message) -> int:
+    """Return the version of the message's schema. Raises `Undecodable` if it is no integer."""
+    version = whole(message.headers.get(wire.VERSION_HEADER, 1))
+    if not isinstance(version, int) or isinstance(version, bool):
+        raise Undecodable(UNKNOWN_TYPE, "The schema-version is not an integer, such as 1.")
+    return version
+
+
+def _faulty(
+    message: Message, content: dict[str, Any], content_digest: str, error: Exception
+) -> Decoded:
+    """Return a message without a command, with all that is known about it."""
+    content_digest = content_digest or sha256(message.body).hexdigest()
+    if isinstance(error, Undecodable):
+        # The traceback refers to the frames of the parser, and so to the whole message: the
+        # reference cycle would keep it in memory.
+        error.__cause__ = error.__context__ = error.__traceback__ = None
+        beginning = None if content else _EVENT.match(message.body)
+        ids = parse(beginning[0] + b"}") if beginning else content
+        # It has the form of a component's event, which no command has.
+        has_id = message.message_id is not None and ids.get("event_id") == message.message_id
+        has_cause = ids.get("command_id") == message.headers.get(wire.CAUSATION_HEADER)
+        if has_id and has_cause and message.app_id is not None:
+            return Decoded(message, None, content_digest)
+    message_id = (message.message_id or "").removeprefix("urn:uuid:")  # from AMQP 1.0
+    command_id = uuid_or_none(content.get("command_id")) or uuid_or_none(message_id)
+    if command_id is None and not isinstance(error, Undecodable):  # without an id, no other attempt
+        error = Undecodable("invalid", "The program could make no command of it.", bug=error)
+    return Decoded(message, command_id, content_digest, fault=error)
+
+
+# Content types that client libraries set for JSON. Only parsing shows whether the body is JSON.
+_JSON = re.compile(
+    r"(application/json|text/json|[\w.-]+/[\w.+-]+\+json|text/plain|application/octet-stream)",
+    re.ASCII | re.IGNORECASE,
+)
+_PARAMETER = re.compile(r';\s*([^=;\s]+)\s*=\s*("[^"]*"|[^;]*)')
+_PLAIN = ("identity", "utf8", "usascii", "ascii")
+_USUAL = (None, "", "application/json")
+
+
+def wrong_format(message: Message) -> str | None:
+    """Return what to change if the properties name another format than plain JSON in UTF-8."""
+    if wire.UNREADABLE in message.headers:
+        return "The headers cannot be decoded."
+    if message.content_encoding and _normal(message.content_encoding) not in _PLAIN:
+        return (
+            f"The content encoding is {message.content_encoding!r}: send the body plain,"
+            " in UTF-8, with this property absent or 'utf-8'."
+        )
+    if message.content_type in _USUAL:
+        return None
+    content_type = message.content_type or ""
+    if not _JSON.fullmatch(content_type.partition(";")[0].strip()):
+        return (
+            f"The content type is {content_type!r}: send JSON, with this property absent or"
+            " 'application/json'."
+        )
+    for name, value in _PARAMETER.findall(content_type):
+        if name.lower() == "charset" and _normal(value.strip().strip("\"'")) not in _PLAIN[1:]:
+            return f"The content type is {content_type!r}: send JSON in UTF-8."
+    return None
+
+
+def _normal(name: str) -> str:
+    return re.sub(r"[\s_-]", "", name).lower()

@@ -1,0 +1,53 @@
+"""Takes messages from a queue, decodes them, and acknowledges them."""
+
+from worker.amqp.channels import Intake
+from worker.component import Heartbeat
+from worker.consumer.crash_probe import find_crashing_messages
+from worker.consumer.decoding import Batch, Decoded, Decoder
+from worker.runtime.presence import Activity
+
+
+class Deliveries:
+    """The messages that one queue has delivered. Methods may raise `BrokerUnavailable`."""
+
+    def __init__(
+        self, intake: Intake, decoder: Decoder, activity: Activity, heartbeat: Heartbeat
+    ) -> None:
+        self._intake = intake
+        self._decoder = decoder
+        self._activity = activity
+        self._heartbeat = heartbeat
+
+    def __len__(self) -> int:
+        """Return the number of messages that have arrived and are not taken yet."""
+        return len(self._intake)
+
+    def take(self, limit: int) -> list[Decoded]:
+        """Take and decode the next messages, in their order.
+
+        A message that has returned to the queue twice is first decoded in a child process, because
+        decoding it may be what ends its consumers.
+        """
+        deliveries = self._intake.take(limit)
+        suspects = [delivery for delivery in deliveries if delivery.maybe_poison]
+        messages = [delivery.message for delivery in suspects]
+        crashing = find_crashing_messages(messages, self._decoder.decode, self._heartbeat)
+        crashing_tags = {suspects[index].tag for index in crashing}
+        items = [
+            self._decoder.refuse(delivery.message, delivery.tag)
+            if delivery.tag in crashing_tags
+            else self._decoder.decode(delivery.message, delivery.tag, delivery.maybe_poison)
+            for delivery in deliveries
+        ]
+        if self._activity.hanging:
+            items = [self._suspected_if_it_hung(item) for item in items]
+        return items
+
+    def acknowledge(self, items: Batch) -> None:
+        """Acknowledge messages whose transaction has been committed."""
+        if items:
+            self._intake.acknowledge([item.tag for item in items])
+
+    def _suspected_if_it_hung(self, item: Decoded) -> Decoded:
+        has_hung = item.command_id in self._activity.hanging
+        return item._replace(is_suspected_poison=True) if has_hung else item

@@ -1,0 +1,70 @@
+"""Reads what a sender asks for in the headers of a command: a date, or a version."""
+
+import re
+from collections.abc import Mapping
+from datetime import UTC, datetime, timedelta
+from typing import Any
+
+from schemas.fields import Timestamp
+from schemas.fields.numbers import whole
+from schemas.message import Undecodable
+from worker.amqp.wire import EXPECTED_HEADER
+
+DELIVER_AT = "deliver-at"
+DELAY = "x-delay"  # milliseconds, as senders to RabbitMQ's delayed-message plugin set it
+MAX_DELAY = timedelta(days=3653)  # that a command may wait for its date
+_MAX_TIMESTAMP_IN_SECONDS = (
+    10**11
+)  # an AMQP timestamp above this is in milliseconds, not in seconds
+_NUMBER = re.compile(r"[+-]?\d{1,30}", re.ASCII)
+
+
+def expected_version(headers: Mapping[str, Any]) -> int | None:
+    """Return the version that the aggregate must have; raise `Undecodable` if it is no integer."""
+    value = headers.get(EXPECTED_HEADER)
+    if value is None:
+        return None
+    version = _header_integer(value)
+    if version is None:
+        raise Undecodable("invalid", f"{EXPECTED_HEADER}: Not an integer, such as 3.")
+    return version
+
+
+def _header_integer(value: object) -> int | None:
+    """Return the integer in a header, or None. Some clients send every header as text."""
+    if isinstance(value, str):
+        return int(value) if _NUMBER.fullmatch(value) else None
+    number = whole(value)
+    return number if type(number) is int else None
+
+
+def date_of(headers: Mapping[str, Any], now: datetime) -> datetime | None:
+    """Return the date in the headers if it is still to come. Raises `Undecodable` if invalid."""
+    date, delay = headers.get(DELIVER_AT), headers.get(DELAY)
+    if date is None and delay is None:
+        return None
+    wait = _delay(delay) if date is None else _date(date) - now
+    if wait > MAX_DELAY:
+        name = DELAY if date is None else DELIVER_AT
+        raise Undecodable("invalid", f"{name}: More than ten years away.")
+    return now + wait if wait > timedelta(0) else None
+
+
+def _date(value: Any) -> datetime:
+    try:
+        if isinstance(value, datetime):  # an AMQP timestamp, which is in UTC
+            return value if value.tzinfo else value.replace(tzinfo=UTC)
+        if isinstance(value, int) and value > _MAX_TIMESTAMP_IN_SECONDS:
+            return datetime.fromtimestamp(value / 1000, UTC)
+        return Timestamp().from_wire(value)
+    except Exception as error:  # of `fromtimestamp`, or of the field
+        raise Undecodable("invalid", f"{DELIVER_AT}: {Timestamp.invalid}") from error
+
+
+def _delay(value: Any) -> timedelta:
+    """Return how long to wait; a negative number, as the plugin leaves it, is no time."""
+    number = _header_integer(value)
+    if number is None:
+        reason = f"{DELAY}: Not a whole number of milliseconds, such as 5000."
+        raise Undecodable("invalid", reason)
+    return timedelta(milliseconds=min(max(number, 0), 10**13))  # no timedelta has all numbers

@@ -1,0 +1,56 @@
+"""Whether batches wait for aggregates that other transactions have locked, or skip them."""
+
+from time import monotonic
+from typing import NamedTuple
+
+from worker.runtime.logs import log
+
+SKIP_LOCKED_SECONDS = 30.0  # after a lock was held for too long
+LOCKED_TABLE_RETRY_SECONDS = 2.0
+
+
+class LockPolicy(NamedTuple):
+    """How one batch treats locks.
+
+    Attributes:
+        waits: It waits for a locked aggregate. Otherwise its commands are stored for later.
+        locked_kinds: The kinds of aggregates whose whole table is locked; it does not try these.
+    """
+
+    waits: bool
+    locked_kinds: frozenset[str] = frozenset()
+
+
+WAIT_FOR_LOCKS = LockPolicy(waits=True)
+
+
+class KnownLocks:
+    """Remembers the long locks that batches have met.
+
+    Waiting is right for the short locks of other batches. A long lock would stop all commands.
+    """
+
+    def __init__(self) -> None:
+        self._skip_locked_until = 0.0
+        self._retry_tables_at: dict[str, float] = {}  # by kind of aggregate
+
+    def policy(self) -> LockPolicy:
+        """Return the policy for the next batch."""
+        now = monotonic()
+        kinds = frozenset(kind for kind, at in self._retry_tables_at.items() if at > now)
+        return LockPolicy(waits=now >= self._skip_locked_until, locked_kinds=kinds)
+
+    def seconds_until_table_retry(self) -> float:
+        """Return the time until the next locked table is tried again; 0 if there is none."""
+        now = monotonic()
+        return min((at - now for at in self._retry_tables_at.values() if at > now), default=0.0)
+
+    def note_long_lock(self) -> None:
+        self._skip_locked_until = monotonic() + SKIP_LOCKED_SECONDS
+
+    def note_locked_table(self, kind: str) -> None:
+        now = monotonic()
+        last_retry_at = self._retry_tables_at.get(kind)
+        if last_retry_at is None or now > last_retry_at + SKIP_LOCKED_SECONDS:
+            log.warning("a table is locked; commands that need it wait", aggregate=kind)
+        self._retry_tables_at[kind] = now + LOCKED_TABLE_RETRY_SECONDS

@@ -1,0 +1,41 @@
+"""Support for the messages and digests that releases before the previous one have left behind.
+
+Their rows are converted by migrations, but no migration reaches a queue or can compute a digest.
+"""
+
+from persistence.messages.inbox import InboxEntry
+from persistence.unit_of_work import UnitOfWork
+from schemas.codec import digest, digests_of_equals, parse
+from worker.amqp.wire import ATTEMPT_HEADER, Message
+from worker.consumer.decoding import Decoded
+
+
+def is_retry(message: Message) -> bool:
+    """Tell whether a message may be a later attempt. Older relays published these, as no user."""
+    return bool(message.headers.get(ATTEMPT_HEADER)) and (
+        message.is_stored or message.user_id is None
+    )
+
+
+def restore_row(unit: UnitOfWork, item: Decoded, entry: InboxEntry) -> None:
+    """Store a copy of a waiting command whose row is missing.
+
+    The oldest relays deleted the row of an attempt when they published it.
+    """
+    if unit.retries.find(entry.command_id, entry.attempt, lock=False) is None:
+        command = item.message._replace(is_stored=True).stored(**{ATTEMPT_HEADER: entry.attempt})
+        unit.retries.add(command, unit.now(), entry.command_id, entry.attempt)
+
+
+def has_digest(item: Decoded, stored_digest: str) -> bool:
+    """Tell whether a digest in the inbox was made of the same content as this message.
+
+    The first release computed it differently, and a sender may write 7.0 for 7 in a repeat.
+    """
+    if stored_digest == item.digest or item.command is None:
+        return stored_digest == item.digest
+    type_ = item.message.type or ""
+    content = parse(item.message.body)
+    if stored_digest == digest(type_, content, as_written=True):
+        return True
+    return stored_digest in digests_of_equals(type_, content)

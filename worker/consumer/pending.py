@@ -1,0 +1,72 @@
+"""Commands that were taken from one source, the queue or the table, and are not settled yet."""
+
+from collections import deque
+from collections.abc import Callable, Iterator
+from uuid import UUID
+
+from worker.consumer.batch_size import BatchSizer
+from worker.consumer.decoding import Batch, Decoded
+
+MAX_REMEMBERED_SLOW_COMMANDS = 1000
+
+
+class PendingCommands:
+    """Keeps commands in their order, and cuts batches from them.
+
+    Args:
+        sizer: Chooses the size of these batches.
+        slow_command_ids: Commands that have exceeded a deadline, and so run alone.
+    """
+
+    def __init__(self, sizer: BatchSizer, slow_command_ids: set[UUID | None]) -> None:
+        self.sizer = sizer
+        self._slow_command_ids = slow_command_ids
+        self._items: deque[Decoded] = deque()
+
+    def __len__(self) -> int:
+        return len(self._items)
+
+    def __iter__(self) -> Iterator[Decoded]:
+        return iter(self._items)
+
+    def extend(self, items: Batch) -> None:
+        self._items.extend(items)
+
+    def put_back(self, batch: Batch) -> None:
+        """Return commands of the last batch, which come before all others of their aggregates."""
+        self._items.extendleft(reversed(batch))
+
+    def clear(self) -> None:
+        self._items.clear()
+
+    def note_slow_command(self, item: Decoded) -> None:
+        if len(self._slow_command_ids) > MAX_REMEMBERED_SLOW_COMMANDS:
+            self._slow_command_ids.clear()  # One that is still slow is found again.
+        self._slow_command_ids.add(item.command_id)
+
+    def next_batch(self, is_held_back: Callable[[Decoded], bool] | None = None) -> list[Decoded]:
+        """Take the next commands that may share a transaction, passing over those held back.
+
+        Either all commands of a batch are suspected poison, or none is.
+        """
+        batch: list[Decoded] = []
+        passed_over: list[Decoded] = []
+        size = self.sizer.size
+        while self._items and len(batch) < size:
+            if batch and not self._may_share_batch(batch[0], self._items[0]):
+                break
+            item = self._items.popleft()
+            if is_held_back and is_held_back(item):
+                passed_over.append(item)
+            else:
+                batch.append(item)
+        self.put_back(passed_over)
+        return batch
+
+    def _may_share_batch(self, first: Decoded, other: Decoded) -> bool:
+        if first.is_suspected_poison or other.is_suspected_poison:
+            return first.is_suspected_poison == other.is_suspected_poison
+        if first.row and (first.row.starts or other.crash_count):
+            return False  # Alone, the next crash shows which command is the cause.
+        slow_ids = self._slow_command_ids
+        return first.command_id not in slow_ids and other.command_id not in slow_ids

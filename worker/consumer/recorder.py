@@ -1,0 +1,134 @@
+"""Records the result of a command in a unit of work: inbox entry, outcome, row or dead letter."""
+
+from datetime import datetime
+from typing import NamedTuple
+from uuid import UUID
+
+from domain.exceptions import DomainError
+from domain.messages import CommandFailed, CommandRejected
+from persistence.messages import outbox
+from persistence.messages.inbox import InboxEntry
+from persistence.messages.outbox import DeadLetter, Ending, OutgoingMessage
+from persistence.unit_of_work import UnitOfWork
+from worker.amqp.wire import printable
+from worker.component import Component
+from worker.consumer import older_releases
+from worker.consumer.attempts import Attempt
+from worker.consumer.decisions import is_awaited_attempt
+from worker.consumer.decoding import Decoded
+from worker.consumer.outcomes import Outcomes
+from worker.settings import NOT_ALLOWED
+
+
+class NewRow(NamedTuple):
+    """When, why and where a command waits. `RetryRow` explains the columns."""
+
+    due_at: datetime
+    reason: str
+    error: str | None = None
+    line: UUID | None = None
+    joins: UUID | None = None
+    place: int | None = None
+    starts: int = 0
+
+
+class Recorder:
+    """Has one method for each way in which a command can leave a batch."""
+
+    def __init__(self, unit: UnitOfWork, component: Component) -> None:
+        self._unit = unit
+        self._component = component
+        self.outcomes = Outcomes(component, unit.outbox)
+
+    def applied(self, item: Decoded, outcome: OutgoingMessage) -> Ending:
+        """Record a command whose events, including its `outcome`, are in the outbox."""
+        self.outcomes.reply(item, outcome)
+        return self._record(item, outbox.APPLIED, outcome)
+
+    def rejected(self, item: Decoded, rejection: DomainError, version: int | None) -> Ending:
+        assert item.command_id is not None
+        event = CommandRejected(
+            command_id=item.command_id,
+            command_type=item.message.type or "",
+            code=rejection.code,
+            reason=printable(rejection),
+        )
+        outcome = self.outcomes.of_ending(event, item.message, version)
+        return self._announce(item, outbox.REJECTED, outcome)
+
+    def failed(
+        self, item: Decoded, dead_letter: DeadLetter, public_reason: str | None = None
+    ) -> Ending:
+        """Record a dead letter. `public_reason` replaces its reason in the published outcome.
+
+        Only `reply_to` is told if the message has no `command_id`, or one that another command has
+        or may use.
+        """
+        self._unit.dead_letters.add(dead_letter)
+        event = CommandFailed(
+            command_id=item.command_id,
+            command_type=item.message.type or "",
+            code=dead_letter.kind,
+            reason=public_reason or dead_letter.reason,
+        )
+        outcome = self.outcomes.of_ending(event, item.message)
+        entry = self._unit.inbox.get(item.command_id)
+        owns_id = is_awaited_attempt(item, entry) if entry else dead_letter.kind != NOT_ALLOWED
+        if item.command_id and owns_id:
+            return self._announce(item, outbox.FAILED, outcome)
+        self.outcomes.reply(item, outcome)
+        return outbox.DEAD
+
+    def waiting(self, item: Decoded, attempt: Attempt, row: NewRow) -> Ending:
+        """Store a command for an attempt. A row that it already has is replaced."""
+        self._record(item, outbox.RETRYING, attempt_number=attempt.number)
+        self._unit.retries.add(
+            item.message.stored(**attempt.headers),
+            command_id=item.command_id,
+            attempt=attempt.number,
+            askers=item.row.askers if item.row else None,
+            **row._asdict(),
+        )
+        return outbox.RETRYING
+
+    def duplicate(self, item: Decoded, entry: InboxEntry) -> Ending:
+        """Answer a copy of a known command: now if that has ended, else when it does."""
+        message = item.message
+        reply_to = None if older_releases.is_retry(message) else message.reply_to
+        if entry.status == outbox.RETRYING:
+            older_releases.restore_row(self._unit, item, entry)
+            if reply_to:
+                asker = [reply_to, message.correlation_id]
+                self._unit.retries.add_asker(entry.command_id, entry.attempt, asker)
+        elif reply_to and (outcome := self._unit.inbox.outcome(entry)):
+            self.outcomes.reply(item, outcome)
+        return outbox.DUPLICATE
+
+    def _announce(self, item: Decoded, status: outbox.Status, outcome: OutgoingMessage) -> Ending:
+        self._unit.outbox.add(outcome)
+        self.outcomes.reply(item, outcome)
+        return self._record(item, status, outcome)
+
+    def _record(
+        self,
+        item: Decoded,
+        status: outbox.Status,
+        outcome: OutgoingMessage | None = None,
+        *,
+        attempt_number: int | None = None,
+    ) -> Ending:
+        """Write the inbox entry, and delete the row for which the command has waited."""
+        command_id = item.command_id
+        assert command_id is not None
+        entry = self._unit.inbox.get(command_id)
+        if entry and entry.status == outbox.RETRYING:
+            self._unit.retries.settled(command_id)
+        number = attempt_number or (entry.attempt if entry else 1)
+        digest = entry.digest if entry and item.row else item.digest
+        # The outcome of an applied command names its aggregate in a header.
+        is_applied = status == outbox.APPLIED
+        aggregate_id = None if is_applied else self._component.aggregate_id(item.command)
+        self._unit.inbox.record(
+            InboxEntry(command_id, digest, status, number, outcome, aggregate_id)
+        )
+        return status

@@ -1,0 +1,195 @@
+"""Decides what happens when a batch fails. These functions read nothing and change nothing.
+
+A batch is one transaction, so a failed one has changed nothing and none of its messages is
+acknowledged. An exception in a handler does not fail the batch; only the database does.
+
+| Error                            | First          | Several commands | One command |
+|----------------------------------|----------------|------------------|-------------|
+| a lock timeout while waiting     | Repeat, and stop waiting for locks              |
+| a locked table of aggregates     | Repeat, and leave that kind out                 |
+| Collision (a duplicate key)      | Repeat         | Split            | FailCommand |
+| Conflict (a deadlock), Stale     | Repeat         | Split            | Defer       |
+| Locked (any other), Doubtful     |                | Split            | Defer       |
+| Refused (a value), TooSlow       |                | Split            | FailCommand |
+| Silent (no answer)               |                | Split            | Outage      |
+| any other (the database is away) |                | Outage           | Outage      |
+
+Splitting goes on until the command at fault is alone, so the others are applied. Three rules tell
+one command's trouble from an outage:
+
+- After an outage, a test write comes before the next batch. If it succeeds and the batch still
+  finds the database away, a command is the cause (its trigger may call another server): `Doubtful`.
+- A statement that somebody else has cancelled is not the command's fault: it is deferred.
+- If batch after batch has conflicts, no single command is the cause: it is an outage.
+
+`batch_loop.py` carries out these decisions.
+"""
+
+from dataclasses import dataclass, replace
+from enum import Enum, auto
+from math import log2
+from typing import NamedTuple
+
+from persistence.engine import errors
+from persistence.engine.errors import PersistenceError
+
+MIN_CONFLICTS_FOR_OUTAGE = 8
+
+
+@dataclass(frozen=True)
+class Repeat:
+    """Run the same batch again: a new transaction sees what the other one has written."""
+
+
+@dataclass(frozen=True)
+class RepeatWithoutWaiting(Repeat):
+    """Run it again, but skip locked aggregates; all of `locked_kind`, if its table is locked."""
+
+    locked_kind: str | None = None
+
+
+@dataclass(frozen=True)
+class Split:
+    """Run the commands again in smaller batches: halves, or small parts after a timeout."""
+
+    was_too_slow: bool = False
+
+
+@dataclass(frozen=True)
+class Defer:
+    """Store the command in the wait list of its aggregate. This uses up none of its attempts."""
+
+    error: PersistenceError
+
+
+@dataclass(frozen=True)
+class FailCommand:
+    """Count a failed attempt of the command; after `MAX_ATTEMPTS` it becomes a dead letter."""
+
+    error: PersistenceError
+
+
+@dataclass(frozen=True)
+class Outage:
+    """Keep all commands unacknowledged, and wait. No command fails.
+
+    `needs_dry_run`: a test write would not show that the outage is over, but this batch would.
+    """
+
+    error: PersistenceError
+    needs_dry_run: bool = False
+
+
+Recovery = Repeat | Split | Defer | FailCommand | Outage
+
+
+class DatabaseState(Enum):
+    WORKING = auto()
+    AWAY = auto()  # A test write must succeed before the next batch.
+    WRITABLE = auto()  # It has, but the commands that met the outage are not all settled yet.
+
+
+@dataclass(frozen=True)
+class Tried:
+    """What was tried since the last batch that was committed.
+
+    Attributes:
+        was_repeated: The failed batch is itself a repetition.
+        database: What is known of the database.
+        conflicts: The number of successive batches of new commands that had a conflict.
+        max_conflicts: So many are enough to isolate a single command of the first of them.
+    """
+
+    was_repeated: bool = False
+    database: DatabaseState = DatabaseState.WORKING
+    conflicts: int = 0
+    max_conflicts: int = MIN_CONFLICTS_FOR_OUTAGE
+
+
+class FailedBatch(NamedTuple):
+    """A batch that was not committed.
+
+    Attributes:
+        error: The error of the database.
+        size: The number of its commands.
+        has_waiting_commands: They came from the table of waiting commands, not from the queue.
+        waited_for_locks: It waited for locked aggregates instead of skipping them.
+        ended_before_deadline: It failed so early that our own timeout cannot be the cause.
+    """
+
+    error: PersistenceError
+    size: int
+    has_waiting_commands: bool = False
+    waited_for_locks: bool = True
+    ended_before_deadline: bool = False
+
+
+_CAUSED_BY_OTHERS = (errors.Collision, errors.Conflict, errors.Stale)
+_DEFERRING = (errors.Conflict, errors.Stale, errors.Locked, errors.Doubtful)
+_FAILING = (errors.Collision, errors.Refused, errors.TooSlow)
+_TIMEOUTS = (errors.TooSlow, errors.Silent)
+
+
+def recover(batch: FailedBatch, tried: Tried) -> tuple[Recovery, Tried]:
+    """Return what to do about a failed batch, and what has been tried with that."""
+    error = _reinterpreted(batch.error, tried.database)
+    if isinstance(error, errors.Locked) and (batch.waited_for_locks or error.kind):
+        locked_kind = None if batch.waited_for_locks else error.kind
+        return RepeatWithoutWaiting(locked_kind), replace(tried, was_repeated=True)
+    if type(error) in _CAUSED_BY_OTHERS and not tried.was_repeated:
+        return Repeat(), replace(tried, was_repeated=True)
+
+    tried = replace(tried, was_repeated=False)
+    is_alone = batch.size == 1
+    was_cancelled = is_alone and type(error) is errors.TooSlow and batch.ended_before_deadline
+    if type(error) in _DEFERRING or was_cancelled:
+        return _recover_from_conflict(batch, error, tried)
+    if type(error) in _FAILING and is_alone:
+        return FailCommand(error), tried
+    if type(error) in (*_FAILING, errors.Silent) and not is_alone:
+        return Split(was_too_slow=type(error) in _TIMEOUTS), tried
+    # No dry run: the batch may have a command that never passes, and would block the queue.
+    return Outage(error), after_outage(tried)
+
+
+def after_outage(tried: Tried) -> Tried:
+    return replace(tried, database=DatabaseState.AWAY)
+
+
+def after_test_write(tried: Tried) -> Tried:
+    return replace(tried, database=DatabaseState.WRITABLE)
+
+
+def after_commit(tried: Tried, *, has_pending_commands: bool) -> Tried:
+    """Forget what was tried; but a pending command may have caused the seeming outage."""
+    return Tried(database=tried.database if has_pending_commands else DatabaseState.WORKING)
+
+
+def after_deferral(tried: Tried, *, has_pending_commands: bool) -> Tried:
+    """Keep counting conflicts, and ask for a new test write: the database may be away by now."""
+    was_away = has_pending_commands and tried.database is not DatabaseState.WORKING
+    database = DatabaseState.AWAY if was_away else DatabaseState.WORKING
+    return replace(tried, was_repeated=False, database=database)
+
+
+def _reinterpreted(error: PersistenceError, database: DatabaseState) -> PersistenceError:
+    seems_away = isinstance(error, errors.StorageUnavailable) and type(error) is not errors.TooSlow
+    if seems_away and database is DatabaseState.WRITABLE:
+        return errors.Doubtful(str(error))
+    return error
+
+
+def _recover_from_conflict(
+    batch: FailedBatch, error: PersistenceError, tried: Tried
+) -> tuple[Recovery, Tried]:
+    # Waiting commands do not count: one may fail again and again, with no other batch between.
+    if not batch.has_waiting_commands:
+        if tried.conflicts == 0:
+            steps_to_isolate = int(2 * log2(batch.size))
+            tried = replace(tried, max_conflicts=max(MIN_CONFLICTS_FOR_OUTAGE, steps_to_isolate))
+        tried = replace(tried, conflicts=tried.conflicts + 1)
+    if batch.size > 1:
+        return Split(), tried
+    if tried.conflicts > tried.max_conflicts and not batch.has_waiting_commands:
+        return Outage(error, needs_dry_run=True), after_outage(tried)
+    return Defer(error), tried

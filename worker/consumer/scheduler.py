@@ -1,0 +1,214 @@
+"""Chooses the waiting commands that go into the next batch.
+
+Only the first row of each wait list is due. The scheduler takes the lists in the order of these due
+times, a few rows from each. When a list has had its turn, its next row is due from that moment, so
+the list goes to the back: all lists that are ready take turns.
+
+Lists must empty even while new commands keep joining them. So for each command that joins a ready
+list, the scheduler owes that list two rows, which are applied before more is taken from the queue.
+"""
+
+from collections import Counter
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from datetime import datetime, timedelta
+from itertools import islice
+from math import inf
+from time import monotonic
+from uuid import UUID
+
+from persistence.engine.bulk import PAGE_BYTES
+from persistence.engine.database import Database
+from persistence.messages.due_commands import Candidate, DueCommands
+from persistence.messages.outbox import RETRYING
+from persistence.messages.retries import ATTEMPT, LOCK, RetryRow
+from worker.consumer.batch import BatchResult
+from worker.consumer.decoding import Decoded, Decoder
+
+ROWS_OWED_PER_JOIN = 2
+MIN_ROWS_PER_TURN = 8  # Rows of one aggregate share the cost of locking, loading and saving it.
+DATED_ROWS_PLACED_PER_STEP = 2000
+POLL_INTERVAL_SECONDS = 0.5  # for rows that other processes make due without a notification
+SWEEP_INTERVAL_SECONDS = 2.0
+LOCKED_ROW_RETRY_SECONDS = 1.0
+
+
+class Scheduler:
+    """Takes the due commands of a component. Methods that read may raise a `PersistenceError`.
+
+    Args:
+        database: The component's database.
+        component_name: The name under which its rows are stored.
+        decoder: Decodes the stored messages.
+        is_in_charge: Tells whether this consumer is the one that takes the waiting commands.
+    """
+
+    def __init__(
+        self,
+        database: Database,
+        component_name: str,
+        decoder: Decoder,
+        is_in_charge: Callable[[], bool],
+    ) -> None:
+        self._database = database
+        self._commands = DueCommands(database, component_name)
+        self._decoder = decoder
+        self._is_in_charge = is_in_charge
+        self._has_begun = False
+        self._is_stopped = False
+        self._look_at = 0.0  # These times are those of `monotonic`.
+        self._sweep_at = 0.0
+        self._rows_owed = Counter[UUID]()
+        # Lists whose next row another transaction has locked: by key, or by row id without a key.
+        self._skipped_until: dict[UUID | int, float] = {}
+
+    @property
+    def seconds_until_work(self) -> float:
+        """The time until the table is read again; 0 if commands may be due now."""
+        if self._is_stopped:
+            return inf
+        return 0.0 if self._rows_owed else max(0.0, self._look_at - monotonic())
+
+    @property
+    def owes_rows(self) -> bool:
+        """Whether `take_owed` must be called before more is taken from the queue."""
+        return bool(self._rows_owed) and not self._is_stopped
+
+    def begin(self) -> None:
+        """Prepare for the first batch, in which new commands may join lists. Idempotent."""
+        if not self._has_begun:
+            self._commands.continue_places()
+            self._has_begun = True
+
+    def wake_up(self) -> None:
+        """Have the table read at once: another process has made a row due."""
+        self._look_at = 0.0
+
+    def stop(self) -> None:
+        self._is_stopped = True
+
+    def take_due(self, limit: int) -> list[Decoded]:
+        """Return up to `limit` commands from the lists whose turn it is, each list's in order."""
+        if not self._is_in_charge():
+            self._look_at = monotonic() + POLL_INTERVAL_SECONDS
+            return []
+        if monotonic() > self._sweep_at:
+            self._commands.restart_stalled_lists()
+            self._sweep_at = monotonic() + SWEEP_INTERVAL_SECONDS
+        now = self._database.now()
+        due = self._due_rows(now, limit)
+        if not due:
+            self._sleep_until_next_due_row(now)
+            return []
+        shared_keys = {each.row.joins for each in due if each.shares_list and each.row.joins}
+        if shared_keys:
+            placed = self._place_dated_rows(shared_keys, now)
+            if placed >= DATED_ROWS_PLACED_PER_STEP // 2:
+                return []  # That was a step's work, and more lists may be hidden behind these rows.
+            due = [each for each in self._due_rows(now, limit) if not each.shares_list]
+        rows_per_list = max(MIN_ROWS_PER_TURN, limit // max(1, len(due)))
+        keys = dict.fromkeys(each.row.line for each in due if each.row.line)
+        first_keys = list(islice(keys, max(1, limit // rows_per_list)))
+        lines = self._commands.first_in_lines(first_keys, rows_per_list, now) if keys else {}
+        return self._load(choose_rows(due, lines, now), limit)
+
+    def take_owed(self, limit: int) -> list[Decoded]:
+        """Return the next commands of the lists that new commands have joined."""
+        if not self._is_in_charge():
+            self._rows_owed.clear()
+            return []
+        now = self._database.now()
+        keys = list(islice(self._rows_owed, limit))
+        self._place_dated_rows(set(keys), now)
+        most_owed = max(self._rows_owed[key] for key in keys)
+        lines = self._commands.first_in_lines(keys, min(most_owed, limit // len(keys)), now)
+        chosen = []
+        for key in keys:
+            line = [] if self._is_skipped(key) else lines.get(key, [])
+            turn = list(rows_of_turn(line[: self._rows_owed[key]], now))
+            chosen += turn
+            if not turn:
+                del self._rows_owed[key]
+        return self._load(chosen, limit)
+
+    def note_result(self, result: BatchResult) -> None:
+        """Take note of what a committed batch has changed in the wait lists."""
+        if result.next_due_at:
+            seconds = (result.next_due_at - self._database.now()).total_seconds()
+            self._look_at = min(self._look_at, monotonic() + seconds)
+        for item in result.locked_rows:
+            assert item.row is not None
+            self._skip(item.row.list_key or item.row.id)
+        for item, ending in result.settled if self._rows_owed else ():
+            key = item.row.list_key if item.row else None
+            if key is not None and key in self._rows_owed:
+                self._rows_owed[key] -= 1
+                if (
+                    ending == RETRYING or not self._rows_owed[key]
+                ):  # A blocked list is owed nothing.
+                    del self._rows_owed[key]
+        for key, joined in result.joined_ready_lists.items():
+            self._rows_owed[key] += ROWS_OWED_PER_JOIN * joined
+
+    def _due_rows(self, now: datetime, limit: int) -> list[Candidate]:
+        self._skipped_until = {
+            skipped: until for skipped, until in self._skipped_until.items() if until > monotonic()
+        }
+        keys = [skipped for skipped in self._skipped_until if isinstance(skipped, UUID)]
+        row_ids = [skipped for skipped in self._skipped_until if isinstance(skipped, int)]
+        return self._commands.due_rows(now, limit, keys, row_ids)
+
+    def _sleep_until_next_due_row(self, now: datetime) -> None:
+        next_poll = now + timedelta(seconds=POLL_INTERVAL_SECONDS)
+        wake_at = self._commands.next_due_at(now, next_poll) or next_poll
+        self._look_at = monotonic() + (wake_at - self._database.now()).total_seconds()
+
+    def _place_dated_rows(self, keys: set[UUID], now: datetime) -> int:
+        rows_per_list = max(2, DATED_ROWS_PLACED_PER_STEP // len(keys))
+        placement = self._commands.place_dated_rows(keys, rows_per_list, now)
+        for key in placement.blocked_keys:
+            self._skip(key)
+        return placement.row_count
+
+    def _skip(self, key_or_row_id: UUID | int) -> None:
+        self._skipped_until[key_or_row_id] = monotonic() + LOCKED_ROW_RETRY_SECONDS
+
+    def _is_skipped(self, key: UUID) -> bool:
+        return self._skipped_until.get(key, 0.0) > monotonic()
+
+    def _load(self, chosen: Sequence[Candidate], limit: int) -> list[Decoded]:
+        """Read and decode the first of these rows: up to `limit`, and about `PAGE_BYTES`."""
+        rows: list[RetryRow] = []
+        total_bytes = 0
+        for candidate in chosen[:limit]:
+            if total_bytes >= PAGE_BYTES:
+                break
+            rows.append(candidate.row)
+            total_bytes += candidate.body_bytes
+        messages = self._commands.messages(row.id for row in rows) if rows else {}
+        return [
+            self._decoder.decode_row(row, messages[row.id]) for row in rows if row.id in messages
+        ]
+
+
+def choose_rows(
+    due: Sequence[Candidate], lines: Mapping[UUID, Sequence[Candidate]], now: datetime
+) -> list[Candidate]:
+    """Return the due rows in their order, each with the rows of its list that can go along."""
+    chosen: dict[int, Candidate] = {}
+    for candidate in due:
+        line = lines.get(candidate.row.line, ()) if candidate.row.line else ()
+        for each in rows_of_turn(line, now):
+            chosen.setdefault(each.row.id, each)
+        # If it is not first in its list after all, its batch makes it wait for its turn.
+        chosen.setdefault(candidate.row.id, candidate)
+    return list(chosen.values())
+
+
+def rows_of_turn(line: Sequence[Candidate], now: datetime) -> Iterator[Candidate]:
+    """Yield the first rows of a list that can go into one batch."""
+    for candidate in line:
+        if not candidate.row.is_ready(now):
+            return
+        yield candidate
+        if candidate.row.reason in (ATTEMPT, LOCK):
+            return  # It may well have to wait again, and the rows behind it with it.

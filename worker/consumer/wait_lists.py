@@ -1,0 +1,100 @@
+"""The wait lists of the aggregates that one batch touches."""
+
+from collections import Counter
+from collections.abc import Mapping, Set
+from contextlib import suppress
+from datetime import datetime
+from uuid import UUID
+
+from persistence.messages.list_heads import ListHead
+from schemas.codec import parse
+from schemas.message import Undecodable
+from worker.aggregate_entry import Named
+from worker.component import Component
+from worker.consumer.decisions import WaitListState
+from worker.consumer.decoding import Decoded, schema_version
+
+_NOTHING_IN_THE_WAY = WaitListState()
+
+
+def wait_list_key(component: Component, item: Decoded) -> UUID | None:
+    """Return the key of the list in which a command waits; None if it has no aggregate.
+
+    The key is the aggregate's id. If the project's classes could not make a command of the message,
+    it is read from the message, so that the command keeps its place all the same.
+    """
+    if item.row is not None and item.row.list_key:
+        return item.row.list_key
+    if item.command is not None:
+        return component.aggregate_id(item.command)
+    if item.fault is not None and not isinstance(item.fault, Undecodable):
+        message = item.message
+        with suppress(Undecodable):  # The exception may have come before the body was parsed.
+            version = schema_version(message)
+            return component.aggregate_id_in(message.type or "", version, parse(message.body))
+    return None
+
+
+class WaitLists:
+    """Tells for each command of a batch what stands before it. Usually nothing does.
+
+    Attributes:
+        joined_ready_lists: How many new commands have joined each list that was ready.
+    """
+
+    def __init__(
+        self,
+        component: Component,
+        heads: Mapping[UUID, ListHead],
+        locked_by_others: Set[Named],
+        now: datetime,
+    ) -> None:
+        """`heads`: the first rows of the lists, without the rows that are in the batch."""
+        self._component = component
+        self._heads = heads
+        self._locked_by_others = locked_by_others
+        self._now = now
+        self._blocked: set[UUID] = set()  # by a command of this batch that has to wait
+        self._with_dated_rows = {key for key, head in heads.items() if head.has_dated_rows}
+        self.joined_ready_lists = Counter[UUID]()
+
+    def key_of(self, item: Decoded) -> UUID | None:
+        return wait_list_key(self._component, item)
+
+    def state_of(self, item: Decoded) -> WaitListState:
+        if not (self._heads or self._blocked or self._locked_by_others):
+            return _NOTHING_IN_THE_WAY
+        key = self.key_of(item)
+        if key is None:
+            return _NOTHING_IN_THE_WAY
+        is_locked = self._is_locked(item)
+        if key in self._blocked:
+            return WaitListState(has_earlier_commands=True, is_locked=is_locked)
+        head = self._heads.get(key)
+        has_place = item.row is not None and item.row.list_key is not None
+        if head is None or (item.row and has_place and item.row.position < head.first.position):
+            return WaitListState(is_locked=is_locked)
+        is_ready = head.first.is_ready(self._now) and not is_locked
+        return WaitListState(has_earlier_commands=True, is_ready=is_ready, is_locked=is_locked)
+
+    def block(self, key: UUID) -> None:
+        """Note that the first command of a list waits, so that all later ones must."""
+        self._blocked.add(key)
+
+    def note_dated_row(self, key: UUID) -> None:
+        """Note that a due dated row of this batch stays at the end of its list."""
+        self._with_dated_rows.add(key)
+
+    def note_join(self, item: Decoded, key: UUID) -> None:
+        """Note that a command joins the end of a list."""
+        if self.state_of(item).is_ready:
+            self.joined_ready_lists[key] += 1
+
+    def ends_with_dated_rows(self, key: UUID) -> bool:
+        return key in self._with_dated_rows
+
+    def _is_locked(self, item: Decoded) -> bool:
+        owner = self._component.owner(item.command) if self._locked_by_others else None
+        if owner is None or item.command is None:
+            return False
+        return not self._locked_by_others.isdisjoint(owner.named_by(item.command))
