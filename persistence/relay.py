@@ -14,10 +14,9 @@ from persistence.engine.errors import Refused, driver_errors
 from persistence.engine.locks import LockSession
 from persistence.engine.marks import EVER, LowWater, Mark
 from persistence.messages.outbox import EVENT, REPLY, RETRYING, OutgoingMessage, relay_name
-from persistence.tables import inbox, outbox, processes, retries
+from persistence.tables import inbox, outbox
 
 SILENCE = timedelta(minutes=2)  # without news of an operation, after which its process has ended
-LONG = timedelta(seconds=60)
 CLOCKS_APART = timedelta(hours=1)  # a difference between two clocks that shows that one is wrong
 
 
@@ -58,14 +57,6 @@ REMEMBERED = sa.select(
     # The newest row may be any component's, because only its time matters.
     sa.select(sa.func.max(inbox.c.recorded_at)).scalar_subquery(),
 )
-
-_consumes = (
-    sa.exists()
-    .where(processes.c.component == sa.bindparam("component"), processes.c.role == "consumer")
-    .where(processes.c.is_active, processes.c.seen_at > sa.bindparam("lately"))
-)
-# Since when a command has been due that no consumer takes. Those of older releases take none.
-UNTAKEN = own(retries, sa.func.min(retries.c.due_at)).where(~_consumes)
 
 
 class Ending(NamedTuple):
@@ -148,8 +139,7 @@ class RelaySession(LockSession):
             return set()
         with self._asking():
             notifications = list(self._driver_connection().notifies(timeout=0))
-        # One that names none, as older releases send it, speaks of all.
-        return {kind for each in notifications for kind in each.payload.split() or (EVENT, REPLY)}
+        return {kind for each in notifications for kind in each.payload.split()}
 
     def _driver_connection(self) -> Any:
         return self._connection.connection.driver_connection
@@ -181,12 +171,6 @@ class RelaySession(LockSession):
         with self._asking():
             result = self._connection.execute(_removal, {"ids": ids})
             require_all(outbox, len(ids), result.rowcount)
-
-    def waits_for_consumers(self) -> bool:
-        """Tell whether a command has been due for long, and no consumer takes it."""
-        now = self._database.now()
-        ((due_at,),) = self._rows(UNTAKEN, lately=now - LONG)
-        return due_at is not None and due_at < now - LONG
 
     def why_not_purge(self, days: float) -> Doubt | None:
         """Return why the clock that tells which commands are old may be wrong; None if it is right.

@@ -135,7 +135,7 @@ def _write(
         ) as copy:
             for row in outbox:
                 copy.write_row(row)
-    database.execute("SELECT pg_notify(%s, '')", (f"{name}.outbox",))
+    database.execute("SELECT pg_notify(%s, 'event')", (f"{name}.outbox",))
 
 
 if __name__ == "__main__":

@@ -158,9 +158,6 @@ class Relay:
             self._purge_at = monotonic() + INTERVAL  # if it fails, the next term waits too
             pause = self._purging.purge(session)
             self._purge_at = monotonic() + pause
-            if pause and session.waits_for_consumers():
-                way_out = "upgrade consumers first"
-                log.error("commands are due that no consumer takes", way_out=way_out)
 
     def _open_session(self) -> RelaySession:
         database = self._settings.open_database(connections=1)

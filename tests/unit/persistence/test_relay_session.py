@@ -312,12 +312,6 @@ def test_news_names_the_kinds_to_look_for(listening, postgresql):
     wait_for(lambda: listening.take_news() == {"reply"}, "the notification", 10)
 
 
-def test_news_of_an_older_release_is_of_all_kinds(listening, postgresql):
-    with postgresql.engine.begin() as connection:
-        connection.execute(select(func.pg_notify(relay_name(COMPONENT), "")))
-    wait_for(lambda: listening.take_news() == {"event", "reply"}, "the notification", 10)
-
-
 def test_a_commit_with_messages_is_notified_once(listening, postgresql):
     add(postgresql, messages=3)
     assert notified(listening, postgresql) == 1

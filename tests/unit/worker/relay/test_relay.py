@@ -54,7 +54,6 @@ class World:
             touch=self.touch,
             why_not_purge=lambda days: None,
             purge=lambda ending, days: 0,
-            waits_for_consumers=lambda: False,
             acquire=lambda: not self.lowest,
             lowest=lambda: self.lowest.pop(0),
         )
