@@ -149,15 +149,18 @@ class Codec:
     def id_in(self, type: str, version: int, content: dict[str, Any], field: str) -> UUID | None:
         """Return the id that a command's `field` would get, without running code of the project.
 
-        An earlier version may have another name for it. Then its first id is taken.
+        An earlier version may have another name for the field. Then the first id is taken whose
+        name the command's class does not have any more.
         """
-        schema_fields = self._catalogue.commands[type, version].fields
-        attributes = {each.attribute or name: name for name, each in schema_fields.items()}
-        names = (
-            [attributes[field]] if field in attributes else schema_fields.keys() - {"command_id"}
-        )
-        for name in (name for name in schema_fields if name in names):
-            if found := uuid_or_none(content.get(schema_fields[name].data_key or name)):
+        schema = self._catalogue.commands[type, version]
+        wire_names = {
+            each.attribute or name: each.data_key or name for name, each in schema.fields.items()
+        }
+        if field in wire_names:
+            return uuid_or_none(content.get(wire_names[field]))
+        present_names = schema.message.__dataclass_fields__
+        for name, wire_name in wire_names.items():
+            if name not in present_names and (found := uuid_or_none(content.get(wire_name))):
                 return found
         return None
 

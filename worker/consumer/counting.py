@@ -9,11 +9,11 @@ from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.messages.outbox import APPLIED, FAILED, REJECTED, RETRY
 from persistence.operations.commands import Sender, add_senders
-from schemas.fields.numbers import whole
 from worker.amqp.channels import Intake
-from worker.amqp.wire import VERSION_HEADER, printable
+from worker.amqp.wire import printable
 from worker.consumer.batch import BatchResult
 from worker.consumer.decoding import Decoded
+from worker.consumer.headers import schema_version
 from worker.consumer.older_releases import is_retry
 from worker.runtime.health import Health
 from worker.runtime.logs import Reasons, log
@@ -30,7 +30,7 @@ OTHERS = "(others)"
 NAMELESS = "(says no name)"
 MAX_NAME = 100  # bytes of the name of a sender
 
-_Key = tuple[str | None, object, str | None, str | None]
+_Key = tuple[str | None, int | None, str | None, str | None]
 
 
 class Counting:
@@ -100,7 +100,7 @@ class Senders:
         """Count settled commands; retries are left out, because they were counted before."""
         messages = [each.message for each in commands if each.command is not None]
         self._heard.update(
-            (m.type, m.headers.get(VERSION_HEADER, 1), m.app_id, m.user_id)
+            (m.type, schema_version(m.headers), m.app_id, m.user_id)
             for m in messages
             if not (m.headers and is_retry(m))
         )
@@ -113,9 +113,9 @@ class Senders:
         """Store the counts. If that fails, they are kept for the next time."""
         self._due = monotonic() + INTERVAL
         heard, self._heard = self._heard, Counter()
-        for (type, version, app_id, user_id), commands in heard.items():
-            assert isinstance(type, str)  # as the reader has found a command
-            number = whole(version)
+        for (type, number, app_id, user_id), commands in heard.items():
+            assert type is not None  # The decoder has found a command, so both are valid.
+            assert number is not None
             name = printable(app_id or user_id or NAMELESS, max_bytes=MAX_NAME)
             sender = Sender(type, number, name)
             if sender not in self._known and len(self._known) >= KNOWN:

@@ -4,12 +4,13 @@
 
 1. The message is an event, or its sender may not send it: `Ignore`, or `Fail`.
 2. The inbox knows its `command_id`: `Duplicate`, or `Fail` if the content is another.
-3. The message is invalid: `Fail`.
+3. The message is invalid: `Fail`. Or the command's class has raised a `DomainError`: `Reject`.
 4. It has a date in the future: `Wait` for the date. It does not delay other commands until then.
 5. Its aggregate has a wait list: `Wait` at the end of the list, for its turn.
 6. Another transaction has locked a row that it needs: `Wait` for the lock.
 7. Too many processes have crashed while they had it: `Fail`.
-8. The project's classes have raised an exception while it was decoded: `FailAttempt`.
+8. The project's classes have raised another exception while it was decoded, or it is a stored
+   command of a type or version that this release does not know: `FailAttempt`.
 9. Otherwise: `Run` its handler.
 
 A command that waits is stored as a row of the table `retries` and acknowledged, so commands of
@@ -27,6 +28,7 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
+from domain.exceptions import DomainError
 from persistence.messages.inbox import InboxEntry
 from persistence.messages.outbox import FAILED, RETRYING
 from persistence.messages.retries import ATTEMPT, DATE, LOCK, TURN
@@ -62,6 +64,13 @@ class Duplicate:
 
 
 @dataclass(frozen=True, slots=True)
+class Reject:
+    """Reject the command without calling a handler: its own class has refused its content."""
+
+    rejection: DomainError
+
+
+@dataclass(frozen=True, slots=True)
 class Fail:
     """Make a dead letter of the given kind. `fault` has the details of an invalid message."""
 
@@ -82,7 +91,7 @@ class Ignore:
     """Drop an event that has come because the `reply_to` of some command named this queue."""
 
 
-Decision = Run | Wait | Duplicate | Fail | FailAttempt | Ignore
+Decision = Run | Wait | Duplicate | Reject | Fail | FailAttempt | Ignore
 
 
 class WaitListState(NamedTuple):
@@ -124,7 +133,7 @@ def decide(
 ) -> Decision:
     """Decide what happens to a command, given its inbox entry and its wait list."""
     decision = _decide_from_inbox(item, entry, context)
-    if decision is None and (item.fault or item.message.headers):
+    if decision is None and (item.command is None or item.message.headers):
         decision = _decide_from_message(item, entry, context)
     if decision is not None:
         return decision
@@ -189,7 +198,7 @@ def _decide_from_inbox(
     item: Decoded, entry: InboxEntry | None, context: Context
 ) -> Decision | None:
     """Decide cases 1 and 2."""
-    if item.command is None and item.fault is None:
+    if item.is_event:
         return Ignore()
     message = item.message
     # Only a message that a sender publishes is checked; a stored one was checked when it came.
@@ -213,6 +222,8 @@ def _decide_from_message(
     """Decide cases 3 and 4."""
     if isinstance(item.fault, Undecodable) and not _may_be_of_a_newer_release(item, item.fault):
         return failure_of(item.fault)
+    if isinstance(item.fault, DomainError):
+        return Reject(item.fault)
     headers = item.message.headers
     try:
         expected_version(headers)
@@ -227,7 +238,7 @@ def _decide_attempt(item: Decoded, context: Context) -> Decision:
     if has_crashed_too_often(item, context.max_attempts):
         reason = f"Every process that applied this command ended; there were {item.crash_count}."
         return Fail(CRASH, reason)
-    if item.fault:
+    if item.fault is not None:
         return FailAttempt(item.fault)
     version = expected_version(item.message.headers)
     return _RUN if version is None else Run(version)
@@ -235,7 +246,8 @@ def _decide_attempt(item: Decoded, context: Context) -> Decision:
 
 def _may_be_of_a_newer_release(item: Decoded, fault: Undecodable) -> bool:
     """Tell whether the next consumer of a rolling update may know the type of a stored command."""
-    return fault.kind == UNKNOWN_TYPE and item.row is not None and item.command_id is not None
+    is_stored_command = item.row is not None and item.command_id is not None
+    return is_stored_command and fault.kind == UNKNOWN_TYPE and bool(item.message.type)
 
 
 def _may_overtake(item: Decoded, wait_list: WaitListState, context: Context) -> bool:

@@ -10,10 +10,10 @@ from domain.messages import Command, CommandID
 from persistence.messages.outbox import StoredCommand
 from persistence.messages.retries import RetryRow
 from schemas.codec import Codec, digest, parse, uuid_or_none
-from schemas.fields.numbers import whole
 from schemas.message import Undecodable
 from worker.amqp import wire
 from worker.amqp.wire import Message, from_store
+from worker.consumer.headers import schema_version
 from worker.runtime.exceptions import Quit
 
 # A body above the limit is refused. Up to this many times the limit, it is still parsed, so that
@@ -81,7 +81,7 @@ class Decoder:
             command = self._command(message, content)
         except BaseException as error:  # A project's schemas and classes can raise anything.
             fault = error if isinstance(error, Exception) else Quit(error)
-            faulty = _faulty(message, content, content_digest, fault)
+            faulty = _faulty(message, content, content_digest, fault, self._id_name(message))
             return faulty._replace(tag=tag, is_suspected_poison=is_suspected_poison)
         command_id = command.command_id
         return Decoded(message, command_id, content_digest, command, None, tag, is_suspected_poison)
@@ -99,7 +99,9 @@ class Decoder:
             content = self._content(message)
         content_digest = digest(message.type or "", content) if content else ""
         fault = Undecodable(CRASH, "The process that reads this message ends.")
-        return _faulty(message, content, content_digest, fault)._replace(tag=tag)
+        return _faulty(message, content, content_digest, fault, self._id_name(message))._replace(
+            tag=tag
+        )
 
     def _content(self, message: Message) -> dict[str, Any]:
         if len(message.body) > _PARSED_MULTIPLE_OF_LIMIT * self._max_bytes:
@@ -123,23 +125,22 @@ class Decoder:
                 " 'type'; from AMQP 1.0, the application property of that name."
             )
             raise Undecodable(UNKNOWN_TYPE, reason)
-        return self._codec.decode(message.type, content, schema_version(message))
+        version = schema_version(message.headers)
+        if version is None:
+            raise Undecodable(UNKNOWN_TYPE, "The schema-version is not an integer, such as 1.")
+        return self._codec.decode(message.type, content, version)
+
+    def _id_name(self, message: Message) -> str:
+        """Return the name of `command_id` in the body; a schema can change it with `data_key`."""
+        return self._codec.command_id_name(message.type or "", schema_version(message.headers))
 
     def _too_large(self, message: Message) -> Undecodable:
         size = len(message.body)
         return Undecodable(TOO_LARGE, f"The body has {size} bytes, more than {self._max_bytes}.")
 
 
-def schema_version(message: Message) -> int:
-    """Return the version of the message's schema. Raises `Undecodable` if it is no integer."""
-    version = whole(message.headers.get(wire.VERSION_HEADER, 1))
-    if not isinstance(version, int) or isinstance(version, bool):
-        raise Undecodable(UNKNOWN_TYPE, "The schema-version is not an integer, such as 1.")
-    return version
-
-
 def _faulty(
-    message: Message, content: dict[str, Any], content_digest: str, error: Exception
+    message: Message, content: dict[str, Any], content_digest: str, error: Exception, id_name: str
 ) -> Decoded:
     """Return a message without a command, with all that is known about it."""
     content_digest = content_digest or sha256(message.body).hexdigest()
@@ -155,7 +156,7 @@ def _faulty(
         if has_id and has_cause and message.app_id is not None:
             return Decoded(message, None, content_digest)
     message_id = (message.message_id or "").removeprefix("urn:uuid:")  # from AMQP 1.0
-    command_id = uuid_or_none(content.get("command_id")) or uuid_or_none(message_id)
+    command_id = uuid_or_none(content.get(id_name)) or uuid_or_none(message_id)
     if command_id is None and not isinstance(error, Undecodable):  # without an id, no other attempt
         error = Undecodable("invalid", "The program could make no command of it.", bug=error)
     return Decoded(message, command_id, content_digest, fault=error)

@@ -1,4 +1,4 @@
-"""Reads what a sender asks for in the headers of a command: a date, or a version."""
+"""Reads what a sender asks for in the headers of a command: a date, and two versions."""
 
 import re
 from collections.abc import Mapping
@@ -8,15 +8,18 @@ from typing import Any
 from schemas.fields import Timestamp
 from schemas.fields.numbers import whole
 from schemas.message import Undecodable
-from worker.amqp.wire import EXPECTED_HEADER
+from worker.amqp.wire import EXPECTED_HEADER, VERSION_HEADER
 
 DELIVER_AT = "deliver-at"
 DELAY = "x-delay"  # milliseconds, as senders to RabbitMQ's delayed-message plugin set it
-MAX_DELAY = timedelta(days=3653)  # that a command may wait for its date
-_MAX_TIMESTAMP_IN_SECONDS = (
-    10**11
-)  # an AMQP timestamp above this is in milliseconds, not in seconds
+MAX_DELAY = timedelta(days=3653)  # the longest time that a command may wait for its date
+_MAX_TIMESTAMP_IN_SECONDS = 10**11  # A greater AMQP timestamp is in milliseconds.
 _NUMBER = re.compile(r"[+-]?\d{1,30}", re.ASCII)
+
+
+def schema_version(headers: Mapping[str, Any]) -> int | None:
+    """Return the version of the message's schema, or None if the header is no integer."""
+    return _header_integer(headers[VERSION_HEADER]) if VERSION_HEADER in headers else 1
 
 
 def expected_version(headers: Mapping[str, Any]) -> int | None:

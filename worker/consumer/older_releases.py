@@ -3,6 +3,9 @@
 Their rows are converted by migrations, but no migration reaches a queue or can compute a digest.
 """
 
+from datetime import datetime
+from uuid import UUID
+
 from persistence.messages.inbox import InboxEntry
 from persistence.unit_of_work import UnitOfWork
 from schemas.codec import digest, digests_of_equals, parse
@@ -17,14 +20,18 @@ def is_retry(message: Message) -> bool:
     )
 
 
-def restore_row(unit: UnitOfWork, item: Decoded, entry: InboxEntry) -> None:
-    """Store a copy of a waiting command whose row is missing.
+def restore_row(
+    unit: UnitOfWork, item: Decoded, entry: InboxEntry, list_key: UUID | None, now: datetime
+) -> bool:
+    """Store a copy of a waiting command at the end of its list if its row is missing; tell if so.
 
     The oldest relays deleted the row of an attempt when they published it.
     """
-    if unit.retries.find(entry.command_id, entry.attempt, lock=False) is None:
-        command = item.message._replace(is_stored=True).stored(**{ATTEMPT_HEADER: entry.attempt})
-        unit.retries.add(command, unit.now(), entry.command_id, entry.attempt)
+    if unit.retries.find(entry.command_id, entry.attempt, lock=False) is not None:
+        return False
+    command = item.message._replace(is_stored=True).stored(**{ATTEMPT_HEADER: entry.attempt})
+    unit.retries.add(command, now, entry.command_id, entry.attempt, joins=list_key)
+    return True
 
 
 def has_digest(item: Decoded, stored_digest: str) -> bool:

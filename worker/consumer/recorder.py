@@ -96,7 +96,6 @@ class Recorder:
         message = item.message
         reply_to = None if older_releases.is_retry(message) else message.reply_to
         if entry.status == outbox.RETRYING:
-            older_releases.restore_row(self._unit, item, entry)
             if reply_to:
                 asker = [reply_to, message.correlation_id]
                 self._unit.retries.add_asker(entry.command_id, entry.attempt, asker)

@@ -16,7 +16,7 @@ from persistence.unit_of_work import UnitOfWork
 from schemas.message import Undecodable
 from worker.amqp.wire import NEW_HEADER, Message, printable
 from worker.component import Component, Handlers
-from worker.consumer import attempts, outcomes
+from worker.consumer import attempts, older_releases, outcomes
 from worker.consumer.builtin import BuiltinCommand, BuiltinHandlers
 from worker.consumer.decisions import (
     Decision,
@@ -24,6 +24,7 @@ from worker.consumer.decisions import (
     Fail,
     FailAttempt,
     Ignore,
+    Reject,
     Run,
     Wait,
     failure_of,
@@ -69,7 +70,9 @@ class Settlement:
         self.kept_row_ids: set[int] = set()
         self.met_long_lock = False
 
-    def carry_out(self, item: Decoded, entry: InboxEntry | None, decision: Decision) -> Ending:
+    def carry_out(  # noqa: PLR0911 - one return for each decision
+        self, item: Decoded, entry: InboxEntry | None, decision: Decision
+    ) -> Ending:
         """Do what was decided, and return the command's result. `entry` is its inbox entry."""
         if item.row is not None and not is_awaited_attempt(item, entry):
             self._unit.retries.remove([item.row.id])  # A stray copy, which no other step deletes.
@@ -81,7 +84,9 @@ class Settlement:
                 return self._wait(item, entry, decision)
             case Duplicate():
                 assert entry is not None
-                return self._recorder.duplicate(item, entry)
+                return self._duplicate(item, entry)
+            case Reject():
+                return self._reject(item, decision.rejection)
             case Fail():
                 return self._fail(item, entry, decision)
             case FailAttempt():
@@ -130,6 +135,15 @@ class Settlement:
                 self._unit.outbox.add(outgoing, aggregate_id=saved.aggregate_id)
         return encoded[outcome_index][0]  # A reply has the oldest version, which all can read.
 
+    def _duplicate(self, item: Decoded, entry: InboxEntry) -> Ending:
+        """Answer a copy. If the command waits but has lost its row, the copy becomes that row."""
+        if entry.status == outbox.RETRYING:
+            key = self._wait_lists.key_of(item)
+            if older_releases.restore_row(self._unit, item, entry, key, self._now) and key:
+                self._wait_lists.note_dated_row(key)
+                self._wait_lists.block(key)
+        return self._recorder.duplicate(item, entry)
+
     def _reject(self, item: Decoded, rejection: DomainError) -> Ending:
         try:
             version = self._handlers.version(item.command)
@@ -143,7 +157,8 @@ class Settlement:
         reason = decision.reason
         if decision.kind in (CRASH, "expired"):
             self.failures.add("command given up", item, entry.attempt if entry else 1, reason)
-        if item.crash_count and (owner := self._component.owner(item.command)):
+        owner = self._component.owner(item.command)
+        if decision.kind == CRASH and item.crash_count and owner:
             aggregate_id = self._component.aggregate_id(item.command)
             table = owner.mapping.table.name
             reason += (

@@ -2,7 +2,6 @@
 
 from collections import Counter
 from collections.abc import Mapping, Set
-from contextlib import suppress
 from datetime import datetime
 from uuid import UUID
 
@@ -12,7 +11,8 @@ from schemas.message import Undecodable
 from worker.aggregate_entry import Named
 from worker.component import Component
 from worker.consumer.decisions import WaitListState
-from worker.consumer.decoding import Decoded, schema_version
+from worker.consumer.decoding import Decoded
+from worker.consumer.headers import schema_version
 
 _NOTHING_IN_THE_WAY = WaitListState()
 
@@ -27,12 +27,15 @@ def wait_list_key(component: Component, item: Decoded) -> UUID | None:
         return item.row.list_key
     if item.command is not None:
         return component.aggregate_id(item.command)
-    if item.fault is not None and not isinstance(item.fault, Undecodable):
-        message = item.message
-        with suppress(Undecodable):  # The exception may have come before the body was parsed.
-            version = schema_version(message)
-            return component.aggregate_id_in(message.type or "", version, parse(message.body))
-    return None
+    message = item.message
+    version = schema_version(message.headers)
+    if item.is_event or isinstance(item.fault, Undecodable) or version is None:
+        return None
+    try:
+        content = parse(message.body)
+    except Undecodable:  # The exception came before the body was parsed.
+        return None
+    return component.aggregate_id_in(message.type or "", version, content)
 
 
 class WaitLists:

@@ -17,9 +17,10 @@ from persistence.messages.outbox import StoredCommand
 from persistence.operations.letters import DeadLetterViews
 from schemas.codec import parse
 from schemas.message import Undecodable
-from worker.amqp.wire import UNREADABLE, VERSION_HEADER, from_store
+from worker.amqp.wire import UNREADABLE, from_store
 from worker.component import Component
 from worker.consumer.decoding import Decoded, Decoder
+from worker.consumer.headers import schema_version
 from worker.relay.publishing import SENT_AS
 from worker.runtime.exceptions import Missing, NotReplayable, Unusable
 from worker.runtime.showing import json_text
@@ -58,9 +59,8 @@ def find_letter(views: DeadLetterViews, letter_id: int) -> DeadLetterView:
 
 def read_stored(component: Component, command: StoredCommand) -> Decoded:
     """Read a command as the consumers would, who may read more than a release before could."""
-    return Decoder(component.codec, component.settings.max_message_bytes).decode(
-        from_store(command)
-    )
+    decoder = Decoder(component.codec, component.settings.max_message_bytes)
+    return decoder.decode(from_store(command))
 
 
 def read_letter(component: Component, letter: DeadLetterView) -> Decoded | None:
@@ -134,7 +134,7 @@ def corrected(
     except Undecodable as error:
         raise NotReplayable(str(error)) from error
     command_id = str(uuid4())
-    version = letter.properties.get("headers", {}).get(VERSION_HEADER, 1)
+    version = schema_version(letter.properties.get("headers", {}))
     id_name = component.codec.command_id_name(letter.type or "", version)
     encoded = json_text({**content, id_name: command_id}).encode()
     # What was said of the old body goes, and that its headers could not be decoded.
