@@ -59,9 +59,7 @@ def _types() -> list[Mistake]:
         _case("an event's name", body(), "unknown-type", CREATE, type="thing.Created"),
         _case("a URN", body(), "unknown-type", CREATE, type="urn:message:Shop:Create"),
         _case("EasyNetQ's class", body(), "unknown-type", CREATE, type="Shop.Create, Shop"),
-        _case(
-            "version as text", body(), "unknown-type", "such as 1", headers={"schema-version": "1"}
-        ),
+        _case("version v1", body(), "unknown-type", "such as 1", headers={"schema-version": "v1"}),
         _case(
             "version true", body(), "unknown-type", "such as 1", headers={"schema-version": True}
         ),

@@ -13,12 +13,12 @@ from rich.console import Console
 
 from domain.messages import Command
 from persistence.engine.database import Database
-from persistence.engine.errors import TooSlow
 from persistence.messages.dead_letters import dead_letters
 from persistence.messages.inbox import inbox
 from persistence.operations.audit import AuditEntries
 from tests.support.command_line import worker
 from tests.support.component import component, rows
+from tests.support.deferring import defer
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.cli import common
 from worker.consumer.batch import BatchProcessor
@@ -177,7 +177,7 @@ def test_who_waits_for_a_turn_is_listed_without_a_time_and_is_not_moved(database
     processor = BatchProcessor(component(database))
     first, second = (read(UPDATE, update(UUID(int=1))) for _ in range(2))
     for one in (first, second):
-        processor.postpone(one, TooSlow("locked"))
+        defer(processor, one)
     database.dispose()
     listed = json.loads(worker("waiting", "list", "--json").stdout)
     assert [(item["reason"], item["due_at"] is None) for item in listed] == [

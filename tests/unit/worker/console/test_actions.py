@@ -10,7 +10,6 @@ from uuid import UUID, uuid4
 import pytest
 
 from persistence.engine.database import Database
-from persistence.engine.errors import TooSlow
 from persistence.messages.inbox import inbox
 from persistence.messages.retries import retries
 from persistence.operations.audit import audit
@@ -20,6 +19,7 @@ from persistence.operations.replays import operations
 from persistence.tables import dead_letter_groups, dead_letters
 from tests.support.component import component, rows
 from tests.support.console import TestClient, bury, console, wrong
+from tests.support.deferring import defer
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.waiting import wait_for
 from tests.unit.worker.operations.test_operation import World
@@ -213,7 +213,7 @@ def test_a_hold_does_not_end_in_the_past(client, database):
 def test_a_page_says_why_commands_wait_and_until_when(client, database):
     thing, processor = uuid4(), BatchProcessor(component(database))
     for _ in range(2):
-        processor.postpone(read(UPDATE, update(thing)), TooSlow("locked"))
+        defer(processor, read(UPDATE, update(thing)))
     assert [one["due_at"] is None for one in client.get("/waiting").json()["commands"]] == [
         *(False, True)
     ]
@@ -228,7 +228,7 @@ def test_who_sends_a_command_now_that_waits_behind_another_is_told_so(client, da
         (update(UUID(int=1)) for _ in "12"),
     )
     for one in (first, second):
-        processor.postpone(read(UPDATE, one), TooSlow("locked"))
+        defer(processor, read(UPDATE, one))
     html = {"accept": "text/html"}
     for one, is_behind in ((first, False), (second, True)):
         done = client.post("/waiting/now", data={"id": one["command_id"]}, headers=html)

@@ -20,6 +20,7 @@ from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
 from worker.consumer.batch import BatchProcessor
+from worker.consumer.decisions import wait_after_error
 from worker.consumer.decoding import Decoded
 from worker.consumer.outcomes import letter
 from worker.operations.replaying import replay_one
@@ -89,7 +90,7 @@ NOTHING = {"cancels": str(uuid4())}
 def test_whatever_a_stranger_sends_leaves_its_id_to_who_may_send_a_command(world, type, body):
     wanted = create()
     taken = {**body, "command_id": wanted["command_id"]}
-    for way in (world.processor.apply, world.processor.give_up):
+    for way in (world.processor.apply, world.processor.fail):
         assert way([read(type, taken, user_id="stranger")]) == {"dead": 1}
     assert rows(world.database, inbox) == []
     assert world.processor.apply([read(CREATE, wanted, user_id="shop")]) == {"applied": 1}
@@ -137,7 +138,7 @@ def test_an_attempt_that_was_read_twice_is_settled_and_answered_once(world):
     (attempt,) = read_due(world.database)
     processor = BatchProcessor(component(world.database, allowed_senders=allowed_senders("*=new")))
     assert processor.apply([attempt]) == {"applied": 1}
-    assert processor.apply([attempt]) == {"duplicate": 1}
+    assert processor.apply([attempt]) == {}  # Its row is gone.
     assert [row["reply_to"] for row in rows(world.database, outbox)] == [None, "r"]
 
 
@@ -172,8 +173,6 @@ def test_a_sender_who_sets_a_header_of_ours_is_answered_all_the_same(world):
 def test_a_sender_does_not_say_when_a_waiting_command_is_applied(world):
     body, later = create(), {"x-delay": 90_000}
     world.processor.apply([read(CREATE, body, user_id="shop", headers=later)])
-    with world.database.engine.begin() as connection:  # as if an older relay had sent it
-        connection.execute(retries.update().values(sends=1))
     before = rows(world.database, retries)
     for user in ("admin", "shop", "stranger"):
         world.processor.apply([read(CREATE, body, user_id=user, headers={"retry-attempt": 1})])
@@ -237,11 +236,12 @@ def test_without_rules_everybody_cancels_a_cancellation(database):
     assert some.apply([read(CANCEL, cancel(wish))]) == {"applied": 1}
 
 
-@pytest.mark.parametrize("way", ["count_failure", "postpone", "give_up"])
+@pytest.mark.parametrize("way", ["fail_attempt", "defer", "fail"])
 def test_it_is_refused_also_where_it_could_not_be_tried(world, way):
     command = read(CREATE, create(), user_id="stranger")
-    given = ([command],) if way == "give_up" else (command, Refused("no"))
-    assert getattr(world.processor, way)(*given) == {"dead": 1}
+    wait = wait_after_error("no", world.database.now())
+    arguments = {"fail_attempt": [Refused("no")], "defer": [wait], "fail": []}[way]
+    assert getattr(world.processor, way)([command], *arguments) == {"dead": 1}
     assert [letter["kind"] for letter in world.letters()] == ["not-allowed"]
     assert rows(world.database, retries) == []
 
@@ -273,7 +273,7 @@ def test_a_replay_asks_who_may_send_it_by_now(database, kind, user):
     processor, body = BatchProcessor(free), create(more=1) if kind == "invalid" else create()
     command = read(CREATE, body, user_id=user)
     if kind == "crash":
-        processor.give_up([command])
+        processor.fail([command])
     elif kind == "cancelled":
         processor.apply([later(CREATE, body, user), read(CANCEL, cancel(command))])
     else:

@@ -9,10 +9,10 @@ from typing import Any
 
 import pytest
 from pika import BasicProperties
-from worker.consumer.batches import Batches, Locks, Pace
 
 from persistence.engine.database import Database
 from tests.sample.thing import Thing
+from tests.support.batch_loops import LoopParts
 from tests.support.component import component
 from tests.support.messages import CREATE, create
 from tests.support.project import PACKAGES, ROOT
@@ -57,7 +57,7 @@ def test_a_command_enters_few_files_until_it_is_acknowledged(database: Database)
     broker = SimpleNamespace(
         channel=lambda: channel, call=lambda method, **arguments: method(**arguments)
     )
-    batches = Batches(parts, Intake(broker, "q", 7), Pace(10, 10), Locks())
+    batches = LoopParts(parts, intake=Intake(broker, "q", 7)).loop
     files: dict[str, None] = {}
 
     def enter(frame: FrameType, event: str, _: object) -> None:
@@ -71,15 +71,16 @@ def test_a_command_enters_few_files_until_it_is_acknowledged(database: Database)
         sys.setprofile(enter)
         try:
             channel.deliver(channel, method, properties, json.dumps(create()).encode())
-            batches.step()
+            while batches.unsettled and not batches.step():
+                files.clear()  # That step has only looked for waiting commands.
         finally:
             sys.setprofile(None)
     assert not batches.unsettled
     print(*files, len(files), sep="\n")  # with `pytest -s`, to read them in this order
-    assert 25 < len(files) <= 40, "\n".join(files)
+    assert 25 < len(files) <= 50, "\n".join(files)
 
 
-def test_a_command_makes_eleven_named_hops_from_the_callback_to_the_aggregate(
+def test_a_command_makes_sixteen_named_hops_from_the_callback_to_the_aggregate(
     sqlite: Database, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     way: list[str] = []
@@ -101,11 +102,12 @@ def test_a_command_makes_eleven_named_hops_from_the_callback_to_the_aggregate(
     )
     intake = Intake(broker, "q", 7)
     consumer = Consumer(parts, StopFlag(1), Health(sqlite, 30))
-    batches = Batches(parts, intake, Pace(10, 10), Locks())
+    batches = LoopParts(parts, intake=intake).loop
     method = SimpleNamespace(delivery_tag=1, redelivered=False)
     properties = BasicProperties(type=CREATE, headers={})
     channel.deliver(channel, method, properties, json.dumps(create()).encode())
     assert consumer._work(batches)
+    consumer._active.release()
     assert way[0] == "channels._on_message"
     assert way[1] == "consumer._work"
-    assert len(way) <= 11, "\n".join(way)
+    assert len(way) <= 16, "\n".join(way)

@@ -121,7 +121,7 @@ def test_every_line_about_a_failing_command_names_it(failing):
 def test_the_line_about_a_crash_names_the_command(parts):
     received = creating()
     with capture_logs() as logs:
-        BatchProcessor(parts).give_up([received])
+        BatchProcessor(parts).fail([received])
     (line,) = [line for line in logs if line["event"] == "command given up"]
     assert has(line, named(received))
 
@@ -160,7 +160,7 @@ def test_nothing_of_a_body_is_ever_logged(failing, parts):
             received = read(UPDATE, body)
             other.apply([received])
             processor.apply([received])
-            other.give_up([received])
+            other.fail([received])
         processor.apply([read(UPDATE, update(thing_id, CONTENT))])
         make_due(parts.database)
         processor.apply(read_due(parts.database))

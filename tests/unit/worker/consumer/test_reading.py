@@ -17,6 +17,7 @@ from schemas.message import Catalogue, CommandSchema
 from tests.sample.thing import Create, UpdateValue
 from tests.support.messages import CREATE, MAX_BYTES, UPDATE, create, message, read, update
 from worker.consumer.decoding import Decoded, Decoder
+from worker.consumer.older_releases import has_digest
 
 
 def fault_of(type: str | None, body: object, **properties: object) -> tuple[str, str]:
@@ -232,7 +233,7 @@ def test_a_command_with_what_a_library_sends_by_itself_is_read(properties):
     assert read(body=content, **sent).fault is None
 
 
-@pytest.mark.parametrize("version", [1, 1.0])
+@pytest.mark.parametrize("version", [1, 1.0, "1"])
 def test_the_version_of_the_schema_is_1_or_said(version):
     assert read(CREATE, create(), headers={"schema-version": version}).command
 
@@ -245,7 +246,7 @@ def test_an_unknown_version_is_a_fault():
     )
 
 
-@pytest.mark.parametrize("version", ["1", 1.5, None, b"\x01", [1]])
+@pytest.mark.parametrize("version", ["one", "1.0", "", 1.5, None, b"\x01", [1]])
 def test_a_version_that_is_no_integer_is_a_fault(version):
     kind, reason = fault_of(CREATE, create(), headers={"schema-version": version})
     assert (kind, reason) == ("unknown-type", "The schema-version is not an integer, such as 1.")
@@ -319,7 +320,7 @@ def test_a_release_that_does_not_know_a_command_finds_the_same_digest(type, head
 
 def test_the_digest_of_an_older_release_is_known_as_that_of_the_same_command():
     content = {n: v.upper() for n, v in update(uuid4(), "BLUE").items()}
-    assert read(UPDATE, content).has_digest(digest(UPDATE, content, as_written=True))
+    assert has_digest(read(UPDATE, content), digest(UPDATE, content, as_written=True))
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -349,19 +350,19 @@ WAYS = [("7", "7", "7"), ("7.0", "7.0", "7.0"), ("7", "7.0", "7"), ("7e0", "7", 
 @pytest.mark.parametrize("one", WAYS)
 @pytest.mark.parametrize("other", WAYS)
 def test_a_repeat_may_write_whole_numbers_otherwise(one, other):
-    assert numbers(*one).has_digest(numbers(*other).digest)
+    assert has_digest(numbers(*one), numbers(*other).digest)
 
 
 @pytest.mark.parametrize("other", [("7", "7", "8"), ("7.0", "8", "7"), ("-7", "7", "7")])
 def test_a_repeat_with_other_numbers_is_another_content(other):
-    assert not numbers("7", "7.0", "7").has_digest(numbers(*other).digest)
+    assert not has_digest(numbers("7", "7.0", "7"), numbers(*other).digest)
 
 
 def test_in_a_large_repeat_all_numbers_are_written_one_way():
     many = ", ".join(["7"] * 70_000)
     floats = many.replace("7", "7.0")
-    assert numbers("7", many, "7").has_digest(numbers("7.0", floats, "7.0").digest)
-    assert numbers("7.0", floats, "7.0").has_digest(numbers("7", many, "7").digest)
+    assert has_digest(numbers("7", many, "7"), numbers("7.0", floats, "7.0").digest)
+    assert has_digest(numbers("7.0", floats, "7.0"), numbers("7", many, "7").digest)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -386,14 +387,14 @@ def test_a_deep_repeat_with_another_content_is_told_from_the_first(depth):
         return reader.decode(message("thing.Deep", body.encode()))
 
     assert deep(7).command
-    assert not deep(7).has_digest(deep(8).digest)
+    assert not has_digest(deep(7), deep(8).digest)
 
 
 def test_the_digest_of_another_content_is_not():
     content = update(uuid4(), "blue")
     other = {**content, "value": "green"}
-    assert not read(UPDATE, content).has_digest(digest(UPDATE, other))
-    assert not read(UPDATE, content).has_digest(digest(UPDATE, other, as_written=True))
+    assert not has_digest(read(UPDATE, content), digest(UPDATE, other))
+    assert not has_digest(read(UPDATE, content), digest(UPDATE, other, as_written=True))
 
 
 def event(**fields: object) -> tuple[dict, dict]:
@@ -541,7 +542,7 @@ class Bug(Exception):
 
 
 def test_what_a_command_class_raises_is_the_fault():
-    received = reader_of_even().read(message("number.Even", {**ID, "number": 1}))
+    received = reader_of_even().decode(message("number.Even", {**ID, "number": 1}))
     assert received.command_id == UUID(ID["command_id"])
     assert isinstance(received.fault, Bug)
 
@@ -556,6 +557,15 @@ def test_what_breaks_without_a_command_id_is_invalid():
     fault = reader.decode(message("number.Even", {"number": 1})).fault
     assert (fault.kind, fault.reason) == ("invalid", "The program could make no command of it.")
     assert isinstance(fault.bug, Bug)
+
+
+def test_an_invalid_command_is_identified_by_its_renamed_command_id():
+    class Renamed(EvenSchema):
+        command_id = fields.Uuid(required=True, data_key="Id")
+
+    decoder = Decoder(Codec(Catalogue([Renamed])), MAX_BYTES)
+    item = decoder.decode(message("number.Even", {"Id": ID["command_id"], "number": "two"}))
+    assert (item.fault.kind, item.command_id) == ("invalid", UUID(ID["command_id"]))
 
 
 ID = {"command_id": str(uuid4())}

@@ -11,7 +11,6 @@ import pytest
 from click.testing import CliRunner
 from prometheus_client import generate_latest
 from structlog.testing import capture_logs
-from worker.consumer.batches import Batches, Locks, Pace
 
 from persistence.engine.database import Database
 from persistence.operations.commands import (
@@ -20,6 +19,7 @@ from persistence.operations.commands import (
     seen_senders,
     senders,
 )
+from tests.support.batch_loops import LoopParts
 from tests.support.component import component
 from tests.support.intake import FakeIntake
 from tests.support.messages import CREATE, UPDATE, create, message, read, update
@@ -146,14 +146,21 @@ def test_the_metric_shows_a_hostile_sender_harmlessly_and_without_secrets(world)
     assert r'sender="shop\\x1b[2J\\u202e amqp://u:***@h"' in line
 
 
+def test_a_version_that_is_sent_as_text_is_counted_as_its_number(world):
+    world.hear(app_id="shop", headers={"schema-version": "1"})
+    world.hear(app_id="shop")
+    assert world.counted() == {(1, "shop"): 2}
+
+
 def test_a_batch_is_heard_once_it_has_been_settled(world):
     intake: Any = FakeIntake()
     sent = [message(CREATE, create(), app_id="shop"), message(UPDATE, update(uuid4()))]
     intake.waiting += [Delivery(n, False, one) for n, one in enumerate(sent, 1)]
-    batches = Batches(world.component, intake, Pace(10, 10), Locks())
+    batches = LoopParts(world.component, intake=intake).loop
     consumer = Consumer(world.component, StopFlag(1), Health(world.database, 30))
     while batches.unsettled:
         consumer._work(batches)
+    consumer._active.release()
     world.senders = consumer._senders
     assert world.counted() == {(1, "shop"): 1, (1, "(says no name)"): 1}
 

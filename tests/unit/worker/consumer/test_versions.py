@@ -9,7 +9,7 @@ from domain.messages import Command
 from persistence.engine.database import Database
 from persistence.messages.dead_letters import dead_letters
 from persistence.messages.outbox import outbox
-from persistence.messages.retries import DueCommands, retries
+from persistence.tables import retries
 from tests.sample.thing_table import things
 from tests.sample.versions import LATER, UpdateValue1
 from tests.support.component import component, rows, settings
@@ -18,6 +18,7 @@ from tests.support.retrying import make_due, read_due
 from worker.composition import compose
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.decoding import Decoded, Decoder
+from worker.consumer.scheduler import Scheduler
 from worker.operations.replaying import replay_one
 
 THING_ID = uuid4()
@@ -48,8 +49,9 @@ class Deploy:
     def next_attempt(self) -> Decoded:
         """Let the time of the one waiting command have come, and read it as today's release."""
         make_due(self.database)
-        ((row, command),) = DueCommands(self.database, "tests").first(10)
-        return Decoder(self.today.codec, 10_000).read_row(row, command)
+        decoder = Decoder(self.today.codec, 10_000)
+        (item,) = Scheduler(self.database, "tests", decoder, lambda: True).take_due(10)
+        return item
 
     def value(self) -> str:
         (row,) = rows(self.database, things)

@@ -19,7 +19,7 @@ from tests.support.component import settings
 from tests.support.project import ROOT
 from worker.cli import cli, common
 from worker.composition import compose
-from worker.consumer.decoding import date_of
+from worker.consumer.headers import date_of
 from worker.contract.document import document
 from worker.contract.page import page, snippets, subscribing
 
@@ -66,9 +66,9 @@ def test_it_says_what_holds_in_this_installation():
 def test_the_latest_date_is_the_one_that_the_worker_takes():
     longest = timedelta(days=DOCUMENT["channels"]["commands"]["x-max-delay-days"])
     now = datetime(2026, 1, 31, tzinfo=UTC)
-    assert date_of({"deliver-at": (now + longest).isoformat()}, lambda: now) == now + longest
+    assert date_of({"deliver-at": (now + longest).isoformat()}, now) == now + longest
     with pytest.raises(Undecodable, match="More than ten years"):
-        date_of({"deliver-at": (now + longest * 1.01).isoformat()}, lambda: now)
+        date_of({"deliver-at": (now + longest * 1.01).isoformat()}, now)
 
 
 def test_every_reference_leads_somewhere():

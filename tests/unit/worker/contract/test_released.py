@@ -107,7 +107,7 @@ def test_a_generated_command_finds_what_the_codec_does_not_read():
     @given(from_schema(payload))
     def read(body: Said) -> None:
         headers = {"schema-version": 2}
-        faults.append(broken.read(message("thing.UpdateValue", body, headers=headers)).fault)
+        faults.append(broken.decode(message("thing.UpdateValue", body, headers=headers)).fault)
 
     read()
     assert all(faults)

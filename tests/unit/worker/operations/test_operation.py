@@ -159,7 +159,8 @@ def test_a_new_failure_that_comes_once_ends_nothing(world):
 def test_letters_of_one_aggregate_are_applied_in_their_order_each_after_the_one_before(world):
     one, other = world.things(2)
     values = [(one, "1"), (one, "2"), (one, "3"), (other, "1"), (other, "2")]
-    ids = world.fail([update(thing_id, value) for thing_id, value in values])
+    commands = [update(thing_id, value) for thing_id, value in values]
+    ids = world.fail(commands[:3]) + world.fail(commands[3:])
     world.broken.clear()
     world.replay(ids)
     sent = [[(c.command.thing_id, c.command.value) for c in batch] for batch in world.batches]

@@ -9,13 +9,13 @@ import pytest
 
 from domain.messages import Command
 from persistence.engine.database import Database
-from persistence.engine.errors import Locked
 from persistence.messages.dead_letters import MAX_BODY_BYTES, dead_letters
 from persistence.messages.inbox import inbox
 from persistence.messages.retries import retries
 from persistence.unit_of_work import UnitOfWork
 from tests.support import messages, retrying
 from tests.support.component import component, rows
+from tests.support.deferring import defer
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
 from worker.consumer.batch import BatchProcessor
@@ -96,7 +96,7 @@ def test_a_replayed_command_may_fail_as_often_as_any(world):
     assert (world.status(), len(letter["attempts"])) == (("failed", 4), 2)
 
 
-@pytest.mark.parametrize("settle", [BatchProcessor.apply, BatchProcessor.give_up])
+@pytest.mark.parametrize("settle", [BatchProcessor.apply, BatchProcessor.fail])
 def test_no_copy_of_before_passes_for_the_new_attempt(world, settle):
     received = read(CREATE, create())
     world.processor.apply([received])
@@ -116,11 +116,11 @@ def expire(processor: BatchProcessor, batch: list[Decoded]) -> None:
     (one,) = batch
     deaths = [{"queue": "tests.commands", "reason": "expired"}]
     headers = {**one.message.headers, "x-death": deaths}
-    processor.give_up([one._replace(message=one.message._replace(headers=headers))])
+    processor.fail([one._replace(message=one.message._replace(headers=headers))])
 
 
 def postpone(processor: BatchProcessor, batch: list[Decoded]) -> None:
-    processor.postpone(*batch, Locked("lock timeout"))
+    defer(processor, *batch, error="Locked: lock timeout")
 
 
 @pytest.mark.parametrize("settle", [expire, postpone])
@@ -137,7 +137,7 @@ def test_a_replay_whose_row_is_gone_may_fail_as_often_as_any(world, settle):
 
 def test_a_command_that_crashed_is_replayed(world):
     received = read(CREATE, create())
-    assert world.processor.give_up([received]) == {"failed": 1}
+    assert world.processor.fail([received]) == {"failed": 1}
     world.replay()
     world.bug = False
     assert world.processor.apply(world.due()) == {"applied": 1}

@@ -14,7 +14,7 @@ from sqlalchemy import text
 
 from domain.messages import Command
 from persistence.engine.database import Database
-from persistence.engine.errors import Collision, Conflict, TooSlow
+from persistence.engine.errors import Collision, Conflict
 from persistence.messages.dead_letters import dead_letters
 from persistence.messages.inbox import Inbox, inbox
 from persistence.messages.outbox import outbox
@@ -24,6 +24,7 @@ from persistence.operations.commands import BATCH, Waiting
 from persistence.operations.groups import EVERY, Selection
 from persistence.unit_of_work import UnitOfWork
 from tests.support.component import component, rows
+from tests.support.deferring import defer
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import read_due
 from tests.support.waiting import wait_for
@@ -159,7 +160,7 @@ def kinds(world: World) -> dict[str, UUID]:
     )
     world.processor.apply([dated])
     for one in (locked, behind):
-        world.processor.postpone(one, TooSlow("locked"))
+        defer(world.processor, one)
     found = {"attempt": world.failed(), "date": dated, "lock": locked, "turn": behind}
     return {reason: received.command_id for reason, received in found.items()}
 
@@ -268,8 +269,10 @@ def test_a_cancelled_command_that_a_consumer_has_read_is_not_applied(world):
     (in_queue,) = world.due()
     world.cancel(received)
     world.bug = False
-    assert world.processor.apply([in_queue, received]) == {"duplicate": 2}
-    assert world.processor.give_up([in_queue]) == {"duplicate": 1}
+    assert world.processor.apply([in_queue]) == {}  # Its row is gone.
+    for copy in (received, in_queue._replace(row=None)):
+        assert world.processor.apply([copy]) == {"duplicate": 1}
+        assert world.processor.fail([copy]) == {"duplicate": 1}
 
 
 def test_a_cancelled_command_can_be_replayed(world):

@@ -1,0 +1,14 @@
+"""Makes commands wait as they do after the database has timed out on them."""
+
+from datetime import UTC, datetime
+
+from worker.consumer.batch import BatchProcessor, BatchResult
+from worker.consumer.decisions import wait_after_error
+from worker.consumer.decoding import Decoded
+
+
+def defer(
+    processor: BatchProcessor, *batch: Decoded, error: str = "TooSlow: locked"
+) -> BatchResult:
+    """Store the commands in the wait lists of their aggregates, without running them."""
+    return processor.defer(batch, wait_after_error(error, datetime.now(UTC)))

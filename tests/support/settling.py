@@ -1,0 +1,118 @@
+"""A component on a real database that is fed with batches, without a broker or a loop."""
+
+import json
+from collections import Counter
+from typing import Any
+from uuid import UUID, uuid4
+
+from domain.exceptions import DomainError
+from domain.messages import Command
+from persistence.engine.database import Database
+from persistence.engine.errors import StorageUnavailable
+from persistence.messages.dead_letters import DeadLetterView
+from persistence.messages.inbox import inbox
+from persistence.messages.outbox import outbox
+from persistence.operations.groups import EVERY
+from persistence.operations.letters import DeadLetterViews
+from persistence.unit_of_work import UnitOfWork
+from tests.sample.thing_table import things
+from tests.support.component import Sabotage, component, rows
+from tests.support.messages import CREATE, UPDATE, create, read, update
+from tests.support.retrying import make_due, read_due
+from worker.consumer.batch import BatchProcessor
+from worker.consumer.decoding import Decoded
+
+
+class Bug(Exception):
+    pass
+
+
+class NotToday(DomainError):
+    code = "not-today"
+
+
+class World:
+    """A component with its database, fed with batches."""
+
+    def __init__(self, database: Database) -> None:
+        self.database = database
+        self.processor = BatchProcessor(component(database))
+
+    def sabotage(self, sabotage: Sabotage, **settings: Any) -> None:
+        """Have this called once a command has been saved; it may raise."""
+        self.processor = BatchProcessor(component(self.database, sabotage, **settings))
+
+    def apply(self, *batch: Decoded) -> Counter[str]:
+        return self.processor.apply(batch)
+
+    def thing(self) -> UUID:
+        """Create a thing and forget about the messages of its creation."""
+        thing_id = uuid4()
+        self.apply(read(CREATE, create(thing_id)))
+        self.forget(outbox)
+        return thing_id
+
+    def forget(self, table: Any) -> None:
+        with self.database.engine.begin() as connection:
+            connection.execute(table.delete())
+
+    def value(self, thing_id: UUID) -> tuple[str | None, int] | None:
+        """Return value and version of a thing, or None."""
+        found = [row for row in rows(self.database, things) if row["id"] == thing_id]
+        return (found[0]["value"], found[0]["version"]) if found else None
+
+    def known(self, received: Decoded) -> dict[str, Any] | None:
+        """Return what the inbox knows of a command."""
+        found = [
+            row for row in rows(self.database, inbox) if row["command_id"] == received.command_id
+        ]
+        return found[0] if found else None
+
+    def status(self, received: Decoded) -> str | None:
+        known = self.known(received)
+        return known and known["status"]
+
+    def sent(self) -> list[tuple[str | None, str]]:
+        """Return (reply_to, type) of what waits to be published."""
+        return [(row["reply_to"], row["type"]) for row in rows(self.database, outbox)]
+
+    def bodies(self) -> list[dict[str, Any]]:
+        return [json.loads(row["body"]) for row in rows(self.database, outbox)]
+
+    def letter(self) -> DeadLetterView:
+        (letter,) = DeadLetterViews(self.database, "tests").newest(EVERY, 10)
+        return letter
+
+    def next_attempt(self) -> Decoded:
+        """Let the time of the one waiting command have come, and read it as a consumer does."""
+        make_due(self.database)
+        (received,) = read_due(self.database)
+        return received
+
+
+def failing(*values: str) -> Sabotage:
+    """Fail for updates to these values, after the change was saved."""
+
+    def sabotage(command: Command) -> None:
+        if getattr(command, "value", None) in values:
+            raise Bug(f"cannot stand {command.value}")
+
+    return sabotage
+
+
+def waiting(world: World, **properties: Any) -> Decoded:
+    """Let a command fail for a first time; the bug is mended then."""
+    received = read(UPDATE, update(world.thing(), "bug"), **properties)
+    world.sabotage(failing("bug"))
+    assert world.apply(received) == {"retrying": 1}
+    world.sabotage(failing())
+    return received
+
+
+def unwritable(unit: UnitOfWork) -> None:
+    raise StorageUnavailable("gone")
+
+
+def copy(received: Decoded, **properties: Any) -> Decoded:
+    """Return the command as somebody sends it again."""
+    return read(UPDATE, received.message.body, **properties)

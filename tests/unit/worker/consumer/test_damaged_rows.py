@@ -1,0 +1,92 @@
+"""Waiting commands whose row is missing, left over or damaged."""
+
+from typing import Any
+
+import pytest
+
+from persistence.engine.database import Database
+from persistence.tables import retries
+from persistence.unit_of_work import UnitOfWork
+from tests.support.component import rows
+from tests.support.messages import UPDATE, read, update
+from tests.support.retrying import LONG_AGO, read_due
+from tests.support.settling import World, copy, waiting
+
+
+@pytest.fixture
+def world(sqlite: Database) -> World:
+    return World(sqlite)
+
+
+def change(world: World, **values: Any) -> None:
+    """Change the one row that waits."""
+    with world.database.engine.begin() as connection:
+        assert connection.execute(retries.update().values(values)).rowcount == 1
+
+
+@pytest.mark.parametrize("settle", ["apply", "fail"])
+@pytest.mark.parametrize("headers", [{}, {"retry-attempt": 2}], ids=str)
+def test_a_copy_brings_back_a_row_that_an_older_release_has_deleted(world, settle, headers):
+    received = waiting(world, reply_to="sender")
+    world.forget(retries)
+    copies = [copy(received, reply_to="sender", headers=headers)] * 2
+    assert getattr(world.processor, settle)(copies) == {"duplicate": 2}
+    assert world.apply(world.next_attempt()) == {"applied": 1}
+    assert world.sent() == [(None, "thing.Updated"), ("sender", "thing.Updated")]
+    assert rows(world.database, retries) == []
+
+
+def test_a_row_that_is_brought_back_is_not_overtaken(world):
+    received = waiting(world)
+    world.forget(retries)
+    later = read(UPDATE, update(received.command.thing_id, "later"))
+    assert world.apply(copy(received), later) == {"duplicate": 1, "retrying": 1}
+    assert world.apply(*read_due(world.database)) == {"applied": 2}
+    assert world.value(received.command.thing_id) == ("later", 3)
+
+
+def test_a_row_of_an_attempt_that_is_not_awaited_is_deleted(world):
+    received = waiting(world)
+    stray = received.message.stored(**{"retry-attempt": 1})
+    with UnitOfWork(world.database, "tests") as unit:
+        unit.retries.add(stray, LONG_AGO, received.command_id, 1)
+        unit.commit()
+    assert world.apply(*read_due(world.database)) == {"duplicate": 1}
+    assert [row["attempt"] for row in rows(world.database, retries)] == [2]
+
+
+def test_a_row_that_names_no_command_and_cannot_be_read_is_a_dead_letter(world):
+    waiting(world)
+    change(world, command_id=None, attempt=None, body=b"{")
+    assert world.apply(world.next_attempt()) == {"dead": 1}
+    assert (world.letter().kind, rows(world.database, retries)) == ("malformed", [])
+
+
+@pytest.mark.parametrize(
+    "damage",
+    [
+        {"body": b"{"},
+        {"body": b""},
+        {"properties": {}},
+        {"properties": []},
+        {"properties": "text"},
+    ],
+    ids=str,
+)
+def test_a_damaged_message_in_a_row_ends_the_command_that_the_row_names(world, damage):
+    received = waiting(world)
+    change(world, **damage)
+    assert world.apply(world.next_attempt()) == {"failed": 1}
+    assert world.letter().command_id == received.command_id
+    assert (world.status(received), rows(world.database, retries)) == ("failed", [])
+    assert world.apply(received) == {"duplicate": 1}
+
+
+def test_a_row_with_a_damaged_type_fails_after_its_last_attempt(world):
+    received = waiting(world)
+    change(world, properties={"type": 7, "headers": {"n": 2**70}})
+    assert world.apply(world.next_attempt()) == {"retrying": 1}
+    assert world.apply(world.next_attempt()) == {"failed": 1}
+    assert world.letter().command_id == received.command_id
+    assert (world.status(received), rows(world.database, retries)) == ("failed", [])
+    assert world.apply(received) == {"duplicate": 1}

@@ -1,0 +1,145 @@
+"""What the log, the row and the outcome say about a failed attempt."""
+
+import json
+from unittest.mock import patch
+
+import pytest
+from structlog.testing import capture_logs
+
+from domain.messages import Command
+from persistence.engine.database import Database
+from persistence.engine.errors import Refused, StorageUnavailable
+from persistence.messages.outbox import outbox
+from persistence.tables import retries
+from persistence.unit_of_work import UnitOfWork
+from tests.support.component import rows
+from tests.support.messages import CREATE, UPDATE, create, read, update
+from tests.support.settling import Bug, World, failing, unwritable
+
+
+@pytest.fixture
+def world(sqlite: Database) -> World:
+    return World(sqlite)
+
+
+def test_a_failed_attempt_is_a_warning(world):
+    received = read(UPDATE, update(world.thing(), "bug"))
+    world.sabotage(failing("bug"))
+    with capture_logs() as logs:
+        world.apply(received)
+    (warning,) = [line for line in logs if line["log_level"] == "warning"]
+    (row,) = rows(world.database, retries)
+    assert warning == {
+        "event": "attempt failed",
+        "log_level": "warning",
+        "type": UPDATE,
+        "command_id": received.command_id,
+        "aggregate_id": received.command.thing_id,
+        "correlation_id": received.command_id,
+        "attempt": 1,
+        "error": "Bug",
+        "next_at": row["due_at"].isoformat(),
+    }
+
+
+def test_the_traceback_of_a_failed_attempt_is_said_at_debug(world):
+    world.sabotage(failing("bug"))
+    with capture_logs() as logs:
+        world.apply(received := read(UPDATE, update(world.thing(), "bug")))
+    (line,) = [line for line in logs if line["event"] == "traceback"]
+    assert (line["log_level"], line["command_id"]) == ("debug", received.command_id)
+    assert "in sabotage" in line["traceback"]
+    assert line["traceback"].endswith("\nBug")  # without its words, which may be a sender's
+
+
+def test_who_writes_the_handler_is_told_at_once_what_is_wrong_and_where(world, monkeypatch):
+    def sabotage(command: Command) -> None:
+        raise Bug("what a sender wrote")
+
+    monkeypatch.setattr("worker.consumer.outcomes.IN_DEV", True)
+    world.sabotage(sabotage)
+    with capture_logs() as logs:
+        world.apply(read(UPDATE, update(world.thing(), "bug")))
+    told, failed = [line for line in logs if line["log_level"] == "warning"]
+    assert "in sabotage" in told["traceback"]
+    assert told["traceback"].endswith("Bug: what a sender wrote\n")
+    assert failed["event"] == "attempt failed"
+
+
+def test_the_last_attempt_is_a_warning_that_says_so(world):
+    world.sabotage(failing("bug"), max_attempts=1)
+    with capture_logs() as logs:
+        world.apply(read(UPDATE, update(world.thing(), "bug")))
+    (warning,) = [line for line in logs if line["log_level"] == "warning"]
+    assert warning["event"] == "attempt failed, command given up"
+    assert (warning["attempt"], warning["error"], "next_at" in warning) == (1, "Bug", False)
+
+
+def test_the_retry_has_the_error_in_one_harmless_line(world):
+    def sabotage(command: Command) -> None:
+        raise Bug("first line\nsecond\x1b[2J line")
+
+    world.sabotage(sabotage)
+    world.apply(read(CREATE, create()))
+    (row,) = rows(world.database, retries)
+    assert row["error"] == r"Bug: first line\x0asecond\x1b[2J line"
+
+
+def test_the_error_of_a_retry_is_kept_up_to_a_kilobyte(world):
+    def sabotage(command: Command) -> None:
+        raise Bug("\n" * 10_000)
+
+    world.sabotage(sabotage)
+    world.apply(read(CREATE, create()))
+    (row,) = rows(world.database, retries)
+    assert len(row["error"]) == 1024
+
+
+def test_a_crash_is_a_warning(world):
+    with capture_logs() as logs:
+        world.processor.fail([received := read(CREATE, create())])
+    (warning,) = [line for line in logs if line["log_level"] == "warning"]
+    assert (warning["event"], warning["command_id"]) == ("command given up", received.command_id)
+
+
+def test_what_is_not_committed_is_not_said(world):
+    received = read(UPDATE, update(world.thing(), "bug"))
+    world.sabotage(failing("bug"))
+    with (
+        capture_logs() as logs,
+        patch.object(UnitOfWork, "write", unwritable),
+        pytest.raises(StorageUnavailable),
+    ):
+        world.apply(received)
+    assert [line for line in logs if line["log_level"] == "warning"] == []
+    assert [line for line in logs if line["event"] == "traceback"] == []
+
+
+SECRETS = "postgresql://shop:hunter2@10.0.0.7/shop: SELECT salary FROM staff"
+
+
+KEPT = SECRETS.replace("hunter2", "***")
+
+
+@pytest.mark.parametrize("reply_to", [None, "sender"])
+@pytest.mark.parametrize(
+    "raised", [Bug(SECRETS), KeyError(SECRETS), OSError(2, SECRETS, "/etc/passwd")], ids=repr
+)
+def test_the_world_is_told_nothing_of_the_inside_of_a_bug(world, raised, reply_to):
+    def sabotage(command: Command) -> None:
+        raise raised
+
+    world.sabotage(sabotage, max_attempts=1)
+    world.apply(read(CREATE, create(), reply_to=reply_to))
+    assert KEPT in world.letter().reason
+    assert KEPT in world.letter().traceback
+    for row in rows(world.database, outbox):
+        assert json.loads(row["body"])["reason"] == "It could not be applied; attempts: 1."
+        assert not any(word in str(row) for word in ("hunter2", "SELECT", "passwd", "Bug", "Error"))
+
+
+def test_the_world_is_told_nothing_of_the_words_of_the_database(world):
+    world.sabotage(failing(), max_attempts=1)
+    world.processor.fail_attempt([read(CREATE, create())], Refused(SECRETS))
+    assert world.letter().reason == f"Refused: {KEPT}"
+    assert [body["reason"] for body in world.bodies()] == ["It could not be applied; attempts: 1."]

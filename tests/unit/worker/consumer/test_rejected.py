@@ -1,0 +1,88 @@
+"""What a command leaves behind that the domain rejects."""
+
+from uuid import uuid4
+
+import pytest
+
+from domain.messages import Command
+from persistence.engine.database import Database
+from persistence.messages.dead_letters import dead_letters
+from tests.support.component import rows
+from tests.support.messages import CREATE, UPDATE, create, read, update
+from tests.support.settling import NotToday, World
+
+
+@pytest.fixture
+def world(sqlite: Database) -> World:
+    return World(sqlite)
+
+
+def test_a_refused_command_is_rejected(world):
+    assert world.apply(read(UPDATE, update(uuid4()))) == {"rejected": 1}
+
+
+def test_a_rejection_is_announced_with_code_and_reason(world):
+    received = read(UPDATE, update(thing_id := uuid4()))
+    world.apply(received)
+    (body,) = world.bodies()
+    assert (body["code"], body["reason"]) == ("not-found", f"There is no thing {thing_id}.")
+    assert (body["command_id"], body["command_type"]) == (str(received.command_id), UPDATE)
+
+
+def test_a_rejection_is_sent_to_who_asked(world):
+    world.apply(read(UPDATE, update(uuid4()), reply_to="sender"))
+    assert world.sent() == [(None, "CommandRejected"), ("sender", "CommandRejected")]
+
+
+def test_a_rejected_command_is_in_the_inbox(world):
+    received = read(UPDATE, update(uuid4()))
+    world.apply(received)
+    assert world.status(received) == "rejected"
+
+
+def test_a_rejected_command_is_no_dead_letter(world):
+    world.apply(read(UPDATE, update(uuid4())))
+    assert rows(world.database, dead_letters) == []
+
+
+def test_a_command_refused_after_a_change_leaves_nothing(world):
+    thing_id = world.thing()
+
+    def refuse(command: Command) -> None:
+        raise NotToday("Come again tomorrow.")
+
+    world.sabotage(refuse)
+    world.apply(read(UPDATE, update(thing_id, "blue")))
+    assert world.value(thing_id) == (None, 1)
+    assert [body["code"] for body in world.bodies()] == ["not-today"]
+
+
+def test_a_thing_whose_creation_was_refused_does_not_exist(world):
+    def refuse(command: Command) -> None:
+        raise NotToday("Come again tomorrow.")
+
+    world.sabotage(refuse)
+    world.apply(read(CREATE, create(thing_id := uuid4())))
+    assert world.value(thing_id) is None
+
+
+def test_a_rejection_costs_its_neighbours_nothing(world):
+    thing_id = world.thing()
+    endings = world.apply(
+        read(UPDATE, update(thing_id, "1")),
+        read(CREATE, create(thing_id)),
+        read(UPDATE, update(thing_id, "2")),
+    )
+    assert endings == {"applied": 2, "rejected": 1}
+    assert world.value(thing_id) == ("2", 3)
+
+
+def test_a_reason_that_cannot_be_stored_is_made_readable(database):
+    world = World(database)
+
+    def refuse(command: Command) -> None:
+        raise NotToday("a\0b\ud800")
+
+    world.sabotage(refuse)
+    world.apply(read(CREATE, create()))
+    assert world.bodies()[0]["reason"] == "a\\x00b\\ud800"
