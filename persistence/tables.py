@@ -75,18 +75,18 @@ retries = _numbered(
     sa.Column("due_at", Timestamp, nullable=False),
     sa.Column("body", sa.LargeBinary, nullable=False, info=PERSONAL),
     sa.Column("properties", sa.JSON, nullable=False, info=PERSONAL),
-    # NULL in rows that an older release has written.
+    # Both equal those of the inbox entry. Any other row is treated as a copy of its command.
     sa.Column("command_id", sa.Uuid, info=PERSONAL),
     sa.Column("attempt", sa.Integer),
-    # How often a relay of an older release has sent it; `due_at` is then when it would do so again.
+    # Unused. The previous release reads it, so the column and its index go in the next one.
     sa.Column("sends", sa.Integer, nullable=False, server_default="0"),
-    # Why the attempt before failed, in one line; NULL where none did, or an older release wrote it.
+    # Why the attempt before failed, in one line; NULL where none did.
     sa.Column("error", sa.Text, info=PERSONAL),
-    # Why it waits; NULL, as older releases write it: for another attempt.
+    # Why it waits: one of `REASONS` in messages/retries.py.
     sa.Column("reason", sa.Text),
     # The aggregate in whose line it stands, if it keeps later commands waiting. The line is in the
-    # order of `place`: the time from which the command could be applied, in microseconds. Where an
-    # older release has left it out, it is the id, which is lower.
+    # order of `place`: the time from which the command could be applied, in microseconds. Only
+    # the order matters: a row that a migration has converted has its id there.
     sa.Column("line", sa.Uuid, info=PERSONAL),
     sa.Column("place", sa.BigInteger),
     # The aggregate whose line it joins, at the end, when its date has come.

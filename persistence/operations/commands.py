@@ -7,7 +7,7 @@ from functools import lru_cache
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from sqlalchemy import Select, Subquery, case, func, null, or_, select
+from sqlalchemy import Select, Subquery, case, func, literal, null, or_, select
 from sqlalchemy.dialects import postgresql, sqlite
 
 from domain.messages import CommandRejected
@@ -119,7 +119,7 @@ class Commands:
 class WaitingRow(NamedTuple):
     """A command that waits, for a `reason`: a lock, another attempt, its date, or its turn.
 
-    `id`: the command's; `sent`: how often an older release has sent it; `due_at`: None until its
+    `id`: the command's; `sent`: always 0, kept for programs that read it; `due_at`: None until its
     turn comes; `since`: when it began to wait, with the `error` of the attempt before.
     """
 
@@ -144,15 +144,14 @@ class WaitingCause(NamedTuple):
     since: datetime  # of the first
 
 
-why = func.coalesce(retries.c.reason, waiting.ATTEMPT)  # older releases write none
 _has_time = retries.c.due_at != NEVER
 _ROW = (
-    *(retries.c.command_id, retries.c.attempt, why, retries.c.sends),
+    *(retries.c.command_id, retries.c.attempt, retries.c.reason, literal(0)),
     *(case((_has_time, retries.c.due_at)), inbox.c.recorded_at, retries.c.error),
 )
 _small = case((func.length(retries.c.body) <= SMALL, retries.c.body), else_=b"")
 _type = retries.c.properties["type"].as_string()
-_CAUSE = _type.label("type"), why.label("reason"), retries.c.error
+_CAUSE = _type.label("type"), retries.c.reason, retries.c.error
 
 
 @lru_cache(ERRORS)
@@ -228,10 +227,11 @@ class Waiting:
         at this moment is left alone: it waits no more, or anew.
         """
         of_component = retries.c.component == self.component
-        movable = why.in_((waiting.ATTEMPT, waiting.DATE)) if to else _has_time
+        movable = retries.c.reason.in_((waiting.ATTEMPT, waiting.DATE)) if to else _has_time
         now = self.database.now()
         then = max(to or now, now)
-        place = case((why == waiting.DATE, waiting.in_microseconds(then)), else_=retries.c.place)
+        has_date = retries.c.reason == waiting.DATE
+        place = case((has_date, waiting.in_microseconds(then)), else_=retries.c.place)
         chosen = of_component, waiting.awaited, OneOf(retries.c.command_id), movable
         change = retries.update().where(waiting.unlocked(*chosen))
         due = change.values(due_at=then, place=place).returning(retries.c.command_id)

@@ -23,7 +23,6 @@ from persistence.engine.sessions import APPLICATION
 from persistence.messages import retries as waiting
 from persistence.messages.dead_letters import CANCELLED, KINDS, normal
 from persistence.messages.outbox import RETRYING, relay_name
-from persistence.operations.commands import why
 from persistence.operations.groups import Group, Groups, Selection, by_another_index, is_awake
 from persistence.operations.processes import Process, processes
 from persistence.tables import MACHINERY, dead_letters, inbox, outbox, retries
@@ -51,10 +50,10 @@ _WAITING = _in_one_row(
     _events.order_by(outbox.c.id).limit(1),
     _count_some(retries, waiting.has_no_date),
 )
-_facts = own(retries, why.label("reason"), sa.func.length(retries.c.body))
+_facts = own(retries, retries.c.reason, sa.func.length(retries.c.body))
 _of_all = _facts.limit(sa.bindparam("most")).subquery().c
 _BY_REASON = sa.select(_of_all[0], sa.func.count(), sa.func.sum(_of_all[1])).group_by(_of_all[0])
-_failed = retries.c.error.is_not(None) & (why == waiting.ATTEMPT)
+_failed = retries.c.error.is_not(None) & (retries.c.reason == waiting.ATTEMPT)
 _MOMENTS = _in_one_row(
     own(retries, sa.func.min(retries.c.due_at)),
     own(dead_letters, sa.func.max(dead_letters.c.died_at)),
@@ -82,7 +81,7 @@ _HOLDERS = sa.text("""
         AND coalesce(xact_start < now() - interval '2 s', application_name NOT LIKE :ours)
     GROUP BY pid, usename, application_name, xact_start, backend_xid::text ORDER BY xact_start, pid
 """).bindparams(ours=f"{APPLICATION} %")
-_locked = own(retries, retries.c.line).where(why == waiting.LOCK).correlate(None)
+_locked = own(retries, retries.c.line).where(retries.c.reason == waiting.LOCK).correlate(None)
 _LOCKED_LINES = (
     own(retries, retries.c.line, sa.func.count(), sa.func.min(retries.c.place))
     .where(retries.c.line.in_(_locked))

@@ -147,7 +147,7 @@ def test_a_retry_that_is_overdue_is_named(database):
     due = datetime.now(UTC) - timedelta(minutes=10)
     row = {"component": who.component_name, "due_at": due, "body": b"", "properties": {}}
     with database.engine.begin() as connection:
-        connection.execute(insert(retries), row)
+        connection.execute(insert(retries), {**row, "reason": "attempt"})
     assert only(told(who, "another attempt: 1", "overdue by 10 min")).state == "wrong"
 
 

@@ -8,14 +8,7 @@ from sqlalchemy import Table
 from persistence.engine.database import Database
 from persistence.messages.dead_letters import KINDS, dead_letters
 from persistence.messages.outbox import outbox
-from persistence.messages.retries import (
-    ATTEMPT,
-    DATE,
-    LOCK,
-    QUESTION,
-    TURN,
-    retries,
-)
+from persistence.messages.retries import ATTEMPT, DATE, LOCK, TURN, retries
 from persistence.operations import server as module
 from persistence.operations.groups import Groups
 from persistence.operations.server import backlog, look_at_work
@@ -42,7 +35,7 @@ def letter(kind: str) -> Row:
     return {"kind": kind, **rest, "properties": {}, "died_at": NOW}
 
 
-RETRY = {"due_at": NOW, "body": b"", "properties": {}}
+RETRY = {"due_at": NOW, "body": b"", "properties": {}, "reason": ATTEMPT}
 NOBODY = dict.fromkeys((LOCK, ATTEMPT, DATE, TURN), 0)
 
 
@@ -57,16 +50,15 @@ def test_events_and_replies_wait_but_only_events_grow_old(database):
     assert (found.outbox_messages, found.oldest_event) == (4, 200)
 
 
-def test_who_waits_is_counted_and_not_who_asked_meanwhile_or_wants_a_later_date(database):
-    others = {**RETRY, "attempt": QUESTION}, {**RETRY, "reason": DATE}
-    store(database, retries, RETRY, {**RETRY, "reason": LOCK}, *others)
+def test_waiting_commands_are_counted_except_those_that_wait_for_a_date(database):
+    store(database, retries, RETRY, {**RETRY, "reason": LOCK}, {**RETRY, "reason": DATE})
     assert backlog(database, "tests").retries == look_at_work(database, "tests").retries == 2
 
 
 def test_commands_that_wait_are_counted_by_reason_with_the_bytes_of_their_bodies(database):
-    dated, of_old = {**RETRY, "reason": DATE}, {**RETRY, "body": b"1234567"}
-    store(database, retries, {**dated, "body": b"123"}, {**dated, "body": b"12"}, of_old)
-    store(database, retries, {**RETRY, "reason": "novel"}, {**dated, "attempt": QUESTION})
+    dated, failed = {**RETRY, "reason": DATE}, {**RETRY, "body": b"1234567"}
+    store(database, retries, {**dated, "body": b"123"}, {**dated, "body": b"12"}, failed)
+    store(database, retries, {**RETRY, "reason": "novel"})
     found = backlog(database, "tests")
     assert found.waiting == {LOCK: 0, ATTEMPT: 1, DATE: 2, TURN: 0, "novel": 1}
     assert found.waiting_bytes == {LOCK: 0, ATTEMPT: 7, DATE: 5, TURN: 0, "novel": 0}

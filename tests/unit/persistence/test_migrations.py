@@ -39,7 +39,6 @@ from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseBehind, Unsuitable
 from persistence.engine.locks import lock
 from persistence.messages.dead_letters import dead_letters, fill_in, fingerprint
-from persistence.messages.retries import retries
 from persistence.schema import migrating
 from persistence.schema.history import History, load_all_tables
 from persistence.schema.migrating import check_schema, migrate
@@ -308,8 +307,8 @@ def test_every_constraint_and_index_is_named_by_the_convention(database):
         "ix_outbox_replies",
         "ix_retries_due",
         "ix_retries_component_command_id",
-        "ix_retries_joins",
-        "ix_retries_lines",
+        "ix_retries_joins_order",
+        "ix_retries_line_order",
         "ix_retries_sent",
         "ix_dead_letters_command_id",
         "ix_dead_letters_died_at",
@@ -330,22 +329,6 @@ def test_the_outbox_has_autovacuum_settings_of_its_own(postgresql):
 def test_migrating_makes_the_schema_that_the_program_needs(empty):
     migrate(empty)
     assert check_schema(empty) is True
-
-
-def test_a_release_that_knows_no_attempts_of_retries_can_still_store_one(database):
-    add = "INSERT INTO retries (component, due_at, body, properties)"
-    with database.engine.begin() as connection:
-        connection.execute(text(f"{add} VALUES ('tests', '2026-01-01', '', '{{}}')"))
-    (row,) = rows(database, retries)
-    assert (row["command_id"], row["attempt"], row["sends"]) == (None, None, 0)
-
-
-def test_a_release_that_knows_no_errors_of_retries_can_still_store_one(database):
-    add = "INSERT INTO retries (component, due_at, body, properties, attempt, sends)"
-    with database.engine.begin() as connection:
-        connection.execute(text(f"{add} VALUES ('tests', '2026-01-01', '', '{{}}', 2, 0)"))
-    (row,) = rows(database, retries)
-    assert row["error"] is None
 
 
 def test_migrating_again_changes_nothing(empty):
