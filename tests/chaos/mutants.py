@@ -26,7 +26,7 @@ from worker.cli import main
 from worker.consumer import consumer, steps
 from worker.consumer.active import ActiveLock
 from worker.consumer.consumer import Storage
-from worker.relay import publishing
+from worker.relay import outbox_source, publisher
 from worker.runtime.health import require_schema
 from worker.runtime.stop import Pause
 from worker.runtime.watchdog import Watchdog
@@ -106,16 +106,17 @@ def consume_without_lock() -> None:
 
 def delete_past_a_nack() -> None:
     """Whatever is confirmed is deleted, whether what came before it is or not."""
-    send, bites = publishing.Events._send, Counter[str]()
+    publish, batches = publisher.BatchPublisher._publish_next_batch, Counter[str]()
 
-    def in_large_bites(self: Any, *arguments: Any, **options: Any) -> None:
-        if bites["large"] < 6:  # small bites, after the first nack, would hide the harm by luck
-            self._size = publishing.BATCH
-        send(self, *arguments, **options)
-        bites["large"] += bool(self._sent)
+    def in_large_batches(self: Any, *arguments: Any, **options: Any) -> None:
+        # Small batches, after the first nack, would hide the harm by luck.
+        if self.kind == "event" and batches["event"] < 6:
+            self._batch_size = publisher.MAX_BATCH_SIZE
+        publish(self, *arguments, **options)
+        batches[self.kind] += bool(self._sent)
 
-    publishing.Events._send = in_large_bites  # type: ignore[method-assign]  # the mutation
-    publishing.deletable = lambda sent: [  # type: ignore[assignment]  # the mutation
+    publisher.BatchPublisher._publish_next_batch = in_large_batches  # type: ignore[method-assign]  # the mutation
+    outbox_source.deletable = lambda sent: [  # type: ignore[assignment]  # the mutation
         row.id for row, sending in sent if sending.confirmed
     ]
 

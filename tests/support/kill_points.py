@@ -20,7 +20,7 @@ from worker.amqp.broker import Broker
 from worker.amqp.channels import Intake
 from worker.cli import main
 from worker.consumer.batch import BatchProcessor
-from worker.relay.publishing import Events
+from worker.relay.publisher import BatchPublisher
 
 CONSUMER_POINTS = {
     "after receive": (BatchProcessor, "apply", "before"),
@@ -32,7 +32,7 @@ CONSUMER_POINTS = {
 }
 RELAY_POINTS = {
     "relay after read": (RelaySession, "oldest", "after"),
-    "after publish before confirm": (Events, "_send", "after"),
+    "after publish before confirm": (BatchPublisher, "_publish_next_batch", "after"),
     "after confirm before delete": (RelaySession, "delete_outbox", "before"),
 }
 MIGRATION_POINTS = {"during migration": (Operations, "create_table", "after")}
@@ -69,7 +69,7 @@ def arm(point: str, fuse: _Fuse) -> None:
         if when == "before":
             fuse.arrive()
         result = method(self, *arguments, **keywords)
-        if point == "after publish before confirm" and not self._sent:
+        if point == "after publish before confirm" and not (self.kind == "event" and self._sent):
             return result
         if when == "after" and (point not in _WITH_ROWS or result):
             if point in _WRITTEN:

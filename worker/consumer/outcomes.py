@@ -61,7 +61,7 @@ class Outcomes:
     def _message(
         self, shape: EncodedEvent, event: Event, cause: Message, place: dict[str, Any]
     ) -> OutgoingMessage:
-        """Return it with its headers; worker/relay/snapshots.py makes those of snapshots.
+        """Return it with its headers; snapshot_messages.py makes those of snapshots.
 
         A new one is also named in worker/contract/document.py, `wire._RESERVED`,
         docs/wire-format.md, and in the console's `open_headers` if everybody may see it.

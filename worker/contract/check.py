@@ -17,7 +17,7 @@ from worker.amqp.wire import from_store
 from worker.component import Component
 from worker.consumer.decoding import Decoder
 from worker.contract.differences import Json, Parts, differences, reference
-from worker.relay.publishing import SENT_AS
+from worker.relay.unsendable import SENT_AS
 from worker.runtime.exceptions import Unusable
 
 LEVELS = ERROR, WARNING, INFO = "error", "warning", "info"  # in the order of the report

@@ -21,7 +21,7 @@ from worker.amqp.wire import UNREADABLE, from_store
 from worker.component import Component
 from worker.consumer.decoding import Decoded, Decoder
 from worker.consumer.headers import schema_version
-from worker.relay.publishing import SENT_AS
+from worker.relay.unsendable import SENT_AS
 from worker.runtime.exceptions import Missing, NotReplayable, Unusable
 from worker.runtime.showing import json_text
 from worker.settings import NOT_ALLOWED

@@ -23,7 +23,7 @@ from worker.consumer.decoding import Decoded
 from worker.consumer.older_releases import has_digest
 from worker.consumer.wait_lists import wait_list_key
 from worker.operations.letters import corrected, owner_of, read_letter
-from worker.relay.publishing import put_back
+from worker.relay.unsendable import put_back
 from worker.runtime.exceptions import NotReplayable, Stopped
 
 SIZES = 1, 2, 5, 20, 50, 200, 500  # of the batches; the last again and again

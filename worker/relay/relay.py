@@ -1,36 +1,31 @@
 """The process that publishes the outbox."""
 
-from collections.abc import Callable, Mapping
 from contextlib import ExitStack, suppress
-from dataclasses import dataclass, field
 from random import uniform
 from time import monotonic
+from typing import Any
 
 from persistence.engine.errors import Conflict, PersistenceError, Refused, StorageUnavailable
-from persistence.operations.audit import OLD_ENTRIES
-from persistence.operations.commands import OLD_SENDERS
-from persistence.operations.processes import KEPT, OLD_PROCESSES
-from persistence.operations.replays import OLD_LETTERS, OLD_OPERATIONS
-from persistence.relay import OLD_COMMANDS, Ending, RelaySession, require_relaying
+from persistence.relay import RelaySession, require_relaying
 from worker.amqp.topology import OUTAGES, Topology
 from worker.component import Component
-from worker.consumer.outcomes import reason_of
-from worker.relay.publishing import Events, Replies
-from worker.relay.snapshots import Snapshots
+from worker.relay.outbox_source import event_source, reply_source
+from worker.relay.policy import EVENT_POLICY, REPLY_POLICY, SNAPSHOT_POLICY
+from worker.relay.publisher import BatchPublisher
+from worker.relay.retention import PURGE_INTERVAL_SECONDS, Purger, retention_days
+from worker.relay.snapshot_source import SnapshotSource
 from worker.runtime.exceptions import BrokerUnavailable, Stopped
 from worker.runtime.health import Health, require_schema
 from worker.runtime.logs import log
+from worker.runtime.metrics import Metrics
 from worker.runtime.stop import TICK, Patience, Pause, StopFlag
-from worker.settings import Settings
 
-POLL = 3.0  # seconds after which the relay reads the tables without a notification
-POLL_UNNOTIFIED = 0.05  # the same if the database has no notifications
+POLL_INTERVAL_SECONDS = 3.0  # between two reads of the outbox if no notification comes
+SQLITE_POLL_INTERVAL_SECONDS = 0.05  # SQLite has no notifications.
 TOUCH_INTERVAL = 10.0  # seconds between two queries that keep the session alive
 STUCK_AFTER = 30.0  # seconds with the same lowest row in the outbox that mean a stuck leader
 WATCH_INTERVAL = 5.0  # seconds between two searches for that row
 _STUCK = "the relay that works leaves messages in the outbox"
-INTERVAL = 60.0  # seconds between two searches for old rows
-REFLECTION = 3600.0  # seconds until a doubt is logged again or dropped, or a failure is retried
 
 
 class Relay:
@@ -46,15 +41,14 @@ class Relay:
         self._stop = stop
         self._health = health
         self._pause = Pause(stop, health)
-        self._look_at = self._purge_at = self._touch_at = 0.0
+        self._poll_at = self._purge_at = self._touch_at = 0.0
         days = self._settings.inbox_retention_days
-        self._purging = Purging(self._open_session, days, kept(self._settings))
+        self._purger = Purger(self._open_session, days, retention_days(self._settings))
         self._may_have_news = True
         about = "1 while this relay is the one that works."
         health.metrics.ask_gauge("relay_leader", about, lambda: health.has_broker)
         self._topology = Topology(self._settings, "exchange")
-        kinds = Events, Replies, Snapshots
-        self._publishers = [kind(component, health.metrics) for kind in kinds]
+        self._publishers = _publishers(component, health.metrics)
         self._patience_with_broker = Patience("the broker", BrokerUnavailable, self._pause)
         health.broker_outage = self._patience_with_broker
         handled = StorageUnavailable, Conflict, Refused
@@ -113,24 +107,24 @@ class Relay:
             if (fileno := session.fileno()) is not None:
                 broker.watch(fileno, self._expect_news)
             for publisher in self._publishers:
-                publisher.begin(broker)
-                stack.callback(publisher.leave, session)
-            stack.callback(self._purging.leave)
+                publisher.begin_term(broker)
+                stack.callback(publisher.end_term, session)
+            stack.callback(self._purger.close)
             self._patience_with_broker.back()
             self._health.working(True)
             log.info("relaying", exchange=self._settings.event_exchange)
             while not self._stop:
                 self._take_turns(session)
-            while any(publisher.is_waiting for publisher in self._publishers):
+            while any(publisher.awaits_confirms for publisher in self._publishers):
                 self._pause.moment(TICK)
                 for publisher in self._publishers:
-                    publisher.finish(session)
+                    publisher.settle_if_answered(session)
 
     def _take_turns(self, session: RelaySession) -> None:
         """Let each publisher do what it can; then wait until one of them can do more."""
         for publisher in self._publishers:
             self._pause.between()
-            if publisher.turn(session):
+            if publisher.take_turn(session):
                 self._expect_news()
         self._purge(session)
         if monotonic() >= self._touch_at:
@@ -141,12 +135,15 @@ class Relay:
         # will not become readable for it again, so psycopg is asked before we sleep on the socket.
         may_have_news, self._may_have_news = self._may_have_news, False
         news = session.take_news() if may_have_news else set()
-        if is_due := monotonic() >= self._look_at:
-            self._look_at = monotonic() + (POLL_UNNOTIFIED if session.fileno() is None else POLL)
+        is_due = monotonic() >= self._poll_at
+        if is_due:
+            is_notified = session.fileno() is not None
+            interval = POLL_INTERVAL_SECONDS if is_notified else SQLITE_POLL_INTERVAL_SECONDS
+            self._poll_at = monotonic() + interval
         for publisher in self._publishers:
             if is_due or publisher.kind in news:
-                publisher.news()
-        wake_at = min(self._look_at, *(publisher.wake_at for publisher in self._publishers))
+                publisher.wake_up()
+        wake_at = min(self._poll_at, *(publisher.next_turn_at for publisher in self._publishers))
         self._pause.moment(wake_at - monotonic())
 
     def _expect_news(self) -> None:
@@ -155,8 +152,8 @@ class Relay:
     def _purge(self, session: RelaySession) -> None:
         if monotonic() >= self._purge_at:
             self._expect_news()
-            self._purge_at = monotonic() + INTERVAL  # if it fails, the next term waits too
-            pause = self._purging.purge(session)
+            self._purge_at = monotonic() + PURGE_INTERVAL_SECONDS  # This holds if it fails.
+            pause = self._purger.purge(session)
             self._purge_at = monotonic() + pause
 
     def _open_session(self) -> RelaySession:
@@ -164,67 +161,11 @@ class Relay:
         return RelaySession(database, self._settings.component_name)
 
 
-def kept(settings: Settings) -> dict[Ending, float]:
-    days = {
-        OLD_LETTERS: settings.dead_letter_retention_days,
-        **dict.fromkeys((OLD_ENTRIES, OLD_OPERATIONS, OLD_SENDERS), settings.audit_retention_days),
-        OLD_PROCESSES: KEPT,
-    }
-    return {ending: limit for ending, limit in days.items() if limit is not None}
-
-
-@dataclass(eq=False)
-class Purging:
-    """Deletes old rows of one component: from the inbox, and from other tables.
-
-    The other tables have a session of their own, so that errors there do not end the term. A table
-    with an error is left out for an hour, and the others until the next batch: so a database that
-    does not answer delays the relay only once.
-    """
-
-    _open: Callable[[], RelaySession]
-    _days: float  # how long the inbox keeps a command
-    _kept: Mapping[Ending, float]  # how many days others keep a row
-    _session: RelaySession | None = None  # only while there is more to delete
-    _due_at: dict[Ending, float] = field(default_factory=dict)
-    _logged_at: float | None = None
-
-    def purge(self, session: RelaySession) -> float:
-        """Delete some old rows, those of the inbox by `session`; return the seconds to wait."""
-        doubt = session.why_not_purge(self._days)
-        if doubt is None:
-            self._logged_at = None
-        elif self._logged_at is not None and monotonic() - self._logged_at <= REFLECTION:
-            return INTERVAL
-        elif self._logged_at is None or not doubt.passes:
-            self._logged_at = monotonic()
-            log.error("old commands are not forgotten for now", reason=doubt.reason)
-            return INTERVAL
-        is_full = session.purge(OLD_COMMANDS, self._days) == OLD_COMMANDS.limit
-        return 0 if self._delete_others() or is_full else INTERVAL
-
-    def _delete_others(self) -> bool:
-        """Delete some rows of each table that is due; tell whether there may be more."""
-        is_full = False
-        for ending in [each for each in self._kept if monotonic() >= self._due_at.get(each, 0)]:
-            try:
-                self._session = self._session or self._open()
-                has_more = self._session.purge(ending, self._kept[ending]) == ending.limit
-            except PersistenceError as error:
-                self._due_at[ending] = monotonic() + REFLECTION
-                table = ending.statements[-1].table.name
-                log.error("old rows are not deleted for now", table=table, reason=reason_of(error))
-                self.leave()
-                return is_full
-            self._due_at[ending] = monotonic() + (0 if has_more else INTERVAL)
-            is_full |= has_more
-        if not is_full:
-            self.leave()
-        return is_full
-
-    def leave(self) -> None:
-        """Close the session, which may be broken."""
-        session, self._session = self._session, None
-        if session:
-            with suppress(PersistenceError), session:
-                pass
+def _publishers(component: Component, metrics: Metrics) -> list[BatchPublisher[Any]]:
+    """Build a publisher for each kind of message."""
+    shared = component.settings, component.tracing, metrics
+    return [
+        BatchPublisher(event_source(component, metrics), EVENT_POLICY, *shared),
+        BatchPublisher(reply_source(component, metrics), REPLY_POLICY, *shared),
+        BatchPublisher(SnapshotSource(component), SNAPSHOT_POLICY, *shared),
+    ]

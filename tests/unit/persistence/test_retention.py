@@ -26,7 +26,8 @@ from persistence.tables import processes
 from tests.support.component import component, rows, settings
 from tests.support.processes import SIGN
 from tests.support.triggers import refuse
-from worker.relay.relay import INTERVAL, Purging, Relay, kept
+from worker.relay.relay import Relay
+from worker.relay.retention import PURGE_INTERVAL_SECONDS, Purger, retention_days
 from worker.runtime.health import Health
 from worker.runtime.stop import StopFlag
 
@@ -143,14 +144,14 @@ def test_the_relay_ends_each_of_them_by_the_settings(database, session):
         add(database, table, 31, 29)
     both = settings(dead_letter_retention_days=DAYS, audit_retention_days=DAYS)
     for told, left in ((settings(), 2), (both, 1)):
-        purging = Purging(lambda: RelaySession(database, "tests"), DAYS, kept(told))
-        assert purging.purge(session) == INTERVAL
+        purging = Purger(lambda: RelaySession(database, "tests"), DAYS, retention_days(told))
+        assert purging.purge(session) == PURGE_INTERVAL_SECONDS
         assert [len(rows(database, table)) for table in tables] == [left] * 4
 
 
 def test_the_relay_forgets_processes_after_a_week_whatever_the_settings(database, session):
     add(database, processes, 8, 6)
-    Purging(lambda: RelaySession(database, "tests"), DAYS, kept(settings())).purge(session)
+    Purger(lambda: RelaySession(database, "tests"), DAYS, retention_days(settings())).purge(session)
     assert len(rows(database, processes)) == 1
 
 

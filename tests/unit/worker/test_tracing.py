@@ -18,7 +18,9 @@ from tests.support.messages import CREATE, create, read
 from worker.amqp.channels import Sending
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.decoding import Decoded
-from worker.relay.publishing import Events
+from worker.relay.outbox_source import event_source
+from worker.relay.policy import EVENT_POLICY
+from worker.relay.publisher import BatchPublisher
 from worker.runtime.metrics import Metrics
 from worker.runtime.tracing import MOST_LINKS, Tracing
 
@@ -48,11 +50,13 @@ class World:
             sent.append(properties.headers)
             return Sending(exchange, routing_key, properties.message_id)
 
-        lane = Events(self._component, Metrics())
-        lane._publisher = SimpleNamespace(publish=publish)  # type: ignore[assignment]
-        lane._broker = SimpleNamespace(flush=lambda: None)  # type: ignore[assignment]
+        parts, metrics = self._component, Metrics()
+        source = event_source(parts, metrics)
+        events = BatchPublisher(source, EVENT_POLICY, parts.settings, parts.tracing, metrics)
+        events._channel = SimpleNamespace(publish=publish)  # type: ignore[assignment]
+        events._broker = SimpleNamespace(flush=lambda: None)  # type: ignore[assignment]
         with RelaySession(self._database, "tests") as session:
-            lane._send(session)
+            events._publish_next_batch(session)
         return sent
 
     def stored(self) -> list[dict[str, Any]]:

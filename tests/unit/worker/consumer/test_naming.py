@@ -20,7 +20,7 @@ from worker.component import Component
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.decoding import Decoded
 from worker.consumer.outcomes import line_about, line_about_outgoing
-from worker.relay.publishing import give_up_message
+from worker.relay.unsendable import give_up_message
 
 TRACE = "4bf92f3577b34da6a3ce929d0e0e4736"
 HEADERS = {"traceparent": f"00-{TRACE}-00f067aa0ba902b7-01"}

@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 from persistence.messages.outbox import OutgoingMessage
 from persistence.relay import OutboxRow
 from worker.amqp.channels import Sending
-from worker.relay.publishing import deletable
+from worker.relay.outbox_source import deletable
 
 A, B = UUID(int=1), UUID(int=2)
 MESSAGE = OutgoingMessage("t", "{}", "m", "c", 0, {})

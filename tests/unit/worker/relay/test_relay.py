@@ -1,4 +1,4 @@
-"""When the relay looks again; how its lanes publish is elsewhere."""
+"""When the relay looks again; how its publishers publish is elsewhere."""
 
 from collections.abc import Callable
 from math import inf
@@ -19,21 +19,21 @@ from worker.runtime.health import Health
 from worker.runtime.stop import StopFlag
 
 
-class FakeLane:
+class FakePublisher:
     kind = "event"
 
     def __init__(self) -> None:
-        self.asks, self.wake_at, self.told = False, inf, 0
+        self.asks, self.next_turn_at, self.told = False, inf, 0
 
-    def turn(self, session: object) -> bool:
+    def take_turn(self, session: object) -> bool:
         return self.asks
 
-    def news(self) -> None:
+    def wake_up(self) -> None:
         self.told += 1
 
 
 class World:
-    """A relay with one lane; nothing of it is real."""
+    """A relay with one publisher; nothing of it is real."""
 
     def __init__(self, database: Database, monkeypatch: pytest.MonkeyPatch) -> None:
         self.now = 1000.0
@@ -42,8 +42,8 @@ class World:
         monkeypatch.setattr(stop, "sleep", self.pass_by)
         self.health = Health(database, 30)
         self.relay = Relay(component(database), StopFlag(1), self.health)
-        self.lane = FakeLane()
-        self.relay._publishers = [self.lane]
+        self.publisher = FakePublisher()
+        self.relay._publishers = [self.publisher]
         self.waits: list[float] = []
         self.notifications: set[str] = set()
         self.taken = self.touches = 0
@@ -59,7 +59,7 @@ class World:
         )
         self.turn()  # everything is due at the start
         self.waits.clear()
-        self.lane.told = self.taken = 0
+        self.publisher.told = self.taken = 0
 
     def take_news(self) -> set[str]:
         self.taken += 1
@@ -82,47 +82,47 @@ def world(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> World:
     return World(sqlite, monkeypatch)
 
 
-def test_a_lane_looks_only_for_news_of_its_own_kind(world):
+def test_a_publisher_looks_only_for_news_of_its_own_kind(world):
     world.relay._expect_news()
     world.notifications = {"reply"}
     world.turn()
-    assert world.lane.told == 0
+    assert world.publisher.told == 0
     world.relay._expect_news()
     world.notifications = {"reply", "event"}
     world.turn()
-    assert world.lane.told == 1
+    assert world.publisher.told == 1
 
 
 def test_news_that_came_with_another_answer_are_not_slept_over(world):
-    world.lane.asks = True
+    world.publisher.asks = True
     world.notifications = {"event"}  # the driver read it together with our answer
-    world.lane.news = lambda: setattr(world.lane, "wake_at", 0.0)
+    world.publisher.wake_up = lambda: setattr(world.publisher, "next_turn_at", 0.0)
     world.turn()
     assert world.waits == [0.0]
 
 
 def test_where_nothing_was_asked_and_nothing_came_the_driver_is_left_alone(world):
     world.turn()
-    assert (world.taken, world.lane.told) == (0, 0)
+    assert (world.taken, world.publisher.told) == (0, 0)
 
 
 def test_what_the_descriptor_tells_is_taken(world):
     world.notifications = {"event"}
     world.relay._expect_news()
     world.turn()
-    assert (world.taken, world.lane.told) == (1, 1)
+    assert (world.taken, world.publisher.told) == (1, 1)
 
 
 def test_without_news_it_looks_for_itself_now_and_then(world):
     for _ in range(7):
         world.pass_by(1.0)
         world.turn()
-    assert world.lane.told == 2
+    assert world.publisher.told == 2
 
 
 @pytest.mark.parametrize(("wake_in", "waits"), [(-5.0, 0.0), (0.25, 0.25), (inf, 1.0)])
-def test_no_wait_is_longer_than_a_lane_or_the_heartbeats_allow(world, wake_in, waits):
-    world.lane.wake_at = world.now + wake_in
+def test_no_wait_is_longer_than_a_publisher_or_the_heartbeats_allow(world, wake_in, waits):
+    world.publisher.next_turn_at = world.now + wake_in
     world.turn()
     assert world.waits == [pytest.approx(waits)]
 

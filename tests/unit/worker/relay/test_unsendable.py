@@ -14,7 +14,7 @@ from persistence.relay import OutboxRow, RelaySession
 from tests.support.component import component, rows
 from worker.component import Component
 from worker.operations.replaying import replay_one
-from worker.relay.publishing import give_up_message
+from worker.relay.unsendable import give_up_message
 
 CAUSE = str(uuid4())
 EVENT = OutgoingMessage(

@@ -11,8 +11,13 @@ from persistence.operations.processes import OLD_PROCESSES
 from persistence.operations.replays import OLD_LETTERS
 from persistence.relay import OLD_COMMANDS, Doubt, Ending
 from tests.support.component import settings
-from worker.relay import relay
-from worker.relay.relay import INTERVAL, REFLECTION, Purging, kept
+from worker.relay import retention
+from worker.relay.retention import (
+    PURGE_INTERVAL_SECONDS,
+    PURGE_RETRY_SECONDS,
+    Purger,
+    retention_days,
+)
 
 PASSING = Doubt("most is old", passes=True)
 LASTING = Doubt("two clocks", passes=False)
@@ -51,7 +56,7 @@ class Session:
 @pytest.fixture
 def later(monkeypatch: pytest.MonkeyPatch) -> Any:
     passed = [0.0]
-    monkeypatch.setattr(relay, "monotonic", lambda: passed[0])
+    monkeypatch.setattr(retention, "monotonic", lambda: passed[0])
 
     def later(seconds: float) -> None:
         passed[0] += seconds
@@ -60,72 +65,72 @@ def later(monkeypatch: pytest.MonkeyPatch) -> Any:
 
 
 @pytest.mark.parametrize(
-    ("purges", "wait"), [(OLD_COMMANDS.limit, 0), (OLD_COMMANDS.limit - 1, INTERVAL)]
+    ("purges", "wait"), [(OLD_COMMANDS.limit, 0), (OLD_COMMANDS.limit - 1, PURGE_INTERVAL_SECONDS)]
 )
-def test_after_a_full_bite_the_next_one_follows_at_once(purges, wait):
-    assert Purging(lambda: None, 30, {}).purge(Session(purges=purges)) == wait
+def test_after_a_full_batch_the_next_one_follows_at_once(purges, wait):
+    assert Purger(lambda: None, 30, {}).purge(Session(purges=purges)) == wait
 
 
 @pytest.mark.parametrize("doubt", [PASSING, LASTING])
 def test_in_doubt_nothing_is_forgotten_and_it_is_said_once(later, doubt):
-    session, forgets = Session(doubt), Purging(lambda: None, 30, {})
+    session, purger = Session(doubt), Purger(lambda: None, 30, {})
     with capture_logs() as logs:
         for _ in range(59):
-            assert forgets.purge(session) == INTERVAL
-            later(INTERVAL)
+            assert purger.purge(session) == PURGE_INTERVAL_SECONDS
+            later(PURGE_INTERVAL_SECONDS)
     assert session.purged == 0
     assert [(log["log_level"], log["reason"]) for log in logs] == [("error", doubt.reason)]
 
 
 def test_a_doubt_that_passes_is_over_after_an_hour_until_all_is_forgotten(later):
-    session, forgets = Session(PASSING, purges=OLD_COMMANDS.limit), Purging(lambda: None, 30, {})
-    forgets.purge(session)
-    later(REFLECTION + 1)
+    session, purger = Session(PASSING, purges=OLD_COMMANDS.limit), Purger(lambda: None, 30, {})
+    purger.purge(session)
+    later(PURGE_RETRY_SECONDS + 1)
     with capture_logs() as logs:
-        assert [forgets.purge(session), forgets.purge(session)] == [0, 0]
+        assert [purger.purge(session), purger.purge(session)] == [0, 0]
     assert (session.purged, logs) == (2 * OLD_COMMANDS.limit, [])
 
 
 def test_a_doubt_that_lasts_is_said_once_an_hour(later):
-    session, forgets = Session(LASTING), Purging(lambda: None, 30, {})
+    session, purger = Session(LASTING), Purger(lambda: None, 30, {})
     with capture_logs() as logs:
         for _ in range(3):
-            forgets.purge(session)
-            later(REFLECTION + 1)
+            purger.purge(session)
+            later(PURGE_RETRY_SECONDS + 1)
     assert (session.purged, len(logs)) == (0, 3)
 
 
 def test_a_doubt_that_has_gone_is_a_new_one_when_it_comes_again(later):
-    session, forgets = Session(PASSING), Purging(lambda: None, 30, {})
-    forgets.purge(session)
+    session, purger = Session(PASSING), Purger(lambda: None, 30, {})
+    purger.purge(session)
     session.doubt = None
-    forgets.purge(session)
-    later(REFLECTION + 1)
+    purger.purge(session)
+    later(PURGE_RETRY_SECONDS + 1)
     session.doubt, purged = PASSING, session.purged
-    forgets.purge(session)
+    purger.purge(session)
     assert session.purged == purged
 
 
 def test_what_has_no_setting_is_kept_for_ever():
-    assert kept(settings()) == {OLD_PROCESSES: 7}  # which is none of people's data
+    assert retention_days(settings()) == {OLD_PROCESSES: 7}  # which is none of people's data
 
 
 def test_letters_and_what_people_have_done_end_by_settings_of_their_own():
-    always = kept(settings())
-    assert kept(settings(dead_letter_retention_days=90)) == always | {OLD_LETTERS: 90}
-    of_people = kept(settings(audit_retention_days=365))
+    always = retention_days(settings())
+    assert retention_days(settings(dead_letter_retention_days=90)) == always | {OLD_LETTERS: 90}
+    of_people = retention_days(settings(audit_retention_days=365))
     assert list(of_people.values()).count(365) == 3
     assert OLD_LETTERS not in of_people
 
 
 def test_other_things_end_with_the_commands_and_in_doubt_they_stay(later):
     session, others = Session(LASTING), Session()
-    forgets = Purging(lambda: others, 30, {OLD_LETTERS: 90})
-    forgets.purge(session)
+    purger = Purger(lambda: others, 30, {OLD_LETTERS: 90})
+    purger.purge(session)
     assert others.ended == []
     session.doubt, others.left = None, [0, OLD_LETTERS.limit]
-    assert [forgets.purge(session), others.closed] == [0, 0]
-    assert [forgets.purge(session), others.closed] == [INTERVAL, 1]
+    assert [purger.purge(session), others.closed] == [0, 0]
+    assert [purger.purge(session), others.closed] == [PURGE_INTERVAL_SECONDS, 1]
     assert others.ended == [(OLD_LETTERS, 90)] * 2
 
 
@@ -137,14 +142,14 @@ def test_what_fails_rests_for_an_hour_and_keeps_nothing_else_from_its_turn(later
         return sessions[-1]
 
     session = Session(purges=OLD_COMMANDS.limit)
-    forgets = Purging(open_session, 30, {OLD_LETTERS: 90, OLD_ENTRIES: 365})
+    purger = Purger(open_session, 30, {OLD_LETTERS: 90, OLD_ENTRIES: 365})
     with capture_logs() as logs:
         for _ in range(5):
-            assert forgets.purge(session) == 0
-        later(INTERVAL)
-        forgets.purge(session)
-        later(REFLECTION)
-        forgets.purge(session)
+            assert purger.purge(session) == 0
+        later(PURGE_INTERVAL_SECONDS)
+        purger.purge(session)
+        later(PURGE_RETRY_SECONDS)
+        purger.purge(session)
     assert session.purged == 7 * OLD_COMMANDS.limit
     ended = [ending for each in sessions for ending, _ in each.ended]
     assert ended == [OLD_LETTERS, OLD_ENTRIES, OLD_ENTRIES, OLD_LETTERS]

@@ -1,4 +1,4 @@
-"""What becomes of a bite that the broker takes, refuses, or ends the channel for."""
+"""Batches of events and replies that the broker confirms, refuses, or closes the channel for."""
 
 from collections.abc import Callable, Iterable
 from math import inf
@@ -10,26 +10,23 @@ from structlog.testing import capture_logs
 
 from persistence.engine.bulk import PAGE_BYTES
 from persistence.engine.errors import StorageUnavailable
-from persistence.messages.outbox import EVENT, OutgoingMessage
+from persistence.messages.outbox import EVENT, REPLY, OutgoingMessage
 from persistence.relay import OutboxRow
 from tests.support.component import settings
 from worker.amqp.channels import Sending
 from worker.amqp.topology import OUTAGES
-from worker.relay import publishing as module
-from worker.relay.publishing import (
-    BATCH,
-    LONGEST_PAUSE,
-    STREAK,
-    Events,
-    OutboxPublisher,
-    Replies,
-)
+from worker.relay import outbox_source
+from worker.relay import publisher as module
+from worker.relay.policy import EVENT_POLICY, MAX_INTERNAL_ERRORS_IN_A_ROW, REPLY_POLICY
+from worker.relay.publisher import MAX_BATCH_SIZE, MAX_PAUSE_SECONDS, BatchPublisher
 from worker.runtime.exceptions import BrokerUnavailable, Unsendable
 from worker.runtime.metrics import Metrics
 from worker.runtime.tracing import Tracing
 
 MESSAGE = OutgoingMessage("t", "{}", "m", "c", 0, {})
 ROWS_FAULTS = [311, 406, 501, 502, 540, 541]
+SOURCES = {EVENT: outbox_source.event_source, REPLY: outbox_source.reply_source}
+POLICIES = {EVENT: EVENT_POLICY, REPLY: REPLY_POLICY}
 
 
 class FakeSession:
@@ -72,13 +69,13 @@ class FakeBroker:
         self.closed += 1
 
 
-class FakePublisher:
+class FakeChannel:
     """Confirms everything when it is told to answer, but nacks or returns what it is told to."""
 
-    latest: "FakePublisher"
+    latest: "FakeChannel"
 
     def __init__(self, broker: FakeBroker) -> None:
-        FakePublisher.latest = self
+        FakeChannel.latest = self
         self.ready, self.error, self.overdue = True, None, False
         self.sent: list[Sending] = []
 
@@ -110,13 +107,13 @@ class Clock:
 
 
 class World:
-    """One lane with its session and its connection."""
+    """One publisher with its session and its connection."""
 
-    def __init__(self, kind: type[OutboxPublisher], monkeypatch: pytest.MonkeyPatch) -> None:
+    def __init__(self, kind: str, monkeypatch: pytest.MonkeyPatch) -> None:
         self.session, self.main, self.clock = FakeSession(), FakeBroker(), Clock()
         self.brokers: list[FakeBroker] = []
         self.given_up: list[int] = []
-        monkeypatch.setattr(module, "Publisher", FakePublisher)
+        monkeypatch.setattr(module, "Publisher", FakeChannel)
         monkeypatch.setattr(module, "Broker", self._open)
         monkeypatch.setattr(module, "monotonic", lambda: self.clock.now)
 
@@ -126,11 +123,14 @@ class World:
             self.session.delete_outbox([row.id])
             return was_there
 
-        component: Any = type("Component", (), {"settings": settings(), "tracing": Tracing()})
+        component: Any = type("Component", (), {"settings": settings()})
         self.metrics = Metrics()
-        self.lane = kind(component, self.metrics)
-        monkeypatch.setattr(module, "give_up_message", give_up)  # no database here
-        self.lane.begin(self.main)  # type: ignore[arg-type]
+        source = SOURCES[kind](component, self.metrics)
+        self.publisher = BatchPublisher(
+            source, POLICIES[kind], component.settings, Tracing(), self.metrics
+        )
+        monkeypatch.setattr(outbox_source, "give_up_message", give_up)  # no database here
+        self.publisher.begin_term(self.main)  # type: ignore[arg-type]
 
     def _open(self, *arguments: Any, **options: Any) -> FakeBroker:
         self.brokers.append(FakeBroker())
@@ -138,54 +138,54 @@ class World:
 
     def store(self, *rows: OutboxRow) -> None:
         self.session.rows.extend(rows)
-        self.lane.news()
+        self.publisher.wake_up()
 
     def shown(self, name: str) -> float | None:
         """Return what the metrics say of this kind."""
-        labels = {"component": "component", "kind": self.lane.kind}
+        labels = {"component": "component", "kind": self.publisher.kind}
         return self.metrics.registry.get_sample_value(f"component_{name}", labels)
 
     def turn(self) -> None:
-        for _ in range(3):  # a connection, a channel, a bite
-            self.lane.turn(self.session)  # type: ignore[arg-type]
+        for _ in range(3):  # a connection, a channel, a batch
+            self.publisher.take_turn(self.session)  # type: ignore[arg-type]
 
     def send(self, **fate: int) -> None:
-        """Send a bite, and have the broker answer."""
+        """Send a batch, and have the broker answer."""
         self.turn()
-        FakePublisher.latest.answer(**fate)
-        self.lane.finish(self.session)  # type: ignore[arg-type]
+        FakeChannel.latest.answer(**fate)
+        self.publisher.settle_if_answered(self.session)  # type: ignore[arg-type]
 
     def end(self, code: int | None) -> None:
-        """Send a bite, for which the broker closes the channel."""
+        """Send a batch, for which the broker closes the channel."""
         self.turn()
-        FakePublisher.latest.error = BrokerUnavailable("the channel is closed", code)
-        self.lane.finish(self.session)  # type: ignore[arg-type]
+        FakeChannel.latest.error = BrokerUnavailable("the channel is closed", code)
+        self.publisher.settle_if_answered(self.session)  # type: ignore[arg-type]
 
     @property
     def pause(self) -> float:
-        return max(0.0, self.lane._resume_at - self.clock.now)
+        return max(0.0, self.publisher._resume_at - self.clock.now)
 
     def pass_by(self, seconds: float) -> None:
         self.clock.now += seconds
 
 
 @pytest.fixture
-def world(monkeypatch: pytest.MonkeyPatch) -> Callable[[type[OutboxPublisher]], World]:
+def world(monkeypatch: pytest.MonkeyPatch) -> Callable[[str], World]:
     return lambda kind: World(kind, monkeypatch)
 
 
 @pytest.fixture
 def events(world) -> World:
-    return world(Events)
+    return world(EVENT)
 
 
 @pytest.fixture
 def replies(world) -> World:
-    return world(Replies)
+    return world(REPLY)
 
 
-@pytest.fixture(params=[Events, Replies])
-def any_lane(request: pytest.FixtureRequest, world) -> World:
+@pytest.fixture(params=[EVENT, REPLY])
+def any_kind(request: pytest.FixtureRequest, world) -> World:
     return world(request.param)
 
 
@@ -198,29 +198,29 @@ def reply(number: int, **changes: Any) -> OutboxRow:
 
 
 def rows(world: World, *numbers: int, **changes: Any) -> list[OutboxRow]:
-    make = {"event": event, "reply": reply}[world.lane.kind]
+    make = {"event": event, "reply": reply}[world.publisher.kind]
     return [make(number, **changes) for number in numbers]
 
 
-def test_what_is_confirmed_is_deleted(any_lane):
-    any_lane.store(*rows(any_lane, 1, 2, 3))
-    any_lane.send()
-    assert any_lane.session.left == []
+def test_what_is_confirmed_is_deleted(any_kind):
+    any_kind.store(*rows(any_kind, 1, 2, 3))
+    any_kind.send()
+    assert any_kind.session.left == []
 
 
-def test_nothing_is_deleted_before_the_broker_has_answered(any_lane):
-    any_lane.store(*rows(any_lane, 1, 2))
-    any_lane.turn()
-    assert any_lane.lane.is_waiting
-    assert any_lane.session.left == [1, 2]
+def test_nothing_is_deleted_before_the_broker_has_answered(any_kind):
+    any_kind.store(*rows(any_kind, 1, 2))
+    any_kind.turn()
+    assert any_kind.publisher.awaits_confirms
+    assert any_kind.session.left == [1, 2]
 
 
-def test_no_more_is_sent_before_the_broker_has_answered(any_lane):
-    any_lane.store(*rows(any_lane, 1))
-    any_lane.turn()
-    any_lane.store(*rows(any_lane, 2))
-    any_lane.turn()
-    assert FakePublisher.latest.pending == 1
+def test_no_more_is_sent_before_the_broker_has_answered(any_kind):
+    any_kind.store(*rows(any_kind, 1))
+    any_kind.turn()
+    any_kind.store(*rows(any_kind, 2))
+    any_kind.turn()
+    assert FakeChannel.latest.pending == 1
 
 
 def test_events_look_for_events_only(events):
@@ -239,19 +239,19 @@ def test_replies_look_for_replies_only(replies):
     ("waiting", "more"),
     [
         ([event(1)], False),
-        ([*map(event, range(BATCH))], True),
+        ([*map(event, range(MAX_BATCH_SIZE))], True),
         ([event(1, body="x" * PAGE_BYTES)], True),
     ],
     ids=["a few", "many", "a large one"],
 )
-def test_more_may_wait_behind_what_fills_a_bite(events, waiting, more):
+def test_more_may_wait_behind_what_fills_a_batch(events, waiting, more):
     events.store(*waiting)
     events.send()
-    assert (events.lane.wake_at < inf) is more
+    assert (events.publisher.next_turn_at < inf) is more
 
 
 def test_where_nothing_waits_no_connection_is_opened(replies):
-    replies.lane.news()
+    replies.publisher.wake_up()
     replies.turn()
     assert replies.brokers == []
 
@@ -259,24 +259,24 @@ def test_where_nothing_waits_no_connection_is_opened(replies):
 def test_events_use_the_connection_of_the_relay_itself(events):
     events.store(event(1))
     events.send()
-    events.lane.leave(events.session)
+    events.publisher.end_term(events.session)
     assert (events.brokers, events.main.closed) == ([], 0)
 
 
 def test_replies_have_a_connection_of_their_own_and_close_it(replies):
     replies.store(reply(1))
     replies.send()
-    replies.lane.leave(replies.session)
+    replies.publisher.end_term(replies.session)
     assert [broker.closed for broker in replies.brokers] == [1]
 
 
-def test_a_lane_whose_connection_opens_slowly_asks_the_database_nothing(replies, monkeypatch):
+def test_a_publisher_whose_connection_opens_slowly_asks_the_database_nothing(replies, monkeypatch):
     replies.store(reply(1))
     monkeypatch.setattr(replies, "brokers", brokers := [])
-    replies.lane.turn(replies.session)
+    replies.publisher.take_turn(replies.session)
     brokers[0].is_open = False
-    assert [replies.lane.turn(replies.session) for _ in range(3)] == [False] * 3
-    assert replies.lane.wake_at == inf
+    assert [replies.publisher.take_turn(replies.session) for _ in range(3)] == [False] * 3
+    assert replies.publisher.next_turn_at == inf
 
 
 def test_a_refused_event_stays_and_is_tried_again_later(events):
@@ -305,7 +305,7 @@ def test_pauses_grow_to_some_seconds(events):
         pauses.append(events.pause)
         events.pass_by(10)
     assert pauses[0] < pauses[3] < pauses[6]
-    assert max(pauses) <= 1.2 * LONGEST_PAUSE
+    assert max(pauses) <= 1.2 * MAX_PAUSE_SECONDS
 
 
 def test_an_event_behind_a_refused_one_of_its_aggregate_comes_again(events):
@@ -320,7 +320,7 @@ def test_a_refused_reply_is_dropped(replies):
     assert (replies.session.left, replies.pause) == ([], 0)
 
 
-@pytest.mark.parametrize("kind", [Events, Replies])
+@pytest.mark.parametrize("kind", [EVENT, REPLY])
 def test_what_nobody_takes_is_dropped_and_counted(world, kind):
     world = world(kind)
     world.store(*rows(world, 1, 2))
@@ -330,7 +330,7 @@ def test_what_nobody_takes_is_dropped_and_counted(world, kind):
 
 
 def test_under_dev_an_event_that_nobody_wants_is_no_error(events, monkeypatch):
-    monkeypatch.setattr(module, "IN_DEV", True)
+    monkeypatch.setattr(outbox_source, "IN_DEV", True)
     assert unwanted(events, 1, 0) == []
 
 
@@ -353,7 +353,7 @@ def test_events_that_reach_nobody_are_said_again_each_minute(events):
     assert [log["messages"] for log in logs] == [1, 6, 6]
 
 
-def test_after_a_refusal_bites_begin_small_and_grow(events):
+def test_after_a_refusal_batches_begin_small_and_grow(events):
     events.store(*map(event, range(10)))
     events.send(nacks=10)
     events.session.asked.clear()
@@ -363,73 +363,73 @@ def test_after_a_refusal_bites_begin_small_and_grow(events):
     assert events.session.asked[:4] == [1, 2, 4, 8]
 
 
-def test_bites_stop_growing(events):
+def test_batches_stop_growing(events):
     for number in range(20):
         events.store(event(number))
         events.send()
-    assert max(events.session.asked) == BATCH
+    assert max(events.session.asked) == MAX_BATCH_SIZE
 
 
-def test_what_amqp_cannot_carry_is_set_aside_at_once(any_lane):
-    any_lane.store(*rows(any_lane, 1), *rows(any_lane, 2, headers={"bad": True}))
-    any_lane.store(*rows(any_lane, 3))
-    any_lane.send()
-    any_lane.send()
-    assert (any_lane.given_up, any_lane.session.left) == ([2], [])
+def test_what_amqp_cannot_carry_is_set_aside_at_once(any_kind):
+    any_kind.store(*rows(any_kind, 1), *rows(any_kind, 2, headers={"bad": True}))
+    any_kind.store(*rows(any_kind, 3))
+    any_kind.send()
+    any_kind.send()
+    assert (any_kind.given_up, any_kind.session.left) == ([2], [])
 
 
 @pytest.mark.parametrize("code", ROWS_FAULTS)
-def test_a_row_that_ends_the_channel_alone_twice_is_set_aside(any_lane, code):
-    any_lane.store(*rows(any_lane, 1))
-    any_lane.end(code)
-    assert any_lane.given_up == []
-    any_lane.end(code)
-    assert any_lane.given_up == [1]
-    assert any_lane.shown("unsendable_total") == 1
+def test_a_row_that_ends_the_channel_alone_twice_is_set_aside(any_kind, code):
+    any_kind.store(*rows(any_kind, 1))
+    any_kind.end(code)
+    assert any_kind.given_up == []
+    any_kind.end(code)
+    assert any_kind.given_up == [1]
+    assert any_kind.shown("unsendable_total") == 1
 
 
-def test_a_row_that_ends_the_channel_among_others_is_not_to_blame_yet(any_lane):
-    any_lane.store(*rows(any_lane, 1, 2))
-    any_lane.end(406)
-    any_lane.end(406)
-    assert any_lane.given_up == []
+def test_a_row_that_ends_the_channel_among_others_is_not_to_blame_yet(any_kind):
+    any_kind.store(*rows(any_kind, 1, 2))
+    any_kind.end(406)
+    any_kind.end(406)
+    assert any_kind.given_up == []
 
 
-def test_after_a_closed_channel_rows_go_one_at_a_time_without_a_pause(any_lane):
-    any_lane.store(*rows(any_lane, 1, 2))
-    any_lane.end(406)
-    any_lane.session.asked.clear()
-    any_lane.turn()
-    assert any_lane.session.asked == [1]
-    assert any_lane.pause == 0
+def test_after_a_closed_channel_rows_go_one_at_a_time_without_a_pause(any_kind):
+    any_kind.store(*rows(any_kind, 1, 2))
+    any_kind.end(406)
+    any_kind.session.asked.clear()
+    any_kind.turn()
+    assert any_kind.session.asked == [1]
+    assert any_kind.pause == 0
 
 
-def test_a_row_that_went_well_in_between_is_not_to_blame(any_lane):
-    any_lane.store(*rows(any_lane, 1))
-    any_lane.end(406)
-    any_lane.send()
-    any_lane.store(*rows(any_lane, 1))
-    any_lane.end(406)
-    assert any_lane.given_up == []
+def test_a_row_that_went_well_in_between_is_not_to_blame(any_kind):
+    any_kind.store(*rows(any_kind, 1))
+    any_kind.end(406)
+    any_kind.send()
+    any_kind.store(*rows(any_kind, 1))
+    any_kind.end(406)
+    assert any_kind.given_up == []
 
 
 @pytest.mark.parametrize("code", sorted(OUTAGES, key=str))
-def test_no_row_is_blamed_for_an_outage(any_lane, code):
-    any_lane.store(*rows(any_lane, 1))
+def test_no_row_is_blamed_for_an_outage(any_kind, code):
+    any_kind.store(*rows(any_kind, 1))
     for _ in range(5):
-        any_lane.end(code)
-        any_lane.pass_by(10)
-        any_lane.main.lost = None
-    assert (any_lane.given_up, any_lane.session.left) == ([], [1])
+        any_kind.end(code)
+        any_kind.pass_by(10)
+        any_kind.main.lost = None
+    assert (any_kind.given_up, any_kind.session.left) == ([], [1])
 
 
-def test_a_missing_right_is_waited_for_and_said(any_lane):
-    any_lane.store(*rows(any_lane, 1))
+def test_a_missing_right_is_waited_for_and_said(any_kind):
+    any_kind.store(*rows(any_kind, 1))
     with capture_logs() as logs:
-        any_lane.end(403)
+        any_kind.end(403)
     assert [log["event"] for log in logs] == ["messages may not be published"]
-    assert any_lane.main.lost is None
-    assert any_lane.pause > 0
+    assert any_kind.main.lost is None
+    assert any_kind.pause > 0
 
 
 def test_an_exchange_that_is_gone_ends_the_term_so_that_it_is_declared_again(events):
@@ -442,36 +442,36 @@ def test_a_connection_lost_to_replies_costs_events_nothing(replies):
     replies.store(reply(1))
     replies.turn()
     replies.brokers[0].lost = BrokerUnavailable("reset by peer")
-    replies.lane.finish(replies.session)
+    replies.publisher.settle_if_answered(replies.session)
     assert replies.main.lost is None
     replies.pass_by(10)
     replies.send()
     assert (replies.session.left, len(replies.brokers)) == ([], 2)
 
 
-def test_a_broker_that_owes_an_answer_for_too_long_is_given_up(any_lane):
-    any_lane.store(*rows(any_lane, 1))
-    any_lane.turn()
-    FakePublisher.latest.overdue = True
-    any_lane.lane.finish(any_lane.session)
-    used = any_lane.brokers[0] if any_lane.brokers else any_lane.main
+def test_a_broker_that_owes_an_answer_for_too_long_is_given_up(any_kind):
+    any_kind.store(*rows(any_kind, 1))
+    any_kind.turn()
+    FakeChannel.latest.overdue = True
+    any_kind.publisher.settle_if_answered(any_kind.session)
+    used = any_kind.brokers[0] if any_kind.brokers else any_kind.main
     assert "owes an answer" in str(used.lost)
 
 
-def test_what_was_confirmed_is_kept_when_the_channel_ends(any_lane):
-    any_lane.store(*rows(any_lane, 1, 2))
-    any_lane.turn()
-    FakePublisher.latest.sent[0].confirmed = True
-    any_lane.end(406)
-    assert any_lane.session.left == [2]
+def test_what_was_confirmed_is_kept_when_the_channel_ends(any_kind):
+    any_kind.store(*rows(any_kind, 1, 2))
+    any_kind.turn()
+    FakeChannel.latest.sent[0].confirmed = True
+    any_kind.end(406)
+    assert any_kind.session.left == [2]
 
 
-def test_what_was_confirmed_is_kept_when_the_term_ends(any_lane):
-    any_lane.store(*rows(any_lane, 1, 2))
-    any_lane.turn()
-    FakePublisher.latest.sent[0].confirmed = True
-    any_lane.lane.leave(any_lane.session)
-    assert any_lane.session.left == [2]
+def test_what_was_confirmed_is_kept_when_the_term_ends(any_kind):
+    any_kind.store(*rows(any_kind, 1, 2))
+    any_kind.turn()
+    FakeChannel.latest.sent[0].confirmed = True
+    any_kind.publisher.end_term(any_kind.session)
+    assert any_kind.session.left == [2]
 
 
 def test_a_suspicion_outlives_the_term(events):
@@ -479,9 +479,9 @@ def test_a_suspicion_outlives_the_term(events):
     for _ in range(2):
         events.turn()
         events.main.lost = BrokerUnavailable("internal error", 541)
-        events.lane.leave(events.session)
+        events.publisher.end_term(events.session)
         events.main.lost = None
-        events.lane.begin(events.main)
+        events.publisher.begin_term(events.main)
     assert events.given_up == [1]
 
 
@@ -489,28 +489,28 @@ def test_where_the_broker_fails_at_all_it_is_sent_little_is_set_aside(events):
     events.store(*map(event, range(1, 100)))
     while events.pause == 0:
         events.end(541)
-    assert len(events.given_up) == STREAK
+    assert len(events.given_up) == MAX_INTERNAL_ERRORS_IN_A_ROW
     events.pass_by(60)
     events.send()
-    assert (events.lane._streak, events.pause) == (0, 0)
+    assert (events.publisher._internal_errors_in_a_row, events.pause) == (0, 0)
 
 
 @pytest.mark.parametrize("code", [code for code in ROWS_FAULTS if code != 541])
-def test_hundreds_of_rows_that_the_broker_finds_wrong_are_each_set_aside_at_once(any_lane, code):
-    any_lane.store(*rows(any_lane, *range(300)))
-    any_lane.end(code)
+def test_hundreds_of_rows_that_the_broker_finds_wrong_are_each_set_aside_at_once(any_kind, code):
+    any_kind.store(*rows(any_kind, *range(300)))
+    any_kind.end(code)
     for _ in range(2 * 300):
-        any_lane.end(code)
-        assert any_lane.pause == 0
-    assert (any_lane.given_up, any_lane.session.left) == ([*range(300)], [])
+        any_kind.end(code)
+        assert any_kind.pause == 0
+    assert (any_kind.given_up, any_kind.session.left) == ([*range(300)], [])
 
 
-def test_hundreds_of_rows_that_amqp_cannot_carry_are_each_set_aside_at_once(any_lane):
-    any_lane.store(*rows(any_lane, *range(300), headers={"bad": True}))
-    while any_lane.session.left:
-        any_lane.turn()
-        assert any_lane.pause == 0
-    assert any_lane.given_up == [*range(300)]
+def test_hundreds_of_rows_that_amqp_cannot_carry_are_each_set_aside_at_once(any_kind):
+    any_kind.store(*rows(any_kind, *range(300), headers={"bad": True}))
+    while any_kind.session.left:
+        any_kind.turn()
+        assert any_kind.pause == 0
+    assert any_kind.given_up == [*range(300)]
 
 
 def test_replies_that_a_sender_has_spoilt_go_at_once(replies):
@@ -521,48 +521,48 @@ def test_replies_that_a_sender_has_spoilt_go_at_once(replies):
         assert replies.pause == 0
 
 
-def test_what_was_sent_is_in_the_summary(any_lane):
-    any_lane.store(*rows(any_lane, 1, 2))
-    any_lane.send()
+def test_what_was_sent_is_in_the_summary(any_kind):
+    any_kind.store(*rows(any_kind, 1, 2))
+    any_kind.send()
     with capture_logs() as logs:
-        any_lane.metrics.summary.tell()
-    assert [log[f"sent_{any_lane.lane.kind}"] for log in logs] == [2]
+        any_kind.metrics.summary.tell()
+    assert [log[f"sent_{any_kind.publisher.kind}"] for log in logs] == [2]
 
 
-def test_what_the_broker_has_refused_is_not_in_the_summary(any_lane):
-    any_lane.store(*rows(any_lane, 1, 2, 3))
-    any_lane.send(nacks=1)
+def test_what_the_broker_has_refused_is_not_in_the_summary(any_kind):
+    any_kind.store(*rows(any_kind, 1, 2, 3))
+    any_kind.send(nacks=1)
     with capture_logs() as logs:
-        any_lane.metrics.summary.tell()
-    assert [log[f"sent_{any_lane.lane.kind}"] for log in logs] == [2]
+        any_kind.metrics.summary.tell()
+    assert [log[f"sent_{any_kind.publisher.kind}"] for log in logs] == [2]
 
 
-def test_a_row_that_had_gone_when_it_was_to_be_set_aside_does_not_count(any_lane):
-    any_lane.store(*rows(any_lane, 1))
-    any_lane.end(406)
-    any_lane.turn()
-    any_lane.session.rows = []
-    any_lane.end(406)
-    assert any_lane.given_up == [1]
-    assert any_lane.shown("unsendable_total") == 0
+def test_a_row_that_had_gone_when_it_was_to_be_set_aside_does_not_count(any_kind):
+    any_kind.store(*rows(any_kind, 1))
+    any_kind.end(406)
+    any_kind.turn()
+    any_kind.session.rows = []
+    any_kind.end(406)
+    assert any_kind.given_up == [1]
+    assert any_kind.shown("unsendable_total") == 0
 
 
-def test_a_database_that_goes_while_rows_are_deleted_ends_the_term_as_that(any_lane):
+def test_a_database_that_goes_while_rows_are_deleted_ends_the_term_as_that(any_kind):
     def gone(ids: Iterable[int]) -> None:
         list(ids)
         raise StorageUnavailable("gone")
 
-    any_lane.store(*rows(any_lane, 1, 2))
-    any_lane.turn()
-    FakePublisher.latest.answer()
-    any_lane.session.delete_outbox = gone
+    any_kind.store(*rows(any_kind, 1, 2))
+    any_kind.turn()
+    FakeChannel.latest.answer()
+    any_kind.session.delete_outbox = gone
     with pytest.raises(StorageUnavailable):
-        any_lane.lane.finish(any_lane.session)
+        any_kind.publisher.settle_if_answered(any_kind.session)
     with pytest.raises(StorageUnavailable):
-        any_lane.lane.leave(any_lane.session)
+        any_kind.publisher.end_term(any_kind.session)
 
 
-def test_connections_that_are_lost_before_anything_is_sent_are_opened_slowly(any_lane):
+def test_connections_that_are_lost_before_anything_is_sent_are_opened_slowly(any_kind):
     for _ in range(2):
-        any_lane.lane._lost(any_lane.session, BrokerUnavailable("INTERNAL_ERROR", 541))
-    assert any_lane.pause > 0 or any_lane.main.lost
+        any_kind.publisher._recover(any_kind.session, BrokerUnavailable("INTERNAL_ERROR", 541))
+    assert any_kind.pause > 0 or any_kind.main.lost

@@ -1,0 +1,104 @@
+"""Reads events or replies from the outbox, and deletes those that the broker has answered."""
+
+from collections.abc import Callable, Sequence
+from math import inf
+from uuid import UUID
+
+from persistence.engine.bulk import PAGE_BYTES
+from persistence.messages.outbox import EVENT, REPLY
+from persistence.relay import OutboxRow, RelaySession
+from worker.component import Component
+from worker.consumer.outcomes import IN_DEV
+from worker.relay.source import Sent, Settled
+from worker.relay.unsendable import give_up_message
+from worker.runtime.metrics import Metrics
+
+# Returns the ids of the rows to delete, and the counts of the batch.
+SettleRule = Callable[[Sent[OutboxRow]], tuple[list[int], Settled]]
+
+
+class OutboxSource:
+    """The outbox rows of one kind, in the order of their ids. Implements `Source`."""
+
+    def __init__(self, kind: str, rule: SettleRule, component: Component, metrics: Metrics) -> None:
+        self._kind = kind
+        self._rule = rule
+        self._component = component
+        self._metrics = metrics
+        self.next_read_at = 0.0
+
+    def wake_up(self) -> None:
+        self.request_read()
+
+    def request_read(self) -> None:
+        self.next_read_at = 0.0
+
+    def read(self, session: RelaySession, limit: int) -> Sequence[OutboxRow]:
+        rows = session.oldest(limit, self._kind)
+        may_have_more = len(rows) == limit or _body_size(rows) >= PAGE_BYTES
+        self.next_read_at = 0.0 if may_have_more else inf
+        return rows
+
+    def settle(self, session: RelaySession, sent: Sent[OutboxRow], seconds: float) -> Settled:
+        row_ids, settled = self._rule(sent)
+        session.delete_outbox(row_ids)
+        return settled
+
+    def give_up(self, item: OutboxRow, reason: str) -> None:
+        if give_up_message(self._component, item, self._kind, reason):
+            self._metrics.unsendable.labels(self._kind).inc()
+        self.request_read()
+
+    def close(self) -> None:
+        """Do nothing: the outbox is read on the relay's session."""
+
+
+def event_source(component: Component, metrics: Metrics) -> OutboxSource:
+    """Return the source of events. An event that the broker refuses is published again."""
+
+    def settle_events(sent: Sent[OutboxRow]) -> tuple[list[int], Settled]:
+        confirmed = [sending for _, sending in sent if sending.confirmed]
+        returned = sum(sending.returned for sending in confirmed)
+        return deletable(sent), Settled(
+            confirmed=len(confirmed),
+            undelivered=0 if IN_DEV else returned,  # In development, subscribers are optional.
+            refused=sum(sending.nacked for _, sending in sent),
+            target=component.settings.event_exchange,
+        )
+
+    return OutboxSource(EVENT, settle_events, component, metrics)
+
+
+def reply_source(component: Component, metrics: Metrics) -> OutboxSource:
+    """Return the source of replies. A reply is dropped if its queue is missing or full."""
+
+    def settle_replies(sent: Sent[OutboxRow]) -> tuple[list[int], Settled]:
+        answered = [(row, sending) for row, sending in sent if sending.confirmed or sending.nacked]
+        return [row.id for row, _ in answered], Settled(
+            confirmed=sum(sending.confirmed for _, sending in answered),
+            undelivered=sum(sending.nacked or sending.returned for _, sending in answered),
+            refused=0,
+            target="reply_to of a command",
+        )
+
+    return OutboxSource(REPLY, settle_replies, component, metrics)
+
+
+def deletable(sent: Sent[OutboxRow]) -> list[int]:
+    """Return the ids of the confirmed events that follow no unconfirmed event of their aggregate.
+
+    A confirmed event after a lost one is published again, so that subscribers get all versions of
+    an aggregate in order.
+    """
+    incomplete_aggregates: set[UUID] = set()
+    row_ids = []
+    for row, sending in sent:
+        if not sending.confirmed and row.aggregate_id is not None:
+            incomplete_aggregates.add(row.aggregate_id)
+        elif sending.confirmed and row.aggregate_id not in incomplete_aggregates:
+            row_ids.append(row.id)
+    return row_ids
+
+
+def _body_size(rows: Sequence[OutboxRow]) -> int:
+    return sum(len(row.message.body) for row in rows)

@@ -1,0 +1,298 @@
+"""Publishes the messages of one source in batches, and handles the broker's errors."""
+
+from collections.abc import Hashable, Sequence
+from math import inf
+from random import uniform
+from time import monotonic
+from typing import Generic
+
+from persistence.relay import RelaySession
+from worker.amqp.broker import Broker
+from worker.amqp.channels import Publisher, Sending
+from worker.amqp.topology import ACCESS_REFUSED, INTERNAL_ERROR, OUTAGES
+from worker.amqp.wire import properties_of_message
+from worker.relay.policy import Policy
+from worker.relay.source import Item, Sent, Settled, Source
+from worker.runtime.exceptions import BrokerUnavailable, Unsendable
+from worker.runtime.logs import Reasons, log
+from worker.runtime.metrics import Metrics
+from worker.runtime.stop import Backoff
+from worker.runtime.tracing import DEFAULT_EXCHANGE, Tracing
+from worker.settings import Settings
+
+MAX_BATCH_SIZE = 1000
+MIN_PAUSE_SECONDS = 0.1
+MAX_PAUSE_SECONDS = 5.0
+UNDELIVERED_LOG_INTERVAL_SECONDS = 60.0
+
+
+class BatchPublisher(Generic[Item]):
+    """Publishes one batch at a time, and hands the broker's answers back to the source.
+
+    No method waits for the broker, and the relay calls its publishers in turn. So a full queue or a
+    lost connection delays only one kind of message.
+
+    After the broker has refused a message or closed the channel, the next batch has one message,
+    and each further batch twice as many. A message is given up if the broker closes the channel
+    twice when it is sent alone.
+
+    Args:
+        source: Supplies the messages, and records their results.
+        policy: The rules for this kind of message.
+        settings: The settings of the process.
+        tracing: Gets a span for each batch.
+        metrics: Gets the counts of messages.
+    """
+
+    _main: Broker  # The relay's main connection in the current term.
+
+    def __init__(
+        self,
+        source: Source[Item],
+        policy: Policy,
+        settings: Settings,
+        tracing: Tracing,
+        metrics: Metrics,
+    ) -> None:
+        self.kind = policy.kind
+        self._source = source
+        self._policy = policy
+        self._settings = settings
+        self._tracing = tracing
+        self._metrics = metrics
+
+        self._broker: Broker | None = None
+        self._channel: Publisher | None = None
+        self._sent: Sent[Item] = []
+        self._sent_at = 0.0
+        self._batch_size = MAX_BATCH_SIZE
+
+        self._backoff = Backoff(MIN_PAUSE_SECONDS, MAX_PAUSE_SECONDS)
+        self._resume_at = 0.0
+        self._logged_reasons = Reasons()
+        self._suspect_id: Hashable = None  # The message for which the channel was closed once.
+        self._internal_errors_in_a_row = 0
+        self._idle_losses_in_a_row = 0  # Losses of the channel before anything was sent on it.
+
+        self._undelivered_since_log = 0
+        self._log_undelivered_at = 0.0
+
+    @property
+    def awaits_confirms(self) -> bool:
+        """Whether a batch has been published and is not settled yet."""
+        return bool(self._sent)
+
+    @property
+    def next_turn_at(self) -> float:
+        """The `monotonic` time of the next turn, unless the broker sends something before."""
+        if self._sent or self._is_opening:
+            return inf
+        return max(self._source.next_read_at, self._resume_at)
+
+    def begin_term(self, main: Broker) -> None:
+        """Begin a term, the time in which this relay is the leader."""
+        self._main = main
+        if self._policy.uses_event_exchange:
+            self._broker = main
+        self._source.request_read()
+
+    def wake_up(self) -> None:
+        """Note that the outbox may have new rows of this kind."""
+        self._source.wake_up()
+
+    def take_turn(self, session: RelaySession) -> bool:
+        """Settle the last batch and publish the next; return whether the session may be used."""
+        has_settled = self.settle_if_answered(session)
+        if monotonic() < self.next_turn_at:
+            return has_settled
+        self._publish_next_batch(session)
+        return True
+
+    def settle_if_answered(self, session: RelaySession) -> bool:
+        """Settle the batch if the broker has answered it or closed the channel; tell if so."""
+        if error := self._error:
+            self._recover(session, error)
+            return True
+        if self._broker and self._broker.is_open and self._channel is None:
+            self._channel = Publisher(self._broker)
+        if self._is_opening or (self._channel and self._channel.pending):
+            if self._broker and self._channel and self._channel.is_overdue():
+                self._broker.lose(BrokerUnavailable("the broker owes an answer for too long"))
+            return False
+        if not self._sent:
+            return False
+        self._settle_answered_batch(session)
+        return True
+
+    def end_term(self, session: RelaySession) -> None:
+        """Settle the confirmed messages, and close the connections."""
+        try:
+            if error := self._error:
+                self._recover(session, error)
+            elif self._channel:
+                self._settle(session, self._sent)
+        finally:
+            self._sent = []
+            self._channel = None
+            self._disconnect()
+            self._source.close()
+
+    # The connection
+
+    @property
+    def _is_opening(self) -> bool:
+        return self._broker is not None and not (self._channel and self._channel.ready)
+
+    @property
+    def _error(self) -> BrokerUnavailable | None:
+        if self._channel and self._channel.error:
+            return self._channel.error
+        return self._broker.lost if self._broker else None
+
+    def _connect(self) -> Broker:
+        if self._policy.uses_event_exchange:
+            return self._main
+        name = f"{self._settings.component_name} relay {self.kind}"
+        return Broker(self._main.node, name, self._settings.heartbeat, beside=self._main)
+
+    def _disconnect(self) -> None:
+        if self._broker is not None and self._broker is not self._main:  # The relay closes that.
+            self._broker.close()
+        self._broker = None
+
+    # Publishing
+
+    def _publish_next_batch(self, session: RelaySession) -> None:
+        items = self._source.read(session, self._batch_size)
+        if not items:
+            return
+        if self._broker is None or self._channel is None:
+            self._source.request_read()
+            self._broker = self._connect()
+            return
+        self._sent_at = monotonic()
+        is_for_exchange = self._policy.uses_event_exchange
+        destination = self._settings.event_exchange if is_for_exchange else DEFAULT_EXCHANGE
+        with self._tracing.sending(destination, (item.headers for item in items)):
+            self._publish_all(self._channel, items)
+        self._broker.flush()
+
+    def _publish_all(self, channel: Publisher, items: Sequence[Item]) -> None:
+        """Publish messages up to the first that cannot be sent; the rest go with the next batch."""
+        for item in items:
+            try:
+                self._sent.append((item, self._publish(channel, item)))
+            except BrokerUnavailable:
+                raise
+            except Unsendable as error:
+                self._source.give_up(item, str(error))
+                return
+            except Exception as error:  # Rows that other programs have written can raise anything.
+                self._source.give_up(item, f"{type(error).__name__}: {error}")
+                return
+
+    def _publish(self, channel: Publisher, item: Item) -> Sending:
+        message = item.message
+        properties = properties_of_message(message, self._settings.component_name)
+        body = message.body.encode()
+        if item.reply_to is None:
+            return channel.publish(self._settings.event_exchange, message.type, body, properties)
+        return channel.publish("", item.reply_to, body, properties)
+
+    # The broker's answers
+
+    def _settle_answered_batch(self, session: RelaySession) -> None:
+        settled = self._settle(session, self._sent)
+        size = len(self._sent)
+        self._sent = []
+        self._suspect_id = None
+        seconds = monotonic() - self._sent_at
+        self._metrics.summary.add({f"sent_{self.kind}": settled.confirmed}, seconds)
+        log.debug("relayed", kind=self.kind, messages=settled.confirmed)
+        if settled.refused:
+            self._batch_size = 1  # Queues that accept a refused message get it again each time.
+            reason = f"{settled.refused} of {size}; is a queue full?"
+            self._pause("the broker refuses messages", reason)
+            return
+        self._internal_errors_in_a_row = 0
+        self._batch_size = min(MAX_BATCH_SIZE, 2 * self._batch_size)
+        self._resume_at = 0.0
+        if self._logged_reasons:
+            log.info("the broker takes messages again", kind=self.kind)
+            self._logged_reasons.clear()
+            self._backoff.reset()
+
+    def _settle(self, session: RelaySession, sent: Sent[Item]) -> Settled:
+        """Hand the answers to the source, and count them."""
+        settled = self._source.settle(session, sent, monotonic() - self._sent_at)
+        self._metrics.published.labels(self.kind).inc(settled.confirmed)
+        if settled.undelivered:
+            self._report_undelivered(settled)
+        return settled
+
+    def _report_undelivered(self, settled: Settled) -> None:
+        self._metrics.returned.labels(self.kind).inc(settled.undelivered)
+        self._undelivered_since_log += settled.undelivered
+        if monotonic() < self._log_undelivered_at:
+            return
+        log.log(
+            self._policy.undelivered_log_level,
+            f"no queue takes this {self.kind}",
+            target=settled.target,
+            messages=self._undelivered_since_log,
+        )
+        self._undelivered_since_log = 0
+        self._log_undelivered_at = monotonic() + UNDELIVERED_LOG_INTERVAL_SECONDS
+
+    # A lost channel
+
+    def _recover(self, session: RelaySession, error: BrokerUnavailable) -> None:
+        """Settle the confirmed messages, and find out whether a message has caused the loss."""
+        sent = self._sent
+        had_channel = self._channel is not None
+        self._sent = []
+        self._channel = None
+        if had_channel:
+            self._settle(session, sent)
+        if self._broker and self._broker.lost:
+            self._disconnect()
+        self._source.request_read()
+        self._idle_losses_in_a_row = 0 if sent else self._idle_losses_in_a_row + 1
+        if error.code in OUTAGES or self._idle_losses_in_a_row > 1:
+            self._wait_for_broker(error)
+            return
+        self._batch_size = 1
+        if len(sent) == 1:
+            item, sending = sent[0]
+            if not sending.confirmed:
+                self._blame(item, error)
+
+    def _blame(self, item: Item, error: BrokerUnavailable) -> None:
+        """Note that the channel was closed for this message alone; give it up the second time."""
+        if self._suspect_id != item.id:
+            self._suspect_id = item.id
+            return
+        self._source.give_up(item, f"The broker ends the channel for it: {error}")
+        # With any other code the message is at fault, however many such messages there are.
+        if error.code == INTERNAL_ERROR:
+            self._internal_errors_in_a_row += 1
+            if self._internal_errors_in_a_row >= self._policy.max_internal_errors:
+                self._pause("the broker takes nothing of what it is sent", str(error))
+
+    def _wait_for_broker(self, error: BrokerUnavailable) -> None:
+        if error.code == ACCESS_REFUSED:
+            self._pause("messages may not be published", str(error))
+        elif self._policy.uses_event_exchange:
+            # End the term, because the next one declares the exchange again. Only after an outage
+            # does the next term begin with a pause, so any other code is dropped.
+            self._main.lose(error if error.code in OUTAGES else BrokerUnavailable(str(error)))
+        else:
+            self._pause("messages wait for the broker", str(error))
+
+    def _pause(self, log_event: str, reason: str) -> None:
+        """Try again after a backoff, and log each new reason once."""
+        if self._logged_reasons.is_new(f"{log_event}: {reason}"):
+            log.warning(log_event, kind=self.kind, error=reason)
+        jitter = uniform(1, 1.2)  # noqa: S311 - no secret
+        self._resume_at = monotonic() + jitter * self._backoff.next_pause()
+        self._source.request_read()

@@ -1,0 +1,109 @@
+"""Deletes rows that are older than their retention, a batch at a time."""
+
+from collections.abc import Callable, Mapping
+from contextlib import suppress
+from time import monotonic
+
+from persistence.engine.errors import PersistenceError
+from persistence.operations.audit import OLD_ENTRIES
+from persistence.operations.commands import OLD_SENDERS
+from persistence.operations.processes import KEPT, OLD_PROCESSES
+from persistence.operations.replays import OLD_LETTERS, OLD_OPERATIONS
+from persistence.relay import OLD_COMMANDS, Doubt, Ending, RelaySession
+from worker.consumer.outcomes import reason_of
+from worker.runtime.logs import log
+from worker.settings import Settings
+
+PURGE_INTERVAL_SECONDS = 60.0
+PURGE_RETRY_SECONDS = 3600.0  # after an error, or after a doubt about the clock
+
+
+def retention_days(settings: Settings) -> dict[Ending, float]:
+    """Return the retention of each table that has one, apart from the inbox."""
+    days = {
+        OLD_LETTERS: settings.dead_letter_retention_days,
+        OLD_ENTRIES: settings.audit_retention_days,
+        OLD_OPERATIONS: settings.audit_retention_days,
+        OLD_SENDERS: settings.audit_retention_days,
+        OLD_PROCESSES: KEPT,
+    }
+    return {old_rows: limit for old_rows, limit in days.items() if limit is not None}
+
+
+class Purger:
+    """Deletes the old rows of one component, from the inbox and from other tables.
+
+    The other tables have a session of their own, so that an error there does not end the relay's
+    term. A table with an error is left out for an hour, and the others until the next batch. So a
+    database that does not answer delays the relay only once.
+
+    Args:
+        open_session: Opens the session for the other tables.
+        inbox_days: The retention of the inbox.
+        other_days: The retention of the other tables.
+    """
+
+    def __init__(
+        self,
+        open_session: Callable[[], RelaySession],
+        inbox_days: float,
+        other_days: Mapping[Ending, float],
+    ) -> None:
+        self._open_session = open_session
+        self._inbox_days = inbox_days
+        self._other_days = other_days
+        self._session: RelaySession | None = None  # Open only while there is more to delete.
+        self._due_at = dict.fromkeys(other_days, 0.0)
+        self._doubt_logged_at: float | None = None
+
+    def purge(self, session: RelaySession) -> float:
+        """Delete a batch of each table, of the inbox on `session`; return the seconds to wait."""
+        doubt = session.why_not_purge(self._inbox_days)
+        if doubt is None:
+            self._doubt_logged_at = None
+        elif not self._has_expired(doubt):
+            self._log_hourly(doubt)
+            return PURGE_INTERVAL_SECONDS
+        inbox_has_more = session.purge(OLD_COMMANDS, self._inbox_days) == OLD_COMMANDS.limit
+        others_have_more = self._purge_other_tables()
+        return 0 if inbox_has_more or others_have_more else PURGE_INTERVAL_SECONDS
+
+    def close(self) -> None:
+        """Close the session for the other tables, which may be broken."""
+        session = self._session
+        self._session = None
+        if session:
+            with suppress(PersistenceError), session:
+                pass
+
+    def _has_expired(self, doubt: Doubt) -> bool:
+        if not doubt.passes or self._doubt_logged_at is None:
+            return False
+        return monotonic() - self._doubt_logged_at > PURGE_RETRY_SECONDS
+
+    def _log_hourly(self, doubt: Doubt) -> None:
+        logged_at = self._doubt_logged_at
+        if logged_at is None or monotonic() - logged_at > PURGE_RETRY_SECONDS:
+            self._doubt_logged_at = monotonic()
+            log.error("old commands are not forgotten for now", reason=doubt.reason)
+
+    def _purge_other_tables(self) -> bool:
+        """Delete a batch of each table that is due; tell whether there may be more."""
+        any_has_more = False
+        due = [old_rows for old_rows, due_at in self._due_at.items() if monotonic() >= due_at]
+        for old_rows in due:
+            try:
+                self._session = self._session or self._open_session()
+                deleted = self._session.purge(old_rows, self._other_days[old_rows])
+            except PersistenceError as error:
+                self._due_at[old_rows] = monotonic() + PURGE_RETRY_SECONDS
+                table = old_rows.statements[-1].table.name
+                log.error("old rows are not deleted for now", table=table, reason=reason_of(error))
+                self.close()
+                return any_has_more
+            has_more = deleted == old_rows.limit
+            self._due_at[old_rows] = monotonic() + (0 if has_more else PURGE_INTERVAL_SECONDS)
+            any_has_more |= has_more
+        if not any_has_more:
+            self.close()
+        return any_has_more

@@ -1,0 +1,89 @@
+"""Builds the messages of a snapshot."""
+
+from collections.abc import Mapping
+from typing import Any, NamedTuple
+from uuid import UUID, uuid5
+
+from domain.messages import CommandID, Event, EventID, Snapshot, SnapshotSent
+from persistence.messages.outbox import OutgoingMessage
+from persistence.operations.replays import Progress, Request
+from schemas.codec import Codec, EncodedEvent, compact
+from schemas.message import EventSchema
+from worker.aggregate_entry import Aggregate
+from worker.amqp.wire import VERSION_HEADER
+
+_SCHEMA_OF_REMOVED = EventSchema()
+
+
+class SnapshotMessage(NamedTuple):
+    """A message for the queue that has asked for the snapshot. Implements `Publishable`."""
+
+    reply_to: str
+    message: OutgoingMessage
+
+    @property
+    def id(self) -> str:
+        return self.message.message_id
+
+    @property
+    def headers(self) -> dict[str, Any]:
+        return self.message.headers
+
+
+class SnapshotMessages:
+    """Builds the messages of one snapshot. A message that is built again has the same id."""
+
+    def __init__(self, codec: Codec, request: Request, command_id: UUID) -> None:
+        self._codec = codec
+        self._request = request
+        self._command_id = command_id
+
+    def of_stored(
+        self, aggregate: Aggregate, aggregate_id: UUID, state: Mapping[str, Any]
+    ) -> SnapshotMessage:
+        """Build the message with an aggregate's state. A project's classes may raise anything."""
+        assert aggregate.state  # Otherwise the snapshot would not have begun.
+        version = state["version"]
+        values = {name: state[name] for name in aggregate.view.__dataclass_fields__}
+        event = aggregate.state(**self._ids((aggregate.name, aggregate_id, version)), **values)
+        headers = _aggregate_headers(aggregate.name, aggregate_id, version)
+        return self._message(event, self._codec.encode(event), headers)
+
+    def of_removed(self, kind: str, aggregate_id: UUID, version: int) -> SnapshotMessage:
+        """Build the message that tells the last version of a removed aggregate."""
+        event = Snapshot(**self._ids((kind, aggregate_id, version)))
+        encoded = f"{kind}.Snapshot", 1, compact(_SCHEMA_OF_REMOVED.write(event))
+        headers = _aggregate_headers(kind, aggregate_id, version) | {"aggregate-removed": True}
+        return self._message(event, encoded, headers)
+
+    def last(self, progress: Progress) -> SnapshotMessage:
+        """Build the message that ends the snapshot."""
+        event = SnapshotSent(
+            aggregates=progress.counts,
+            skipped=progress.skipped,
+            skipped_ids={kind: tuple(ids) for kind, ids in progress.skipped_ids.items()},
+            **self._ids("the end"),
+        )
+        return self._message(event, self._codec.encode(event), {})
+
+    def _ids(self, subject: tuple[str, UUID, int] | str) -> dict[str, Any]:
+        event_id = uuid5(self._command_id, str(subject))
+        return {"command_id": CommandID(self._command_id), "event_id": EventID(event_id)}
+
+    def _message(
+        self, event: Event, encoded: EncodedEvent, headers: dict[str, Any]
+    ) -> SnapshotMessage:
+        type_, schema_version, body = encoded
+        message = OutgoingMessage(
+            type=type_,
+            body=body,
+            message_id=str(event.event_id),
+            correlation_id=self._request.correlation_id,
+            timestamp=int(event.timestamp.timestamp()),
+            headers={**self._request.headers, VERSION_HEADER: schema_version, **headers},
+        )
+        return SnapshotMessage(self._request.queue, message)
+
+
+def _aggregate_headers(kind: str, aggregate_id: UUID, version: int) -> dict[str, Any]:
+    return {"aggregate-type": kind, "aggregate-id": str(aggregate_id), "aggregate-version": version}

@@ -1,0 +1,176 @@
+"""Reads the running snapshots page by page, and stores how far each has been published."""
+
+from time import monotonic
+from typing import Any, NamedTuple
+from uuid import UUID
+
+from persistence.aggregates.load_errors import LoadFailure
+from persistence.engine.database import Database
+from persistence.engine.errors import PersistenceError, Refused
+from persistence.operations.replays import DONE, STOPPED, Operations, Progress, Request
+from persistence.relay import RelaySession
+from worker.amqp.wire import printable
+from worker.component import Component
+from worker.relay.snapshot_messages import SnapshotMessage, SnapshotMessages
+from worker.relay.source import Sent, Settled
+from worker.runtime.logs import Reasons, log
+
+PAGE_SIZE = 200  # Events wait while a page is read and published.
+REST_FACTOR = 3  # The pause after a page, in multiples of its time: commands need the CPU, too.
+POLL_INTERVAL_SECONDS = 1.0
+RETRY_SECONDS = 5.0
+DATABASE_DEADLINE_SECONDS = 3.0
+SKIPPED_PAGE_PAUSE_SECONDS = 0.05  # after a page of which nothing could be sent
+
+
+class _Page(NamedTuple):
+    """The messages for some aggregates of one kind, and the ids of those that have none."""
+
+    messages: dict[UUID, SnapshotMessage]
+    skipped: list[UUID]
+
+
+class SnapshotSource:
+    """Supplies a page of each running snapshot in turn, with pauses. Implements `Source`.
+
+    The progress is stored when the broker has confirmed a page, so a restart repeats one page at
+    most. The source has a database connection of its own, whose errors do not end the relay's term.
+    """
+
+    def __init__(self, component: Component) -> None:
+        settings = component.settings
+        self._component = component
+        self._database = Database(settings.database_url, DATABASE_DEADLINE_SECONDS, connections=1)
+        self._operations = Operations(self._database, settings.component_name)
+        self._aggregates = {aggregate.name: aggregate for aggregate in component.aggregates}
+        self._logged_errors = Reasons()
+        self.next_read_at = 0.0
+        # The snapshot whose page was read last, and the columns to store when that is confirmed.
+        self._operation_id = 0
+        self._queue = ""
+        self._columns_after_page: dict[str, Any] = {}
+
+    def wake_up(self) -> None:
+        """Do nothing: snapshots are polled, and do not use the outbox."""
+
+    def request_read(self) -> None:
+        self.next_read_at = 0.0
+
+    def read(self, session: RelaySession, limit: int) -> list[SnapshotMessage]:
+        self.next_read_at = monotonic() + POLL_INTERVAL_SECONDS
+        try:
+            running = self._operations.next_snapshot()
+        except Exception as error:  # A malformed row can raise anything.
+            self._retry_later(error)
+            return []
+        if running is None:
+            return []
+        self._operation_id, request, progress = running
+        self._queue = request.queue
+        try:
+            return self._next_messages(request, progress, min(limit, PAGE_SIZE))
+        except Exception as error:  # This release may lack a kind of aggregate, for example.
+            if isinstance(error, PersistenceError) and not isinstance(error, Refused):
+                self._retry_later(error)
+            else:
+                self._stop(f"{type(error).__name__}: {error}")
+            return []
+
+    def settle(self, session: RelaySession, sent: Sent[SnapshotMessage], seconds: float) -> Settled:
+        self.next_read_at = monotonic() + REST_FACTOR * seconds
+        confirmed = sum(sending.confirmed for _, sending in sent)
+        returned = sum(sending.returned for _, sending in sent)
+        if returned:
+            self._stop(f"There is no queue {self._queue}.")
+        elif any(sending.nacked for _, sending in sent):
+            self._stop(f"The queue {self._queue} is full.")
+        elif sent and confirmed == len(sent):
+            self._store(self._columns_after_page)
+        return Settled(confirmed, undelivered=returned, refused=0, target=self._queue)
+
+    def give_up(self, item: SnapshotMessage, reason: str) -> None:
+        self._stop(reason)
+
+    def close(self) -> None:
+        self._database.dispose()
+
+    def _next_messages(
+        self, request: Request, progress: Progress, limit: int
+    ) -> list[SnapshotMessage]:
+        """Return the messages of the next page, or the last message of the snapshot."""
+        builder = SnapshotMessages(self._component.codec, request, UUID(progress.command_id))
+        page = _Page({}, [])
+        while progress.left and not (page.messages or page.skipped):
+            read_page = self._page_of_removed if progress.are_removed else self._page_of_stored
+            page = read_page(builder, progress, limit)
+            progress = progress.after_page(list(page.messages), page.skipped)
+        self._columns_after_page = _columns(progress)
+        if page.messages:
+            return list(page.messages.values())
+        if page.skipped:  # There is nothing for the broker to confirm.
+            self.next_read_at = monotonic() + SKIPPED_PAGE_PAUSE_SECONDS
+            self._store(self._columns_after_page)
+            return []
+        self._columns_after_page["state"] = DONE
+        return [builder.last(progress)]
+
+    def _page_of_removed(self, builder: SnapshotMessages, progress: Progress, limit: int) -> _Page:
+        kind = progress.left[0]
+        removed = self._operations.removed_after(kind, progress.last, limit)
+        return _Page({id: builder.of_removed(kind, id, version) for id, version in removed}, [])
+
+    def _page_of_stored(self, builder: SnapshotMessages, progress: Progress, limit: int) -> _Page:
+        """Read the next aggregates, and skip those that cannot be loaded or encoded."""
+        aggregate = self._aggregates[progress.left[0]]
+        states, failures = aggregate.views(self._component.database).states(progress.last, limit)
+        messages = {}
+        for aggregate_id, state in sorted(states.items()):
+            try:
+                messages[aggregate_id] = builder.of_stored(aggregate, aggregate_id, state)
+            except Exception as error:  # A project's own field can raise anything.
+                table = aggregate.mapping.table.name
+                failures[aggregate_id] = LoadFailure(table, aggregate_id, None, error)
+        for failure in failures.values():
+            self._log_skipped(failure)
+        return _Page(messages, sorted(failures))
+
+    def _log_skipped(self, failure: LoadFailure) -> None:
+        log.warning(
+            "a snapshot skips an aggregate that cannot be loaded",
+            operation=self._operation_id,
+            table=failure.table,
+            aggregate_id=failure.aggregate_id,
+            field=failure.field,
+            error=type(failure.error).__name__,  # Its message may quote stored data.
+        )
+
+    def _stop(self, reason: str) -> None:
+        log_event = "a snapshot was stopped; `dead operations` has the reason"
+        log.warning(log_event, operation=self._operation_id)
+        self._store({"state": STOPPED, "reason": printable(reason)})
+
+    def _store(self, columns: dict[str, Any]) -> None:
+        """Update the row of the snapshot. If that fails, the page is published again."""
+        try:
+            self._operations.note(self._operation_id, **columns)
+        except PersistenceError as error:
+            self._retry_later(error)
+        else:
+            self._logged_errors.clear()
+
+    def _retry_later(self, error: Exception) -> None:
+        self.next_read_at = monotonic() + RETRY_SECONDS
+        if self._logged_errors.is_new(str(error)):
+            log.warning("snapshots wait for the database", error=str(error))
+
+
+def _columns(progress: Progress) -> dict[str, Any]:
+    """Return the columns of the table `operations` that record this progress."""
+    sent = sum(progress.counts.values())
+    skipped = sum(progress.skipped.values())
+    return {
+        "snapshot": progress._asdict(),
+        "asked": sent + skipped,
+        "sent": sent,
+        "skipped": skipped,
+    }

@@ -1,0 +1,72 @@
+"""The interface between a publisher and the place that its messages come from."""
+
+from collections.abc import Hashable, Sequence
+from typing import Any, NamedTuple, Protocol, TypeVar
+
+from persistence.messages.outbox import OutgoingMessage
+from persistence.relay import RelaySession
+from worker.amqp.channels import Sending
+
+
+class Publishable(Protocol):
+    """A message with its destination, such as a row of the outbox."""
+
+    @property
+    def id(self) -> Hashable:
+        """A value that is the same each time this message is read."""
+
+    @property
+    def reply_to(self) -> str | None:
+        """The queue that gets the message; None for the event exchange."""
+
+    @property
+    def message(self) -> OutgoingMessage: ...
+
+    @property
+    def headers(self) -> dict[str, Any]: ...
+
+
+Item = TypeVar("Item", bound=Publishable)
+Sent = list[tuple[Item, Sending]]  # Messages with the broker's answers, in the order of publishing.
+
+
+class Settled(NamedTuple):
+    """The result of a published batch.
+
+    Attributes:
+        confirmed: The number of messages that the broker has confirmed.
+        undelivered: The number of messages that reached no queue, and are not published again.
+        refused: The number of messages that the broker has refused, and that are published again.
+        target: The destination of the batch, for the log.
+    """
+
+    confirmed: int
+    undelivered: int
+    refused: int
+    target: str
+
+
+class Source(Protocol[Item]):
+    """Supplies the messages of one kind, and records which of them have been published."""
+
+    @property
+    def next_read_at(self) -> float:
+        """The `monotonic` time at which `read` is due; infinite if it waits for `wake_up`."""
+
+    def wake_up(self) -> None:
+        """Note that the outbox may have new rows of this kind."""
+
+    def request_read(self) -> None:
+        """Make `read` due at once, because the last batch was not published completely."""
+
+    def read(self, session: RelaySession, limit: int) -> Sequence[Item]:
+        """Return the next messages. They are returned again until `settle` has recorded them."""
+
+    def settle(self, session: RelaySession, sent: Sent[Item], seconds: float) -> Settled:
+        """Record the broker's answers to a batch that was published `seconds` ago."""
+
+    def give_up(self, item: Item, reason: str) -> None:
+        """Record that a message can never be published, so that it is not read again."""
+
+    def close(self) -> None:
+        """Close the source's own connections. The next `read` opens them again."""

@@ -1,0 +1,56 @@
+"""Turns an outbox row that cannot be published into a dead letter, and back into a row."""
+
+import json
+from typing import Any
+
+from persistence.messages import outbox
+from persistence.messages.dead_letters import UNSENDABLE
+from persistence.relay import OutboxRow
+from persistence.unit_of_work import UnitOfWork
+from schemas.codec import uuid_or_none
+from worker.amqp.wire import CAUSATION_HEADER, printable
+from worker.component import Component
+from worker.consumer.outcomes import line_about_outgoing
+from worker.runtime.logs import log
+
+SENT_AS = "sent-as"  # A property of the dead letter: `event` or `reply`. A command has none.
+
+
+def give_up_message(component: Component, row: OutboxRow, kind: str, reason: str) -> bool:
+    """Replace an event or a reply by a dead letter; return False if the row was already gone."""
+    body = row.message.body.encode(errors="surrogatepass")
+    dead_letter = outbox.DeadLetter(
+        kind=UNSENDABLE,
+        reason=printable(reason),
+        command=outbox.StoredCommand(body, _stored_properties(row, kind)),
+        command_id=uuid_or_none(row.headers.get(CAUSATION_HEADER)),
+        type=row.message.type,
+    )
+    with component.unit_of_work() as unit:
+        if not unit.outbox.remove([row.id]):
+            return False
+        unit.dead_letters.add(dead_letter)
+        unit.commit()
+    log_event = f"this {kind} cannot be sent and is set aside"
+    short_reason = reason.partition(":")[0]  # The rest may contain a sender's data.
+    log.error(**line_about_outgoing(component, row, log_event, reason=short_reason))
+    return True
+
+
+def put_back(unit: UnitOfWork, type: str, body: bytes, properties: dict[str, Any]) -> None:
+    """Add the message of such a dead letter to the outbox again."""
+    message = outbox.OutgoingMessage.restored({**properties, "type": type, "body": body.decode()})
+    aggregate_id = uuid_or_none(properties["aggregate_id"])
+    unit.outbox.add(message, reply_to=properties["reply_to"], aggregate_id=aggregate_id)
+
+
+def _stored_properties(row: OutboxRow, kind: str) -> dict[str, Any]:
+    message = row.message
+    properties = {SENT_AS: kind, **message._asdict(), "reply_to": row.reply_to}
+    properties["aggregate_id"] = row.aggregate_id and str(row.aggregate_id)
+    del properties["type"], properties["body"]  # A dead letter has columns for them.
+    try:
+        json.dumps(message.headers, allow_nan=False)
+    except (ValueError, RecursionError):  # JSON cannot express them, such as an infinite number.
+        properties["headers"] = printable(message.headers)
+    return properties
