@@ -1,7 +1,7 @@
-"""Whatever a release left behind, the next one works with, and beside it."""
+"""This release works with the data of all earlier ones, and runs beside the previous one."""
 
 import json
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from pathlib import Path
 from subprocess import CalledProcessError
 from uuid import UUID, uuid4
@@ -21,44 +21,25 @@ from tests.upgrades.release import RELEASES, Release
 
 pytestmark = where_it_is_there
 each_release = pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.commit)
-# An upgrade goes from one release to the next; that older workers are beside ours is rare.
-each_beside = pytest.mark.parametrize(
-    "release",
-    [*(pytest.param(older, marks=pytest.mark.long) for older in RELEASES[:-1]), RELEASES[-1]],
-    ids=lambda release: release.commit,
+each_older_release = pytest.mark.parametrize(
+    "release", RELEASES[:-1], ids=lambda release: release.commit
+)
+previous_release = pytest.mark.parametrize(
+    "release", RELEASES[-1:], ids=lambda release: release.commit
 )
 each_with_older_queues = pytest.mark.parametrize(
     "release",
     [release for release in RELEASES if release.topology != RELEASES[-1].topology],
     ids=lambda release: release.commit,
 )
-WITHOUT_WAIT_LISTS = {"f39a2c3", "dade5c8"}
-WITHOUT_CONSUMER_LOCK = {*WITHOUT_WAIT_LISTS, "17cdd0c"}
-# What was recorded grows old; nothing of it shall be forgotten for that.
-KEPT = {"AGGREGATES": "worker.aggregates", "INBOX_RETENTION_DAYS": "36500", "RETRY_DELAYS": "0"}
-
-
-@pytest.fixture
-def make_system(amqp_url: str, tmp_path: Path) -> Iterator[Callable[[str], System]]:
-    """Return what makes a component that has declared nothing and migrated nothing yet."""
-    systems = []
-
-    def make(database_url: str) -> System:
-        systems.append(System(amqp_url, database_url, tmp_path, **KEPT))
-        return systems[-1]
-
-    yield make
-    for system in systems:
-        system.close()
-
-
-@pytest.fixture
-def old(release: Release, tmp_path: Path) -> Path:
-    """The folder of an earlier release's own code."""
-    if not release.is_in_history:
-        pytest.skip(f"{release.commit} is not in this clone: only what it left behind was tried")
-    (tmp_path / "old").mkdir()
-    return release.check_out(tmp_path / "old")
+WITHOUT_ASKERS = {"f39a2c3"}  # It did not answer a sender who repeated a waiting command.
+MISBEHAVING = "tests.support.misbehaving"
+NOT_CONVERTED = """
+    reason IS NULL OR place IS NULL OR sends > 0 OR NOT EXISTS (
+        SELECT 1 FROM inbox WHERE inbox.command_id = retries.command_id
+            AND inbox.attempt = retries.attempt AND inbox.status = 'retrying'
+    )
+"""
 
 
 @each_release
@@ -70,14 +51,17 @@ def test_what_a_release_left_behind_is_worked_off(
     release: Release,
     kind: str,
     declared_on: str,
-    make_system: Callable[[str], System],
+    make_bare_system: Callable[[str], System],
     request: pytest.FixtureRequest,
 ) -> None:
-    system = make_system(request.getfixturevalue(f"{kind}_database"))
+    system = make_bare_system(request.getfixturevalue(f"{kind}_database"))
     release.declare(system, declared_on)
     known = release.left_behind(kind, system)
     subscriber = system.subscriber()
     system.call("migrate")
+    assert system.count("retries", NOT_CONVERTED) == 0
+    has_asker = release.commit not in WITHOUT_ASKERS
+    assert system.count("retries", "CAST(askers AS TEXT) LIKE '%nobody%'") == int(has_asker)
     for words, then_shown in known.get("shown", {}).items():
         now_shown = json.loads(system.call(*words.split(), "--json"))
         # Some releases have recorded a migration, and one was just done.
@@ -121,11 +105,11 @@ def test_what_a_release_left_behind_is_worked_off(
     assert worker.code is None
 
 
-@each_beside
+@previous_release
 def test_a_release_and_the_next_work_side_by_side(
-    release: Release, old: Path, make_system: Callable[[str], System], postgresql_database: str
+    release: Release, old: Path, make_bare_system: Callable[[str], System], postgresql_database: str
 ) -> None:
-    system = make_system(postgresql_database)
+    system = make_bare_system(postgresql_database)
     for command in ("migrate", "declare"):
         system.call(command, root=old)
     system.call("migrate")  # under the old ones' feet
@@ -139,17 +123,12 @@ def test_a_release_and_the_next_work_side_by_side(
     old_consumer.wait_for_log("consuming")
     new_consumer = system.start("consume", **shared)
     consumers = old_consumer, new_consumer
-    is_standby = release.commit not in WITHOUT_CONSUMER_LOCK
-    if is_standby:
-        wait_for(lambda: system.count("processes", "role = 'consumer'") == 2, "both consumers")
-    else:
-        new_consumer.wait_for_log("consuming")
+    wait_for(lambda: system.count("processes", "role = 'consumer'") == 2, "both consumers")
     sent = traffic(800)
     system.sender().send(sent[:400])
     wait_for(lambda: subscriber.distinct() > 100, "events by the old relay", 60)
     assert old_relay.stop() == 0, old_relay.log()
-    if is_standby:
-        assert old_consumer.stop() == 0, old_consumer.log()
+    assert old_consumer.stop() == 0, old_consumer.log()
     relay = system.start("relay")
     relay.wait_for_log("relaying")
     system.sender().send(sent[400:])
@@ -164,23 +143,51 @@ def test_a_release_and_the_next_work_side_by_side(
 
 
 @pytest.mark.long
-@each_release
-def test_a_release_goes_on_where_the_next_has_been_taken_back(
-    release: Release, old: Path, make_system: Callable[[str], System], postgresql_database: str
+@each_older_release
+def test_the_work_of_an_older_release_is_continued_after_it_has_stopped(
+    old: Path, make_bare_system: Callable[[str], System], postgresql_database: str
 ) -> None:
-    system = make_system(postgresql_database)
+    system = make_bare_system(postgresql_database)
+    for command in ("migrate", "declare"):
+        system.call(command, root=old)
+    subscriber, sender, entity = system.subscriber(), system.sender(), str(uuid4())
+    old_relay = system.start("relay", root=old)
+    old_consumer = system.start("consume", module=MISBEHAVING, root=old, RETRY_DELAYS="3600")
+    failing, sent = [create(entity), update(entity, "bug")], traffic(800)
+    sender.send([*failing, *sent[:400]])
+    wait_for(lambda: subscriber.distinct() == 401, "events by the old relay", 60)
+    assert old_consumer.stop() == 0, old_consumer.log()
+    system.execute("UPDATE retries SET due_at = now()")
+    wait_for(system.waiting, "the retry that the old relay publishes", 60)
+    assert old_relay.stop() == 0, old_relay.log()
+    sender.send([*sent[400:], *sent[::10]])
+
+    system.call("migrate")
+    worker = system.work()
+    sent += failing
+    wait_for(lambda: subscriber.distinct() == len(sent), "all events", 60)
+    wait_for(lambda: system.waiting() == system.count("outbox") == 0, "nothing left")
+    assert system.count("retries") == 0
+    assert check(system, sent, subscriber.all(), table=TABLE, in_order=[]).problems == []
+    assert worker.stop() == 0, worker.log()
+
+
+@pytest.mark.long
+@previous_release
+def test_a_release_goes_on_where_the_next_has_been_taken_back(
+    release: Release, old: Path, make_bare_system: Callable[[str], System], postgresql_database: str
+) -> None:
+    system = make_bare_system(postgresql_database)
     for command in ("migrate", "declare"):
         system.call(command, root=old)
     system.call("migrate")
     subscriber, entity = system.subscriber(), str(uuid4())
-    has_wait_lists = release.commit not in WITHOUT_WAIT_LISTS
-    ordered = {"ORDERED_RETRIES": str(has_wait_lists), "RETRY_DELAYS": "3600"}
-    consumer = system.start("consume", module="tests.support.misbehaving", **ordered)
+    consumer = system.start("consume", module=MISBEHAVING, RETRY_DELAYS="3600")
     sent = [create(entity), update(entity, "bug until 2"), update(entity, "fine")]
     system.sender().send(sent)
     wait_for(lambda: system.count("inbox") == 3, "all applied, or waiting")
     assert consumer.stop() == 0
-    assert system.count("retries") == (2 if has_wait_lists else 1)
+    assert system.count("retries") == 2
     with Database(system.database_url) as database:
         make_due(database)
     for role in ("consume", "relay"):
@@ -189,16 +196,16 @@ def test_a_release_goes_on_where_the_next_has_been_taken_back(
     system.sender().send(late)
     wait_for(lambda: subscriber.distinct() == 5, "the events of all")
     wait_for(lambda: system.count("retries") == 0, "no retry left")
-    assert check(system, [*sent, *late], subscriber.all(), table=TABLE, in_order=[]).problems == []
+    assert check(system, [*sent, *late], subscriber.all(), table=TABLE).problems == []
 
 
 @pytest.mark.long
 @each_with_older_queues
 def test_a_release_that_meets_newer_queues_is_given_its_own_without_loss(
-    release: Release, old: Path, make_system: Callable[[str], System], sqlite_database: str
+    release: Release, old: Path, make_bare_system: Callable[[str], System], sqlite_database: str
 ) -> None:
     """As decision 28 tells: the backstop queue, empty, is deleted while nobody works."""
-    system = make_system(sqlite_database)
+    system = make_bare_system(sqlite_database)
     for command in ("migrate", "declare"):
         system.call(command)
     sent = create()
