@@ -12,7 +12,6 @@ from uuid import uuid4
 import click
 
 from persistence.engine.masking import without_secrets
-from schemas.fields.containers import sort_key
 
 # What a terminal obeys or what hides or reorders other text: C0, DEL and C1 controls, line and
 # paragraph separators, bidirectional and invisible marks, tags, what is no character at all.
@@ -43,6 +42,9 @@ def as_on_the_wire(value: Any) -> Any:
     if isinstance(value, date | time):  # a datetime is a date
         return value.isoformat()
     if isinstance(value, set | frozenset):
+        # Imported here, because it imports marshmallow, which would slow down `--help`.
+        from schemas.fields.containers import sort_key  # noqa: PLC0415
+
         return sorted(value, key=sort_key)
     if is_dataclass(value):
         return {field.name: getattr(value, field.name) for field in fields(value)}
