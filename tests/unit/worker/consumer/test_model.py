@@ -1,9 +1,10 @@
 """Any interleaving of commands, copies, failures, losses and replays, against a plain model."""
 
 import json
+import sys
 from collections import Counter, defaultdict
 from collections.abc import Callable, Sequence
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from typing import Any
 from unittest.mock import patch
 from uuid import UUID
@@ -27,27 +28,47 @@ from persistence.engine.errors import Collision, Conflict
 from persistence.messages.dead_letters import dead_letters
 from persistence.messages.inbox import inbox
 from persistence.messages.outbox import outbox
-from persistence.messages.retries import retries
+from persistence.messages.retries import ATTEMPT
+from persistence.tables import retries
 from persistence.unit_of_work import UnitOfWork
 from tests.sample.thing import Create
 from tests.sample.thing_table import things
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, MAX_BYTES, UPDATE, codec, create, message, update
-from tests.support.retrying import make_due, read_due
+from tests.support.retrying import read_due
 from worker.amqp.wire import Message
+from worker.consumer import attempts
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.decoding import Decoded, Decoder
+from worker.consumer.scheduler import Scheduler
 from worker.operations.replaying import replay_one
+from worker.operations.sending import cancel_at_once
 from worker.runtime.exceptions import NotReplayable
 
 IDS = [UUID(int=2**100 + i) for i in range(3)]
 MAX_ATTEMPTS = 2
-LATER = datetime(2100, 1, 1, tzinfo=UTC)
+BACKOFF_SECONDS = 10
+DELAY_SECONDS = 50  # of commands that are sent with a date
+MAX_DRAIN_BATCHES = 200
 EXPIRED = [{"queue": "tests.commands", "reason": "expired"}]
 
 
 class Crash(BaseException):
     """The process dies here."""
+
+
+class Clock:
+    """The time of both consumers. It moves a little with each reading, and far with `jump`."""
+
+    def __init__(self) -> None:
+        self._now = datetime(2100, 1, 1, tzinfo=UTC)
+
+    def now(self) -> datetime:
+        self._now += timedelta(microseconds=10)
+        return self._now
+
+    def jump(self) -> None:
+        self._now += timedelta(hours=1)
 
 
 class Known:
@@ -61,77 +82,158 @@ class Known:
 
 
 class Model:
-    """What must be true, in plain dictionaries."""
+    """What must be true, in plain dictionaries.
 
-    def __init__(self) -> None:
-        self.broken = True  # whether the handler has its bug: it fails for every odd command id
+    Attributes:
+        broken: Whether the handler has its bug: it fails for every odd command id.
+        wait_lists: The ids of the waiting commands of each thing, in their order.
+        in_backoff: The first commands of wait lists whose next attempt is not due yet.
+        dated: The commands that will join a wait list: seconds until then, thing and command.
+    """
+
+    def __init__(self, ordered_retries: bool) -> None:
+        self._ordered_retries = ordered_retries
+        self.broken = True
         self.things: dict[UUID, tuple[str | None, int]] = {}
         self.commands: dict[UUID, Known] = defaultdict(Known)
+        self.wait_lists: dict[UUID, list[UUID]] = defaultdict(list)
+        self.in_backoff: set[UUID] = set()
+        self.dated: list[tuple[int, UUID, UUID]] = []
+        self.rowless: set[UUID] = set()  # waiting commands whose row an older relay has deleted
 
     def fails(self, command: Command) -> bool:
         return self.broken and bool(command.command_id.int % 2)
 
-    def apply(self, received: Decoded) -> None:
-        command, known = received.command, self._waits(received)
-        assert command is not None
-        if known is None:
-            return
+    def has_ready_list(self) -> bool:
+        return any(ids and ids[0] not in self.in_backoff for ids in self.wait_lists.values())
+
+    def deliver(self, item: Decoded) -> None:
+        """Take a message from the queue. A new command never overtakes a waiting one."""
+        known, thing_id = self.commands[item.command_id], item.command.thing_id
+        if known.status != "new":
+            self._take_copy(item)
+        elif "x-delay" in item.message.headers:
+            known.status = "retrying"
+            self.dated.append((DELAY_SECONDS, thing_id, item.command_id))
+        elif self.wait_lists[thing_id]:
+            known.status = "retrying"
+            self.wait_lists[thing_id].append(item.command_id)
+        else:
+            self._run(item, thing_id)
+
+    def take_row(self, item: Decoded) -> None:
+        """Take a waiting command. It runs only if it is first in its list, and is due."""
+        key = item.row.list_key
+        assert item.command_id in self.wait_lists[key]
+        assert item.command_id not in self.in_backoff
+        if self.wait_lists[key][0] == item.command_id:
+            self._run(item, key)
+
+    def dead_letter(self, item: Decoded) -> None:
+        if self.commands[item.command_id].status == "new":
+            self.fail(item.command_id)
+        else:
+            self._take_copy(item)
+
+    def replay(self, command_id: UUID, key: UUID) -> None:
+        known = self.commands[command_id]
+        known.status, known.attempt = "retrying", known.attempt + 1
+        known.firsts = {known.attempt}
+        self.wait_lists[key].append(command_id)
+
+    def pass_time(self) -> None:
+        self.in_backoff.clear()
+        for _, key, command_id in sorted(self.dated, key=lambda dated: dated[0]):
+            self.wait_lists[key].append(command_id)
+        self.dated.clear()
+
+    def fail(self, command_id: UUID) -> None:
+        known = self.commands[command_id]
+        known.status, known.failures = "failed", known.failures + 1
+        self.remove_row(command_id)
+
+    def remove_row(self, command_id: UUID) -> None:
+        self.in_backoff.discard(command_id)
+        self.dated = [dated for dated in self.dated if dated[2] != command_id]
+        for ids in self.wait_lists.values():
+            if command_id in ids:
+                ids.remove(command_id)
+
+    def _run(self, item: Decoded, key: UUID) -> None:
+        command, known = item.command, self.commands[item.command_id]
         present = self.things.get(command.thing_id)
+        self.remove_row(item.command_id)
         if isinstance(command, Create) is bool(present):
             known.status = "rejected"
         elif self.fails(command):
-            self._count(known, received.message.headers.get("retry-first", 1))
+            self._fail_attempt(item, key)
         else:
             known.status = "applied"
             version = present[1] + 1 if present else 1
             self.things[command.thing_id] = getattr(command, "value", None), version
 
-    def crash(self, received: Decoded) -> None:
-        if known := self._waits(received):
-            self._fail(known)
-
-    def replay(self, command_id: UUID) -> None:
-        known = self.commands[command_id]
-        known.status, known.attempt = "retrying", known.attempt + 1
-        known.firsts = {known.attempt}
-
-    def _waits(self, received: Decoded) -> Known | None:
-        """Return what is known of the command, if it is new or this is its row."""
-        assert received.command_id is not None
-        known = self.commands[received.command_id]
-        is_awaited = received.row and known.status == "retrying"
-        return known if known.status == "new" or is_awaited else None
-
-    def _count(self, known: Known, first: int) -> None:
+    def _fail_attempt(self, item: Decoded, key: UUID) -> None:
+        known = self.commands[item.command_id]
+        first = item.message.headers.get("retry-first", 1)
         if known.attempt - first + 1 >= MAX_ATTEMPTS:
-            self._fail(known)
+            self.fail(item.command_id)
+            return
+        known.status, known.attempt = "retrying", known.attempt + 1
+        if self._ordered_retries:
+            self.wait_lists[key].insert(0, item.command_id)
+            self.in_backoff.add(item.command_id)
         else:
-            known.status, known.attempt = "retrying", known.attempt + 1
+            self.dated.append((BACKOFF_SECONDS, key, item.command_id))
 
-    def _fail(self, known: Known) -> None:
-        known.status, known.failures = "failed", known.failures + 1
+    def _take_copy(self, item: Decoded) -> None:
+        """Let any copy bring back the row that an older release has deleted.
+
+        Only the one that the relay has sent knows of a replay. With another, all attempts count:
+        there may be fewer than after other replays, and never more.
+        """
+        if item.command_id in self.rowless:
+            self.rowless.remove(item.command_id)
+            self.commands[item.command_id].firsts.add(item.message.headers.get("retry-first", 1))
+            self.wait_lists[item.command.thing_id].append(item.command_id)
 
 
 class Interleavings(RuleBasedStateMachine):
-    """A queue, two consumers, relays of two older releases, and a person."""
+    """A queue, two consumers, the messages of an older release's relay, and an operator."""
 
     database: Database
     other: Database
+    clock: Clock
+    ordered_retries: bool
 
     @initialize()
     def begin(self) -> None:
         with self.database.engine.begin() as connection:
             for table in (*metadata.sorted_tables, things):
                 connection.execute(table.delete())
-        self._model = Model()
-        self._component = component(self.database, self._sabotage, max_attempts=MAX_ATTEMPTS)
+        self._model = Model(self.ordered_retries)
+        changes = {
+            "max_attempts": MAX_ATTEMPTS,
+            "retry_delays": (BACKOFF_SECONDS,),
+            "ordered_retries": self.ordered_retries,
+        }
+        self._component = component(self.database, self._sabotage, **changes)
         self._processor = BatchProcessor(self._component)
-        elsewhere = component(self.other, self._sabotage, max_attempts=MAX_ATTEMPTS)
-        self._elsewhere = BatchProcessor(elsewhere)
-        self._reader = Decoder(codec(), MAX_BYTES)
+        self._elsewhere = BatchProcessor(component(self.other, self._sabotage, **changes))
+        self._decoder = Decoder(codec(), MAX_BYTES)
         self._queue: list[Message] = []
         self._sent: list[Message] = []
-        self._only_sent: set[tuple[UUID, int]] = set()  # attempts that only the queue knows
+
+    def teardown(self) -> None:
+        """Check that all wait lists empty, unless a step has already failed."""
+        if not hasattr(self, "_model") or sys.exc_info()[0]:
+            return
+        self._model.broken = False
+        self.let_time_pass()
+        for _ in range(MAX_DRAIN_BATCHES):
+            if self._model.has_ready_list():
+                self.take_what_is_due(count=6, dies=False)
+        assert self._rows(retries) == []
+        self.the_tables_are_what_the_model_says()
 
     @rule(
         things=strategies.lists(strategies.sampled_from([None, *IDS]), min_size=1, max_size=3),
@@ -144,9 +246,16 @@ class Interleavings(RuleBasedStateMachine):
                 del content["thing_id"]
             self._send(message(CREATE, content))
 
-    @rule(thing_id=strategies.sampled_from(IDS), is_odd=strategies.booleans())
-    def send_an_update(self, thing_id: UUID, is_odd: bool) -> None:
-        self._send(message(UPDATE, update(thing_id, f"{is_odd}", command_id=self._id(is_odd))))
+    @rule(
+        thing_id=strategies.sampled_from(IDS),
+        are_odd=strategies.lists(strategies.booleans(), min_size=1, max_size=3),
+        has_date=strategies.sampled_from([False, False, True]),
+    )
+    def send_updates(self, thing_id: UUID, are_odd: list[bool], has_date: bool) -> None:
+        headers = {"x-delay": 1000 * DELAY_SECONDS} if has_date else {}
+        for is_odd in are_odd:
+            content = update(thing_id, f"{len(self._sent)}", command_id=self._id(is_odd))
+            self._send(message(UPDATE, content, headers=headers))
 
     @precondition(lambda self: self._sent)
     @rule(data=strategies.data())
@@ -194,40 +303,57 @@ class Interleavings(RuleBasedStateMachine):
 
     @precondition(lambda self: self._queue)
     @rule(count=strategies.integers(1, 4), has_expired=strategies.booleans())
-    def end_in_the_backstop_queue(self, count: int, has_expired: bool) -> None:
+    def end_in_the_dead_letter_queue(self, count: int, has_expired: bool) -> None:
         death = {"x-death": EXPIRED} if has_expired else {}
         ended = [one._replace(headers={**one.headers, **death}) for one in self._queue[:count]]
         batch = self._read(ended)
-        self._processor.give_up(batch)
-        for received in batch:
-            self._model.crash(received)
-            self._remembered(received)
+        self._processor.fail(batch)
+        for item in batch:
+            self._model.dead_letter(item)
         del self._queue[:count]
+
+    @precondition(lambda self: self._model.in_backoff or self._model.dated)
+    @rule()
+    def let_time_pass(self) -> None:
+        self.clock.jump()
+        self._model.pass_time()
 
     @precondition(lambda self: self._any("retrying"))
     @rule(count=strategies.integers(1, 6), dies=strategies.sampled_from([False, False, True]))
     def take_what_is_due(self, count: int, dies: bool) -> None:
-        make_due(self.database)
-        for one in read_due(self.database, count):
-            if dies:
-                with self._before_the_end(self._die), pytest.raises(Crash):
-                    self._processor.apply([one])
-            self._processor.apply([one])
-            self._applied([one])
+        scheduler = Scheduler(self.database, "tests", self._decoder, lambda: True)
+        batch = scheduler.take_due(count)
+        assert bool(batch) == self._model.has_ready_list()
+        if dies:
+            with self._before_the_end(self._die), pytest.raises(Crash):
+                self._processor.apply(batch)
+        self._processor.apply(batch)
+        for item in batch:
+            self._model.take_row(item)
 
     @precondition(lambda self: self._any("retrying"))
-    @rule(deletes=strategies.booleans())
-    def relay(self, deletes: bool) -> None:
-        """Send every retry as older releases do: they delete the row, or make it due later."""
-        make_due(self.database)
-        due = read_due(self.database)
-        with self.database.engine.begin() as connection:
-            if deletes:
-                connection.execute(retries.delete())
-                self._only_sent |= {(one.row.command_id, one.row.attempt) for one in due}
-            else:
-                connection.execute(retries.update().values(sends=1, due_at=LATER))
-        self._queue += [one.message for one in due]
+    @rule()
+    def find_attempts_in_the_queue(self) -> None:
+        """The oldest relays published the attempts that were due, and deleted their rows."""
+        self.let_time_pass()
+        for item in read_due(self.database):
+            if item.row.reason == ATTEMPT:
+                with self.database.engine.begin() as connection:
+                    connection.execute(retries.delete().where(retries.c.id == item.row.id))
+                self._model.remove_row(item.command_id)
+                self._model.rowless.add(item.command_id)
+                self._queue.append(item.message)
+
+    @precondition(lambda self: self._any("retrying"))
+    @rule(data=strategies.data())
+    def cancel(self, data: strategies.DataObject) -> None:
+        commands = self._model.commands.items()
+        waiting = [command_id for command_id, known in commands if known.status == "retrying"]
+        command_id = data.draw(strategies.sampled_from(waiting))
+        has_row = command_id not in self._model.rowless
+        assert bool(cancel_at_once(self._component, [command_id])) == has_row
+        if has_row:
+            self._model.fail(command_id)
 
     @precondition(lambda self: self._queue)
     @rule()
@@ -239,7 +365,10 @@ class Interleavings(RuleBasedStateMachine):
     def replay(self, data: strategies.DataObject) -> None:
         letter = data.draw(strategies.sampled_from(self._rows(dead_letters)))
         replay_one(self._component, letter["id"], "ann")
-        self._model.replay(letter["command_id"])
+        (row,) = [row for row in self._rows(retries) if row["command_id"] == letter["command_id"]]
+        # A `Create` that names no thing gets a new id each time that it is decoded.
+        key = json.loads(letter["body"]).get("thing_id") or str(row["joins"])
+        self._model.replay(letter["command_id"], UUID(key))
         with pytest.raises(NotReplayable):
             replay_one(self._component, letter["id"], "ann")
 
@@ -265,16 +394,23 @@ class Interleavings(RuleBasedStateMachine):
             assert heard[f"{command_id}", "CommandFailed"] == known.failures
 
     @invariant()
-    def who_waits_has_a_way_on_and_nobody_else_has_a_retry(self) -> None:
+    def each_waiting_command_has_one_row_and_no_other_command_has_any(self) -> None:
         commands = self._model.commands.items()
-        waiting = {(one, k.attempt) for one, k in commands if k.status == "retrying"}
-        stored = {(row["command_id"], row["attempt"]) for row in self._rows(retries)}
-        queued = {
-            (UUID(json.loads(one.body)["command_id"]), one.headers.get("retry-attempt"))
-            for one in self._queue
-        }
-        assert stored <= waiting
-        assert waiting - stored - queued <= self._only_sent
+        waiting = [(one, k.attempt) for one, k in commands if k.status == "retrying"]
+        stored = [(row["command_id"], row["attempt"]) for row in self._rows(retries)]
+        assert sorted(stored) == sorted(one for one in waiting if one[0] not in self._model.rowless)
+
+    @invariant()
+    def the_wait_lists_have_the_order_of_the_model(self) -> None:
+        stored, now = self._rows(retries), self.clock.now()
+        placed = [row for row in stored if row["line"]]
+        due_dated = [row for row in stored if row["joins"] and row["due_at"] <= now]
+        placed.sort(key=lambda row: row["place"])
+        due_dated.sort(key=lambda row: row["due_at"])
+        wait_lists = defaultdict(list)
+        for row in placed + due_dated:
+            wait_lists[row["line"] or row["joins"]].append(row["command_id"])
+        assert wait_lists == {key: ids for key, ids in self._model.wait_lists.items() if ids}
 
     @invariant()
     def no_start_is_counted_of_a_process_that_lives(self) -> None:
@@ -314,24 +450,11 @@ class Interleavings(RuleBasedStateMachine):
         self._queue.append(one)
 
     def _read(self, messages: Sequence[Message]) -> list[Decoded]:
-        return [self._reader.decode(one) for one in messages]
+        return [self._decoder.decode(one) for one in messages]
 
     def _applied(self, batch: Sequence[Decoded]) -> None:
-        for received in batch:
-            self._model.apply(received)
-            self._remembered(received)
-
-    def _remembered(self, received: Decoded) -> None:
-        """Any copy brings back the row that an older release has deleted.
-
-        Only the one that this release has sent knows of a replay. With another, all attempts count:
-        there may be fewer than after other replays, and never more.
-        """
-        id_ = received.command_id
-        known = self._model.commands[id_]
-        if received.row is None and (id_, known.attempt) in self._only_sent:
-            known.firsts.add(received.message.headers.get("retry-first", 1))
-            self._only_sent = {one for one in self._only_sent if one[0] != id_}
+        for item in batch:
+            self._model.deliver(item)
 
     def _be_faster(self, batch: Sequence[Decoded]) -> None:
         try:
@@ -364,13 +487,24 @@ def impatient(connection: Any, record: object) -> None:
     connection.commit()
 
 
+@pytest.mark.parametrize("ordered_retries", [True, False], ids=["ordered", "unordered"])
 @pytest.mark.parametrize("share", [3, pytest.param(1, marks=pytest.mark.long)])
-def test_any_interleaving_does_what_the_model_says(database, share):
+def test_any_interleaving_does_what_the_model_says(database, share, ordered_retries, monkeypatch):
     with Database(database.url.render_as_string(hide_password=False)) as other:
         if database.is_postgresql:
             event.listen(other.engine, "connect", impatient)
+        clock = Clock()
+        monkeypatch.setattr(database, "now", clock.now)
+        monkeypatch.setattr(other, "now", clock.now)
+        monkeypatch.setattr(attempts, "MAX_JITTER_FACTOR", 1)
         examples = 15 if database.is_postgresql else 30  # each takes about twice as long there
-        machine = type("Machine", (Interleavings,), {"database": database, "other": other})
+        attributes = {
+            "database": database,
+            "other": other,
+            "clock": clock,
+            "ordered_retries": ordered_retries,
+        }
+        machine = type("Machine", (Interleavings,), attributes)
         run_state_machine_as_test(
             machine,
             settings=settings(
