@@ -1,15 +1,16 @@
 """Earlier versions of a message: read by upcasters, published beside the new one."""
 
 import json
+from dataclasses import dataclass
 from typing import Any
 from uuid import UUID, uuid4
 
 import pytest
 
-from domain.messages import CommandID
+from domain.messages import Command, CommandID
 from schemas.codec import Codec, digest
-from schemas.fields import Integer
-from schemas.message import Catalogue, CatalogueError, NotUpcast, Undecodable
+from schemas.fields import Integer, Uuid
+from schemas.message import Catalogue, CatalogueError, CommandSchema, NotUpcast, Undecodable
 from tests.sample import thing
 from tests.sample.versions import LATER, SCHEMAS, UpdateValue1, UpdateValue3
 from tests.support.messages import UPDATE, read, update
@@ -134,3 +135,31 @@ def test_the_order_in_which_schemas_are_listed_does_not_matter():
     )
     versions = [shape[1] for shape in Codec(Catalogue(SCHEMAS[::-1])).encode_versions(event)]
     assert versions == [1, 2]
+
+
+def test_a_renamed_key_is_found_behind_an_id_that_has_kept_its_name():
+    @dataclass(frozen=True, kw_only=True)
+    class Close(Command):
+        user_id: UUID
+        account_id: UUID
+
+    class Close1(CommandSchema):
+        type = "account.Close"
+        message = Close
+        user_id = Uuid(required=True)
+        wallet_id = Uuid(required=True)
+
+        @staticmethod
+        def upcast(content: dict[str, Any]) -> dict[str, Any]:
+            raise AssertionError("The id must be found without the upcaster.")
+
+    class Close2(CommandSchema):
+        type = "account.Close"
+        version = 2
+        message = Close
+        user_id = Uuid(required=True)
+        account_id = Uuid(required=True)
+
+    content = {"command_id": str(uuid4()), "user_id": str(uuid4()), "wallet_id": str(THING_ID)}
+    codec = Codec(Catalogue([Close1, Close2]))
+    assert codec.id_in("account.Close", 1, content, "account_id") == THING_ID
