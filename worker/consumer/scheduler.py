@@ -12,7 +12,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import datetime, timedelta
 from itertools import islice
-from math import inf
+from math import ceil, inf
 from time import monotonic
 from uuid import UUID
 
@@ -105,9 +105,10 @@ class Scheduler:
             if placed >= DATED_ROWS_PLACED_PER_STEP // 2:
                 return []  # That was a step's work, and more lists may be hidden behind these rows.
             due = [each for each in self._due_rows(now, limit) if not each.shares_list]
-        rows_per_list = max(MIN_ROWS_PER_TURN, limit // max(1, len(due)))
+        # Round up: only a full batch lets the batch size grow.
+        rows_per_list = max(MIN_ROWS_PER_TURN, ceil(limit / max(1, len(due))))
         keys = dict.fromkeys(each.row.line for each in due if each.row.line)
-        first_keys = list(islice(keys, max(1, limit // rows_per_list)))
+        first_keys = list(islice(keys, ceil(limit / rows_per_list)))
         lines = self._commands.first_in_lines(first_keys, rows_per_list, now) if keys else {}
         return self._load(choose_rows(due, lines, now), limit)
 
