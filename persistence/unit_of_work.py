@@ -191,7 +191,8 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         channel, news = relay_name(self._component), " ".join(self.outbox.kinds)
         writes: list[Change | Part] = [self.inbox.changed, *self.retries.changes, *new]
         yield from steps_to_write(self._transaction, writes, channel, news)
-        yield self.retries.finish_writing
+        yield self.retries.write_moves
+        yield self.retries.write_turns
 
 
 class _InMemory(AbstractContextManager[None]):

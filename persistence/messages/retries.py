@@ -187,6 +187,13 @@ class Retries(Inserts):
         existing = self._transaction.read(_READ_IDS, {"ids": missing}) if missing else []
         return RowLocks(self._askers, {row.id for row in existing})
 
+    def lock_commands(self, command_ids: Collection[UUID]) -> set[UUID]:
+        """Lock the rows of these commands without waiting; return the commands that others hold."""
+        parameters = {"own": self._component, "ids": list(command_ids)}
+        rows = self._transaction.read(_READ_IDS_OF_COMMANDS, parameters)
+        held_by_others = self.lock([row.id for row in rows]).held_by_others
+        return {row.command_id for row in rows if row.id in held_by_others}
+
     def add_asker(self, command_id: UUID, attempt: int, asker: Asker) -> None:
         """Have the outcome of a waiting command sent to one more address."""
         waiting = self.find(command_id, attempt)
@@ -218,11 +225,14 @@ class Retries(Inserts):
     def _note_shortened_lines(self, lines: Sequence[UUID | None]) -> None:
         self._shortened_lines.update(filter(None, lines))
 
-    def finish_writing(self) -> None:
-        """Move rows, make the new first row of each list due, and notify the consumer."""
-        transaction = self._transaction
+    def write_moves(self) -> None:
+        """Write the new times of the rows that were postponed."""
         if self._moves:
-            transaction.execute(_MOVE, self._moves)
+            self._transaction.execute(_MOVE, self._moves)
+
+    def write_turns(self) -> None:
+        """Make the new first row of each list due, and notify the consumer."""
+        transaction = self._transaction
         if self._shortened_lines:
             make_first_rows_due(transaction, self._component, self._shortened_lines)
         due_at = self.next_due_at
@@ -247,6 +257,9 @@ _LOCK_ATTEMPT = _READ_ATTEMPT.with_for_update()
 # Not by the component: without fresh statistics, PostgreSQL would read all rows that it has.
 _READ_IDS = sa.select(retries.c.id).where(OneOf(retries.c.id))
 _LOCK_ROWS = _READ_IDS.add_columns(retries.c.askers).with_for_update(skip_locked=True)
+_READ_IDS_OF_COMMANDS = sa.select(retries.c.id, retries.c.command_id).where(
+    retries.c.component == sa.bindparam("own"), OneOf(retries.c.command_id)
+)
 # In updates and deletions, no parameter may have the name of a column.
 _UPDATE_ROW = retries.update().where(retries.c.id == sa.bindparam("row"))
 _MOVE = _UPDATE_ROW.values(

@@ -13,7 +13,7 @@ from uuid import UUID
 from persistence.engine.errors import NotUndone, PersistenceError
 from persistence.messages.crash_counts import delay_after_crash
 from persistence.messages.inbox import InboxEntry
-from persistence.messages.outbox import Ending
+from persistence.messages.outbox import RETRYING, Ending
 from persistence.unit_of_work import UnitOfWork
 from worker.aggregate_entry import Named
 from worker.component import Component, Handlers, Heartbeat, no_heartbeat
@@ -41,6 +41,8 @@ class BatchResult(Counter[str]):
         settled: The commands that were settled, each with its result.
         unfinished: The commands for which there was no time.
         locked_rows: The waiting commands that were skipped because others have locked their rows.
+        blocked_duplicates: Messages that were skipped because they ask for the outcome of a
+            waiting command whose row others have locked.
         joined_ready_lists: How many commands have joined each wait list that was ready.
         next_due_at: The earliest time at which a waiting command is due because of this batch.
         met_long_lock: A command has been waiting for the same lock for long.
@@ -51,6 +53,7 @@ class BatchResult(Counter[str]):
         self.settled = settled
         self.unfinished: Batch = ()
         self.locked_rows: Batch = ()
+        self.blocked_duplicates: Batch = ()
         self.joined_ready_lists = Counter[UUID]()
         self.next_due_at: datetime | None = None
         self.met_long_lock = False
@@ -133,7 +136,9 @@ class BatchProcessor:
                 item, entry, context, self._settings.command_queue
             )
 
-        return self._settle_without_handlers(batch, decide)
+        with self._unit_of_work(batch) as unit:
+            unit.wait_for_locks(SHORT_LOCK_TIMEOUT_SECONDS)  # Commands would wait meanwhile.
+            return self._settle_and_commit(unit, batch, decide)
 
     def lower_crash_counts(self) -> None:
         """Lower the counts that are still raised because the database was away after a batch."""
@@ -171,9 +176,12 @@ class BatchProcessor:
 
     def _settle_without_handlers(self, batch: Batch, decide: Decide) -> BatchResult:
         with self._unit_of_work(batch) as unit:
-            handlers = self._component.handlers(unit, self._heartbeat)
-            written = self._settle(unit, handlers, batch, decide, locked_by_others=frozenset())
-            return self._commit(unit, written)
+            return self._settle_and_commit(unit, batch, decide)
+
+    def _settle_and_commit(self, unit: UnitOfWork, batch: Batch, decide: Decide) -> BatchResult:
+        handlers = self._component.handlers(unit, self._heartbeat)
+        written = self._settle(unit, handlers, batch, decide, locked_by_others=frozenset())
+        return self._commit(unit, written)
 
     def _settle(
         self,
@@ -188,6 +196,7 @@ class BatchProcessor:
         # Read only after all locks, to see what their previous holders have committed.
         now = unit.now()
         wait_lists = self._read_inbox_and_wait_lists(unit, batch, locked_by_others, now)
+        batch, blocked_duplicates = self._lock_rows_of_duplicates(unit, batch)
         hung_ids = self._activity.hanging
         settlement = Settlement(unit, self._component, handlers, wait_lists, now, hung_ids)
         settings = self._settings
@@ -206,6 +215,7 @@ class BatchProcessor:
         result = BatchResult(settled)
         result.unfinished = batch[len(settled) :]
         result.locked_rows = locked_rows
+        result.blocked_duplicates = blocked_duplicates
         result.joined_ready_lists = wait_lists.joined_ready_lists
         result.next_due_at = unit.retries.next_due_at
         result.met_long_lock = settlement.met_long_lock
@@ -250,6 +260,20 @@ class BatchProcessor:
             elif item.row.id in locks.held_by_others:
                 skipped.append(item)
         return to_settle, skipped
+
+    def _lock_rows_of_duplicates(self, unit: UnitOfWork, batch: Batch) -> tuple[Batch, Batch]:
+        """Lock the rows in which duplicates of waiting commands will store their `reply_to`.
+
+        Return the commands to settle, and the duplicates whose rows others have locked.
+        """
+        asking = (item for item in batch if item.message.reply_to and item.row is None)
+        entries = (unit.inbox.get(item.command_id) for item in asking)
+        command_ids = {entry.command_id for entry in entries if entry and entry.status == RETRYING}
+        held_ids = unit.retries.lock_commands(command_ids) if command_ids else None
+        if not held_ids:
+            return batch, ()
+        to_settle = [item for item in batch if item.command_id not in held_ids]
+        return to_settle, [item for item in batch if item.command_id in held_ids]
 
     def _read_inbox_and_wait_lists(
         self, unit: UnitOfWork, batch: Batch, locked_by_others: Set[Named], now: datetime

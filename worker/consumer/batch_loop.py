@@ -8,7 +8,7 @@ from time import monotonic
 from typing import NoReturn
 from uuid import UUID
 
-from persistence.engine.errors import PersistenceError, StorageUnavailable, TooSlow
+from persistence.engine.errors import Locked, PersistenceError, StorageUnavailable, TooSlow
 from persistence.unit_of_work import require_write
 from worker.component import Component
 from worker.consumer import decisions, recovery
@@ -17,7 +17,7 @@ from worker.consumer.batch_size import BatchSizer
 from worker.consumer.decoding import Batch, Decoded
 from worker.consumer.deliveries import Deliveries
 from worker.consumer.locks import KnownLocks, LockPolicy
-from worker.consumer.pending import PendingCommands
+from worker.consumer.pending import BlockedDuplicates, PendingCommands
 from worker.consumer.recovery import DatabaseState
 from worker.consumer.scheduler import Scheduler
 from worker.runtime.logs import log
@@ -58,11 +58,13 @@ class BatchLoop:
         self._scheduler = scheduler
         self._locks = locks
         self._early_end_seconds = EARLY_END_SHARE_OF_DEADLINE * settings.database_deadline
+        self._max_seconds_of_failure = settings.batch_seconds
         slow_command_ids: set[UUID | None] = set()
         table_seconds = min(WAITING_BATCH_SECONDS, settings.batch_seconds)
         table_sizer = BatchSizer(settings.batch_size, table_seconds)
         self._from_queue = PendingCommands(sizer, slow_command_ids)
         self._from_table = PendingCommands(table_sizer, slow_command_ids)
+        self._blocked_duplicates = BlockedDuplicates()
         self._failed_source: PendingCommands | None = None
         self._table_lead_seconds = 0.0  # how much more time the table has had than the queue
         self._tried = recovery.Tried()
@@ -71,7 +73,7 @@ class BatchLoop:
     @property
     def unsettled(self) -> bool:
         """Whether commands have been delivered or taken that are not settled yet."""
-        return bool(self._from_queue or self._from_table or self._deliveries)
+        return self._has_pending_commands or bool(self._deliveries or self._blocked_duplicates)
 
     @property
     def seconds_until_work(self) -> float:
@@ -79,14 +81,19 @@ class BatchLoop:
         policy = self._locks.policy()
         if self._from_table or self._queue_has_work(policy):
             return 0.0
+        waits = [self._scheduler.seconds_until_work, self._blocked_duplicates.seconds_until_retry]
         if self._from_queue:
-            return min(self._locks.seconds_until_table_retry(), self._scheduler.seconds_until_work)
-        return self._scheduler.seconds_until_work
+            waits.append(self._locks.seconds_until_table_retry())
+        return min(waits)
 
     @property
     def is_blocked_by_locked_tables(self) -> bool:
         """Whether there are new commands, and all of them need a table that is locked."""
         return bool(self._from_queue) and not self._queue_has_work(self._locks.policy())
+
+    @property
+    def _has_pending_commands(self) -> bool:
+        return bool(self._from_queue or self._from_table)
 
     def stop(self) -> None:
         """Take no more waiting commands. Those that were taken stay in the table."""
@@ -103,18 +110,24 @@ class BatchLoop:
             require_write(self._component.database)
             self._tried = recovery.after_test_write(self._tried)
         self._scheduler.begin()
+        self._from_queue.extend(self._blocked_duplicates.take_due())
         policy = self._locks.policy()
-        pays_debt = self._scheduler.owes_rows
         source = self._choose_source(policy)
         if source is None:
             return BatchResult()
-        started_at = monotonic()
-        batch = self._take_new(policy) if source is self._from_queue else self._take_waiting()
-        result = self._run(source, batch, policy) if batch else BatchResult()
-        seconds = monotonic() - started_at
         # Rows that are owed count as time of the queue, whose commands have caused them.
-        is_time_of_table = source is self._from_table and not pays_debt
-        self._table_lead_seconds += seconds if is_time_of_table else -seconds
+        is_time_of_table = source is self._from_table and not self._scheduler.owes_rows
+        started_at = monotonic()
+        result = BatchResult()
+        try:
+            batch = self._take_new(policy) if source is self._from_queue else self._take_waiting()
+            if batch:
+                result = self._run(source, batch, policy)
+        finally:  # A failure counts too, or a source that keeps failing would keep its turn.
+            seconds = monotonic() - started_at
+            if not result:  # But a timeout must not give the other source a long turn.
+                seconds = min(seconds, self._max_seconds_of_failure)
+            self._table_lead_seconds += seconds if is_time_of_table else -seconds
         return result
 
     # Choosing the next batch
@@ -179,7 +192,9 @@ class BatchLoop:
         if result:
             source.sizer.note_duration(result.total(), monotonic() - started_at)
         self._finish(source, result)
-        self._tried = recovery.after_commit(self._tried, has_pending_commands=bool(source))
+        self._tried = recovery.after_commit(
+            self._tried, has_pending_commands=self._has_pending_commands
+        )
         return result
 
     def _defer_suspects(self, batch: Batch) -> BatchResult:
@@ -195,6 +210,7 @@ class BatchLoop:
         """Acknowledge a committed batch, and pass on what it has shown."""
         if source is self._from_queue:
             self._deliveries.acknowledge([item for item, _ in result.settled])
+            self._blocked_duplicates.add(result.blocked_duplicates)
         source.put_back(result.unfinished)
         self._scheduler.note_result(result)
         if result.met_long_lock:
@@ -221,6 +237,8 @@ class BatchLoop:
         )
         decision, self._tried = recovery.recover(failed, self._tried)
         self._failed_source = source
+        if isinstance(error, Locked):  # No batch waits for locks while this one keeps being met.
+            self._locks.note_long_lock()
         match decision:
             case recovery.Defer():
                 return self._defer(source, batch, decision.error)
@@ -229,9 +247,9 @@ class BatchLoop:
             case recovery.Outage():
                 source.put_back(batch)
                 self._begin_outage(decision.error, batch if decision.needs_dry_run else ())
-            case recovery.RepeatWithoutWaiting():
+            case recovery.RepeatWithoutWaiting(locked_kind=str(kind)):
                 source.put_back(batch)
-                self._stop_waiting_for_locks(decision.locked_kind, error)
+                self._skip_locked_table(kind, error)
             case recovery.Repeat():
                 source.put_back(batch)
             case recovery.Split(was_too_slow=True):
@@ -242,10 +260,11 @@ class BatchLoop:
                 source.sizer.halve(len(batch))
         return BatchResult()
 
-    def _stop_waiting_for_locks(self, locked_kind: str | None, error: PersistenceError) -> None:
-        self._locks.note_long_lock()
-        if locked_kind:
-            self._locks.note_locked_table(locked_kind)
+    def _skip_locked_table(self, kind: str, error: PersistenceError) -> None:
+        self._locks.note_locked_table(kind)
+        self._failed_source = (
+            None  # The lock may last, and the other source may not need the table.
+        )
         if self.is_blocked_by_locked_tables:
             self._begin_outage(error, batch_for_dry_run=[next(iter(self._from_queue))])
 
@@ -260,7 +279,9 @@ class BatchLoop:
             source.put_back(batch)
             self._begin_outage(StorageUnavailable(str(second_error)), batch)
         self._finish(source, result)
-        self._tried = recovery.after_deferral(self._tried, has_pending_commands=bool(source))
+        self._tried = recovery.after_deferral(
+            self._tried, has_pending_commands=self._has_pending_commands
+        )
         return result
 
     def _fail_command(
@@ -275,7 +296,9 @@ class BatchLoop:
             reason = f"a refused command cannot be stored: {second_error}"
             self._begin_outage(StorageUnavailable(reason), batch)
         self._finish(source, result)
-        self._tried = recovery.after_commit(self._tried, has_pending_commands=bool(source))
+        self._tried = recovery.after_commit(
+            self._tried, has_pending_commands=self._has_pending_commands
+        )
         return result
 
     def _begin_outage(self, error: PersistenceError, batch_for_dry_run: Batch) -> NoReturn:

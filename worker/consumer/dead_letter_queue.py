@@ -63,7 +63,8 @@ class DeadLetterQueue:
         self._reconnect_backoff = Backoff(1.0, MAX_RECONNECT_SECONDS)
         self._store_at = 0.0
         self._store_backoff = Backoff(0.05, MAX_STORE_RETRY_SECONDS)
-        self._logged = Reasons()
+        self._logged_losses = Reasons()
+        self._logged_refusals = Reasons()
         self._stopped = False
 
     @property
@@ -94,23 +95,34 @@ class DeadLetterQueue:
         if self._intake is None or not self.unsettled:
             return BatchResult()
         with self._losses():
-            return self._settle_next(self._deliveries_of(self._intake))
+            return self._settle_next(self._intake)
         return BatchResult()
 
-    def _settle_next(self, deliveries: Deliveries) -> BatchResult:
-        batch = self._taken = self._taken or deliveries.take(1)
-        try:
-            result = self._processor.fail(batch)
-        except _OF_ONE_MESSAGE as error:
-            if self._logged.is_new(str(error)):
-                log.error("cannot store a dead letter", queue=self._queue, error=str(error))
-            self._store_at = monotonic() + self._store_backoff.next_pause()
+    def _settle_next(self, intake: Intake) -> BatchResult:
+        deliveries = self._deliveries_of(intake)
+        batch = self._taken or deliveries.take(1)
+        if self._intake is not intake:  # A heartbeat has found the connection lost.
             return BatchResult()
+        self._taken = batch
+        result = self._store(batch)
+        if not result:
+            self._store_at = monotonic() + self._store_backoff.next_pause()
+            return result
         self._store_backoff.reset()
-        if self._taken:  # Otherwise the connection was lost meanwhile, and the tag is void.
+        self._logged_refusals.clear()
+        if self._intake is intake:  # Otherwise the broker delivers the message again.
             self._taken = ()
             deliveries.acknowledge(batch)
         return result
+
+    def _store(self, batch: Batch) -> BatchResult:
+        """Store the dead letter. The result is empty if that must be tried again."""
+        try:
+            return self._processor.fail(batch)
+        except _OF_ONE_MESSAGE as error:
+            if self._logged_refusals.is_new(str(error)):
+                log.error("cannot store a dead letter", queue=self._queue, error=str(error))
+            return BatchResult()
 
     def stop(self) -> None:
         """Stop consuming; commands that were delivered may still be settled."""
@@ -138,7 +150,7 @@ class DeadLetterQueue:
             self.close()
             if monotonic() > self._open_at + MAX_RECONNECT_SECONDS:  # it was open for long
                 self._reconnect_backoff.reset()
-                self._logged.clear()
-            if self._logged.is_new(reason):
+                self._logged_losses.clear()
+            if self._logged_losses.is_new(reason):
                 log.error("cannot take from the backstop queue", queue=self._queue, error=reason)
             self._open_at = monotonic() + self._reconnect_backoff.next_pause()

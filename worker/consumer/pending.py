@@ -2,12 +2,15 @@
 
 from collections import deque
 from collections.abc import Callable, Iterator
+from math import inf
+from time import monotonic
 from uuid import UUID
 
 from worker.consumer.batch_size import BatchSizer
 from worker.consumer.decoding import Batch, Decoded
 
 MAX_REMEMBERED_SLOW_COMMANDS = 1000
+BLOCKED_DUPLICATE_RETRY_SECONDS = 1.0
 
 
 class PendingCommands:
@@ -70,3 +73,35 @@ class PendingCommands:
             return False  # Alone, the next crash shows which command is the cause.
         slow_ids = self._slow_command_ids
         return first.command_id not in slow_ids and other.command_id not in slow_ids
+
+
+class BlockedDuplicates:
+    """Messages that ask for the outcome of a waiting command whose row others have locked.
+
+    Their `reply_to` cannot be stored yet, so they stay unacknowledged. They change no aggregate, so
+    later commands may pass them.
+    """
+
+    def __init__(self) -> None:
+        self._items: list[Decoded] = []
+        self._retry_at = 0.0
+
+    def __len__(self) -> int:
+        return len(self._items)
+
+    @property
+    def seconds_until_retry(self) -> float:
+        return max(0.0, self._retry_at - monotonic()) if self._items else inf
+
+    def add(self, items: Batch) -> None:
+        if not self._items:
+            self._retry_at = monotonic() + BLOCKED_DUPLICATE_RETRY_SECONDS
+        self._items += items
+
+    def take_due(self) -> Batch:
+        """Remove and return all of them, if it is time to try them again."""
+        if self.seconds_until_retry > 0:
+            return ()
+        items = self._items
+        self._items = []
+        return items

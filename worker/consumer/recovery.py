@@ -22,6 +22,9 @@ one command's trouble from an outage:
 - A statement that somebody else has cancelled is not the command's fault: it is deferred.
 - If batch after batch has conflicts, no single command is the cause: it is an outage.
 
+It is also an outage if `Defer` or `FailCommand` cannot be stored, or if every new command is for an
+aggregate whose table is locked.
+
 `batch_loop.py` carries out these decisions.
 """
 
