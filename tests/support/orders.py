@@ -30,10 +30,11 @@ from worker.consumer.batch_size import BatchSizer
 Mischief = Callable[[Command, Session], None]
 
 
-def orders_component(database: Database, mischief: Mischief) -> Component:
+def orders_component(database: Database, mischief: Mischief, **changes: Any) -> Component:
     """Return a component with things and orders; a listener keeps what was sold."""
     url = database.url.render_as_string(hide_password=False)
-    component = compose(settings(url), [_mischievous(one, mischief) for one in AGGREGATES])
+    aggregates = [_mischievous(one, mischief) for one in AGGREGATES]
+    component = compose(settings(url, **changes), aggregates)
     component.database.dispose()
     component.database = database
     return component
@@ -56,11 +57,11 @@ def _mischievous(aggregate: Aggregate, mischief: Mischief) -> Aggregate:
 class World:
     """Such a component at work on a database, as its batches settle what comes."""
 
-    def __init__(self, database: Database) -> None:
+    def __init__(self, database: Database, **changes: Any) -> None:
         metadata.create_all(database.engine)
         self.database = database
         self.mischief: Mischief = lambda command, session: None
-        self.component = orders_component(database, self._do_mischief)
+        self.component = orders_component(database, self._do_mischief, **changes)
         self.statements: list[str] = []
         event.listen(database.engine, "before_cursor_execute", self._note)
 
@@ -70,11 +71,12 @@ class World:
 
     def apply(self, *messages: Message) -> Counter[str]:
         """Settle these, which arrive together; return how they ended."""
-        self.statements.clear()
         intake = FakeIntake()
         intake.waiting += [Delivery(n, False, one) for n, one in enumerate(messages, 1)]
         sizer = BatchSizer(1000, 10)
         parts = LoopParts(self.component, takes_waiting=lambda: False, intake=intake, sizer=sizer)
+        parts.scheduler.begin()  # once for a subscription, so no statement of a batch
+        self.statements.clear()
         batches = parts.loop
         endings: Counter[str] = Counter()
         while batches.unsettled:

@@ -1,6 +1,6 @@
 """What the consumer does around its batches: it waits, gives back, and comes again."""
 
-from collections import deque
+from collections.abc import Iterator
 from math import inf
 from types import SimpleNamespace
 from typing import Any
@@ -38,7 +38,7 @@ class FakeBatches:
 
     def __init__(self, *steps: PersistenceError | BatchResult) -> None:
         self._steps = list(steps)
-        self.failed: deque[Any] = deque()
+        self.batch_for_dry_run = ()
 
     @property
     def unsettled(self) -> bool:
@@ -102,8 +102,10 @@ class World:
 
 
 @pytest.fixture
-def world(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> World:
-    return World(sqlite, monkeypatch)
+def world(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> Iterator[World]:
+    world = World(sqlite, monkeypatch)
+    yield world
+    world.consumer._active.release()
 
 
 def endings(*kinds: Ending, type: str = "thing.Create", **properties: Any) -> BatchResult:
@@ -168,18 +170,18 @@ def gathered(world: World, monkeypatch: pytest.MonkeyPatch, held: int) -> tuple[
 
     monkeypatch.setattr(world.broker, "step", step)
     monkeypatch.setattr(world.consumer, "_pause", SimpleNamespace(moment=moment))
-    world.consumer._gather(world.broker, intake, SimpleNamespace(idle=inf))
+    world.consumer._gather(world.broker, intake, SimpleNamespace(seconds_until_work=inf))
     return intake.waiting, waits
 
 
 def test_while_too_much_is_held_little_is_read_and_what_comes_is_still_taken(world, monkeypatch):
     waiting, waits = gathered(world, monkeypatch, held=BATCH_BYTES)
-    assert (len(waiting), waits) == (1, [module.BREATH])
+    assert (len(waiting), waits) == (1, [module.THROTTLED_READ_SECONDS])
 
 
 def test_while_little_is_held_all_that_has_arrived_is_read(world, monkeypatch):
     waiting, waits = gathered(world, monkeypatch, held=BATCH_BYTES - 1)
-    assert (len(waiting), waits) == (world.consumer._pace.size, [inf])
+    assert (len(waiting), waits) == (world.consumer._sizer.size, [inf])
 
 
 def test_an_outage_is_told_once_a_reason_and_ends_with_the_first_success(world):
@@ -201,13 +203,13 @@ def test_during_an_outage_it_is_not_ready_and_says_why(world, monkeypatch):
 
 def test_a_batch_that_must_become_smaller_ends_no_outage(world):
     world.work(FakeBatches(GONE, BatchResult(), APPLIED), 2)
-    assert world.consumer._storage.seconds > 0
+    assert world.consumer._database_outage.seconds > 0
 
 
 def test_a_success_of_the_backstop_ends_no_outage_of_the_commands(world):
     world.work(FakeBatches(GONE, APPLIED))
     world.work(FakeBatches(APPLIED))
-    assert world.consumer._storage.seconds > 0
+    assert world.consumer._database_outage.seconds > 0
 
 
 def test_after_a_long_outage_everything_is_given_back(world, monkeypatch):
@@ -220,7 +222,7 @@ def test_a_connection_lost_in_an_outage_is_noticed_at_once(world):
     world.broker.error = BrokerUnavailable("consumer timeout")
     with pytest.raises(BrokerUnavailable):
         world.work(FakeBatches(GONE))
-    assert world.consumer._storage.seconds > 0
+    assert world.consumer._database_outage.seconds > 0
 
 
 def test_nothing_is_taken_again_before_the_work_that_failed_would_pass(world, monkeypatch):
@@ -230,12 +232,15 @@ def test_nothing_is_taken_again_before_the_work_that_failed_would_pass(world, mo
         order.append("subscribed")
         raise BrokerUnavailable("gone")
 
-    world.consumer._storage.lost(GONE)
-    monkeypatch.setattr(world.consumer._storage, "_try", lambda: order.append("rehearsed"))
+    world.consumer._database_outage.lost(GONE)
+    monkeypatch.setattr(
+        world.consumer._database_outage, "_become_active", lambda: order.append("dry run")
+    )
+    monkeypatch.setattr(world.consumer._active, "wait_for_queue", lambda *_, **__: None)
     monkeypatch.setattr(module, "Intake", subscribe)
     world.consumer._serve(world.broker)
-    assert order == ["rehearsed", "subscribed"]
-    assert world.consumer._storage.seconds == 0
+    assert order == ["dry run", "subscribed"]
+    assert world.consumer._database_outage.seconds == 0
 
 
 def test_a_stop_during_an_outage_waits_no_longer_than_there_is_time_to_drain(world):
@@ -268,7 +273,7 @@ def test_where_nothing_was_held_nothing_is_said_to_go_back(world, monkeypatch):
 def test_a_stop_before_anything_was_taken_is_told_as_that_alone(world, monkeypatch):
     world.consumer._pause._serve = None
     world.stop.set()
-    monkeypatch.setattr(world.consumer._storage, "_begin", raise_gone)
+    monkeypatch.setattr(world.consumer._database_outage, "_require_usable", raise_gone)
     with capture_logs() as logs:
         world.consumer.run()
     assert [log["event"] for log in logs] == ["the database is away", "stopped"]

@@ -1,23 +1,30 @@
 """The dead-letter queue: losing it costs the commands nothing."""
 
-from contextlib import suppress
 from typing import Any
 from unittest.mock import patch
 
 import pytest
+from sqlalchemy import event
 from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
-from persistence.engine.errors import TooSlow
+from persistence.engine.errors import Refused, TooSlow
 from persistence.messages.dead_letters import dead_letters
+from persistence.tables import retries
+from tests.sample.thing_table import things
+from tests.support.batch_loops import LoopParts
 from tests.support.component import component, rows
 from tests.support.intake import FakeIntake
 from tests.support.messages import CREATE, create, message
 from worker.amqp.channels import Delivery
+from worker.component import no_heartbeat
 from worker.consumer import dead_letter_queue as module
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.dead_letter_queue import LONGEST, DeadLetterQueue
+from worker.consumer.dead_letter_queue import MAX_RECONNECT_SECONDS, DeadLetterQueue
+from worker.consumer.decoding import Decoded, Decoder
+from worker.consumer.deliveries import Deliveries
 from worker.runtime.exceptions import BrokerUnavailable
+from worker.runtime.presence import Activity
 
 
 class FakeBroker:
@@ -41,7 +48,14 @@ class World:
         self.intakes: list[Any] = []
         monkeypatch.setattr(module, "monotonic", lambda: self.now)
         monkeypatch.setattr(module, "Intake", self._intake)
-        self.queue = DeadLetterQueue(component(database), self._connect)
+        parts = component(database)
+        decoder = Decoder(parts.codec, parts.settings.max_message_bytes)
+        self.queue = DeadLetterQueue(
+            parts.settings,
+            BatchProcessor(parts),
+            self._connect,
+            lambda intake: Deliveries(intake, decoder, Activity(), no_heartbeat),
+        )
 
     def _connect(self, main: FakeBroker) -> FakeBroker:
         self.opened.append(self.now)
@@ -52,6 +66,7 @@ class World:
         if self.words:
             broker.lost = BrokerUnavailable(self.words, 541)
         self.intake = FakeIntake()
+        self.intakes.append(self.intake)
         return self.intake
 
     def live(self, seconds: float) -> None:
@@ -92,7 +107,7 @@ def test_it_is_opened_again_with_growing_pauses_up_to_a_minute(world):
     ]
     assert pauses[:4] == sorted(pauses[:4])
     assert pauses[0] < 6
-    assert LONGEST <= pauses[-1] <= LONGEST + 4
+    assert MAX_RECONNECT_SECONDS <= pauses[-1] <= MAX_RECONNECT_SECONDS + 4
 
 
 def test_a_broker_that_cannot_be_reached_is_a_loss_too(world, monkeypatch):
@@ -107,7 +122,7 @@ def test_a_broker_that_cannot_be_reached_is_a_loss_too(world, monkeypatch):
 def test_a_new_loss_after_a_long_life_is_told_again(world):
     with capture_logs() as logs:
         for _ in range(2):
-            world.live(2 * LONGEST)
+            world.live(2 * MAX_RECONNECT_SECONDS)
             world.brokers[-1].lost = BrokerUnavailable("reset")
             world.live(1)
     assert len(logs) == 2
@@ -137,10 +152,91 @@ def test_after_a_stop_it_is_not_opened_again(world):
 
 def test_what_takes_too_long_to_give_up_gets_no_attempt(world, sqlite):
     world.live(2)
-    world.queue._batches._cancelled_before = 0.0  # it is our own timeout
     world.intake.waiting.append(Delivery(7, False, message(CREATE, create())))
-    too_slow = patch.object(BatchProcessor, "give_up", side_effect=TooSlow("statement timeout"))
-    with too_slow, suppress(TooSlow):
+    too_slow = patch.object(BatchProcessor, "fail", side_effect=TooSlow("statement timeout"))
+    with too_slow:
         world.live(1)
     world.live(1)
     assert [letter["kind"] for letter in rows(sqlite, dead_letters)] == ["crash"]
+
+
+def expired(tag: int) -> Delivery:
+    headers = {"x-death": [{"queue": "tests.commands", "reason": "expired"}]}
+    return Delivery(tag, False, message(CREATE, create(), headers=headers))
+
+
+@pytest.mark.parametrize("sqlstate", ["P0001", "23505", "40001", "55P03", "57014"])
+def test_an_expired_command_whose_dead_letter_is_refused_is_never_applied(
+    postgresql, monkeypatch, sqlstate
+):
+    world = World(postgresql, monkeypatch)
+    commands = LoopParts(component(postgresql))
+    refusal = f"BEGIN RAISE EXCEPTION 'no' USING ERRCODE = '{sqlstate}'; END"
+    with postgresql.engine.begin() as connection:
+        connection.exec_driver_sql(
+            f"CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS $$ {refusal} $$;"
+            "CREATE TRIGGER refuse BEFORE INSERT ON dead_letters EXECUTE FUNCTION refuse()"
+        )
+    world.live(2)
+    world.intake.waiting.append(expired(7))
+    with capture_logs() as logs:
+        for tag in range(1, 6):
+            world.live(2)
+            commands.intake.waiting.append(Delivery(tag, False, message(CREATE, create())))
+            assert commands.loop.step() + commands.loop.step() == {"applied": 1}
+    assert rows(postgresql, retries) == [], "it would be applied from there"
+    assert (len(rows(postgresql, things)), world.intake.settled) == (5, [])
+    logged = [log["event"] for log in logs if log["log_level"] != "debug"]
+    assert logged == ["cannot store a dead letter"]
+
+    with postgresql.engine.begin() as connection:
+        connection.exec_driver_sql("DROP FUNCTION refuse CASCADE")
+    world.live(10)
+    assert [letter["kind"] for letter in rows(postgresql, dead_letters)] == ["expired"]
+    assert (len(rows(postgresql, things)), world.intake.settled) == (5, [7])
+
+
+def test_a_dead_letter_waits_only_briefly_for_a_lock(postgresql, monkeypatch):
+    """Commands are applied in the same thread."""
+    world = World(postgresql, monkeypatch)
+    world.live(2)
+    world.intake.waiting.append(expired(7))
+    statements: list[str] = []
+    event.listen(postgresql.engine, "before_cursor_execute", lambda *a: statements.append(a[2]))
+    with postgresql.engine.begin() as connection:
+        connection.exec_driver_sql("LOCK TABLE dead_letters")
+        world.live(1)
+    assert "SET LOCAL lock_timeout = 100" in statements
+    assert world.intake.settled == []
+    world.live(1)
+    assert world.intake.settled == [7]
+
+
+def test_each_period_of_refusals_is_logged(world):
+    world.live(2)
+    with capture_logs() as logs:
+        for tag in (1, 2):
+            world.intake.waiting.append(expired(tag))
+            with patch.object(BatchProcessor, "fail", side_effect=Refused("no")):
+                world.live(3)
+            world.live(3)
+    assert [log["event"] for log in logs].count("cannot store a dead letter") == 2
+
+
+def test_a_message_of_a_connection_that_was_lost_during_decoding_is_dropped(world, monkeypatch):
+    """The broker delivers it again, and its tag would mean another message on the next channel."""
+    take = Deliveries.take
+
+    def take_and_lose(deliveries: Deliveries, limit: int) -> list[Decoded]:
+        batch = take(deliveries, limit)
+        world.brokers[-1].lost = BrokerUnavailable("reset")
+        world.queue.serve(FakeBroker())  # as the heartbeat does
+        return batch
+
+    world.live(2)
+    world.intake.waiting.append(expired(7))
+    monkeypatch.setattr(Deliveries, "take", take_and_lose)
+    with patch.object(BatchProcessor, "fail", side_effect=Refused("no")):
+        world.live(1)
+    world.live(10)
+    assert [intake.settled for intake in world.intakes] == [[], []]

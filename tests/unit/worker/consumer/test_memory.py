@@ -4,6 +4,7 @@ import gc
 import tracemalloc
 from collections.abc import Callable, Iterator
 from typing import Any
+from unittest.mock import Mock
 from uuid import uuid4
 
 import pytest
@@ -12,7 +13,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, StorageUnavailable
 from tests.support.component import Sabotage, component
 from tests.support.messages import UPDATE, codec, create, message, update
-from worker.consumer import steps as memory
+from worker.consumer import batch as memory
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.decoding import Decoder
 
@@ -106,21 +107,21 @@ def test_nothing_of_a_large_message_stays_of_a_batch_that_could_not_be_stored(sq
 
 
 def test_what_only_the_collector_frees_is_freed_by_bytes(sqlite, monkeypatch):
-    monkeypatch.setattr(memory, "COLLECT_EVERY", 100)
+    monkeypatch.setattr(memory, "BYTES_BETWEEN_COLLECTIONS", 100)
     looks: list[int] = []
     monkeypatch.setattr(memory.gc, "collect", lambda: looks.append(1))
     worker = processor(sqlite)
     for size in (60, 39, 1, 99, 1, 500):
-        worker._collect_garbage(size)
+        worker._unit_of_work([Mock(message=Mock(size=size))])
     assert len(looks) == 3
 
 
 def test_a_batch_that_cannot_be_stored_counts_each_time(sqlite, monkeypatch):
     counted: list[int] = []
     worker = processor(sqlite)
-    monkeypatch.setattr(worker, "_collect_garbage", counted.append)
 
-    def away() -> None:
+    def away(heartbeat: object) -> None:
+        counted.append(worker._bytes_since_collection - sum(counted))
         raise StorageUnavailable("away")
 
     monkeypatch.setattr(worker._component, "unit_of_work", away)

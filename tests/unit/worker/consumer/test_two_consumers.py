@@ -9,7 +9,7 @@ import pytest
 
 from domain.messages import Command
 from persistence.engine.database import Database
-from persistence.engine.errors import Collision, Locked
+from persistence.engine.errors import Collision
 from persistence.messages.dead_letters import dead_letters
 from persistence.messages.outbox import outbox
 from persistence.messages.retries import retries
@@ -19,6 +19,7 @@ from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
 from worker.consumer.batch import BatchProcessor
+from worker.consumer.locks import LockPolicy
 
 
 class Bug(Exception):
@@ -100,11 +101,12 @@ def test_a_waiting_command_that_one_applies_is_locked_for_the_other(world):
     write = UnitOfWork.write
 
     def after_the_other(unit: UnitOfWork) -> None:
-        with patch.object(UnitOfWork, "write", write), pytest.raises(Locked):
-            world.two.apply(due, wait=False)
+        with patch.object(UnitOfWork, "write", write):
+            skipped = world.two.apply(due, LockPolicy(waits=False))
+        assert (skipped, skipped.locked_rows) == ({}, due)
         write(unit)
 
     with patch.object(UnitOfWork, "write", after_the_other):
         assert world.one.apply(due) == {"applied": 1}
-    assert world.two.apply(due) == {"duplicate": 1}
-    assert len(rows(world.database, things)) == 1
+    assert world.two.apply(due) == {}, "its row is gone"
+    assert len(rows(world.database, things)) == len(rows(world.database, outbox)) == 1

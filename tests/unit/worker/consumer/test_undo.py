@@ -54,7 +54,8 @@ def mischief(command: Command, session: Session) -> None:
 
 @pytest.fixture
 def world(database: Database) -> Iterator[World]:
-    world = World(database)
+    # With ordered retries no command would run behind a failed one, and see what that has left.
+    world = World(database, ordered_retries=False)
     world.mischief = mischief
     yield world
     world.close()
@@ -192,6 +193,17 @@ def test_a_line_that_was_removed_by_a_failed_command_is_still_there(world):
     world.mischief = fail
     world.apply(drop(order_id, "tea"), add(order_id, "tea"))
     assert world.order(order_id) == (3, {"tea": 2})
+
+
+def test_with_ordered_retries_a_failed_command_is_undone_and_later_ones_wait(database):
+    world = World(database)
+    world.mischief = mischief
+    order_id, other_id = world.place("tea"), world.place("salt")
+    batch = add(order_id, "milk"), add(order_id, "bug"), close(order_id), add(other_id, "pepper")
+    assert world.apply(*batch) == {"applied": 2, "retrying": 2}
+    assert world.order(order_id) == (3, {"tea": 1, "milk": 1})
+    assert world.sold() == ["milk", "pepper"]
+    world.close()
 
 
 # What the database refuses
@@ -390,11 +402,9 @@ def test_an_object_that_a_handler_keeps_is_undone_with_who_changed_it(world, thi
     assert world.sold() == ["first"]
 
 
-def test_a_rehearsal_may_need_savepoints_too(world, thing_id):
+def test_a_dry_run_may_need_savepoints_too(world, thing_id):
     reader = Decoder(world.component.codec, 10_000)
-    BatchProcessor(world.component).apply(
-        [reader.decode(value(thing_id, "sells, bug"))], is_rehearsal=True
-    )
+    BatchProcessor(world.component).dry_run([reader.decode(value(thing_id, "sells, bug"))])
     assert (world.sold(), rows(world.database, retries)) == ([], [])
 
 

@@ -8,8 +8,8 @@ import pytest
 
 from tests.support.messages import CREATE, message
 from worker.amqp.wire import Message
-from worker.consumer import reading as module
-from worker.consumer.decoding import deadly
+from worker.consumer import crash_probe as module
+from worker.consumer.crash_probe import find_crashing_messages
 
 MESSAGES = [message(CREATE, {"thing_id": str(number)}) for number in range(6)]
 
@@ -26,7 +26,7 @@ def reading(*bad: int):
 
 @pytest.mark.parametrize("bad", [(), (0,), (5,), (1, 2, 4), (0, 1, 2, 3, 4, 5)])
 def test_each_message_that_ends_its_reader_is_found(bad):
-    assert deadly(MESSAGES, reading(*bad), lambda: None) == {*bad}
+    assert find_crashing_messages(MESSAGES, reading(*bad), lambda: None) == {*bad}
 
 
 def test_a_message_that_hangs_its_reader_is_found_while_we_say_that_we_live(monkeypatch, tmp_path):
@@ -43,14 +43,14 @@ def test_a_message_that_hangs_its_reader_is_found_while_we_say_that_we_live(monk
             signs.append(True)
 
     # Time passes only while a child hangs, so a slow child is never taken for a hanging one.
-    monkeypatch.setattr(module, "monotonic", lambda: len(signs) * module.PATIENCE / 5)
-    monkeypatch.setattr(module, "LOOK", 0.01)
-    found = deadly(MESSAGES, read, alive)
+    monkeypatch.setattr(module, "monotonic", lambda: len(signs) * module.DECODE_TIMEOUT_SECONDS / 5)
+    monkeypatch.setattr(module, "HEARTBEAT_INTERVAL_SECONDS", 0.01)
+    found = find_crashing_messages(MESSAGES, read, alive)
     assert found == {2}
     assert len(signs) > 3
 
 
 def test_no_child_is_left_behind():
-    deadly(MESSAGES, reading(1), lambda: None)
+    find_crashing_messages(MESSAGES, reading(1), lambda: None)
     with suppress(ChildProcessError):  # where nobody else has started any
         assert os.waitpid(-1, os.WNOHANG) == (0, 0)

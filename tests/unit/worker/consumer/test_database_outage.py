@@ -21,8 +21,9 @@ from persistence.engine.errors import (
 from persistence.messages.inbox import inbox
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, codec, create, message
-from worker.consumer import consumer as module
-from worker.consumer.consumer import Storage
+from worker.consumer import database_outage as module
+from worker.consumer.batch import BatchProcessor
+from worker.consumer.database_outage import DatabaseOutage
 from worker.consumer.decoding import Decoded, Decoder
 from worker.runtime.health import Health
 
@@ -38,25 +39,25 @@ class World:
     def __init__(self, database: Database) -> None:
         self.health = Health(database, 30)
         self.pauses: list[str | None] = []
-        self.storage = Storage(
-            component(database),
+        self.outage = DatabaseOutage(
+            database,
+            BatchProcessor(component(database)),
             self.health,
             lambda _: self.pauses.append(self.health.trouble),
             SimpleNamespace(acquire=lambda: True),  # type: ignore[arg-type]  # always active
         )
-        self.rehearsed: list[int] = []
+        self.dry_run_sizes: list[int] = []
 
-    def rehearse_with(self, *errors: PersistenceError) -> None:
-        """Let the first rehearsals fail with these errors."""
+    def fail_dry_runs_with(self, *errors: PersistenceError) -> None:
+        """Let the first dry runs fail with these errors."""
         left = list(errors)
 
-        def apply(work: Sequence[Decoded], *, is_rehearsal: bool) -> None:
-            assert is_rehearsal
-            self.rehearsed.append(len(work))
+        def dry_run(work: Sequence[Decoded]) -> None:
+            self.dry_run_sizes.append(len(work))
             if left:
                 raise left.pop(0)
 
-        self.storage._processor = SimpleNamespace(apply=apply)  # type: ignore[assignment]  # a stand-in
+        self.outage._processor = SimpleNamespace(dry_run=dry_run)  # type: ignore[assignment]  # a stand-in
 
 
 @pytest.fixture
@@ -78,9 +79,9 @@ def failing(times: int, error: Exception) -> Callable[[Database], None]:
 @pytest.mark.parametrize("error", [GONE, Conflict("locked"), Refused("no")])
 def test_work_does_not_begin_while_it_takes_no_writes(world, monkeypatch, question, error):
     monkeypatch.setattr(module, question, failing(3, error))
-    world.storage.begin()
+    world.outage.wait_until_usable()
     assert world.pauses == [f"the database does not take our work: {error}"] * 3
-    assert world.storage.seconds == 0
+    assert world.outage.seconds == 0
 
 
 @pytest.mark.parametrize(
@@ -89,77 +90,77 @@ def test_work_does_not_begin_while_it_takes_no_writes(world, monkeypatch, questi
 )
 def test_it_is_away_while_it_takes_no_writes(world, monkeypatch, error):
     monkeypatch.setattr(module, "require_write", failing(3, error))
-    world.storage.wait()
+    world.outage.wait_until_active()
     assert len(world.pauses) == 3
-    assert world.storage.seconds == 0
+    assert world.outage.seconds == 0
 
 
 def test_a_schema_that_is_behind_is_not_waited_for(world, monkeypatch):
     monkeypatch.setattr(module, "require_schema", failing(1, DatabaseBehind("behind")))
     with pytest.raises(DatabaseBehind):
-        world.storage.begin()
+        world.outage.wait_until_usable()
 
 
 def test_in_an_outage_the_question_of_the_start_is_not_asked(world, monkeypatch):
     monkeypatch.setattr(module, "require_schema", failing(1, DatabaseBehind("disk I/O error")))
-    world.storage.away(GONE, "worker")
-    world.storage.wait()
-    assert world.storage.seconds == 0
+    world.outage.note_failure(GONE, "worker")
+    world.outage.wait_until_active()
+    assert world.outage.seconds == 0
 
 
 def test_it_is_away_while_what_failed_would_fail_again(world):
-    world.rehearse_with(GONE, Conflict("locked"), Silent("no answer"))
-    world.storage.away(GONE, "worker", commands(1))
-    world.storage.wait()
-    assert world.rehearsed == [1, 1, 1, 1]
+    world.fail_dry_runs_with(GONE, Conflict("locked"), Silent("no answer"))
+    world.outage.note_failure(GONE, "worker", commands(1))
+    world.outage.wait_until_active()
+    assert world.dry_run_sizes == [1, 1, 1, 1]
 
 
-def test_what_is_rehearsed_is_taken_back(world, sqlite):
-    world.storage.away(GONE, "worker", commands(3))
-    world.storage.wait()
+def test_a_dry_run_is_rolled_back(world, sqlite):
+    world.outage.note_failure(GONE, "worker", commands(3))
+    world.outage.wait_until_active()
     assert rows(sqlite, inbox) == []
 
 
-def test_each_that_failed_is_rehearsed_in_turn(world):
-    world.rehearse_with(*[Conflict("locked")] * 3)
+def test_the_failed_batches_take_turns_in_dry_runs(world):
+    world.fail_dry_runs_with(*[Conflict("locked")] * 3)
     for count in (1, 2):
-        world.storage.away(GONE, "worker", commands(count))
-    world.storage.wait()
-    assert world.rehearsed == [1, 2, 1, 2]
+        world.outage.note_failure(GONE, "worker", commands(count))
+    world.outage.wait_until_active()
+    assert world.dry_run_sizes == [1, 2, 1, 2]
 
 
 @pytest.mark.parametrize("error", [Refused("value"), TooSlow("statement timeout")])
 def test_an_answer_to_one_command_ends_the_outage(world, error):
-    world.rehearse_with(error)
-    world.storage.away(GONE, "worker", commands(1))
-    world.storage.wait()
-    assert world.rehearsed == [1]
+    world.fail_dry_runs_with(error)
+    world.outage.note_failure(GONE, "worker", commands(1))
+    world.outage.wait_until_active()
+    assert world.dry_run_sizes == [1]
 
 
 def test_who_is_asked_meanwhile_hears_why(world, monkeypatch):
     monkeypatch.setattr(module, "require_write", failing(1, GONE))
-    world.storage.wait()
+    world.outage.wait_until_active()
     assert world.pauses == ["the database does not take our work: gone"]
     assert world.health.trouble is None
 
 
 def test_an_outage_is_told_once_and_so_is_its_end(world):
     someone = "worker", commands(1)
-    world.rehearse_with(GONE, GONE)
+    world.fail_dry_runs_with(GONE, GONE)
     with capture_logs() as logs:
-        world.storage.away(GONE, *someone)
-        world.storage.away(StorageUnavailable(str(GONE)), *someone)
-        world.storage.wait()
+        world.outage.note_failure(GONE, *someone)
+        world.outage.note_failure(StorageUnavailable(str(GONE)), *someone)
+        world.outage.wait_until_active()
     told = [log["event"] for log in logs if log["log_level"] != "debug"]
     assert told == ["the database is away", "the database is back"]
 
 
 def test_it_is_back_when_everybody_who_failed_could_work(world):
     one, other = "one", "other"
-    world.storage.away(GONE, one)
-    world.storage.away(GONE, other)
-    world.storage.passed(one)
-    assert world.storage.seconds > 0
-    world.storage.passed(other)
-    assert world.storage.seconds == 0
+    world.outage.note_failure(GONE, one)
+    world.outage.note_failure(GONE, other)
+    world.outage.note_success(one)
+    assert world.outage.seconds > 0
+    world.outage.note_success(other)
+    assert world.outage.seconds == 0
     assert world.health.trouble is None

@@ -6,15 +6,16 @@ from uuid import uuid4
 import pytest
 
 from persistence.engine.database import Database
-from persistence.engine.errors import Locked
 from persistence.messages.inbox import inbox
 from persistence.messages.retries import retries
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, codec, create, message
 from tests.support.retrying import make_due, read_due
-from worker.consumer import steps as module
+from worker.consumer import batch as module
 from worker.consumer.batch import BatchProcessor
+from worker.consumer.decisions import wait_after_error
 from worker.consumer.decoding import Decoded, Decoder
+from worker.consumer.locks import LockPolicy
 from worker.runtime.exceptions import BrokerUnavailable
 
 
@@ -64,14 +65,13 @@ def test_one_command_is_done_however_long_it_takes(processor, clock):
 
 
 def test_a_batch_with_time_is_done_whole(processor):
-    assert processor.apply(commands(10), wait=False) == {"applied": 10}
+    assert processor.apply(commands(10), LockPolicy(waits=False)) == {"applied": 10}
 
 
 def test_a_slow_database_is_no_silence(database, clock):
     steps: list[str] = []
     slow = component(database, lambda command: steps.append("handled"))
-    slow.alive = lambda: steps.append("alive")
-    BatchProcessor(slow).apply(commands(1))
+    BatchProcessor(slow, heartbeat=lambda: steps.append("alive")).apply(commands(1))
     handled = steps.index("handled")
     assert steps[handled - 1] == "alive"
     assert steps[handled + 1 :].count("alive") >= 4, "what is written has four parts or more"
@@ -86,20 +86,20 @@ def test_a_connection_lost_meanwhile_ends_the_batch_and_is_no_fault_of_it(databa
         if next(signs, None) is None:
             raise BrokerUnavailable("lost")
 
-    lost.alive = alive
     with pytest.raises(BrokerUnavailable):
-        BatchProcessor(lost).apply(commands(1))
+        BatchProcessor(lost, heartbeat=alive).apply(commands(1))
     assert rows(database, inbox) == rows(database, retries) == []
 
 
-def test_a_rehearsal_leaves_nothing(processor, database):
-    processor.apply(commands(3), is_rehearsal=True)
+def test_a_dry_run_leaves_nothing(processor, database):
+    processor.dry_run(commands(3))
     assert rows(database, inbox) == []
 
 
 def test_what_is_postponed_is_applied_from_its_row_as_the_same_attempt(processor, database):
     (postponed,) = commands(1)
-    assert processor.postpone(postponed, Locked("lock timeout")) == {"retrying": 1}
+    wait = wait_after_error("Locked: lock timeout", database.now())
+    assert processor.defer([postponed], wait) == {"retrying": 1}
     assert [(row["status"], row["attempt"]) for row in rows(database, inbox)] == [("retrying", 1)]
     assert processor.apply([postponed]) == {"duplicate": 1}
     make_due(database)
