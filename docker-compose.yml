@@ -172,7 +172,7 @@ configs:
          {"name": "operator", "password": "${BROKER_OPERATOR_PASSWORD:?run sh deploy/passwords.sh}", "tags": "monitoring"}],
        "permissions": [
          {"user": "component", "vhost": "/",
-          "configure": "^${COMPONENT_NAME:-component}\\.(commands(\\.dead)?|events)$$",
+          "configure": "^${COMPONENT_NAME:-component}\\.(commands(\\.dead|\\.lock[1-3])?|events)$$",
           "write": "^(amq\\.default|${COMPONENT_NAME:-component}\\.events)$$",
           "read": "^${COMPONENT_NAME:-component}\\.commands(\\.dead)?$$"},
          {"user": "component_console", "vhost": "/",

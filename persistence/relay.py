@@ -124,25 +124,11 @@ class RelaySession(LockSession):
         # A delete need not wait for the disk. If a crash of the server undoes it, the rows are
         # published once more, which is allowed after a failure.
         self._connection.execute(sa.text("SET synchronous_commit = off"))
-        self._connection.execute(sa.text(f'LISTEN "{relay_name(self._component)}"'))
-
-    def fileno(self) -> int | None:
-        """Return the descriptor that a notification makes readable; None for SQLite."""
-        if not self._database.is_postgresql:
-            return None
-        with self._asking():
-            return int(self._driver_connection().fileno())
+        self.listen(relay_name(self._component))
 
     def take_news(self) -> set[str]:
         """Return the kinds of which notifications have come since the last call."""
-        if not self._database.is_postgresql:
-            return set()
-        with self._asking():
-            notifications = list(self._driver_connection().notifies(timeout=0))
-        return {kind for each in notifications for kind in each.payload.split()}
-
-    def _driver_connection(self) -> Any:
-        return self._connection.connection.driver_connection
+        return {kind for payload in self.notifications() for kind in payload.split()}
 
     def oldest(self, limit: int, kind: str = EVENT) -> Sequence[OutboxRow]:
         """Return the oldest rows of a kind: at most `limit`, and not much above `PAGE_BYTES`."""

@@ -216,6 +216,10 @@ processes = sa.Table(
     sa.Column("has_stopped", sa.Boolean, nullable=False),
     # Whose handler hung when the process was ended; else NULL.
     sa.Column("hung_command", sa.Uuid),
+    # Whether a consumer holds the broker's token while it is subscribed. Older releases leave NULL.
+    sa.Column("uses_token", sa.Boolean),
+    # The name of the token, in the row of the consumer that subscribed last; else NULL.
+    sa.Column("token", sa.Text),
     sa.Index(None, "component"),
 )
 

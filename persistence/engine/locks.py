@@ -8,7 +8,7 @@ from contextlib import contextmanager, suppress
 from hashlib import sha256
 from pathlib import Path
 from time import sleep
-from typing import IO, Self
+from typing import IO, Any, Self
 
 from sqlalchemy import Connection, func, select, text
 
@@ -125,6 +125,10 @@ class LockSession:
         return self
 
     def __exit__(self, *error: object) -> None:
+        self.close()
+
+    def close(self) -> None:
+        """End the session, and release its locks."""
         # We discard the connection instead of giving it back to the pool: whatever state it is in,
         # the lock ends with it.
         with driver_errors():
@@ -172,3 +176,27 @@ class LockSession:
         """Run a query, so that the server does not end the session after `SILENCE`."""
         with self._asking():
             self._connection.execute(select(1))
+
+    def listen(self, channel: str) -> None:
+        """Receive the notifications of a channel from now on. SQLite has none."""
+        if self._database.is_postgresql:
+            name = self._connection.dialect.identifier_preparer.quote_identifier(channel)
+            with self._asking():
+                self._connection.execute(text(f"LISTEN {name}"))
+
+    def fileno(self) -> int | None:
+        """Return the descriptor that a notification makes readable; None for SQLite."""
+        if not self._database.is_postgresql:
+            return None
+        with self._asking():
+            return int(self._driver_connection().fileno())
+
+    def notifications(self) -> list[str]:
+        """Return the payloads of the notifications since the last call, without waiting."""
+        if not self._database.is_postgresql:
+            return []
+        with self._asking():
+            return [each.payload for each in self._driver_connection().notifies(timeout=0)]
+
+    def _driver_connection(self) -> Any:
+        return self._connection.connection.driver_connection

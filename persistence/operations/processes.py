@@ -5,14 +5,16 @@ Every function here may raise a `PersistenceError`.
 
 import json
 import os
+from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from time import time
 from typing import Any, NamedTuple
 from uuid import UUID
 
+from sqlalchemy import case
 from sqlalchemy.dialects import postgresql, sqlite
 
 from persistence.engine.bulk import own
@@ -27,6 +29,7 @@ STOPPED = "stopped"
 # What a process can be for a time, besides active. Each fits behind "has been".
 NO_BROKER, NO_DATABASE, FROZEN = "without the broker", "without the database", "frozen"
 SILENT = "without a sign of life"
+WAITING_TO_TAKE_OVER = "waiting to take over the queue"
 
 INTERVAL = 2.0  # seconds between two signs
 LATE = 4.5  # seconds without a sign, after which a process may be frozen or dead
@@ -51,7 +54,7 @@ class Sign:
 
     `held`: messages that have reached it and are not settled. `busy`: the share of its time that
     went into batches; `waiting`: the share of that in which it did not compute. `command`: in whose
-    handler it is stuck.
+    handler it is stuck. `uses_token`: whether it holds the broker's token while it is subscribed.
     """
 
     id: UUID
@@ -67,6 +70,7 @@ class Sign:
     spans: list[Span]
     command: UUID | None
     has_stopped: bool
+    uses_token: bool | None = field(default=None, kw_only=True)
 
 
 @dataclass(frozen=True)
@@ -118,6 +122,19 @@ def end_term(database: Database, component: str) -> None:
     database.write(table.update().where(*active).values(is_active=False))
 
 
+def last_token(database: Database, component: str, names: Sequence[str]) -> str | None:
+    """Return which of a queue's tokens the consumer took that subscribed last."""
+    query = own(table, table.c.token).where(table.c.token.in_(names))
+    return next((row.token for row in database.read(query, {"component": component})), None)
+
+
+def record_token(database: Database, id: UUID, name: str, names: Sequence[str]) -> None:
+    """Record that this consumer has taken `name`, one of its queue's tokens `names`."""
+    is_own_row = table.c.id == id
+    rows = table.update().where(is_own_row | table.c.token.in_(names))
+    database.write(rows.values(token=case((is_own_row, name))))
+
+
 def note_hung(database: Database, component: str, id: UUID, command_id: UUID) -> None:
     """Note whose handler hangs in a process that is being ended."""
     if not database.is_postgresql:
@@ -141,7 +158,7 @@ def hung_commands(database: Database, component: str) -> set[UUID]:
 def processes(database: Database, component: str, within: float = LATELY) -> list[Process]:
     """Return who gave a sign within so many seconds, by role and name."""
     now = database.now()
-    columns = [column for column in table.c if column.name != "component"]
+    columns = [column for column in table.c if column.name not in ("component", "token")]
     query = own(table, *columns).where(table.c.seen_at > now - timedelta(seconds=within))
     ordered = query.order_by(table.c.role, table.c.name, table.c.began_at)
     rows = {row.id: row._asdict() for row in database.read(ordered, {"component": component})}

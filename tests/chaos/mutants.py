@@ -23,9 +23,9 @@ from tests.sample.thing import CommandHandler, Create
 from tests.support import hanging
 from tests.support.misbehaving import held
 from worker.cli import main
-from worker.consumer import consumer, steps
-from worker.consumer.active import ActiveLock
+from worker.consumer import batch_runner, steps
 from worker.consumer.consumer import Storage
+from worker.consumer.takeover import Takeover
 from worker.relay import outbox_source, publisher
 from worker.runtime.health import require_schema
 from worker.runtime.stop import Pause
@@ -101,7 +101,7 @@ def consume_without_lock() -> None:
         lambda self: self._key in of_consumers or take(self)
     )
     # Else it would wait for a while until the others have left the queue.
-    ActiveLock.wait_for_queue = lambda *_, **__: None  # type: ignore[method-assign]  # the mutation
+    Takeover.wait_for_queue = lambda *_, **__: None  # type: ignore[method-assign]  # the mutation
 
 
 def delete_past_a_nack() -> None:
@@ -190,5 +190,5 @@ if __name__ == "__main__":
     if "HOLD" in os.environ:
         CommandHandler._methods[Create] = held(CommandHandler.create)
     if "GIVE_BACK_AFTER" in os.environ:
-        consumer.GIVE_BACK_AFTER = float(os.environ["GIVE_BACK_AFTER"])
+        batch_runner.GIVE_BACK_AFTER_SECONDS = float(os.environ["GIVE_BACK_AFTER"])
     main()

@@ -124,6 +124,14 @@ def test_the_rights_that_it_advises_are_enough(ward, ours):
     rights = {"configure": configure, "write": write, "read": read}
     ward.put(f"permissions/%2F/{name}", rights)
     assert not told(who, "right")
+    assert not told(who, "token")
+
+
+def test_a_user_who_may_not_declare_the_token_gets_a_warning(ward, ours):
+    who = replace(ours, amqp_url=ward.user(configure=r"^(?!.*\.lock\d$).*$"))
+    finding = only(told(who, "may not declare its token"))
+    assert finding.state == "warning"
+    assert r"\.lock[1-3]" in finding.way_out
 
 
 def test_nothing_is_left_of_what_the_doctor_tries(ward, migrated_sqlite_url):

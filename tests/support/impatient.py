@@ -2,11 +2,11 @@
 
 from persistence.engine import locks
 from worker.cli import main
-from worker.consumer import consumer
+from worker.consumer import batch_runner
 from worker.relay import publisher, relay
 
 if __name__ == "__main__":
-    consumer.GIVE_BACK_AFTER = 2.0
+    batch_runner.GIVE_BACK_AFTER_SECONDS = 2.0
     locks.SILENCE = 8.0
     relay.TOUCH_INTERVAL = relay.WATCH_INTERVAL = 0.5
     relay.STUCK_AFTER = publisher.UNDELIVERED_LOG_INTERVAL_SECONDS = 1.0

@@ -213,6 +213,10 @@ class Broker(AbstractContextManager["Broker"]):
         """From now on, also end a `step` when this descriptor is readable, and call back."""
         self._loop.add_handler(fileno, lambda *_: on_readable(), IOLoop.READ)
 
+    def unwatch(self, fileno: int) -> None:
+        """Undo `watch`. The descriptor must still be open."""
+        self._loop.remove_handler(fileno)
+
     def channel(self, on_close: Callable[[BrokerUnavailable], None] | None = None) -> Channel:
         """Open a channel. Without `on_close`, its end takes the whole connection with it."""
         opened: list[Channel] = []

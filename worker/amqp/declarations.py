@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 
 from worker.amqp.url import first_node
 
+MAX_NAME_BYTES = 255
 DELIVERY_LIMIT = 20
 # Without an argument, RabbitMQ 4 gives up after 20 deliveries; for RabbitMQ 3, -1 means no
 # deliveries at all. A number that is never reached means the same to both.
@@ -44,6 +45,15 @@ class Declaration(NamedTuple):
 def dead_letter_queue(settings: BrokerSettings) -> str:
     """Return the queue for commands that killed every consumer that took them."""
     return f"{settings.command_queue}.dead"
+
+
+def token_queues(settings: BrokerSettings) -> list[str]:
+    """Return the names that the active consumer's token may have: the usual one, and two spares."""
+    return [f"{settings.command_queue}.lock{number}" for number in (1, 2, 3)]
+
+
+def is_too_long(name: str) -> bool:
+    return len(name.encode(errors="surrogateescape")) > MAX_NAME_BYTES
 
 
 def declarations(settings: BrokerSettings) -> list[Declaration]:

@@ -24,9 +24,10 @@ from worker.runtime.logs import Reasons, log
 
 QUEUE_TYPE = "x-queue-type"
 ACCESS_REFUSED, NOT_FOUND, PRECONDITION_FAILED, INTERNAL_ERROR = 403, 404, 406, 541  # AMQP codes
+RESOURCE_LOCKED = 405  # an exclusive queue of another connection
 # AMQP codes that no single message causes: the connection lost, a broker that shuts down, no such
 # host, a missing right, no such exchange, locked, out of resources, too many connections.
-OUTAGES = {None, 320, 402, ACCESS_REFUSED, NOT_FOUND, 405, 506, 530}
+OUTAGES = {None, 320, 402, ACCESS_REFUSED, NOT_FOUND, RESOURCE_LOCKED, 506, 530}
 TIMEOUT = 2.0  # seconds for an answer of the management API
 _PORTS = {"amqp": ("http", 15672), "amqps": ("https", 15671)}
 DEFAULT_EXCHANGE = "amq.default"  # as permissions name it; on the wire its name is empty
@@ -217,7 +218,7 @@ def _may(trial: Callable[[], object]) -> bool:
     try:
         trial()
     except BrokerUnavailable as error:
-        if error.code not in (ACCESS_REFUSED, NOT_FOUND, PRECONDITION_FAILED):
+        if error.code not in (ACCESS_REFUSED, NOT_FOUND, RESOURCE_LOCKED, PRECONDITION_FAILED):
             raise
         return error.code != ACCESS_REFUSED
     return True

@@ -124,9 +124,9 @@ def _work(name: str, supervised_by: int | None, pulse: int | None, named: str | 
         if settings.http_port:
             with _naming_the_port("HTTP", settings.http_host, settings.http_port):
                 serve(health, settings.http_host, settings.http_port)
-        Watchdog(health, stop, patience(settings.heartbeat), pulse).start()
         identity = settings.component_name, role, named or role
         presence = Presence(of_presence, *identity, health.activity, health.states)
+        Watchdog(health, stop, presence, patience(settings.heartbeat), pulse).start()
         presence.start()
         try:
             process(component, stop, health).run()

@@ -179,7 +179,9 @@ class Samples(Thread):
             self._ask_at = monotonic() + ASK_AGAIN
             report.queue = topology.queue_of(parts[settings.command_queue], None)
         if report.queue:
-            sample.queued, sample.consumers, sample.held = report.queue
+            sample.queued = report.queue.ready
+            sample.consumers = report.queue.consumers
+            sample.held = report.queue.held
 
     def _leave_broker(self) -> None:
         broker, self._broker = self._broker, None

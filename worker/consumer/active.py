@@ -1,4 +1,4 @@
-"""The lock of the active consumer: it alone takes commands, and the others stand by."""
+"""The database locks that choose the active consumer, and the one that takes waiting commands."""
 
 from contextlib import suppress
 from hashlib import sha256
@@ -7,121 +7,130 @@ from time import monotonic
 from persistence.engine.errors import PersistenceError
 from persistence.engine.locks import LockSession
 from persistence.engine.sessions import SILENCE
-from worker.amqp.broker import Broker
-from worker.amqp.declarations import Declaration
-from worker.amqp.topology import see
+from persistence.messages.retries import notification_channel
 from worker.runtime.logs import log
 from worker.runtime.stop import Pause
 from worker.settings import Settings
 
-LOOK = 0.2  # seconds between two looks at the lock, or at the queue
-ASK_AGAIN = 2.0  # seconds between two tries to take the waiting commands
-UNSEEN = 2.0  # seconds for what no look at the queue tells
+LOCK_POLL_SECONDS = 0.2
+WAITING_LOCK_POLL_SECONDS = 2.0
+CHECKS_PER_TIMEOUT = 3  # The server ends a session that holds a lock and is idle for too long.
 
 
 class NotActive(Exception):
-    """Another consumer may be active by now: what was delivered has to go back to the queue."""
+    """The consumer must give its deliveries back to the queue: another one may be active."""
 
 
 class ActiveLock:
-    """Decides which consumer of a queue is active, so that commands keep their order.
+    """Holds a consumer's two locks, in one database session that is used for nothing else.
 
-    With `SINGLE_ACTIVE_CONSUMER=false`, every consumer is active. Another lock decides which one of
-    the component also takes the waiting commands.
+    The lock of the queue makes a consumer the active one, so that commands keep their order. With
+    `SINGLE_ACTIVE_CONSUMER=false` it is not used, and every consumer is active. The second lock
+    chooses the one consumer of the component that also takes the waiting commands.
     """
 
     def __init__(self, settings: Settings, pause: Pause) -> None:
         self._settings = settings
         self._pause = pause
-        # Not the sessions of the batches: their pool may close them at any time.
+        # The pool that the batches use may close its sessions at any time, and a lock with them.
         self._database = settings.open_database(connections=1)
-        queue = sha256(settings.command_queue.encode(errors="surrogateescape")).hexdigest()[:8]
-        self._name = f"{settings.component_name}.consumer.{queue}"
-        self._waiting = f"{settings.component_name}.waiting"
+        queue_name = settings.command_queue.encode(errors="surrogateescape")
+        queue_digest = sha256(queue_name).hexdigest()[:8]
+        self._queue_lock_name = f"{settings.component_name}.consumer.{queue_digest}"
+        self._waiting_lock_name = f"{settings.component_name}.waiting"
         self._session: LockSession | None = None
-        self._takes_waiting = False
-        self._ask_at = 0.0
-        self._touch_at = 0.0
+        self._has_queue_lock = False
+        self._has_waiting_lock = False
+        self._next_check_at = 0.0  # These times are those of `monotonic`.
+        self._next_waiting_attempt_at = 0.0
+
+    @property
+    def listening_session(self) -> LockSession | None:
+        """The session that is notified of due commands, while this consumer takes them."""
+        return self._session if self._has_waiting_lock else None
 
     def acquire(self) -> bool:
-        """Take the lock, or check that we still have it; False if another consumer has it."""
+        """Take the lock of the queue, or check that it is still held.
+
+        Returns:
+            False if another consumer has it. The session stays open for the next attempt.
+
+        Raises:
+            PersistenceError: The session is lost, and its locks with it.
+        """
         keeps_order = self._settings.keeps_order
         try:
-            if self._session:
-                self._session.touch()
-            elif keeps_order:
-                self._session = LockSession(self._database, self._name)
-                if not self._session.acquire():
-                    self.release()
+            if keeps_order and not self._has_queue_lock:
+                self._has_queue_lock = self._open_session().acquire()
+                if not self._has_queue_lock:
                     return False
+            elif self._session:
+                self._session.touch()
         except PersistenceError:
             self.release()
-            if keeps_order:  # else only the waiting commands go to another consumer
+            if keeps_order:  # Otherwise only the waiting commands pass to another consumer.
                 raise
-        self._touch_at = monotonic() + min(self._settings.heartbeat, SILENCE) / 3
+        timeout_seconds = min(self._settings.heartbeat, SILENCE)
+        self._next_check_at = monotonic() + timeout_seconds / CHECKS_PER_TIMEOUT
         return True
 
-    def takes_waiting(self) -> bool:
-        """Tell whether this consumer takes the waiting commands. Raises a `PersistenceError`."""
-        if self._takes_waiting or monotonic() < self._ask_at:
-            return self._takes_waiting
-        self._ask_at = monotonic() + ASK_AGAIN
-        if self._session is None:
-            self._session = LockSession(self._database, self._waiting)
-        self._takes_waiting = self._session.acquire(self._waiting)
-        if not (self._takes_waiting or self._settings.keeps_order):
-            self.release()
-        return self._takes_waiting
+    def acquire_waiting_commands(self) -> bool:
+        """Try to become the consumer that takes the waiting commands; tell whether this one is.
 
-    def keep(self) -> None:
-        """Call this before each batch: it raises `NotActive` if the lock is lost.
-
-        After a short outage, the lock is usually free: we take it again, and keep the deliveries.
+        Raises:
+            PersistenceError: The session is lost.
         """
-        if monotonic() < self._touch_at:
+        if self._has_waiting_lock or monotonic() < self._next_waiting_attempt_at:
+            return self._has_waiting_lock
+        self._next_waiting_attempt_at = monotonic() + WAITING_LOCK_POLL_SECONDS
+        session = self._open_session()
+        if session.acquire(self._waiting_lock_name):
+            session.listen(notification_channel(self._settings.component_name))
+            self._has_waiting_lock = True
+        return self._has_waiting_lock
+
+    def ensure_held(self) -> None:
+        """Check the lock of the queue if a check is due. Call this before each batch.
+
+        After a short outage the lock is usually free. So a lost lock is requested again for one
+        heartbeat, during which the consumer keeps its deliveries.
+
+        Raises:
+            NotActive: Another consumer has the lock, or the database stays away.
+        """
+        if monotonic() < self._next_check_at:
             return
-        until, is_lost = monotonic() + self._settings.heartbeat, False
+        give_up_at = monotonic() + self._settings.heartbeat
+        is_loss_logged = False
         while True:
             try:
                 if self.acquire():
                     return
                 raise NotActive("another consumer is active")
             except PersistenceError as error:
-                if not is_lost:
+                if not is_loss_logged:
                     log.warning("lost the lock of the active consumer", error=str(error))
-                is_lost = True
-                if monotonic() > until:
+                    is_loss_logged = True
+                if monotonic() > give_up_at:
                     raise NotActive("the database is away") from error
-            self._pause(LOOK)
+            self._pause(LOCK_POLL_SECONDS)
 
-    def doubt(self) -> None:
-        """Have the lock checked before the next batch: the database has just failed."""
-        self._touch_at = 0.0
+    def request_check(self) -> None:
+        """Have the next `ensure_held` check the lock: the database has just failed."""
+        self._next_check_at = 0.0
 
     def release(self) -> None:
-        session, self._session = self._session, None
-        self._takes_waiting = False
+        """Close the session, which releases both locks."""
+        session = self._session
+        self._session = None
+        self._has_queue_lock = False
+        self._has_waiting_lock = False
+        self._next_waiting_attempt_at = 0.0
         if session:
-            with suppress(PersistenceError):  # it may have ended already
-                session.__exit__()
+            with suppress(PersistenceError):  # The server may have ended it already.
+                session.close()
 
-    def wait_for_queue(self, broker: Broker, *, after_outage: bool) -> None:
-        """Return when the queue has no other consumer, so that all it held is in its place again.
-
-        A consumer of an older release may stay, so we wait for three heartbeats at most.
-        """
-        settings = self._settings
-        if not settings.keeps_order:
-            return
-        queue = Declaration("queue", settings.command_queue, {})
-        if after_outage:  # a broker that has just started puts what it had delivered back by then
-            self._pause(UNSEEN)
-        until = monotonic() + 3 * settings.heartbeat
-        while monotonic() < until:
-            seen = see(broker, queue)
-            if not seen.consumers:
-                self._pause(UNSEEN if seen.exists is None else 0)
-                return
-            self.keep()
-            self._pause(LOOK)
-        log.warning("another consumer stays on the queue: the order is not certain")
+    def _open_session(self) -> LockSession:
+        if self._session is None:
+            self._session = LockSession(self._database, self._queue_lock_name)
+        return self._session

@@ -9,7 +9,6 @@ from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.messages.outbox import APPLIED, FAILED, REJECTED, RETRY
 from persistence.operations.commands import Sender, add_senders
-from worker.amqp.channels import Intake
 from worker.amqp.wire import printable
 from worker.consumer.batch import BatchResult
 from worker.consumer.decoding import Decoded
@@ -34,22 +33,18 @@ _Key = tuple[str | None, int | None, str | None, str | None]
 
 
 class Counting:
-    """Counts settled commands. `intake`: the current one, None without a connection."""
+    """Keeps the consumer's metrics."""
 
     def __init__(self, database: Database, health: Health) -> None:
-        self.intake: Intake | None = None
         self._database = database
         self._metrics = health.metrics
-        self._settled_at = 0.0
-        health.activity.held = lambda: intake.held if (intake := self.intake) is not None else 0
-        health.activity.held_for = self._held_for
+        self._activity = health.activity
         about = "1 while the broker has this consumer."
         self._metrics.ask_gauge("consumer_attached", about, lambda: health.has_broker)
         about = "Time since the oldest command was published that this consumer has not settled."
         self._metrics.ask_gauge("oldest_waiting_command_seconds", about, self._oldest)
 
     def settled(self, endings: BatchResult, seconds: float) -> None:
-        self._settled_at = monotonic()
         self._metrics.batches.observe(seconds)
         self._metrics.batch_commands.observe(endings.total())
         settled = [(received.message, ending) for received, ending in endings.settled]
@@ -64,12 +59,8 @@ class Counting:
         retries = sum(received.row is not None for received, _ in endings.settled)
         self._metrics.published.labels(RETRY).inc(retries)
 
-    def _held_for(self) -> float:
-        oldest = intake.oldest if (intake := self.intake) is not None else None
-        return monotonic() - max(oldest.arrived, self._settled_at) if oldest else 0.0
-
     def _oldest(self) -> float | None:
-        intake = self.intake  # read once: this is another thread, and it may become None
+        intake = self._activity.intake  # read once: this is another thread, and it may become None
         if intake is None:
             return None
         if (oldest := intake.oldest) is None:

@@ -6,10 +6,11 @@ from contextlib import suppress
 from persistence.engine import errors
 from persistence.engine.database import Database
 from persistence.unit_of_work import require_write
-from worker.consumer.active import LOOK, ActiveLock
+from worker.consumer.active import LOCK_POLL_SECONDS, ActiveLock
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.decoding import Batch
 from worker.runtime.health import Health, require_schema
+from worker.runtime.logs import Outage
 from worker.runtime.stop import Patience, Pause
 
 MAX_BATCHES_FOR_DRY_RUNS = 16
@@ -30,7 +31,7 @@ class DatabaseOutage(Patience):
         active: ActiveLock,
     ) -> None:
         handled = (errors.StorageUnavailable, errors.Conflict, errors.Collision, errors.Refused)
-        super().__init__("the database", handled, pause)
+        super().__init__(Outage("the database"), handled, pause)
         self._database = database
         self._processor = processor
         self._health = health
@@ -83,7 +84,7 @@ class DatabaseOutage(Patience):
         try:
             while not self._active.acquire():
                 self.back()
-                self._wait(LOOK)
+                self._wait(LOCK_POLL_SECONDS)
             require_write(self._database)
             self._dry_run_next_batch()
         except errors.Unsuitable as error:

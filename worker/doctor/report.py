@@ -69,6 +69,7 @@ class Queue(NamedTuple):
     ready: int
     consumers: int
     held: int | None = None
+    nodes_down: tuple[str, ...] | None = None  # among its members; None without that API
 
     def waiting(self, known_held: int = 0) -> str:
         """Say how many commands wait; `known_held`: as many as consumers have told of."""

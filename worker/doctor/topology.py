@@ -9,7 +9,7 @@ from worker.amqp.broker import Broker
 from worker.amqp.declarations import DELIVERY_LIMIT, NO_DELIVERY_LIMIT, Declaration
 from worker.amqp.topology import ACCESS_REFUSED, NOT_FOUND, Comparison, Management, Seen
 from worker.amqp.url import Node, first_node, nodes
-from worker.consumer.consumer import GIVE_BACK_AFTER
+from worker.consumer.batch_runner import GIVE_BACK_AFTER_SECONDS
 from worker.doctor.report import BROKER, TOPOLOGY, Finding, Findings, Queue
 from worker.runtime.exceptions import BrokerUnavailable, NotAnswered
 from worker.settings import Settings
@@ -23,7 +23,9 @@ _REFUSALS = {
     "access to vhost": "Give the user rights there: {grant}",
     "not found": "Correct the end of AMQP_URL (%2F is /), or: rabbitmqctl add_vhost '{vhost}'",
 }
-_HELD = f"deliveries, which may be held for {GIVE_BACK_AFTER:g} s and longer, are taken away"
+_HELD = (
+    f"deliveries, which may be held for {GIVE_BACK_AFTER_SECONDS:g} s and longer, are taken away"
+)
 # What a policy does to the command queue, and to the dead-letter queue.
 _LOSSES = {
     "message-ttl": ("commands that wait longer become dead letters", "what waits longer is lost"),
@@ -37,7 +39,7 @@ _LOSSES = {
 # Such a number, or a larger one, does no harm.
 _BELOW = {
     "delivery-limit": (DELIVERY_LIMIT, NO_DELIVERY_LIMIT),
-    "consumer-timeout": (2000 * GIVE_BACK_AFTER,) * 2,  # milliseconds
+    "consumer-timeout": (2000 * GIVE_BACK_AFTER_SECONDS,) * 2,  # milliseconds
 }
 
 
@@ -56,7 +58,11 @@ def queue_of(seen: Seen, management: Management | None) -> Queue | None:
         return None
     # The management API is some seconds behind: without consumers, it may count what has come back.
     page = management and seen.consumers and _page(management, "queue", seen.declaration.name)
-    return Queue(seen.messages, seen.consumers, (page or {}).get("messages_unacknowledged"))
+    if not page:
+        return Queue(seen.messages, seen.consumers)
+    members = page.get("members") or []
+    nodes_down = tuple(sorted(set(members) - set(page.get("online", members))))
+    return Queue(seen.messages, seen.consumers, page.get("messages_unacknowledged"), nodes_down)
 
 
 def _page(management: Management, *place: str) -> Any:
@@ -214,6 +220,21 @@ def examine_broker(broker: Broker, settings: Settings) -> Findings:
     if not missing_rights:
         rights = "configure, write and read" if settings.declare else "write and read"
         yield BROKER.ok(f"{user!r} has the rights that we need: {rights}.")
+    if settings.keeps_order and not missing_rights:
+        yield from _token_right(broker, settings)
+
+
+def _token_right(broker: Broker, settings: Settings) -> Findings:
+    for name in declarations.token_queues(settings):
+        if declarations.is_too_long(name):
+            return
+        if not topology.may_configure(broker, Declaration("queue", name, {})):
+            yield BROKER.warning(
+                f"The consumer may not declare its token, the queue {name!r}. After the failure of"
+                " a broker node, a takeover is slow and may lose the order of commands.",
+                f"On a cluster, allow it: {grant(settings)}",
+            )
+            return
 
 
 def examine_flags(management: Management, version: str) -> Findings:
@@ -252,7 +273,8 @@ def grant(settings: Settings) -> str:
     names = (settings.command_queue, settings.event_exchange)
     queue, exchange = (name.replace(".", r"\.") for name in names)
     queues = rf"{queue}(\.dead)?"
-    configure = f"^({queues}|{exchange})$" if settings.declare else "^$"
+    tokens = rf"{queue}\.lock[1-3]"
+    configure = f"^({queues}|{tokens}|{exchange})$" if settings.declare else f"^{tokens}$"
     words = f"'{configure}' '^({exchange}|amq\\.default)$' '^{queues}$'"
     node = first_node(settings.amqp_url)
     return f"rabbitmqctl set_permissions -p '{node.vhost}' '{node.user}' {words}"

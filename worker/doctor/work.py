@@ -9,7 +9,14 @@ from typing import Any
 from persistence.engine.project import program
 from persistence.operations import processes
 from persistence.operations.groups import Group, Groups
-from persistence.operations.processes import CONSUMER, GONE, LATE, RELAY, Process
+from persistence.operations.processes import (
+    CONSUMER,
+    GONE,
+    LATE,
+    RELAY,
+    WAITING_TO_TAKE_OVER,
+    Process,
+)
 from persistence.operations.server import Work
 from worker.amqp.declarations import dead_letter_queue
 from worker.amqp.topology import Seen
@@ -29,9 +36,29 @@ def strangers(queue: Queue | None, known: Sequence[Process], settings: Settings)
     kept = (one for one in known if one.role == CONSUMER and one.silent < 3 * settings.heartbeat)
     if not queue or queue.consumers <= sum(one.is_active or one.silent > LATE for one in kept):
         return []
-    sentence = f"Another program takes commands from the queue {settings.command_queue!r}."
-    way_out = "Give each component a COMPONENT_NAME or COMMAND_QUEUE of its own."
-    return [PROCESSES.wrong(sentence, f"{way_out} Stop workers of earlier releases.")]
+    if _taking_over(known):
+        return []  # `examine_processes` reports it: the consumer may be its predecessor.
+    name = settings.command_queue
+    if queue.nodes_down:
+        nodes = ", ".join(queue.nodes_down)
+        sentence = f"RabbitMQ still counts a consumer of {name!r} while nodes are down: {nodes}."
+        return [PROCESSES.warning(sentence, "Start these nodes, or remove them from the cluster.")]
+    way_out = (
+        "Give each component a COMPONENT_NAME or COMMAND_QUEUE of its own."
+        " Stop workers of earlier releases."
+    )
+    if queue.nodes_down is None:
+        sentence = (
+            "Either a broker node is down and its consumer is still counted, or a foreign consumer"
+            f" takes commands from the queue {name!r}."
+        )
+        return [PROCESSES.wrong(sentence, f"Run `rabbitmqctl cluster_status`. {way_out}")]
+    return [PROCESSES.wrong(f"Another program takes commands from the queue {name!r}.", way_out)]
+
+
+def _taking_over(known: Sequence[Process]) -> list[Process]:
+    """Return the consumers that have the lock and wait until the queue is free."""
+    return [one for one in known if one.trouble and one.trouble.what == WAITING_TO_TAKE_OVER]
 
 
 def standstill(work: Work, queue: Queue | None, settings: Settings) -> Findings:
@@ -109,6 +136,13 @@ def examine_processes(known: Sequence[Process], queued: int | None, settings: Se
             f" {counted(latest.held, 'message')}.",
             "Its log may say why. The broker gives to others what it held.",
             page="/processes",
+        )
+    for one in _taking_over(consumers):
+        yield PROCESSES.wrong(
+            f"No command is applied: {_trouble(one)}.",
+            "It waits until RabbitMQ has requeued the messages of the previous consumer. Kill that"
+            " process if it is frozen, and run `rabbitmqctl cluster_status`.",
+            page="/processes#consumers",
         )
     active = [one for one in consumers if one.is_active and one.silent < LATE]
     if settings.single_active_consumer is False:

@@ -16,7 +16,7 @@ from worker.relay.retention import PURGE_INTERVAL_SECONDS, Purger, retention_day
 from worker.relay.snapshot_source import SnapshotSource
 from worker.runtime.exceptions import BrokerUnavailable, Stopped
 from worker.runtime.health import Health, require_schema
-from worker.runtime.logs import log
+from worker.runtime.logs import Outage, log
 from worker.runtime.metrics import Metrics
 from worker.runtime.stop import TICK, Patience, Pause, StopFlag
 
@@ -49,10 +49,9 @@ class Relay:
         health.metrics.ask_gauge("relay_leader", about, lambda: health.has_broker)
         self._topology = Topology(self._settings, "exchange")
         self._publishers = _publishers(component, health.metrics)
-        self._patience_with_broker = Patience("the broker", BrokerUnavailable, self._pause)
-        health.broker_outage = self._patience_with_broker
+        self._patience_with_broker = Patience(health.broker_outage, BrokerUnavailable, self._pause)
         handled = StorageUnavailable, Conflict, Refused
-        self._patience_with_database = Patience("the database", handled, self._pause)
+        self._patience_with_database = Patience(Outage("the database"), handled, self._pause)
 
     def run(self) -> None:
         """Relay until the stop flag is set. Raises `DatabaseBehind` at the start."""

@@ -15,7 +15,7 @@ from prometheus_client import CONTENT_TYPE_LATEST, REGISTRY, generate_latest
 from persistence.engine.database import Database, check_database
 from persistence.engine.errors import Conflict, DatabaseBehind, PersistenceError
 from persistence.engine.project import program
-from persistence.operations.processes import ACTIVE, NO_BROKER
+from persistence.operations.processes import ACTIVE, NO_BROKER, WAITING_TO_TAKE_OVER
 from persistence.schema.history import check_tables
 from persistence.schema.migrating import check_schema
 from persistence.schema.number_check import check_number_columns
@@ -61,7 +61,7 @@ class Health:
         self.ticked = monotonic()
         self._stands_by = False  # because another works
         self.activity = Activity()
-        self.broker_outage = Outage("the broker")  # as the main thread follows it
+        self.broker_outage = Outage("the broker")  # The main thread records its failures here.
         self._broker: Connection | None = None
         self._database = database
         self._heartbeat = heartbeat
@@ -101,6 +101,8 @@ class Health:
             command = self.activity.command
             where = f"in command {command}" if command else "(probably at a lock)"
             states[f"stuck {where}"] = silent
+        elif self.trouble and self.trouble.startswith(WAITING_TO_TAKE_OVER):
+            states[WAITING_TO_TAKE_OVER] = 0.0
         elif self.trouble:  # without the words of a server
             states[f"held up ({self.trouble.partition(': ')[0]})"] = 0.0
         elif (seconds := self.activity.held_for()) > 2 * STUCK:

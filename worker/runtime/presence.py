@@ -3,11 +3,12 @@
 import os
 import socket
 from collections import deque
-from collections.abc import Callable, Mapping
-from contextlib import suppress
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from threading import Event, Thread
 from time import monotonic
+from typing import TYPE_CHECKING
 from uuid import UUID, uuid4
 
 from persistence.engine.database import Database
@@ -18,6 +19,9 @@ from persistence.operations import processes
 from persistence.operations.processes import ACTIVE, INTERVAL, LATE, Sign, Span, note_hung, say
 from worker.runtime.logs import Reasons, log
 
+if TYPE_CHECKING:
+    from worker.amqp.channels import Intake
+
 LOOK = 0.5  # seconds between two looks at the main thread
 SHORT = 2.0  # seconds of a state that is not worth remembering
 REMEMBERED = 100  # states that have ended, the latest
@@ -27,17 +31,43 @@ PATIENCE = 2.0  # seconds that anybody waits for the last one
 
 @dataclass
 class Activity:
-    """What the main thread does now. Other threads read it."""
+    """The current work of the main thread, which writes these fields. Other threads read them."""
 
-    held: Callable[[], int] = lambda: 0
-    held_for: Callable[[], float] = lambda: 0.0  # seconds with messages, and none settled
+    process_id: UUID = field(default_factory=uuid4)  # its row in the table of processes
+    uses_token: bool = False  # whether it holds the broker's token while it is subscribed
+    intake: "Intake | None" = None  # the subscription to the command queue
+    last_batch_at: float = 0.0  # by `monotonic`
     busy: float = 0.0  # seconds spent on batches since the start
     computed: float = 0.0  # seconds of processor time of the main thread in them
     command: UUID | None = None  # whose handler runs at this moment
-    hung: Callable[[UUID], None] = lambda _: None  # notes that this command hung
     hanging: set[UUID] = field(default_factory=set)  # commands whose handlers hung before
     crash_counts: CrashCounts = field(default_factory=CrashCounts)
-    cut_off: Callable[[], None] = lambda: None  # takes these counts back: a stop is nobody's fault
+
+    @contextmanager
+    def subscribed(self, intake: "Intake") -> Iterator[None]:
+        """Show this subscription's deliveries to other threads while the block lasts."""
+        self.intake = intake
+        try:
+            yield
+        finally:
+            self.intake = None
+
+    def note_batch(self, seconds: float, cpu_seconds: float) -> None:
+        """Record a batch that has settled commands."""
+        self.last_batch_at = monotonic()
+        self.busy += seconds
+        self.computed += cpu_seconds
+
+    def held(self) -> int:
+        """Return the number of deliveries that are not settled."""
+        intake = self.intake  # Read once: the main thread may set it to None.
+        return 0 if intake is None else intake.held
+
+    def held_for(self) -> float:
+        """Return the seconds for which there have been deliveries and none was settled."""
+        intake = self.intake
+        oldest = None if intake is None else intake.oldest
+        return monotonic() - max(oldest.arrived, self.last_batch_at) if oldest else 0.0
 
 
 class Presence(Thread):
@@ -61,11 +91,10 @@ class Presence(Thread):
         self._began: dict[str, float] = {}  # each state of now, by `monotonic`
         self._ended: deque[tuple[str, float, float]] = deque(maxlen=REMEMBERED)
         self._error: PersistenceError | None = None  # of the last attempt to say something
-        self._who = uuid4(), role, name, socket.gethostname(), os.getpid()
+        self._who = activity.process_id, role, name, socket.gethostname(), os.getpid()
         self._before = monotonic(), 0.0, 0.0
         self._reasons = Reasons()
         self._over = Event()
-        activity.hung, activity.cut_off = self._hung, self._cut_off
 
     def run(self) -> None:
         version, due_at = release(), 0.0
@@ -82,10 +111,12 @@ class Presence(Thread):
         self._over.set()
         self.join(PATIENCE)
 
-    def _hung(self, command: UUID) -> None:
+    def note_hung_command(self, command: UUID) -> None:
+        """Record the command whose handler hangs, before the process is ended."""
         self._note(lambda: note_hung(self._database, self._component, self._who[0], command))
 
-    def _cut_off(self) -> None:
+    def lower_crash_counts(self) -> None:
+        """Undo the crash counts of the running batch: an interrupted drain is not a crash."""
         self._note(lambda: self._activity.crash_counts.lower_counts(self._database))
 
     def _note(self, question: Callable[[], None]) -> None:
@@ -126,6 +157,7 @@ class Presence(Thread):
             spans=spans,
             command=self._activity.command if is_troubled else None,
             has_stopped=self._over.is_set(),
+            uses_token=self._activity.uses_token,
         )
         say(self._database, self._component, sign)
         self._ended += gaps

@@ -125,13 +125,13 @@ class Backoff:
         self._next = self._shortest
 
 
-class Patience(Outage, Backoff):
-    """Repeats work, with back-off and jitter and without limit, until `what` is back."""
+class Patience(Backoff):
+    """Repeats work, with backoff and jitter and without limit, until an outage is over."""
 
-    def __init__(self, what: str, errors: Errors, pause: Callable[[float], None]) -> None:
-        """`pause` waits between two tries; what it raises ends them."""
-        Outage.__init__(self, what)
-        Backoff.__init__(self, 0.1, 5.0, jitter=0.2)
+    def __init__(self, outage: Outage, errors: Errors, pause: Callable[[float], None]) -> None:
+        """`outage` records the failures. `pause` waits between two tries; its errors end them."""
+        super().__init__(0.1, 5.0, jitter=0.2)
+        self._outage = outage
         self._errors = errors
         self._wait = pause
 
@@ -146,8 +146,16 @@ class Patience(Outage, Backoff):
                 self.back()
                 return result
 
+    @property
+    def seconds(self) -> float:
+        """The length of the current outage; 0 if there is none."""
+        return self._outage.seconds
+
+    def lost(self, error: Exception) -> None:
+        self._outage.lost(error)
+
     def back(self) -> None:
-        super().back()
+        self._outage.back()
         self.reset()
 
 

@@ -16,6 +16,7 @@ from time import monotonic, sleep
 
 from worker.runtime.health import Health
 from worker.runtime.logs import leave, log, unblocked
+from worker.runtime.presence import Presence
 from worker.runtime.stop import Backoff, StopFlag
 
 HUNG = 70  # the exit code: an internal error, as sysexits.h has it
@@ -48,6 +49,7 @@ class Watchdog:
 
     health: Health
     stop: StopFlag
+    presence: Presence
     limit: float
     # The pipe by which our supervisor hears that a thread runs. If none does, it alone can end us.
     pulse: int | None = None
@@ -86,7 +88,7 @@ class Watchdog:
             if self.stop.overdue:
                 if self.stop.holds:
                     log.warning("stopped in the middle of something; it goes back to the queue")
-                activity.cut_off()
+                self.presence.lower_crash_counts()
                 leave(0)
             return
         command = activity.command
@@ -102,7 +104,7 @@ class Watchdog:
                 stacks=stacks(),
             )
             if command:
-                activity.hung(command)
+                self.presence.note_hung_command(command)
             leave(HUNG)
 
 

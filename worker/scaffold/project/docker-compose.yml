@@ -83,7 +83,7 @@ configs:
          {"name": "operator", "password": "${BROKER_OPERATOR_PASSWORD:?write BROKER_OPERATOR_PASSWORD=… into .env}", "tags": "monitoring"}],
        "permissions": [
          {"user": "component", "vhost": "/",
-          "configure": "^shop\\.(commands(\\.dead)?|events)$$",
+          "configure": "^shop\\.(commands(\\.dead|\\.lock[1-3])?|events)$$",
           "write": "^(amq\\.default|shop\\.events)$$",
           "read": "^shop\\.commands(\\.dead)?$$"},
          {"user": "operator", "vhost": "/",

@@ -21,6 +21,7 @@ from tests.support.component import component
 from tests.support.intake import FakeIntake
 from tests.support.messages import CREATE, create, read
 from worker.amqp.channels import BATCH_BYTES
+from worker.consumer import batch_runner
 from worker.consumer import consumer as module
 from worker.consumer.active import NotActive
 from worker.consumer.batch import BatchResult
@@ -98,14 +99,14 @@ class World:
         return registry.get_sample_value(f"component_{name}", {"component": "tests", **labels})
 
     def work(self, batches: FakeBatches, times: int = 1) -> list[bool]:
-        return [self.consumer._work(batches) for _ in range(times)]
+        return [self.consumer._runner.run_next(batches) for _ in range(times)]
 
 
 @pytest.fixture
 def world(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> Iterator[World]:
     world = World(sqlite, monkeypatch)
     yield world
-    world.consumer._active.release()
+    world.consumer._lock.release()
 
 
 def endings(*kinds: Ending, type: str = "thing.Create", **properties: Any) -> BatchResult:
@@ -170,7 +171,7 @@ def gathered(world: World, monkeypatch: pytest.MonkeyPatch, held: int) -> tuple[
 
     monkeypatch.setattr(world.broker, "step", step)
     monkeypatch.setattr(world.consumer, "_pause", SimpleNamespace(moment=moment))
-    world.consumer._gather(world.broker, intake, SimpleNamespace(seconds_until_work=inf))
+    world.consumer._wait_for_work(world.broker, intake, SimpleNamespace(seconds_until_work=inf))
     return intake.waiting, waits
 
 
@@ -213,7 +214,7 @@ def test_a_success_of_the_backstop_ends_no_outage_of_the_commands(world):
 
 
 def test_after_a_long_outage_everything_is_given_back(world, monkeypatch):
-    monkeypatch.setattr(module, "GIVE_BACK_AFTER", -1)
+    monkeypatch.setattr(batch_runner, "GIVE_BACK_AFTER_SECONDS", -1)
     with pytest.raises(NotActive):
         world.work(FakeBatches(GONE))
 
@@ -236,7 +237,7 @@ def test_nothing_is_taken_again_before_the_work_that_failed_would_pass(world, mo
     monkeypatch.setattr(
         world.consumer._database_outage, "_become_active", lambda: order.append("dry run")
     )
-    monkeypatch.setattr(world.consumer._active, "wait_for_queue", lambda *_, **__: None)
+    monkeypatch.setattr(world.consumer._takeover, "wait_for_queue", lambda *_, **__: None)
     monkeypatch.setattr(module, "Intake", subscribe)
     world.consumer._serve(world.broker)
     assert order == ["dry run", "subscribed"]
@@ -256,9 +257,10 @@ def told(world: World, monkeypatch: pytest.MonkeyPatch, *, held: bool) -> list[s
     def never_enough_time(*arguments: object) -> None:
         raise Stopped
 
-    monkeypatch.setattr(world.consumer, "_gather", never_enough_time)
+    monkeypatch.setattr(world.consumer, "_wait_for_work", never_enough_time)
+    monkeypatch.setattr(world.consumer, "_new_batch_loop", lambda *_: batches)
     with capture_logs() as logs, pytest.raises(Stopped):
-        world.consumer._consume(world.broker, None, batches)
+        world.consumer._consume_and_drain(world.broker, None)
     return [log["event"] for log in logs]
 
 

@@ -32,7 +32,7 @@ class World:
 
     def has(self, *deliveries: Delivery) -> None:
         intake: Any = SimpleNamespace(oldest=next(iter(deliveries), None))
-        self.counting.intake = intake
+        self.health.activity.intake = intake
 
     def shown(self, name: str, **labels: str) -> float | None:
         labels = {"component": "tests", **labels}

@@ -106,8 +106,8 @@ def test_a_command_makes_sixteen_named_hops_from_the_callback_to_the_aggregate(
     method = SimpleNamespace(delivery_tag=1, redelivered=False)
     properties = BasicProperties(type=CREATE, headers={})
     channel.deliver(channel, method, properties, json.dumps(create()).encode())
-    assert consumer._work(batches)
-    consumer._active.release()
+    assert consumer._runner.run_next(batches)
+    consumer._lock.release()
     assert way[0] == "channels._on_message"
-    assert way[1] == "consumer._work"
+    assert way[1] == "batch_runner.run_next"
     assert len(way) <= 16, "\n".join(way)

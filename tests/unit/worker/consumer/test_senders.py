@@ -159,8 +159,8 @@ def test_a_batch_is_heard_once_it_has_been_settled(world):
     batches = LoopParts(world.component, intake=intake).loop
     consumer = Consumer(world.component, StopFlag(1), Health(world.database, 30))
     while batches.unsettled:
-        consumer._work(batches)
-    consumer._active.release()
+        consumer._runner.run_next(batches)
+    consumer._lock.release()
     world.senders = consumer._senders
     assert world.counted() == {(1, "shop"): 1, (1, "(says no name)"): 1}
 

@@ -117,6 +117,28 @@ def test_a_consumer_of_the_queue_that_is_none_of_ours_is_a_stranger(consumers, k
     assert all("from the queue 'tests.commands'" in finding.sentence for finding in findings)
 
 
+def test_a_consumer_that_waits_to_take_over_is_reported_and_no_other_program_is_blamed():
+    waiting = replace(STANDBY, spans=[Span("waiting to take over the queue", 9)])
+    assert strangers(Queue(5, 1, 0, ()), [waiting], ONE) == []
+    (finding,) = (each for each in found(waiting) if each.state != "ok")
+    assert finding.state == "wrong"
+    assert "has been waiting to take over the queue for 10 s" in finding.sentence
+
+
+@pytest.mark.parametrize(
+    ("nodes_down", "state", "words"),
+    [
+        (("rabbit@b",), "warning", "while nodes are down: rabbit@b"),
+        (None, "wrong", "Either a broker node is down"),
+        ((), "wrong", "Another program"),
+    ],
+)
+def test_a_surplus_consumer_may_be_that_of_a_node_that_is_down(nodes_down, state, words):
+    (finding,) = strangers(Queue(0, 2, 0, nodes_down), [ACTIVE], ONE)
+    assert finding.state == state
+    assert words in finding.sentence
+
+
 STUCK = replace(ACTIVE, held=3, spans=[Span("stuck in command 7", 39)])
 FROZEN = replace(ACTIVE, silent=12)
 WHO = "consume-1 (process 12 on here) has been"

@@ -7,6 +7,7 @@ from persistence.engine.database import Database
 from worker.runtime import stop as module
 from worker.runtime.exceptions import BrokerUnavailable, Stopped
 from worker.runtime.health import Health
+from worker.runtime.logs import Outage
 from worker.runtime.stop import TICK, Patience, Pause, StopFlag
 
 DRAIN = 5.0
@@ -148,7 +149,7 @@ def pauses() -> list[float]:
 
 @pytest.fixture
 def patience(pauses: list[float]) -> Patience:
-    return Patience("the database", Away, pauses.append)
+    return Patience(Outage("the database"), Away, pauses.append)
 
 
 def test_work_that_succeeds_is_done_once(patience, pauses):
@@ -200,7 +201,7 @@ def test_whoever_sleeps_may_give_up():
         raise GivenUp
 
     with pytest.raises(GivenUp):
-        Patience("the database", Away, give_up)(Work(1))
+        Patience(Outage("the database"), Away, give_up)(Work(1))
 
 
 def test_an_outage_is_told_once_at_its_beginning_and_once_at_its_end(patience):
@@ -226,7 +227,9 @@ def test_success_alone_is_not_worth_a_line(patience):
 
 def test_it_is_away_while_work_fails():
     seen = []
-    patience = Patience("the database", Away, lambda seconds: seen.append(patience.seconds > 0))
+    patience = Patience(
+        Outage("the database"), Away, lambda seconds: seen.append(patience.seconds > 0)
+    )
     patience(Work(2))
     assert (seen, patience.seconds > 0) == ([True, True], False)
 
@@ -246,8 +249,8 @@ def test_the_end_of_a_loss_noted_from_outside_is_told_at_the_next_success(patien
 
 
 def test_one_patience_may_be_tried_within_another(pauses):
-    outer = Patience("the broker", GivenUp, pauses.append)
-    inner = Patience("the database", Away, pauses.append)
+    outer = Patience(Outage("the broker"), GivenUp, pauses.append)
+    inner = Patience(Outage("the database"), Away, pauses.append)
     first, second = Work(2, GivenUp), Work(2)
     assert outer(lambda: first() and inner(second)) == 42
 

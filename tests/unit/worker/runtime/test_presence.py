@@ -5,6 +5,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from threading import Event
 from time import monotonic
+from types import SimpleNamespace
 from uuid import UUID
 
 import pytest
@@ -77,7 +78,7 @@ def test_it_says_how_much_of_the_time_the_main_thread_worked_and_waited(
     database, begin, activity, monkeypatch
 ):
     monkeypatch.setattr(module, "INTERVAL", 0.05)
-    activity.held = lambda: 3
+    activity.intake = SimpleNamespace(held=3)
     begin()
     wait_for(lambda: only(database).is_active, "an active process")
     assert (only(database).held, only(database).busy) == (3, 0)
@@ -114,26 +115,27 @@ def test_a_time_without_the_database_is_told_afterwards(database, begin, monkeyp
     assert all(span.began - span.ended > 0.3 for span in spans)
 
 
-def test_the_command_that_hangs_is_noted_at_once(database, begin, activity):
-    begin()
+def test_the_command_that_hangs_is_noted_at_once(database, begin):
+    presence = begin()
     only(database)
-    activity.hung(COMMAND)
+    presence.note_hung_command(COMMAND)
     assert hung_commands(database, "tests") == {COMMAND}
 
 
-def test_a_database_that_does_not_answer_holds_up_nobody(database, begin, activity, monkeypatch):
+def test_a_database_that_does_not_answer_holds_up_nobody(database, begin, monkeypatch):
     monkeypatch.setattr(module, "INTERVAL", 0.05)
     presence = begin()
     only(database)
     with locked(database), capture_logs() as logs:
         wait_for(lambda: logs, "a reason")
-        activity.hung(COMMAND)  # must return while the table is still locked
+        presence.note_hung_command(COMMAND)  # must return while the table is still locked
         wait_for(lambda: presence._reasons, "a reason")
     assert {log["log_level"] for log in logs} == {"debug"}
     wait_for(lambda: not presence._reasons, "an answer")
 
 
-def test_who_ends_a_process_does_not_wait_for_long(begin, activity, monkeypatch):
+def test_who_ends_a_process_does_not_wait_for_long(begin, monkeypatch):
+    presence = begin()
     monkeypatch.setattr(module, "PATIENCE", 0.01)
     answer, asked, answered = Event(), Event(), Event()
 
@@ -143,7 +145,7 @@ def test_who_ends_a_process_does_not_wait_for_long(begin, activity, monkeypatch)
         answered.set()
 
     monkeypatch.setattr(module, "note_hung", note)
-    activity.hung(COMMAND)
+    presence.note_hung_command(COMMAND)
     assert not answered.is_set()
     assert asked.wait(60)
     answer.set()

@@ -6,6 +6,8 @@ import threading
 from collections.abc import Iterator
 from types import SimpleNamespace
 from typing import NoReturn
+from unittest.mock import create_autospec
+from uuid import UUID
 
 import pytest
 from structlog.testing import capture_logs
@@ -15,7 +17,7 @@ from tests.support.pipes import fill
 from tests.unit.worker.runtime.test_stop import ran
 from worker.runtime import stop as stop_module
 from worker.runtime import watchdog as module
-from worker.runtime.presence import Activity
+from worker.runtime.presence import Activity, Presence
 from worker.runtime.stop import StopFlag
 from worker.runtime.watchdog import HUNG, Watchdog, patience, stacks
 
@@ -34,7 +36,8 @@ class World:
         monkeypatch.setattr(module, "leave", self._leave)
         self.stop = StopFlag(drain_timeout=30)
         self.health = SimpleNamespace(serving=True, ticked=self.now, activity=Activity())
-        self.watchdog = Watchdog(self.health, self.stop, limit=60)  # type: ignore[arg-type]
+        self.presence = create_autospec(Presence, instance=True)
+        self.watchdog = Watchdog(self.health, self.stop, self.presence, limit=60)  # type: ignore[arg-type]
 
     def pass_time(self, seconds: int) -> None:
         for _ in range(seconds):
@@ -60,6 +63,13 @@ def test_the_log_says_that_it_hung(world):
     with capture_logs() as logs, pytest.raises(Left):
         world.pass_time(61)
     assert [(log["log_level"], log["silent"]) for log in logs] == [("error", 61)]
+
+
+def test_the_command_that_hangs_is_recorded(world):
+    world.health.activity.command = UUID(int=7)
+    with pytest.raises(Left, match=str(HUNG)):
+        world.pass_time(61)
+    world.presence.note_hung_command.assert_called_once_with(UUID(int=7))
 
 
 def test_a_loop_that_turns_is_left_alone(world):
@@ -95,6 +105,7 @@ def test_a_drain_may_take_its_time_and_no_more(world):
         with capture_logs() as logs, pytest.raises(Left, match="0"):
             world.pass_time(1)
     assert "goes back to the queue" in logs[0]["event"]
+    world.presence.lower_crash_counts.assert_called_once_with()
 
 
 def test_who_is_stuck_and_holds_nothing_ends_a_moment_after_the_stop(world):
@@ -114,7 +125,7 @@ def pipe() -> Iterator[tuple[int, int]]:
 
 def test_a_supervisor_hears_the_pulse(world, pipe):
     reader, writer = pipe
-    watchdog = Watchdog(world.health, world.stop, 60, pulse=writer)
+    watchdog = Watchdog(world.health, world.stop, world.presence, 60, pulse=writer)
     watchdog.look()
     assert os.read(reader, 10) == b"."
     os.close(reader)
@@ -122,7 +133,7 @@ def test_a_supervisor_hears_the_pulse(world, pipe):
 
 def test_a_pulse_that_nobody_hears_harms_nobody(world, pipe):
     reader, writer = pipe
-    watchdog = Watchdog(world.health, world.stop, 60, pulse=writer)
+    watchdog = Watchdog(world.health, world.stop, world.presence, 60, pulse=writer)
     fill(writer)
     watchdog.look()
     os.close(reader)
@@ -139,7 +150,8 @@ from time import monotonic
 health = SimpleNamespace(serving=True, ticked=monotonic(), activity=Activity())
 stop = StopFlag(0)
 stop.install()
-watchdog.Watchdog(health, stop, limit=1).start()
+presence = SimpleNamespace(lower_crash_counts=lambda: None)
+watchdog.Watchdog(health, stop, presence, limit=1).start()
 
 def where_it_hangs():
     print("working", flush=True)

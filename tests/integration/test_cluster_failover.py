@@ -1,0 +1,129 @@
+"""The next consumer takes over, in order, when a node of a RabbitMQ cluster dies or freezes."""
+
+import os
+import signal
+from collections.abc import Iterator
+from contextlib import ExitStack
+from pathlib import Path
+
+import pytest
+
+from tests.support.health import get
+from tests.support.system import Process, System, running_system
+from tests.support.traffic import Traffic, batches
+from tests.support.waiting import hold, wait_for
+from tools.packages import in_silence, install_rabbitmq
+from tools.rabbitmq import RabbitMQNode, rabbitmq_version
+from tools.servers import server_folder
+from worker.dev.processes import free_port
+
+pytestmark = [pytest.mark.server, pytest.mark.long, pytest.mark.timeout(900)]
+
+GAVE_UP = "the order is not certain"  # logged when a consumer has waited for as long as it may
+SETTINGS = {
+    "AGGREGATES": "tests.support.misbehaving_things",
+    "BATCH_SIZE": "5",
+    "PREFETCH_COUNT": "20",
+    "LOG_LEVEL": "debug",
+}
+
+
+@pytest.fixture
+def nodes() -> Iterator[list[RabbitMQNode]]:
+    install_rabbitmq(in_silence)
+    with ExitStack() as stack:
+        folder = stack.enter_context(server_folder("cluster"))
+        started: list[RabbitMQNode] = []
+        for number in range(3):
+            node = RabbitMQNode(folder / f"node-{number}", peer=started[0] if started else None)
+            stack.callback(node.stop)
+            node.start()
+            started.append(node)
+        yield started
+
+
+@pytest.fixture
+def system(
+    nodes: list[RabbitMQNode], migrated_postgresql_url: str, tmp_path: Path
+) -> Iterator[System]:
+    """A component whose sender and relay use the first node. The last node leads its queue."""
+    first, _, last = nodes
+    with running_system(first.url, migrated_postgresql_url, tmp_path, **SETTINGS) as system:
+        system.delete_queue()
+        system.call("declare", AMQP_URL=last.url)
+        queues = first.ctl("list_queues", "name", "leader").splitlines()
+        assert [system.queue, last.name] in [line.split() for line in queues]
+        yield system
+
+
+def start_consumer(system: System, node: RabbitMQNode, **settings: str) -> Process:
+    return system.start("consume", AMQP_URL=node.url, **settings)
+
+
+def start_standby(system: System, node: RabbitMQNode) -> tuple[Process, int]:
+    port = free_port()
+    standby = start_consumer(system, node, HTTP_PORT=str(port))
+    wait_for(lambda: get(port, "/readyz")[0] == 200, "a standby consumer")
+    assert "consuming" not in standby.log()
+    return standby, port
+
+
+def test_consumers_take_over_while_a_node_stays_down(
+    system: System, nodes: list[RabbitMQNode]
+) -> None:
+    first, second, last = nodes
+    traffic = Traffic(system, things=2)
+    system.start("relay")
+    active = start_consumer(system, last)
+    active.wait_for_log("consuming")
+    standby, _ = start_standby(system, second)
+    traffic.change(400, "slow")
+    wait_for(lambda: batches(active) > 2, "some batches")
+    assert system.waiting() > 0, "no command is left that could overtake others"
+
+    last.kill()
+    active.wait_for_log("the broker is away")
+    standby.wait_for_log("consuming", seconds=180)
+    traffic.settle(seconds=120)
+
+    # A deployment, with an empty queue. The broker may still count the dead node's consumer.
+    successor, _ = start_standby(system, first)
+    assert standby.stop() == 0
+    successor.wait_for_log("consuming", seconds=120)
+    traffic.change(20)
+    traffic.settle()
+    assert GAVE_UP not in successor.log()
+    if rabbitmq_version() < [4, 2]:  # Later versions keep the token of a node that is down.
+        assert GAVE_UP not in standby.log()
+
+
+def test_order_is_kept_while_the_leader_of_the_queue_is_frozen(
+    system: System, nodes: list[RabbitMQNode]
+) -> None:
+    first, second, leader = nodes
+    traffic = Traffic(system, things=1)
+    system.start("relay")
+    active = system.start("consume", AMQP_URL=f"{first.url}?heartbeat=600")  # never dropped
+    active.wait_for_log("consuming")
+    standby, port = start_standby(system, second)
+    wait_for(lambda: system.count("inbox") == 1, "the first command")
+
+    # The active consumer holds 20 commands, and loses its lock but not its connection.
+    active.signal(signal.SIGSTOP)
+    traffic.change(40)
+    wait_for(lambda: system.waiting() == 20, "commands behind those that were delivered")
+    os.kill(leader.pid, signal.SIGSTOP)
+    try:
+        wait_for(lambda: not system.has_consumer(system.queue), "a wrong count of consumers")
+        system.execute(
+            "SELECT pg_terminate_backend(pid) FROM pg_locks WHERE locktype = 'advisory'"
+            " AND pid IN (SELECT pid FROM pg_stat_activity"
+            f" WHERE application_name = 'ddd-component {active.pid}')"
+        )
+        hold(20, lambda: system.count("inbox") == 1)
+        assert "waiting to take over" in get(port, "/readyz")[1]
+    finally:
+        os.kill(leader.pid, signal.SIGCONT)
+    active.signal(signal.SIGKILL)
+    standby.wait_for_log("consuming", seconds=180)
+    traffic.settle(seconds=120)

@@ -1,0 +1,232 @@
+"""A consumer that has won the lock subscribes when its predecessor's messages are requeued."""
+
+from collections.abc import Callable
+from dataclasses import replace
+from math import inf
+from typing import Any
+from unittest.mock import create_autospec
+from uuid import UUID
+
+import pytest
+from sqlalchemy import text
+from structlog.testing import capture_logs
+
+from persistence.engine.database import Database
+from persistence.operations.processes import last_token, record_token, say
+from tests.support.component import settings
+from tests.support.processes import SIGN
+from worker.amqp.declarations import Declaration
+from worker.amqp.token import Token
+from worker.amqp.topology import Seen
+from worker.consumer import takeover as module
+from worker.consumer.active import ActiveLock, NotActive
+from worker.consumer.takeover import (
+    NODE_TIMEOUT_SECONDS,
+    REQUEUE_SECONDS,
+    Observation,
+    Predecessors,
+    Takeover,
+    Verdict,
+    judge,
+)
+from worker.runtime.health import Health
+
+NONE, WITH_TOKENS, WITHOUT_TOKEN = Predecessors
+TOKENS = [f"tests.commands.lock{number}" for number in (1, 2, 3)]
+GAVE_UP = "another consumer stays on the queue: the order is not certain"
+HEARTBEAT_SECONDS = settings().heartbeat
+
+
+@pytest.mark.parametrize(
+    ("token", "consumers", "ready", "predecessors", "verdict"),
+    [
+        # The previous consumer is connected, whatever the queue reports.
+        (Token.TAKEN, 1, 5, WITH_TOKENS, Verdict.TOKEN_IS_TAKEN),
+        (Token.TAKEN, 0, 0, WITH_TOKENS, Verdict.TOKEN_IS_TAKEN),
+        (Token.TAKEN, 0, 5, NONE, Verdict.TOKEN_IS_TAKEN),
+        (Token.TAKEN, None, 0, WITH_TOKENS, Verdict.TOKEN_IS_TAKEN),
+        # The leader answers, and has no consumer.
+        (Token.OURS, 0, 5, WITH_TOKENS, Verdict.FREE),
+        (Token.REFUSED, 0, 5, WITHOUT_TOKEN, Verdict.FREE),
+        # The queue is empty, or has no leader.
+        (Token.OURS, 0, 0, NONE, Verdict.FREE),
+        (Token.OURS, 0, 0, WITH_TOKENS, Verdict.PROBABLY_FREE),
+        (Token.REFUSED, 0, 0, WITHOUT_TOKEN, Verdict.PROBABLY_FREE),
+        # The broker does not show the queue.
+        (Token.REFUSED, None, 0, NONE, Verdict.PROBABLY_FREE),
+        # A consumer is counted that would have the token if it were connected.
+        (Token.OURS, 1, 5, WITH_TOKENS, Verdict.PROBABLY_FREE),
+        (Token.OURS, 1, 0, WITH_TOKENS, Verdict.PROBABLY_FREE),
+        (Token.OURS, 1, 0, NONE, Verdict.PROBABLY_FREE),
+        # A consumer is counted that may be frozen with messages.
+        (Token.OURS, 1, 5, WITHOUT_TOKEN, Verdict.HAS_CONSUMER),
+        (Token.REFUSED, 1, 5, WITH_TOKENS, Verdict.HAS_CONSUMER),
+        (Token.REFUSED, 1, 0, NONE, Verdict.HAS_CONSUMER),
+    ],
+)
+def test_the_rule(token, consumers, ready, predecessors, verdict):
+    seen = Observation(
+        token=token, consumers=consumers, ready_messages=ready, predecessors=predecessors
+    )
+    assert judge(seen) is verdict
+
+
+class Simulation:
+    """A `Takeover` with a real database, and a simulated broker and clock."""
+
+    def __init__(self, database: Database, monkeypatch: pytest.MonkeyPatch) -> None:
+        self.database = database
+        self.now = 0.0
+        self.pauses: list[float] = []
+        self.reasons_not_ready: set[str | None] = set()
+        self.states: set[str] = set()
+        self.ready = 0
+        self.consumers: Callable[[], int] = lambda: 0
+        self.taken_until: dict[str, float] = {}
+        self.may_declare = True
+        self.lock = create_autospec(ActiveLock, instance=True)
+        self.health = Health(database, HEARTBEAT_SECONDS)
+        self.health.standing_by()
+        pause: Any = self._pause
+        own_settings = settings(single_active_consumer=True)
+        self.takeover = Takeover(own_settings, database, self.lock, self.health, pause)
+        say(database, "tests", replace(SIGN, id=self.health.activity.process_id))
+        monkeypatch.setattr(module, "monotonic", lambda: self.now)
+        monkeypatch.setattr(module, "see", self._see)
+        monkeypatch.setattr(module, "claim_token", self._claim_token)
+
+    def add_predecessor(self, **fields: Any) -> None:
+        say(self.database, "tests", replace(SIGN, **fields))
+
+    def wait(self, *, after_outage: bool = False) -> list[str]:
+        """Take over, and return the events that were logged."""
+        broker: Any = None
+        with capture_logs() as logs:
+            self.takeover.wait_for_queue(broker, after_outage=after_outage)
+        return [entry["event"] for entry in logs]
+
+    def has_waited(self, seconds: float) -> bool:
+        return self.now == pytest.approx(seconds, abs=0.5)
+
+    def _pause(self, seconds: float) -> None:
+        self.pauses.append(seconds)
+        self.now += seconds
+        self.health.tick()
+        self.reasons_not_ready.add(self.health.trouble)
+        self.states.update(self.health.states())
+
+    def _see(self, broker: object, queue: Declaration) -> Seen:
+        return Seen(queue, True, self.ready, self.consumers())
+
+    def _claim_token(self, broker: object, name: str) -> Token:
+        if not self.may_declare:
+            return Token.REFUSED
+        return Token.TAKEN if self.now < self.taken_until.get(name, 0) else Token.OURS
+
+
+@pytest.fixture
+def simulation(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> Simulation:
+    return Simulation(sqlite, monkeypatch)
+
+
+@pytest.mark.parametrize(("after_outage", "pauses"), [(False, []), (True, [REQUEUE_SECONDS])])
+def test_a_broker_that_has_just_started_gets_time(simulation, after_outage, pauses):
+    simulation.ready = 5  # It has messages and no consumer, but may not have requeued all of them.
+    simulation.wait(after_outage=after_outage)
+    assert simulation.pauses == pauses
+
+
+def test_only_the_first_subscription_to_an_empty_queue_does_not_wait(simulation):
+    simulation.wait()
+    assert simulation.pauses == []
+    simulation.wait()
+    assert simulation.has_waited(REQUEUE_SECONDS)
+
+
+@pytest.mark.parametrize("predecessor", [{"uses_token": True}, {"has_stopped": True}])
+def test_the_consumer_of_a_lost_node_is_not_waited_for(simulation, predecessor):
+    simulation.add_predecessor(**predecessor)
+    simulation.consumers = lambda: 1
+    assert simulation.wait() == []
+    assert simulation.has_waited(REQUEUE_SECONDS)
+    assert simulation.reasons_not_ready == {None}
+
+
+@pytest.mark.parametrize("uses_token", [None, False], ids=["previous release", "no right"])
+def test_a_predecessor_without_a_token_is_waited_for(simulation, uses_token):
+    simulation.add_predecessor(uses_token=uses_token)
+    simulation.ready = 5
+    simulation.consumers = lambda: int(simulation.now < 40)
+    assert GAVE_UP not in simulation.wait()
+    assert simulation.has_waited(40)
+
+
+def test_without_the_right_to_the_token_the_wait_ends_after_three_heartbeats(simulation):
+    simulation.may_declare = False
+    simulation.consumers = lambda: 1
+    assert simulation.wait()[-1] == GAVE_UP
+    assert simulation.has_waited(3 * HEARTBEAT_SECONDS)
+    assert not simulation.health.activity.uses_token
+
+
+def test_the_token_is_waited_for_while_the_queue_has_no_leader(simulation):
+    simulation.add_predecessor(uses_token=True)
+    simulation.taken_until[TOKENS[0]] = 70
+    assert GAVE_UP not in simulation.wait()
+    assert simulation.has_waited(70 + REQUEUE_SECONDS)
+
+
+def test_a_long_wait_is_reported_while_it_lasts(simulation):
+    simulation.taken_until[TOKENS[0]] = 10
+    assert simulation.wait() == ["waiting to take over the queue"]
+    reason = "waiting to take over the queue: the previous consumer still has the token"
+    assert simulation.reasons_not_ready == {None, reason}
+    assert simulation.states == {"waiting to take over the queue"}
+    assert simulation.health.trouble is None
+
+
+def test_a_token_that_stays_is_replaced_by_a_spare(simulation):
+    simulation.taken_until[TOKENS[0]] = inf
+    assert simulation.wait()[-1] == GAVE_UP
+    assert simulation.has_waited(NODE_TIMEOUT_SECONDS)
+    assert last_token(simulation.database, "tests", TOKENS) == TOKENS[1]
+    assert simulation.health.activity.uses_token
+
+
+def test_only_the_token_of_the_last_consumer_is_waited_for(simulation):
+    simulation.add_predecessor(uses_token=True)
+    record_token(simulation.database, SIGN.id, TOKENS[1], TOKENS)
+    simulation.taken_until = {TOKENS[0]: inf, TOKENS[1]: 10}
+    assert GAVE_UP not in simulation.wait()
+    assert simulation.has_waited(10 + REQUEUE_SECONDS)
+
+
+def test_without_the_table_of_processes_a_counted_consumer_is_waited_for(simulation):
+    with simulation.database.engine.begin() as connection:
+        connection.execute(text("DROP TABLE processes"))
+    simulation.consumers = lambda: 1
+    assert "the table of processes cannot be used" in simulation.wait()
+    assert simulation.has_waited(3 * HEARTBEAT_SECONDS)
+    assert not simulation.health.activity.uses_token
+
+
+def test_the_wait_ends_when_the_lock_is_lost(simulation):
+    simulation.taken_until[TOKENS[0]] = inf
+    simulation.lock.ensure_held.side_effect = [*[None] * 30, NotActive("another is active")]
+    with pytest.raises(NotActive):
+        simulation.wait()
+    assert len(simulation.reasons_not_ready) == 2
+    assert simulation.health.trouble is None
+
+
+def test_recording_a_token_replaces_only_that_of_the_same_queue(database):
+    signs = [replace(SIGN, id=UUID(int=number)) for number in range(3)]
+    for sign in signs:
+        say(database, "tests", sign)
+    record_token(database, signs[0].id, "other.lock1", ["other.lock1"])
+    record_token(database, signs[1].id, TOKENS[0], TOKENS)
+    record_token(database, signs[2].id, TOKENS[1], TOKENS)
+    say(database, "tests", signs[2])
+    assert last_token(database, "tests", TOKENS[:1]) is None
+    assert last_token(database, "tests", TOKENS) == TOKENS[1]
+    assert last_token(database, "tests", ["other.lock1"]) == "other.lock1"

@@ -1,0 +1,77 @@
+"""Runs one batch under the lock of the active consumer, counts it, and waits during an outage."""
+
+from time import monotonic, thread_time
+
+from persistence.engine.errors import PersistenceError
+from worker.consumer.active import ActiveLock, NotActive
+from worker.consumer.batch import BatchResult
+from worker.consumer.batch_loop import BatchLoop
+from worker.consumer.counting import Counting, Senders
+from worker.consumer.database_outage import DatabaseOutage
+from worker.consumer.dead_letter_queue import DeadLetterQueue
+from worker.runtime.logs import log
+from worker.runtime.presence import Activity
+from worker.runtime.stop import Pause
+
+# After this long an outage, deliveries go back to the queue. Otherwise the broker's own timeout
+# would close the channel of a consumer that acknowledges nothing.
+GIVE_BACK_AFTER_SECONDS = 300.0
+
+
+class BatchRunner:
+    """Does what is common to the batches of the command queue and of the dead-letter queue."""
+
+    def __init__(
+        self,
+        lock: ActiveLock,
+        outage: DatabaseOutage,
+        counting: Counting,
+        senders: Senders,
+        activity: Activity,
+        pause: Pause,
+    ) -> None:
+        self._lock = lock
+        self._outage = outage
+        self._counting = counting
+        self._senders = senders
+        self._activity = activity
+        self._pause = pause
+
+    def run_next(self, source: BatchLoop | DeadLetterQueue) -> bool:
+        """Run the source's next batch, and tell whether any command was settled.
+
+        No error of the database ends the process: this waits a moment, and returns False.
+
+        Raises:
+            NotActive: The lock is lost, or the outage has lasted too long.
+            BrokerUnavailable: The connection to the broker is lost.
+            Stopped: The time to drain is over.
+        """
+        self._lock.ensure_held()
+        started_at = monotonic()
+        cpu_seconds_before = thread_time()
+        try:
+            result = source.step()
+        except PersistenceError as error:
+            self._back_off(source, error)
+            return False
+        if result:
+            self._count(result, monotonic() - started_at, thread_time() - cpu_seconds_before)
+        if self._outage.seconds and (result or not source.unsettled):
+            self._outage.note_success(source)
+        if not self._outage.seconds:
+            self._senders.write_if_due()  # also when idle, to store the last counts
+        return bool(result)
+
+    def _back_off(self, source: BatchLoop | DeadLetterQueue, error: PersistenceError) -> None:
+        self._lock.request_check()
+        pause_seconds = self._outage.note_failure(error, source, source.batch_for_dry_run)
+        if self._outage.seconds > GIVE_BACK_AFTER_SECONDS:
+            raise NotActive("the database does not take our work") from error
+        self._pause(pause_seconds)
+
+    def _count(self, result: BatchResult, seconds: float, cpu_seconds: float) -> None:
+        self._activity.note_batch(seconds, cpu_seconds)
+        self._counting.settled(result, seconds)
+        self._senders.hear(command for command, _ in result.settled)
+        log.debug("batch", commands=result.total(), seconds=round(seconds, 4), **result)

@@ -1,0 +1,236 @@
+"""Decides when the consumer that has won the lock may subscribe to the command queue.
+
+It must wait until RabbitMQ has requeued the deliveries of the previous consumer. Otherwise later
+commands overtake them. The queue's count of consumers alone does not tell when that is:
+
+- While a node of a cluster is down, the count may still include that node's consumers.
+- While the queue has no leader that answers, the broker reports no consumers and no messages.
+
+So the active consumer also holds a token: an exclusive queue, which RabbitMQ deletes when the
+connection ends. `judge` is the rule, and `Takeover` applies it.
+
+RabbitMQ 4.3 keeps the token of a node that is down, and requeues that node's deliveries after a
+minute. The next consumer waits that out, takes a spare token, and records its name in the database.
+Its successors wait only for the recorded token.
+"""
+
+from dataclasses import dataclass
+from enum import Enum, auto
+from math import inf
+from time import monotonic
+
+from persistence.engine.database import Database
+from persistence.engine.errors import PersistenceError
+from persistence.operations import processes
+from worker.amqp.broker import Broker
+from worker.amqp.declarations import Declaration, token_queues
+from worker.amqp.token import Token, claim_token
+from worker.amqp.topology import see
+from worker.consumer.active import ActiveLock
+from worker.runtime.health import Health
+from worker.runtime.logs import Reasons, log
+from worker.runtime.stop import Pause
+from worker.settings import Settings
+
+POLL_INTERVAL_SECONDS = 0.2
+REQUEUE_SECONDS = 2.0  # Allowed for a requeue that cannot be observed.
+REPORT_AFTER_SECONDS = 3.0  # A shorter wait is normal, and does not affect readiness.
+HEARTBEATS_UNTIL_DROPPED = 3  # RabbitMQ has dropped a silent connection by then.
+# A cluster gives up a frozen node within 75 seconds, and RabbitMQ 4.3 requeues the deliveries of a
+# lost node after 60.
+NODE_TIMEOUT_SECONDS = 90.0
+
+
+class Predecessors(Enum):
+    """What the database says about consumers that may have been subscribed recently."""
+
+    NONE = auto()
+    ALL_USE_TOKENS = auto()
+    SOME_WITHOUT_TOKEN = auto()  # or the database does not say
+
+
+class Verdict(Enum):
+    """Whether the queue is free of other consumers. The value is the reason, for the log."""
+
+    FREE = "the queue has no other consumer"
+    PROBABLY_FREE = "the broker may still be requeueing messages"
+    HAS_CONSUMER = "the broker counts another consumer"
+    TOKEN_IS_TAKEN = "the previous consumer still has the token"  # noqa: S105 - not a password
+
+
+@dataclass(frozen=True, kw_only=True)
+class Observation:
+    """The state at one moment. `consumers` is None if the broker does not show the queue."""
+
+    token: Token
+    consumers: int | None
+    ready_messages: int
+    predecessors: Predecessors
+
+
+def judge(seen: Observation) -> Verdict:
+    """Tell whether the queue is free. `PROBABLY_FREE` must last for `REQUEUE_SECONDS`."""
+    if seen.token is Token.TAKEN:
+        return Verdict.TOKEN_IS_TAKEN
+    if seen.consumers is None:
+        return Verdict.PROBABLY_FREE
+    if seen.consumers == 0:
+        # Only a leader reports messages. Two zeros may also mean that there is no leader.
+        if seen.ready_messages or seen.predecessors is Predecessors.NONE:
+            return Verdict.FREE
+        return Verdict.PROBABLY_FREE
+    if seen.token is Token.OURS and seen.predecessors is not Predecessors.SOME_WITHOUT_TOKEN:
+        return Verdict.PROBABLY_FREE  # The connection of the counted consumer has ended.
+    return Verdict.HAS_CONSUMER
+
+
+class Takeover:
+    """Waits until the command queue is free, and reports a long wait in the log and in `/readyz`.
+
+    Args:
+        settings: The component's settings.
+        database: Has the table of processes.
+        lock: The lock of the active consumer, which is kept during the wait.
+        health: Gets the reason for a long wait, and whether this consumer uses the token.
+        pause: Waits, and keeps the connection alive.
+    """
+
+    def __init__(
+        self, settings: Settings, database: Database, lock: ActiveLock, health: Health, pause: Pause
+    ) -> None:
+        self._settings = settings
+        self._database = database
+        self._lock = lock
+        self._health = health
+        self._pause = pause
+        self._queue = Declaration("queue", settings.command_queue, {})
+        self._token_names = token_queues(settings)
+        self._drop_seconds = HEARTBEATS_UNTIL_DROPPED * settings.heartbeat
+        self._has_subscribed = False
+        self._logged = Reasons()
+        health.activity.uses_token = settings.keeps_order  # until the broker refuses it
+
+    def wait_for_queue(self, broker: Broker, *, after_outage: bool) -> None:
+        """Return when this consumer may subscribe.
+
+        Args:
+            broker: The connection that will subscribe. It keeps the token.
+            after_outage: Whether the broker was unreachable before this connection.
+
+        Raises:
+            NotActive: The lock was lost meanwhile.
+        """
+        if not self._settings.keeps_order:
+            return
+        if after_outage:  # A broker that has just started shows its queues before it requeues.
+            self._pause(REQUEUE_SECONDS)
+        try:
+            token_name = self._last_token_name()
+            token = self._wait_until_free(broker, token_name)
+            if token is Token.TAKEN:
+                token_name, token = self._claim_any_token(broker)
+            self._health.activity.uses_token = token is Token.OURS and self._record(token_name)
+        finally:
+            self._health.trouble = None
+            self._logged.clear()
+        self._has_subscribed = True
+
+    def _wait_until_free(self, broker: Broker, token_name: str) -> Token:
+        """Poll until the queue is free or the wait is too long; return the state of the token."""
+        started_at = occupied_at = monotonic()
+        token = Token.TAKEN
+        while True:
+            if token is Token.TAKEN:
+                token = claim_token(broker, token_name)
+                occupied_at = monotonic()
+            verdict = judge(self._observe(broker, token))
+            if verdict is Verdict.FREE:
+                return token
+            if verdict is not Verdict.PROBABLY_FREE:
+                occupied_at = monotonic()
+            if monotonic() - occupied_at >= REQUEUE_SECONDS:
+                return token
+            waited_seconds = monotonic() - started_at
+            if waited_seconds > self._longest_wait_seconds(verdict):
+                log.warning("another consumer stays on the queue: the order is not certain")
+                return token
+            if waited_seconds > REPORT_AFTER_SECONDS:
+                self._report(verdict)
+            self._lock.ensure_held()
+            self._pause(POLL_INTERVAL_SECONDS)
+
+    def _longest_wait_seconds(self, verdict: Verdict) -> float:
+        """Limit the wait: a foreign program, or the token of a lost node, may stay for ever."""
+        match verdict:
+            case Verdict.HAS_CONSUMER:
+                return self._drop_seconds
+            case Verdict.TOKEN_IS_TAKEN:
+                return max(self._drop_seconds, NODE_TIMEOUT_SECONDS)
+            case _:
+                return inf
+
+    def _claim_any_token(self, broker: Broker) -> tuple[str, Token]:
+        for name in self._token_names:
+            token = claim_token(broker, name)
+            if token is not Token.TAKEN:
+                break
+        return name, token
+
+    def _observe(self, broker: Broker, token: Token) -> Observation:
+        predecessors = self._predecessors()
+        queue = see(broker, self._queue)
+        return Observation(
+            token=token,
+            consumers=None if queue.exists is None else queue.consumers,
+            ready_messages=queue.messages,
+            predecessors=predecessors,
+        )
+
+    def _predecessors(self) -> Predecessors:
+        activity = self._health.activity
+        recent_seconds = self._drop_seconds + NODE_TIMEOUT_SECONDS
+        try:
+            known = processes.processes(
+                self._database, self._settings.component_name, recent_seconds
+            )
+        except PersistenceError as error:
+            self._log_database_error(error)
+            return Predecessors.SOME_WITHOUT_TOKEN
+        consumers = [each for each in known if each.role == processes.CONSUMER]
+        others = [each for each in consumers if each.id != activity.process_id]
+        if not others and not self._has_subscribed:
+            return Predecessors.NONE
+        if activity.uses_token and all(each.uses_token or each.has_stopped for each in others):
+            return Predecessors.ALL_USE_TOKENS
+        return Predecessors.SOME_WITHOUT_TOKEN
+
+    def _last_token_name(self) -> str:
+        names = self._token_names
+        try:
+            recorded = processes.last_token(self._database, self._settings.component_name, names)
+        except PersistenceError as error:
+            self._log_database_error(error)
+            self._health.activity.uses_token = False  # The predecessor may have another token.
+            recorded = None
+        return recorded or names[0]
+
+    def _record(self, token_name: str) -> bool:
+        """Record the token's name, and tell whether the next consumer will find it."""
+        process_id = self._health.activity.process_id
+        try:
+            processes.record_token(self._database, process_id, token_name, self._token_names)
+        except PersistenceError as error:
+            self._log_database_error(error)
+            return False
+        return self._last_token_name() == token_name  # This process may have no row yet.
+
+    def _log_database_error(self, error: PersistenceError) -> None:
+        """Log each error once. Commands can be applied without the table of processes."""
+        if self._logged.is_new(str(error)):
+            log.warning("the table of processes cannot be used", error=str(error))
+
+    def _report(self, verdict: Verdict) -> None:
+        self._health.trouble = f"{processes.WAITING_TO_TAKE_OVER}: {verdict.value}"
+        if self._logged.is_new(verdict.value):
+            queue = self._settings.command_queue
+            log.warning(processes.WAITING_TO_TAKE_OVER, queue=queue, reason=verdict.value)
