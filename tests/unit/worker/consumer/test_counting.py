@@ -24,6 +24,7 @@ class World:
         self.health = Health(database, 30, metrics)
         self.counting = Counting(database, self.health)
         monkeypatch.setattr(module, "monotonic", lambda: 1000.0)
+        monkeypatch.setattr("worker.runtime.presence.monotonic", lambda: 1000.0)
 
     def settle(self, ending: Ending, age: int | None = None, times: int = 1) -> None:
         timestamp = None if age is None else self.now - age
@@ -114,5 +115,5 @@ def test_a_consumer_that_holds_messages_and_settles_none_says_so(world):
     world.health.working(True)
     world.has(Delivery(1, False, message("thing.Create", {}), arrived=980.0))
     assert world.health.states() == {"active": 0, "holding messages without settling any": 20}
-    world.settle("applied")
+    world.health.activity.note_batch(0.02, 0.01)
     assert world.health.states() == {"active": 0}
