@@ -36,6 +36,7 @@ class Database(AbstractContextManager["Database"]):
     statements take as long as they need, as those that migrate do.
     `connections`: how many it may hold at a time, 2 unless told (on SQLite 15). Who needs one more
     waits for it, 30 seconds at most.
+    `lock_timeout`: seconds to wait for a lock on PostgreSQL, instead of a third of the deadline.
     """
 
     def __init__(
@@ -45,11 +46,13 @@ class Database(AbstractContextManager["Database"]):
         *,
         read_only: bool = False,
         connections: int | None = None,
+        lock_timeout: float | None = None,
     ) -> None:
         self._given = url
         self.url: sa.URL = sa.make_url(url)
         self.is_postgresql = self.url.get_backend_name() == "postgresql"
         self._deadline = deadline
+        self._lock_timeout = lock_timeout
         self._begin = "BEGIN" if read_only else "BEGIN IMMEDIATE"
         self._asked_at, self._offset = -inf, 0.0  # when we asked for the time, and its lead
         self._moment = 0
@@ -150,7 +153,7 @@ class Database(AbstractContextManager["Database"]):
             raise sessions.NoAddress(str(error)) from error
         if url.get_backend_name() != self.url.get_backend_name():
             raise sessions.NoAddress(_ANOTHER_KIND)
-        return sessions.open_postgresql(url, self._deadline)
+        return sessions.open_postgresql(url, self._deadline, self._lock_timeout)
 
     def _begin_sqlite(self, connection: sa.Connection) -> None:
         # A transaction that turned from reading to writing could not wait for its lock.

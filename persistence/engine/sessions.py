@@ -79,7 +79,7 @@ def options_of_postgresql(deadline: float | None) -> str:
     return " ".join(f"-c {name}={value}" for name, value in _timeouts(deadline).items())
 
 
-def _prepare(session: "Session") -> None:
+def _prepare(session: "Session", lock_timeout: float | None) -> None:
     """Make the session ours, in one round trip."""
     encoding = session.info.parameter_status("server_encoding")
     if encoding != "UTF8":
@@ -87,8 +87,11 @@ def _prepare(session: "Session") -> None:
             f"The database's encoding is {encoding}, which cannot hold every text that may come:",
             "make a new one with CREATE DATABASE … ENCODING 'UTF8' TEMPLATE template0.",
         )
+    settings = _POSTGRESQL | _timeouts(session.deadline)
+    if lock_timeout is not None:
+        settings["lock_timeout"] = str(int(lock_timeout * 1000))
     try:
-        session.ask(_PREPARE, json.dumps(_POSTGRESQL | _timeouts(session.deadline)))
+        session.ask(_PREPARE, json.dumps(settings))
     except errors.InsufficientPrivilege as error:
         raise Unsuitable(
             f"A setting of the role or the database is against our promises, and stays: {error}.",
@@ -147,7 +150,7 @@ class Session(psycopg.Connection[Any]):
             raise NoAnswer(f"no answer within {self.deadline:g} s") from error
 
 
-def open_postgresql(url: URL, deadline: float | None) -> Session:
+def open_postgresql(url: URL, deadline: float | None, lock_timeout: float | None = None) -> Session:
     """Open a session that is ours. `deadline`: None for one that migrates."""
     arguments, of_url = url.get_dialect()().create_connect_args(url)
     options = {**_KEEPALIVES, "connect_timeout": max(2, int((deadline or 0) / 2)), **of_url}
@@ -167,7 +170,7 @@ def open_postgresql(url: URL, deadline: float | None) -> Session:
         unless_ready.callback(session.close)
         for name, value in _OPTION.findall(before):  # a pooler may have left them out
             session.ask(_SET, name.replace("-", "_"), re.sub(r"\\(.)", r"\1", value))
-        _prepare(session)
+        _prepare(session, lock_timeout)
         unless_ready.pop_all()
     return session
 

@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any, Final, NamedTuple, Self
+from typing import Any, Final, NamedTuple
 from uuid import UUID
 
 from sqlalchemy import Connection, Update, bindparam, exists, func, or_, select
@@ -15,15 +15,15 @@ from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, driver_errors
 from persistence.engine.marks import EVER
 from persistence.messages.outbox import APPLIED, FAILED, REJECTED, RETRYING
+from persistence.operations.snapshot_progress import Progress
 from persistence.relay import SILENCE, Ending, old_ids
-from persistence.tables import dead_letters, inbox, operation_commands, operations, removed
+from persistence.tables import dead_letters, inbox, operation_commands, operations
 
 RUNNING: Final = "running"
 DONE: Final = "done"
 STOPPED: Final = "stopped"  # the same failure came again
 CANCELLED: Final = "cancelled"  # somebody wanted no more
 BROKEN_OFF: Final = "broken off"  # its process has ended, nobody knows how
-MAX_SKIPPED_IDS = 100  # of each kind, in the last message of a snapshot
 NO_MORE = "Somebody wanted no more."
 
 _sent, _letter = operation_commands.c, dead_letters.c
@@ -112,42 +112,6 @@ class Replayed(NamedTuple):
     fingerprint: str
 
 
-class Progress(NamedTuple):
-    """How far a snapshot has come.
-
-    `left`: the kinds of aggregates that are still to be sent. Of each kind the removed ones come
-    last. `after`: the id of the last aggregate, if one of this part was sent. `skipped`: by kind,
-    how many could not be loaded; `skipped_ids` names the first of them.
-    """
-
-    command_id: str
-    left: list[str]
-    counts: dict[str, int]
-    after: str | None = None
-    are_removed: bool = False
-    skipped: dict[str, int] = {}
-    skipped_ids: dict[str, list[str]] = {}
-
-    @property
-    def last(self) -> UUID | None:
-        return UUID(self.after) if self.after else None
-
-    def after_page(self, sent: Sequence[UUID], skipped: Sequence[UUID]) -> Self:
-        """Go on behind these aggregates. If there are none, go on with the next part."""
-        kind = self.left[0]
-        progress = self._replace(counts={**self.counts, kind: self.counts[kind] + len(sent)})
-        if skipped:
-            count = self.skipped.get(kind, 0) + len(skipped)
-            ids = [*self.skipped_ids.get(kind, ()), *map(str, skipped)][:MAX_SKIPPED_IDS]
-            progress = progress._replace(
-                skipped={**self.skipped, kind: count}, skipped_ids={**self.skipped_ids, kind: ids}
-            )
-        if sent or skipped:
-            return progress._replace(after=str(max([*sent, *skipped])))
-        left = self.left[self.are_removed :]
-        return self._replace(left=left, after=None, are_removed=not self.are_removed)
-
-
 class Request(NamedTuple):
     """Who gets a snapshot. All its messages have this `correlation_id` and these `headers`."""
 
@@ -157,10 +121,10 @@ class Request(NamedTuple):
 
     def row(self, component: str, actor: str, command_id: UUID, kinds: Sequence[str]) -> Row:
         """Return the operation for `begin`: the relay sends the snapshot after the commit."""
-        progress = Progress(str(command_id), [*kinds], dict.fromkeys(kinds, 0))
+        progress = Progress.at_start(command_id, kinds)
         selection = {"aggregates": [*kinds], **self._asdict()}
         row = {"component": component, "actor": actor, "selection": selection, "asked": 0}
-        return row | {"snapshot": progress._asdict()}
+        return row | {"snapshot": progress.to_stored()}
 
 
 class Operations:
@@ -211,22 +175,15 @@ class Operations:
             latest.append(Operation(**values))
         return latest
 
-    def next_snapshot(self) -> tuple[int, Request, Progress] | None:
+    def next_snapshot(self, excluded_ids: Collection[int]) -> tuple[int, Request, Progress] | None:
         """Return the running snapshot of which nothing was sent for the longest time."""
         c = operations.c
         query = select(c.id, c.selection, c.snapshot).order_by(c.seen_at, c.id).limit(1)
-        for row in self._database.read(query.where(c.component == self._component, *_IS_SENDING)):
+        query = query.where(c.component == self._component, c.id.not_in(excluded_ids), *_IS_SENDING)
+        for row in self._database.read(query):
             request = Request(*(row.selection[name] for name in Request._fields))
-            stored = {name: row.snapshot[name] for name in Progress._fields if name in row.snapshot}
-            return row.id, request, Progress(**stored)
+            return row.id, request, Progress.from_stored(row.snapshot, row.selection["aggregates"])
         return None
-
-    def removed_after(self, kind: str, after: UUID | None, limit: int) -> Sequence[Any]:
-        """Return removed aggregates and their last versions, in the order of their ids."""
-        c = removed.c
-        query = select(c.aggregate_id, c.version).order_by(c.aggregate_id).limit(limit)
-        query = query.where(c.component == self._component, c.aggregate_type == kind)
-        return self._database.read(query.where(c.aggregate_id > after) if after else query)
 
 
 def keep_sent(session: Session, operation_id: int, replayed: Collection[Replayed | None]) -> None:

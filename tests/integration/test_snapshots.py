@@ -114,26 +114,18 @@ def test_a_locked_table_delays_a_snapshot_and_no_event(system: System) -> None:
     sender, events, late = system.sender(), system.subscriber(), system.replies()
     sender.send([create()])
     wait_for(lambda: events.distinct() == 1, "the thing", 20)
+    (relay,) = system.folder.glob("*-relay.log")
     with Database(system.database_url) as other, other.engine.begin() as connection:
         connection.execute(text("LOCK TABLE sample_things IN ACCESS EXCLUSIVE MODE"))
         sender.send([snapshot(late.queue, aggregates=["thing"])])
-        wait_for(lambda: waits_for_lock(system), "the snapshot to meet the lock", 20)
+        wait_for(lambda: "could not obtain lock" in relay.read_text(), "the lock to be met", 20)
         for number in range(2, 7):
             sender.send([order("Place", str(uuid4()))])
             wait_for(lambda count=number: events.distinct() > count, "the order", 20)
         assert not late.of_type("thing.Snapshot")
     wait_for(lambda: late.of_type("SnapshotSent"), "the end", 20)
     assert len(late.of_type("thing.Snapshot")) == 1
-    (relay,) = system.folder.glob("*-relay.log")
     assert relay.read_text().count('"relaying"') == 1, "the relay went on with its term"
-
-
-def waits_for_lock(system: System) -> int:
-    return system.count(
-        "pg_locks",
-        "NOT granted AND database = (SELECT oid FROM pg_database"
-        " WHERE datname = current_database())",
-    )
 
 
 def test_a_snapshot_goes_on_when_the_relay_is_killed(system: System) -> None:

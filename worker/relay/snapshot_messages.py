@@ -6,7 +6,8 @@ from uuid import UUID, uuid5
 
 from domain.messages import CommandID, Event, EventID, Snapshot, SnapshotSent
 from persistence.messages.outbox import OutgoingMessage
-from persistence.operations.replays import Progress, Request
+from persistence.operations.replays import Request
+from persistence.operations.snapshot_progress import Progress
 from schemas.codec import Codec, EncodedEvent, compact
 from schemas.message import EventSchema
 from worker.aggregate_entry import Aggregate

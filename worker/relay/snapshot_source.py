@@ -5,9 +5,11 @@ from typing import Any, NamedTuple
 from uuid import UUID
 
 from persistence.aggregates.load_errors import LoadFailure
+from persistence.aggregates.snapshot_pages import PageReader
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, Refused
-from persistence.operations.replays import DONE, STOPPED, Operations, Progress, Request
+from persistence.operations.replays import DONE, STOPPED, Operations, Request
+from persistence.operations.snapshot_progress import Progress
 from persistence.relay import RelaySession
 from worker.amqp.wire import printable
 from worker.component import Component
@@ -20,6 +22,7 @@ REST_FACTOR = 3  # The pause after a page, in multiples of its time: commands ne
 POLL_INTERVAL_SECONDS = 1.0
 RETRY_SECONDS = 5.0
 DATABASE_DEADLINE_SECONDS = 3.0
+LOCK_TIMEOUT_SECONDS = 0.02  # Events wait meanwhile.
 SKIPPED_PAGE_PAUSE_SECONDS = 0.05  # after a page of which nothing could be sent
 
 
@@ -40,10 +43,16 @@ class SnapshotSource:
     def __init__(self, component: Component) -> None:
         settings = component.settings
         self._component = component
-        self._database = Database(settings.database_url, DATABASE_DEADLINE_SECONDS, connections=1)
+        self._database = Database(
+            settings.database_url,
+            DATABASE_DEADLINE_SECONDS,
+            connections=1,
+            lock_timeout=LOCK_TIMEOUT_SECONDS,
+        )
         self._operations = Operations(self._database, settings.component_name)
         self._aggregates = {aggregate.name: aggregate for aggregate in component.aggregates}
         self._logged_errors = Reasons()
+        self._postponed_until: dict[int, float] = {}  # by the id of the operation
         self.next_read_at = 0.0
         # The snapshot whose page was read last, and the columns to store when that is confirmed.
         self._operation_id = 0
@@ -59,7 +68,7 @@ class SnapshotSource:
     def read(self, session: RelaySession, limit: int) -> list[SnapshotMessage]:
         self.next_read_at = monotonic() + POLL_INTERVAL_SECONDS
         try:
-            running = self._operations.next_snapshot()
+            running = self._operations.next_snapshot(excluded_ids=self._postponed_ids())
         except Exception as error:  # A malformed row can raise anything.
             self._retry_later(error)
             return []
@@ -71,7 +80,7 @@ class SnapshotSource:
             return self._next_messages(request, progress, min(limit, PAGE_SIZE))
         except Exception as error:  # This release may lack a kind of aggregate, for example.
             if isinstance(error, PersistenceError) and not isinstance(error, Refused):
-                self._retry_later(error)
+                self._postpone_snapshot(error)
             else:
                 self._stop(f"{type(error).__name__}: {error}")
             return []
@@ -98,11 +107,10 @@ class SnapshotSource:
         self, request: Request, progress: Progress, limit: int
     ) -> list[SnapshotMessage]:
         """Return the messages of the next page, or the last message of the snapshot."""
-        builder = SnapshotMessages(self._component.codec, request, UUID(progress.command_id))
+        builder = SnapshotMessages(self._component.codec, request, progress.command_id)
         page = _Page({}, [])
         while progress.left and not (page.messages or page.skipped):
-            read_page = self._page_of_removed if progress.are_removed else self._page_of_stored
-            page = read_page(builder, progress, limit)
+            page = self._read_page(builder, progress, limit)
             progress = progress.after_page(list(page.messages), page.skipped)
         self._columns_after_page = _columns(progress)
         if page.messages:
@@ -114,17 +122,18 @@ class SnapshotSource:
         self._columns_after_page["state"] = DONE
         return [builder.last(progress)]
 
-    def _page_of_removed(self, builder: SnapshotMessages, progress: Progress, limit: int) -> _Page:
-        kind = progress.left[0]
-        removed = self._operations.removed_after(kind, progress.last, limit)
-        return _Page({id: builder.of_removed(kind, id, version) for id, version in removed}, [])
-
-    def _page_of_stored(self, builder: SnapshotMessages, progress: Progress, limit: int) -> _Page:
+    def _read_page(self, builder: SnapshotMessages, progress: Progress, limit: int) -> _Page:
         """Read the next aggregates, and skip those that cannot be loaded or encoded."""
-        aggregate = self._aggregates[progress.left[0]]
-        states, failures = aggregate.views(self._component.database).states(progress.last, limit)
+        kind = progress.left[0]
+        aggregate = self._aggregates[kind]
+        name = self._component.settings.component_name
+        fields = list(aggregate.view.__dataclass_fields__)
+        reader = PageReader(self._database, name, kind, aggregate.mapping, fields)
+        states, removed_versions, failures = reader.read(progress.last_id, limit)
         messages = {}
-        for aggregate_id, state in sorted(states.items()):
+        for aggregate_id, version in removed_versions.items():
+            messages[aggregate_id] = builder.of_removed(kind, aggregate_id, version)
+        for aggregate_id, state in states.items():
             try:
                 messages[aggregate_id] = builder.of_stored(aggregate, aggregate_id, state)
             except Exception as error:  # A project's own field can raise anything.
@@ -132,7 +141,7 @@ class SnapshotSource:
                 failures[aggregate_id] = LoadFailure(table, aggregate_id, None, error)
         for failure in failures.values():
             self._log_skipped(failure)
-        return _Page(messages, sorted(failures))
+        return _Page(dict(sorted(messages.items())), sorted(failures))
 
     def _log_skipped(self, failure: LoadFailure) -> None:
         log.warning(
@@ -158,8 +167,21 @@ class SnapshotSource:
         else:
             self._logged_errors.clear()
 
+    def _postpone_snapshot(self, error: Exception) -> None:
+        """Leave the current snapshot out for a while; the others may not need its table."""
+        self._postponed_until[self._operation_id] = monotonic() + RETRY_SECONDS
+        self._log_once(error)
+
+    def _postponed_ids(self) -> list[int]:
+        now = monotonic()
+        self._postponed_until = {id: at for id, at in self._postponed_until.items() if at > now}
+        return list(self._postponed_until)
+
     def _retry_later(self, error: Exception) -> None:
         self.next_read_at = monotonic() + RETRY_SECONDS
+        self._log_once(error)
+
+    def _log_once(self, error: Exception) -> None:
         if self._logged_errors.is_new(str(error)):
             log.warning("snapshots wait for the database", error=str(error))
 
@@ -169,7 +191,7 @@ def _columns(progress: Progress) -> dict[str, Any]:
     sent = sum(progress.counts.values())
     skipped = sum(progress.skipped.values())
     return {
-        "snapshot": progress._asdict(),
+        "snapshot": progress.to_stored(),
         "asked": sent + skipped,
         "sent": sent,
         "skipped": skipped,

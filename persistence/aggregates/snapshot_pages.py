@@ -1,0 +1,102 @@
+"""Reads a page of a snapshot: stored and removed aggregates together, in the order of their ids."""
+
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass
+from typing import Any, NamedTuple
+from uuid import UUID
+
+import sqlalchemy as sa
+
+from persistence.aggregates.identity_map import page_of_ids
+from persistence.aggregates.load_errors import Loaded, LoadFailure, TolerantLoader
+from persistence.engine.bulk import OneOf
+from persistence.engine.database import Database
+from persistence.engine.errors import driver_errors
+from persistence.mapping import Mapping
+from persistence.tables import removed
+
+
+class Page(NamedTuple):
+    """Consecutive aggregates of one kind, by id. An empty page marks the end.
+
+    Attributes:
+        states: The requested fields and the version of each stored aggregate.
+        removed_versions: The last version of each removed aggregate.
+        failures: The stored aggregates that cannot be loaded.
+    """
+
+    states: dict[UUID, dict[str, Any]]
+    removed_versions: dict[UUID, int]
+    failures: dict[UUID, LoadFailure]
+
+
+@dataclass(frozen=True)
+class PageReader:
+    """Reads the aggregates of one kind.
+
+    An aggregate moves between its own table and the table `removed`. A page reads both at one
+    point in time, so it finds each aggregate of its range of ids exactly once.
+    """
+
+    database: Database
+    component: str
+    kind: str
+    mapping: Mapping
+    fields: Sequence[str]
+
+    def read(self, after: UUID | None, limit: int) -> Page:
+        """Return the aggregates that follow an id.
+
+        Raises:
+            PersistenceError: The database fails, or one of the two tables is locked.
+        """
+        with driver_errors(), self._consistent_reads() as connection:
+            stored_ids = set(page_of_ids(connection, self.mapping.dto, after, limit))
+            versions = self._removed_versions(connection, after, limit)
+            ids = sorted(stored_ids | versions.keys())[:limit]
+            loaded = self._load(connection, [id for id in ids if id in stored_ids])
+        removed_versions = {id: versions[id] for id in ids if id not in stored_ids}
+        return Page(loaded.values, removed_versions, loaded.failures)
+
+    @contextmanager
+    def _consistent_reads(self) -> Iterator[sa.Connection]:
+        """Open a transaction in which all queries see the same state."""
+        with self.database.autocommit_connection() as connection:
+            if self.database.is_postgresql:
+                quote = connection.dialect.identifier_preparer.format_table
+                # Lock before the first query: a table that a migration rewrites after that query
+                # would look empty.
+                connection.exec_driver_sql(
+                    "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY;"
+                    f" LOCK {quote(self.mapping.table)}, {quote(removed)}"
+                    " IN ACCESS SHARE MODE NOWAIT"
+                )
+            else:
+                connection.exec_driver_sql("BEGIN")
+            yield connection
+
+    def _removed_versions(
+        self, connection: sa.Connection, after: UUID | None, limit: int
+    ) -> dict[UUID, int]:
+        query = (
+            sa.select(removed.c.aggregate_id, removed.c.version)
+            .where(removed.c.component == self.component, removed.c.aggregate_type == self.kind)
+            .order_by(removed.c.aggregate_id)
+            .limit(limit)
+        )
+        if after is not None:
+            query = query.where(removed.c.aggregate_id > after)
+        return {row.aggregate_id: row.version for row in connection.execute(query)}
+
+    def _load(self, connection: sa.Connection, ids: Sequence[UUID]) -> Loaded[dict[str, Any]]:
+        columns = {name: self.mapping.column(name) for name in (*self.fields, "version")}
+        key = self.mapping.column("id")
+        query = sa.select(key, *(column.label(name) for name, column in columns.items()))
+        query = query.where(OneOf(key))
+
+        def load_all(some_ids: Sequence[UUID]) -> dict[UUID, dict[str, Any]]:
+            rows = connection.execute(query, {"ids": some_ids}).all()
+            return {row[0]: dict(zip(columns, row[1:], strict=True)) for row in rows}
+
+        return TolerantLoader(connection, self.mapping.dto, load_all, fields=columns).load(ids)

@@ -1,0 +1,86 @@
+"""The progress of a snapshot, and its form in the column `operations.snapshot`.
+
+The previous release makes two passes over each kind, first over the stored aggregates and then over
+the removed ones. Its position (`after`, `are_removed`) therefore means something else than ours
+(`position`). During a rolling update either release may continue a snapshot, and neither may trust
+the position of the other.
+"""
+
+from collections.abc import Mapping, Sequence
+from typing import Any, NamedTuple, Self
+from uuid import UUID
+
+MAX_SKIPPED_IDS = 100  # of each kind, in the last message of a snapshot
+
+
+class Progress(NamedTuple):
+    """How far a snapshot has come.
+
+    Attributes:
+        command_id: The command that has asked for the snapshot.
+        left: The kinds of aggregates that are not finished, beginning with the current one.
+        counts: The number of aggregates that were sent, by kind.
+        last_id: The highest id of the current kind that was sent or skipped.
+        skipped: The number of aggregates that could not be loaded, by kind.
+        skipped_ids: The first of those, by kind.
+    """
+
+    command_id: UUID
+    left: list[str]
+    counts: dict[str, int]
+    last_id: UUID | None
+    skipped: dict[str, int]
+    skipped_ids: dict[str, list[str]]
+
+    @classmethod
+    def at_start(cls, command_id: UUID, kinds: Sequence[str]) -> Self:
+        return cls(command_id, list(kinds), dict.fromkeys(kinds, 0), None, {}, {})
+
+    @classmethod
+    def from_stored(cls, stored: Mapping[str, Any], kinds: Sequence[str]) -> Self:
+        """Read the column of a snapshot of these kinds."""
+        command_id = UUID(stored["command_id"])
+        if "position" not in stored:  # Two passes may have missed aggregates of any kind.
+            return cls.at_start(command_id, kinds)
+        counts = dict(stored["counts"])
+        last_id = None
+        if position := stored["position"]:
+            counts[stored["left"][0]] = position["count"]
+            last_id = UUID(position["last_id"])
+        return cls(
+            command_id, stored["left"], counts, last_id, stored["skipped"], stored["skipped_ids"]
+        )
+
+    def to_stored(self) -> dict[str, Any]:
+        """Return the value of the column. To the previous release the current kind looks unsent."""
+        counts = dict(self.counts)
+        position = None
+        if self.last_id is not None:
+            kind = self.left[0]
+            position = {"last_id": str(self.last_id), "count": counts[kind]}
+            counts[kind] = 0
+        return {
+            "command_id": str(self.command_id),
+            "left": self.left,
+            "counts": counts,
+            "after": None,
+            "are_removed": False,
+            "position": position,
+            "skipped": self.skipped,
+            "skipped_ids": self.skipped_ids,
+        }
+
+    def after_page(self, sent: Sequence[UUID], skipped: Sequence[UUID]) -> Self:
+        """Return the progress behind these aggregates; if there are none, at the next kind."""
+        if not sent and not skipped:
+            return self._replace(left=self.left[1:], last_id=None)
+        kind = self.left[0]
+        counts = {**self.counts, kind: self.counts[kind] + len(sent)}
+        progress = self._replace(counts=counts, last_id=max([*sent, *skipped]))
+        if not skipped:
+            return progress
+        count = self.skipped.get(kind, 0) + len(skipped)
+        ids = [*self.skipped_ids.get(kind, ()), *map(str, skipped)][:MAX_SKIPPED_IDS]
+        return progress._replace(
+            skipped={**self.skipped, kind: count}, skipped_ids={**self.skipped_ids, kind: ids}
+        )
