@@ -1,7 +1,6 @@
 """Workers with one promise taken out, to show that the checker sees it.
 
 `MUTANT=no_inbox python -m tests.chaos.mutants consume`; `MUTANT=none` is the worker as it is.
-Each `type: ignore` here marks a method that a mutant replaces: that is what a mutant is.
 """
 
 import os
@@ -9,22 +8,23 @@ import warnings
 from collections import Counter
 from collections.abc import Callable
 from typing import Any
+from unittest.mock import patch
 
 import pika
 from sqlalchemy import select
-from worker.consumer.batches import Batches
 
 from persistence.engine import locks
 from persistence.engine.bulk import WAS, Part
 from persistence.messages import retries
+from persistence.messages.crash_counts import CrashCounts
 from persistence.messages.inbox import Inbox
 from persistence.unit_of_work import UnitOfWork
 from tests.sample.thing import CommandHandler, Create
 from tests.support import hanging
 from tests.support.misbehaving import held
 from worker.cli import main
-from worker.consumer import batch_runner, steps
-from worker.consumer.consumer import Storage
+from worker.consumer import batch_runner, database_outage
+from worker.consumer.batch_loop import BatchLoop
 from worker.consumer.takeover import Takeover
 from worker.relay import outbox_source, publisher
 from worker.runtime.health import require_schema
@@ -32,30 +32,33 @@ from worker.runtime.stop import Pause
 from worker.runtime.watchdog import Watchdog
 
 
+def mutate(owner: object, name: str, replacement: object) -> None:
+    """Replace an attribute. Unlike an assignment, this fails if the attribute has been renamed."""
+    patch.object(owner, name, replacement).start()
+
+
 def ack_before_commit() -> None:
-    """The second batch is acknowledged first; then the process dies, as processes do."""
-    take = Batches._next
+    """Acknowledge the second batch before it is applied, and then crash."""
+    take_new = BatchLoop._take_new
     batches = []
 
-    def early(self: Any) -> Any:
-        batch = take(self)
+    def take_and_acknowledge(self: Any, *arguments: Any) -> Any:
+        batch = take_new(self, *arguments)
         if batch:
             batches.append(batch)
         if len(batches) == 2:
-            self._intake.acknowledge([item.tag for item in batch])
-            for _ in range(5):
-                self._intake._broker.step(0.1)
+            self._deliveries.acknowledge(batch)
+            self._deliveries._intake.finish()
             os._exit(1)
         return batch
 
-    Batches._next = early  # type: ignore[method-assign]  # the mutation
+    mutate(BatchLoop, "_take_new", take_and_acknowledge)
 
 
 def no_inbox() -> None:
-    """Nobody looks up what is known, and nobody writes it down."""
-    Inbox.read = lambda *_: set()  # type: ignore[method-assign]  # the mutation
-    Inbox.get = lambda self, command_id: None  # type: ignore[method-assign]  # the mutation
-    Inbox.record = lambda self, entry: None  # type: ignore[method-assign]  # the mutation
+    """Neither look up nor record any command in the inbox."""
+    mutate(Inbox, "get", lambda self, command_id: None)
+    mutate(Inbox, "record", lambda self, entry: None)
 
 
 def publish_before_commit() -> None:
@@ -78,12 +81,12 @@ def publish_before_commit() -> None:
                     )
             os._exit(1)
 
-    UnitOfWork.write = leak  # type: ignore[method-assign]  # the mutation
+    mutate(UnitOfWork, "write", leak)
 
 
 def relay_without_lock() -> None:
     """Every relay believes that it is the only one."""
-    locks._AdvisoryLock.acquire = lambda self, *, wait: True  # type: ignore[method-assign]  # the mutation
+    mutate(locks._AdvisoryLock, "acquire", lambda self, *, wait: True)
 
 
 def consume_without_lock() -> None:
@@ -96,12 +99,10 @@ def consume_without_lock() -> None:
         if "consumer" in name:
             of_consumers.add(self._key)
 
-    locks._AdvisoryLock.__init__ = named  # type: ignore[method-assign]  # the mutation
-    locks._AdvisoryLock._take = (  # type: ignore[method-assign]  # the mutation
-        lambda self: self._key in of_consumers or take(self)
-    )
+    mutate(locks._AdvisoryLock, "__init__", named)
+    mutate(locks._AdvisoryLock, "_take", (lambda self: self._key in of_consumers or take(self)))
     # Else it would wait for a while until the others have left the queue.
-    Takeover.wait_for_queue = lambda *_, **__: None  # type: ignore[method-assign]  # the mutation
+    mutate(Takeover, "wait_for_queue", lambda *_, **__: None)
 
 
 def delete_past_a_nack() -> None:
@@ -115,10 +116,12 @@ def delete_past_a_nack() -> None:
         publish(self, *arguments, **options)
         batches[self.kind] += bool(self._sent)
 
-    publisher.BatchPublisher._publish_next_batch = in_large_batches  # type: ignore[method-assign]  # the mutation
-    outbox_source.deletable = lambda sent: [  # type: ignore[assignment]  # the mutation
-        row.id for row, sending in sent if sending.confirmed
-    ]
+    mutate(publisher.BatchPublisher, "_publish_next_batch", in_large_batches)
+    mutate(
+        outbox_source,
+        "deletable",
+        lambda sent: [row.id for row, sending in sent if sending.confirmed],
+    )
 
 
 def inbox_without_condition() -> None:
@@ -130,40 +133,42 @@ def inbox_without_condition() -> None:
         bare = [{name: row[name] for name in row if not name.startswith(WAS)} for row in rows]
         return Part(table, bare, tuple(name for name in key if not name.startswith(WAS)))
 
-    Inbox.changed = property(in_any_state)  # type: ignore[method-assign,assignment]  # the mutation
+    mutate(Inbox, "changed", property(in_any_state))
     # Else it would hear before it writes that its connection, and with it the command, has gone.
-    Pause.between = lambda self: None  # type: ignore[method-assign]  # the mutation
+    mutate(Pause, "between", lambda self: None)
 
 
 def rows_without_locks() -> None:
-    """Two consumers may have the same waiting command, and neither looks what became of it."""
+    """Let two consumers apply the same waiting command, without checking what became of it."""
     inbox_without_condition()
 
-    def read(self: Any, row_ids: Any) -> Any:
-        these = select(*retries._columns).where(retries.retries.c.id.in_(row_ids))
-        return {row.id: row.askers for row in map(retries._row, self._transaction.execute(these))}
+    def read_without_locking(self: Any, row_ids: Any) -> retries.RowLocks:
+        columns = retries.retries.c
+        query = select(columns.id, columns.askers).where(columns.id.in_(row_ids))
+        askers = {row.id: row.askers or [] for row in self._transaction.execute(query)}
+        return retries.RowLocks(askers, held_by_others=set())
 
-    retries.Retries.lock = read  # type: ignore[method-assign]  # the mutation
+    mutate(retries.Retries, "lock", read_without_locking)
 
 
 def rows_deleted_when_taken() -> None:
-    """A waiting command is forgotten as soon as somebody begins to apply it."""
+    """Delete the row of a waiting command before the command is applied."""
 
-    def forget(database: Any, row_ids: Any, *_: Any, **__: Any) -> None:
-        with database.engine.begin() as connection:
-            connection.execute(retries.retries.delete().where(retries.retries.c.id.in_(row_ids)))
+    def delete_rows(self: CrashCounts, database: Any, row_ids: Any) -> None:
+        database.write(retries.retries.delete().where(retries.retries.c.id.in_(row_ids)))
 
-    steps.count_starts = forget  # type: ignore[assignment]  # the mutation
+    mutate(CrashCounts, "raise_counts", delete_rows)
 
 
 def no_watchdog() -> None:
     """Whoever hangs goes on hanging, and keeps what it has taken."""
-    Watchdog.look = lambda self: None  # type: ignore[method-assign]  # the mutation
+    mutate(Watchdog, "look", lambda self: None)
 
 
 def back_after_a_read() -> None:
-    """The database is believed to be back as soon as it can be read."""
-    Storage._try = lambda self: require_schema(self._database)  # type: ignore[method-assign]  # the mutation
+    """Consider an outage of the database over as soon as a read succeeds."""
+    mutate(database_outage, "require_write", require_schema)
+    mutate(database_outage.DatabaseOutage, "_dry_run_next_batch", lambda self: None)
 
 
 MUTANTS: dict[str, Callable[[], None]] = {
@@ -190,5 +195,5 @@ if __name__ == "__main__":
     if "HOLD" in os.environ:
         CommandHandler._methods[Create] = held(CommandHandler.create)
     if "GIVE_BACK_AFTER" in os.environ:
-        batch_runner.GIVE_BACK_AFTER_SECONDS = float(os.environ["GIVE_BACK_AFTER"])
+        mutate(batch_runner, "GIVE_BACK_AFTER_SECONDS", float(os.environ["GIVE_BACK_AFTER"]))
     main()
