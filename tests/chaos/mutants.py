@@ -100,7 +100,7 @@ def consume_without_lock() -> None:
             of_consumers.add(self._key)
 
     mutate(locks._AdvisoryLock, "__init__", named)
-    mutate(locks._AdvisoryLock, "_take", (lambda self: self._key in of_consumers or take(self)))
+    mutate(locks._AdvisoryLock, "_take", lambda self: self._key in of_consumers or take(self))
     # Else it would wait for a while until the others have left the queue.
     mutate(Takeover, "wait_for_queue", lambda *_, **__: None)
 

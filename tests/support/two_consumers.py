@@ -28,9 +28,11 @@ def let_two_take_one_retry(
     wait_for((folder / "held").exists, "the second attempt")
     ended = f"SELECT pg_terminate_backend(pid) FROM pg_locks WHERE locktype = 'advisory' AND {_OWN}"
     assert system.query(ended)
-    system.start("consume", module=module, **both)
+    other = system.start("consume", module=module, LOG_LEVEL="debug", **both)
 
     def has_tried() -> bool:
+        if "skipped a waiting command whose row is locked" in other.log():
+            return True
         waits = (
             "SELECT 1 FROM pg_stat_activity"
             " WHERE wait_event_type = 'Lock' AND datname = current_database()"
@@ -40,5 +42,5 @@ def let_two_take_one_retry(
     wait_for(has_tried, "the second one to take it")
     (folder / "go").touch()
     wait_for(lambda: system.count("retries") == 0, "no retry")
-    assert slow.stop() == 0
+    assert slow.stop() == 0, slow.log()
     return command

@@ -23,6 +23,7 @@ from persistence.messages.outbox import RETRYING
 from persistence.messages.retries import ATTEMPT, LOCK, RetryRow
 from worker.consumer.batch import BatchResult
 from worker.consumer.decoding import Decoded, Decoder
+from worker.runtime.logs import log
 
 ROWS_OWED_PER_JOIN = 2
 MIN_ROWS_PER_TURN = 8  # Rows of one aggregate share the cost of locking, loading and saving it.
@@ -138,6 +139,7 @@ class Scheduler:
             self._look_at = min(self._look_at, monotonic() + seconds)
         for item in result.locked_rows:
             assert item.row is not None
+            log.debug("skipped a waiting command whose row is locked", row=item.row.id)
             self._skip(item.row.list_key or item.row.id)
         for item, ending in result.settled if self._rows_owed else ():
             key = item.row.list_key if item.row else None
