@@ -59,6 +59,7 @@ nav:
   - Run it:
       - Settings: settings.md
       - Operations: operations.md
+      - Database failover: failover.md
       - Beyond one machine: shards.md
       - Command line: command-line.md
       - Dead letters: dead-letters.md

@@ -7,6 +7,7 @@ import shutil
 import signal
 from collections.abc import Mapping
 from pathlib import Path
+from typing import Any, LiteralString
 
 import psycopg
 from psycopg import sql
@@ -95,6 +96,43 @@ class PostgreSQLCluster:
             self._initialise()
         start_on_a_free_port(lambda: self._start(timeout), self._change_port)
 
+    def start_as_standby(self, primary_port: int, name: str, stream_port: int) -> None:
+        """Replace the data of this stopped cluster by a copy of a primary's, and follow that.
+
+        `name` becomes the standby's `application_name`. It reads the primary's log from
+        `stream_port`, which is `primary_port` or that of a proxy.
+        """
+        self._make_folder()
+        data = self._folder / "data"
+        if data.exists():
+            shutil.rmtree(data)
+        login = f"host={LOOPBACK} user=postgres application_name={name}"
+        words = [
+            *(f"{self._programs}/pg_basebackup", f"--dbname={login} port={primary_port}"),
+            *(f"--pgdata={data}", "--write-recovery-conf", "--checkpoint=fast", "--no-sync"),
+        ]
+        run(words, _environment(), cwd="/", timeout=120, **as_user(self._user))
+        with (data / "postgresql.auto.conf").open("a") as settings:
+            settings.write(f"primary_conninfo = '{login} port={stream_port}'\n")
+        self.start()
+
+    def promote(self) -> None:
+        """Make this standby a primary, and return when it takes writes."""
+        if self.query("SELECT pg_promote()") != [(True,)]:
+            raise ServerFailed("The PostgreSQL standby was not promoted within a minute.")
+
+    def configure(self, name: str, value: str) -> None:
+        """Change a setting of the running server. Its sessions follow a moment later."""
+        with self._connect() as connection:
+            statement = sql.SQL("ALTER SYSTEM SET {} = {}")
+            connection.execute(statement.format(sql.Identifier(name), sql.Literal(value)))
+            connection.execute("SELECT pg_reload_conf()")
+
+    def query(self, statement: LiteralString) -> list[tuple[Any, ...]]:
+        """Return the rows of a query, asked as the superuser in the database `postgres`."""
+        with self._connect() as connection:
+            return connection.execute(statement).fetchall()
+
     def stop(self) -> None:
         """Stop the cluster in order: sessions are ended, everything is written."""
         self._end(signal.SIGINT)
@@ -131,10 +169,13 @@ class PostgreSQLCluster:
         self._server = ServerProcess(arguments, log, _environment(), signal.SIGQUIT, **user)
         wait_until(self._answers, self._server, "PostgreSQL", log, timeout)
 
-    def _initialise(self) -> None:
+    def _make_folder(self) -> None:
         self._folder.mkdir(parents=True, exist_ok=True)
         if self._user is not None:
             shutil.chown(self._folder, self._user)
+
+    def _initialise(self) -> None:
+        self._make_folder()
         words = [
             *(f"{self._programs}/initdb", f"--pgdata={self._folder}/data", "--no-sync"),
             *("--username=postgres", "--auth=trust", "--encoding=UTF8", "--no-locale"),

@@ -12,6 +12,7 @@ from pathlib import Path
 import sqlalchemy as sa
 from psycopg import pq
 
+from persistence.engine.hosts import SEVERAL_HOSTS, check_hosts
 from persistence.engine.masking import ReloadableUrl, hide_password
 
 _QUOTES = "\"'`\xab\xbb\u2018-\u201f"  # a word processor's, too
@@ -152,7 +153,10 @@ def check_url(url: str) -> None:
     except (sa.exc.ArgumentError, ValueError):
         parsed = None
     if parsed is None or parsed.drivername not in _DRIVERS:
-        raise ValueError("Must be sqlite:///file or postgresql+psycopg://user:password@host/name.")
+        forms = "Must be sqlite:///file or postgresql+psycopg://user:password@host/name."
+        if "," in url.partition("@")[2]:  # libpq's own list of hosts and ports
+            forms += f" Several hosts are written as user:password@/name{SEVERAL_HOSTS}."
+        raise ValueError(forms)
     allowed = {default.keyword.decode() for default in pq.Conninfo.get_defaults()}
     if parsed.get_backend_name() == "sqlite":
         allowed = _OF_SQLITE
@@ -169,4 +173,6 @@ def check_url(url: str) -> None:
         parsed.get_dialect()().create_connect_args(parsed)
     except (sa.exc.ArgumentError, ValueError):  # whose words may hold the password
         raise ValueError("A parameter behind its ? cannot be used.") from None
+    if parsed.get_backend_name() == "postgresql":
+        check_hosts(parsed)
     hide_password(url)

@@ -7,7 +7,11 @@ Secrets of our own are known, and masked wherever they stand.
 import json
 import re
 from collections.abc import Callable
-from urllib.parse import quote, unquote
+from typing import TYPE_CHECKING
+from urllib.parse import quote, unquote, urlencode
+
+if TYPE_CHECKING:  # Modules that must import quickly use this one.
+    from sqlalchemy import URL
 
 _MASK = "***"
 _URL = re.compile(r"//\S*")
@@ -85,6 +89,16 @@ def hide_password(url: str) -> None:
         hide(unquote(match[2]))
     for password in _OF_QUERY.findall(url):
         hide(unquote(password))
+
+
+def shown_url(url: "URL") -> str:
+    """Return a database's URL for people: without passwords, and with readable hosts."""
+    address = url.set(query={}).render_as_string(hide_password=True)
+    parameters = {
+        name: _MASK if name.endswith("password") else value for name, value in url.query.items()
+    }
+    query = urlencode(parameters, doseq=True, safe=":,/*")
+    return f"{address}?{query}" if query else address
 
 
 class ReloadableUrl(str):

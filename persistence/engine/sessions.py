@@ -13,6 +13,7 @@ import psycopg
 from psycopg import errors, pq
 from sqlalchemy import URL
 
+from persistence.engine import hosts
 from persistence.engine.errors import NoAnswer, Unsuitable
 
 # Left to the administrator: what is read-only (an outage that must be seen), and the search path.
@@ -70,6 +71,7 @@ _KEEPALIVES = {"keepalives_idle": 30, "keepalives_interval": 10, "keepalives_cou
 
 # Found in the words with which a pooler refuses options, and a server a setting that is younger.
 _NO_OPTIONS = "options", "idle_session_timeout"
+_FAILURE_OF_HOST = re.compile(r"^- (host: .*)$", re.MULTILINE)
 PLANS_KEPT = 1.0  # seconds until all statements are planned anew
 _OPEN = {pq.TransactionStatus.IDLE, pq.TransactionStatus.INTRANS}
 
@@ -152,7 +154,7 @@ class Session(psycopg.Connection[Any]):
 
 def open_postgresql(url: URL, deadline: float | None, lock_timeout: float | None = None) -> Session:
     """Open a session that is ours. `deadline`: None for one that migrates."""
-    arguments, of_url = url.get_dialect()().create_connect_args(url)
+    of_url = hosts.connection_options(url)
     options = {**_KEEPALIVES, "connect_timeout": max(2, int((deadline or 0) / 2)), **of_url}
     options["fallback_application_name"] = f"{APPLICATION} {os.getpid()}"
     with_timeouts = options
@@ -160,11 +162,11 @@ def open_postgresql(url: URL, deadline: float | None, lock_timeout: float | None
     if "service" not in options:  # whose file may have options of its own
         with_timeouts = {**options, "options": f"{before} {options_of_postgresql(deadline)}"}
     try:
-        session = Session.connect(*arguments, **with_timeouts)
+        session = _connect(with_timeouts)
     except psycopg.OperationalError as error:
         if not any(word in str(error) for word in _NO_OPTIONS):
             raise
-        session = Session.connect(*arguments, **options)
+        session = _connect(options)
     session.deadline = deadline
     with ExitStack() as unless_ready:
         unless_ready.callback(session.close)
@@ -172,6 +174,20 @@ def open_postgresql(url: URL, deadline: float | None, lock_timeout: float | None
             session.ask(_SET, name.replace("-", "_"), re.sub(r"\\(.)", r"\1", value))
         _prepare(session, lock_timeout)
         unless_ready.pop_all()
+    return session
+
+
+def _connect(options: hosts.Options) -> Session:
+    """Connect to the first suitable host. The first line of an error has each host's reason."""
+    try:
+        session = Session.connect(**hosts.with_last_primary_first(options))
+    except psycopg.OperationalError as error:
+        # psycopg begins with the reason of the last host only, and lists all further down.
+        failures = _FAILURE_OF_HOST.findall(str(error))
+        if failures and hosts.has_several_hosts(options):
+            raise psycopg.OperationalError("; ".join(failures)) from error
+        raise
+    hosts.remember_primary(options, session.info.host, str(session.info.port))
     return session
 
 

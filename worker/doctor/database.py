@@ -6,6 +6,7 @@ from sqlite3 import sqlite_version
 
 from persistence.engine import errors
 from persistence.engine.database import Database, check_database
+from persistence.engine.masking import shown_url
 from persistence.engine.project import program
 from persistence.operations import server
 from persistence.schema.history import check_tables, is_no_file, revisions
@@ -13,6 +14,7 @@ from persistence.schema.migrating import check_schema
 from persistence.schema.number_check import check_number_columns
 from persistence.schema.privileges import Grant, find_wrong_privileges
 from persistence.unit_of_work import require_write
+from worker.doctor import failover
 from worker.doctor.report import DATABASE, Finding, Findings, Queue
 from worker.runtime.showing import length
 
@@ -23,7 +25,7 @@ FEW, SWOLLEN = 10_000, 2**30  # rows of a table, for which so many bytes are too
 
 
 def place(database: Database) -> str:
-    return database.url.render_as_string(hide_password=True)
+    return shown_url(database.url)
 
 
 def refused(database: Database, error: errors.PersistenceError, queue: Queue | None) -> Finding:
@@ -44,6 +46,7 @@ def introduce(database: Database) -> Findings:
         version = settings["server_version"]
         yield DATABASE.ok(f"PostgreSQL {version} ({place(database)}) answers, in UTF8.")
         yield from _server(database, settings)
+        yield from failover.examine(database)
         check_database(database)
         yield DATABASE.ok("Each session is ours alone: no pooler gives it to others.")
     else:

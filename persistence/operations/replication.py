@@ -1,0 +1,95 @@
+"""Reads which standbys a PostgreSQL server has, and for which of them its commits wait.
+
+Only members of `pg_monitor` see the column `sync_state` of `pg_stat_replication`. Every role sees
+the names of the connections and the setting `synchronous_standby_names`, so these are compared.
+"""
+
+import re
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+import sqlalchemy as sa
+
+from persistence.engine.database import Database
+
+ANY_STANDBY = "*"
+# These programs use the protocol of a standby, but are no servers that could be promoted.
+BACKUP_PROGRAMS = frozenset(
+    {"pg_basebackup", "pg_receivewal", "barman_receive_wal", "barman_streaming_backup"}
+)
+
+_COUNT_AND_NAMES = re.compile(r"\s*(?:(?:first|any)\s+)?(\d+)\s*\((.*)\)\s*", re.IGNORECASE | re.S)
+_NAME = re.compile(r'"((?:[^"]|"")*)"|([^\s,"]+)')
+
+_SETTING = sa.text("SELECT current_setting('synchronous_standby_names'), pg_is_in_recovery()")
+# Only logical replication connects to a database.
+_CONNECTIONS = sa.text("""
+    SELECT sender.application_name, activity.datid IS NULL
+    FROM pg_stat_replication AS sender JOIN pg_stat_activity AS activity USING (pid)
+    ORDER BY sender.application_name
+""")
+_IDLE_SLOTS = sa.text("""
+    SELECT slot_name::text FROM pg_replication_slots
+    WHERE slot_type = 'physical' AND NOT active ORDER BY slot_name
+""")
+
+
+@dataclass(frozen=True)
+class SynchronousStandbys:
+    """The setting `synchronous_standby_names`: a commit waits for `required` of these names."""
+
+    required: int = 0
+    names: tuple[str, ...] = ()
+
+    @classmethod
+    def parse(cls, setting: str) -> "SynchronousStandbys":
+        """Read any of the forms `a, b`, `2 (a, b)`, `FIRST 2 (a, b)` and `ANY 2 (a, b)`."""
+        with_count = _COUNT_AND_NAMES.fullmatch(setting)
+        listed = with_count[2] if with_count else setting
+        names = tuple(bare or quoted.replace('""', '"') for quoted, bare in _NAME.findall(listed))
+        if not names:
+            return cls()
+        return cls(int(with_count[1]) if with_count else 1, names)
+
+    def among(self, application_names: Iterable[str]) -> list[str]:
+        """Return the names that the setting lists. Like PostgreSQL, this ignores case."""
+        listed = {name.lower() for name in self.names}
+        return [name for name in application_names if listed & {name.lower(), ANY_STANDBY}]
+
+
+@dataclass(frozen=True)
+class Replication:
+    """The replication of a primary server.
+
+    Attributes:
+        synchronous: The standbys for which commits wait.
+        standbys: The `application_name` of each connected standby.
+        other_receivers: The same of logical subscribers and backup programs.
+        idle_slots: The replication slots of standbys that are not connected.
+    """
+
+    synchronous: SynchronousStandbys
+    standbys: tuple[str, ...] = ()
+    other_receivers: tuple[str, ...] = ()
+    idle_slots: tuple[str, ...] = ()
+
+
+def read_replication(database: Database) -> Replication | None:
+    """Return the replication of a PostgreSQL server, or None if it is a standby itself.
+
+    Raises:
+        PersistenceError: The server cannot be asked.
+    """
+    ((setting, is_standby),) = database.read(_SETTING)
+    if is_standby:
+        return None
+    standbys: list[str] = []
+    other_receivers: list[str] = []
+    for name, is_physical in database.read(_CONNECTIONS):
+        if is_physical and name not in BACKUP_PROGRAMS:
+            standbys.append(name)
+        else:
+            other_receivers.append(name)
+    idle_slots = tuple(name for (name,) in database.read(_IDLE_SLOTS))
+    synchronous = SynchronousStandbys.parse(setting)
+    return Replication(synchronous, tuple(standbys), tuple(other_receivers), idle_slots)

@@ -1,0 +1,51 @@
+"""Checks whether the promises would hold if PostgreSQL failed over to a standby."""
+
+from collections.abc import Iterable
+
+from persistence.engine.database import Database
+from persistence.engine.hosts import may_connect_to_standby
+from persistence.operations.replication import Replication, read_replication
+from worker.doctor.report import DATABASE, Finding, Findings
+
+
+def examine(database: Database) -> Findings:
+    """Examine the URL and the standbys of a PostgreSQL server. Raises a `PersistenceError`."""
+    if may_connect_to_standby(database.url):
+        yield DATABASE.warning(
+            "DATABASE_URL names several hosts, and connects to the first that answers, even if"
+            " that is a standby.",
+            "Add target_session_attrs=read-write to DATABASE_URL.",
+        )
+    replication = read_replication(database)
+    if replication is not None:
+        yield judge_replication(replication)
+
+
+def judge_replication(replication: Replication) -> Finding:
+    """Tell whether a standby has every transaction that the primary has committed."""
+    setting = replication.synchronous
+    confirming = setting.among(replication.standbys + replication.other_receivers)
+    if len(confirming) < setting.required:
+        return DATABASE.wrong(
+            f"Commits do not finish: synchronous_standby_names requires {setting.required} of"
+            f" {_listed(setting.names)}. Connected: {_listed(confirming) or 'none'}.",
+            "Start the standby, or correct synchronous_standby_names. See docs/failover.md.",
+        )
+    if synchronous := setting.among(replication.standbys):
+        return DATABASE.ok(
+            f"Replication is synchronous: commits wait for {setting.required} of"
+            f" {_listed(setting.names)}. Connected: {_listed(synchronous)}."
+        )
+    slots = [f"slot {name}, not connected" for name in replication.idle_slots]
+    if standbys := [*replication.standbys, *slots]:
+        return DATABASE.warning(
+            f"PostgreSQL has standbys ({'; '.join(standbys)}), and none is synchronous. A failover"
+            " to one of them can lose commands that were acknowledged and announced.",
+            "Name each standby that may be promoted in synchronous_standby_names. See"
+            " docs/failover.md.",
+        )
+    return DATABASE.ok("PostgreSQL reports no standby.")
+
+
+def _listed(names: Iterable[str]) -> str:
+    return ", ".join(names)
