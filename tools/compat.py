@@ -33,6 +33,21 @@ def main(arguments: list[str]) -> int:
     return max(code for code, _ in seen)
 
 
+def is_installed(version: str) -> bool:
+    """Tell whether the RabbitMQ that this process would start has this version, such as `4.3`."""
+    return ".".join(map(str, rabbitmq_version()[:2])) == version
+
+
+def run_on(version: str, command: list[str]) -> int:
+    """Run a command whose private brokers have this version, and return its exit code."""
+    with tempfile.TemporaryDirectory() as folder:
+        words, environment = _system(version, Path(folder))
+        name = _name(environment)
+        if not name.startswith(f"RabbitMQ {version}."):
+            raise ServerFailed(f"Debian {SUITES[version]} has {name}, not {version}.")
+        return subprocess.run([*words, *command], env=environment, check=False).returncode
+
+
 def _test(version: str, arguments: list[str]) -> tuple[int, str]:
     """Run the tests on this RabbitMQ; return the exit code, and what was seen."""
     started = monotonic()
@@ -51,7 +66,7 @@ def _system(version: str, folder: Path) -> tuple[list[str], dict[str, str]]:
     """Return the words before a command, and its environment, that let it use this RabbitMQ."""
     servers = {"AMQP_URL", "DATABASE_URL"}  # chaos kills servers: private ones, all of them
     environment = {k: v for k, v in os.environ.items() if k not in servers}
-    if rabbitmq_version()[:2] == [int(number) for number in version.split(".")]:
+    if is_installed(version):
         return [], environment
     if version not in SUITES:
         raise ServerFailed(f"VERSIONS: there is no {version}, but {' '.join(SUITES)}.")

@@ -3,7 +3,6 @@
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from math import ceil
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -11,38 +10,66 @@ import click
 from rich.console import Console
 from rich.table import Table
 
-from tests.chaos.faults import CLUSTER_FAULTS, LONG_FAULTS
-from tests.chaos.run import EACH_A_MINUTE, Outcome, Plan, run
+from tests.chaos.faults import CLUSTER_FAULTS, LONG_FAULTS, RELEASE_FAULTS
+from tests.chaos.run import Outcome, Plan, run
+from tests.chaos.scene import staged_on_clusters
 from tests.support.system import ROOT
 from tests.upgrades.release import Release
+from tools import compat
+from tools.rabbitmq import rabbitmq_version
 from worker.dev.processes import ServerFailed
-
-LONG = 10  # minutes from which on a cluster is tried, too
 
 
 @click.command()
 @click.option("--minutes", default=3.0, show_default=True)
-@click.option("--cluster/--no-cluster", "only_cluster", default=None, help="Only a cluster, or no.")
-@click.option("--beside", metavar="COMMIT", help="A release that runs half of the processes.")
-def main(minutes: float, only_cluster: bool | None, beside: str | None) -> None:
+@click.option(
+    "--cluster/--no-cluster",
+    "on_clusters",
+    default=None,
+    help="Run only the part on clusters, or only the part on single servers.",
+)
+@click.option("--beside", metavar="COMMIT", help="A release that runs a consumer and a relay.")
+@click.option("--rabbitmq", metavar="VERSION", help="A version that `make compat` has (as root).")
+def main(
+    minutes: float, on_clusters: bool | None, beside: str | None, rabbitmq: str | None
+) -> None:
     """Break things for some minutes, then count what was lost, doubled, overtaken, dead."""
     console = Console()
-    well = True
     try:
-        if not only_cluster:
-            with _progress(console) as say, TemporaryDirectory() as old:
-                root = Release(beside).check_out(Path(old)) if beside else ROOT
-                outcome = run(Plan.of(minutes), say, LONG_FAULTS, beside=root)
-            well = _show(console, outcome)
-        if only_cluster or (only_cluster is None and minutes >= LONG):
-            plan = Plan(0, ceil(EACH_A_MINUTE * minutes), {})
-            with _progress(console) as say:
-                outcome = run(plan, say, CLUSTER_FAULTS, nodes=3)
-            well = _show(console, outcome) and well
+        if rabbitmq and not compat.is_installed(rabbitmq):
+            # That process finds the version installed.
+            sys.exit(compat.run_on(rabbitmq, [sys.executable, "-m", "tests.chaos", *sys.argv[1:]]))
+        with TemporaryDirectory() as folder:
+            root = Release(beside).check_out(Path(folder)) if beside else ROOT
+            results = []
+            if on_clusters is not True:
+                results.append(_run_on_single_servers(console, minutes, root))
+            if on_clusters is not False:
+                results.append(_run_on_clusters(console, minutes, root))
     except ServerFailed as failure:
         console.print(f"[bold red]Not done:[/] {failure}", highlight=False)
-        well = False
-    sys.exit(0 if well else 1)
+        sys.exit(1)
+    sys.exit(0 if all(results) else 1)
+
+
+def _run_on_single_servers(console: Console, minutes: float, beside: Path) -> bool:
+    faults = LONG_FAULTS if beside == ROOT else LONG_FAULTS + RELEASE_FAULTS
+    with _progress(console) as say:
+        outcome = run(Plan.of(minutes), say, faults, beside=beside)
+    console.rule(f"RabbitMQ {_rabbitmq_version()} and PostgreSQL, one server each")
+    return _show(console, outcome)
+
+
+def _run_on_clusters(console: Console, minutes: float, beside: Path) -> bool:
+    plan = Plan(minutes=0, each=Plan.of(minutes).each, done={})
+    with _progress(console) as say:
+        outcome = run(plan, say, CLUSTER_FAULTS, staged_on_clusters, beside)
+    console.rule(f"A cluster of RabbitMQ {_rabbitmq_version()}, and PostgreSQL with a standby")
+    return _show(console, outcome)
+
+
+def _rabbitmq_version() -> str:
+    return ".".join(map(str, rabbitmq_version()))
 
 
 @contextmanager

@@ -3,6 +3,7 @@
 import random
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import AbstractContextManager
 from dataclasses import dataclass
 from math import ceil
 from pathlib import Path
@@ -54,23 +55,23 @@ def run(
     plan: Plan,
     say: Callable[[str], None],
     faults: Sequence[Fault] = FAULTS,
-    nodes: int = 1,
+    stage: Callable[..., AbstractContextManager[Scene]] = staged,
     beside: Path = ROOT,
 ) -> Outcome:
     """Inject every fault once, then all again for as long as planned; settle, and check.
 
-    `nodes`, `beside`: as `staged` has them.
+    `stage` starts the servers and the processes, and is given `beside`.
     """
     injected: Counter[str] = Counter()
     noticed: Counter[str] = Counter()
-    with staged(nodes=nodes, beside=beside, rate=plan.rate) as scene:
+    with stage(beside=beside, rate=plan.rate) as scene:
         wait_for(lambda: scene.subscriber.distinct() > 100, "the traffic", 60)
         possible = [f for f in faults if scene.disk or f.inject is not fill_the_disk]
         for fault in _schedule(plan, possible, injected, scene.done):
             say(f"{fault.name} ({len(scene.sender.sent)} commands so far)")
             before = scene.signs()
             fault.inject(scene)
-            _breathe(scene)
+            scene.wait_until_flowing()  # A fault on top of a fault would hide which did harm.
             injected[fault.name] += 1
             noticed[fault.name] += scene.signs() > before
         say("settling")
@@ -104,19 +105,3 @@ def _schedule(
     while any(map(wanted, faults)):
         pack = [fault for fault in faults for _ in range(fault.often)]
         yield from filter(wanted, random.sample(pack, len(pack)))
-
-
-def _breathe(scene: Scene) -> None:
-    """Wait until commands are applied and events flow again.
-
-    A fault on top of a fault would hide which one did harm; events alone may be old ones.
-    """
-    heard, applied = scene.subscriber.distinct(), scene.system.count("inbox")
-
-    def flows() -> bool:
-        scene.keep_running()
-        scene.look_who_waits()
-        some = scene.subscriber.distinct() >= heard + 20
-        return some and scene.system.count("inbox") >= applied + 20
-
-    wait_for(flows, "commands and events to flow again", 90, every=0.2)

@@ -16,6 +16,7 @@ from tests.chaos.traffic import Sender, Subscriber
 from tests.support.checker import Report, check
 from tests.support.health import metric
 from tests.support.proxy import Proxy
+from tests.support.replicated import ReplicatedPostgreSQL
 from tests.support.system import ROOT, Process, System, running_system
 from tests.support.waiting import hold, wait_for
 from tools.postgresql import PostgreSQLCluster
@@ -27,12 +28,15 @@ HEARTBEAT = 6  # seconds: short, so that silence is noticed soon; the watchdog g
 RATE = 400  # commands a second, at most
 CONSUMERS = ("consume 1", "consume 2", "consume 3")  # one works, the others stand by
 RELAYS = ("relay 1", "relay 2")
+OF_OTHER_RELEASE = (CONSUMERS[1], RELAYS[1])  # in a run beside another release
+CLUSTER_NODES = 3
 
 
 class Scene:
     """A component of three consumers and two relays on private servers, under load.
 
     `broker`: the node that is killed and started again; `entrance`: the broker's URL for others.
+    `replicated`: the primary and its standby, which the processes reach without a proxy.
     """
 
     def __init__(
@@ -40,7 +44,7 @@ class Scene:
         system: System,
         entrance: str,
         nodes: list[RabbitMQNode],
-        database: PostgreSQLCluster,
+        database: PostgreSQLCluster | ReplicatedPostgreSQL,
         worker: str,
         beside: Path = ROOT,
         rate: float = RATE,
@@ -48,17 +52,18 @@ class Scene:
         self.system = system
         self.nodes = nodes
         self.broker = nodes[0]
-        self.database = database
+        self.replicated = database if isinstance(database, ReplicatedPostgreSQL) else None
+        self.database = database.primary if isinstance(database, ReplicatedPostgreSQL) else database
         self.disk: Disk | None = None
         self.worker = worker  # the module that processes run
         self.broker_proxy = Proxy(*(node.port for node in nodes))
-        self.database_proxy = Proxy(database.port)
-        self._keeps_order = beside == ROOT  # a consumer of an older release knows of no others
-        self._roots = dict.fromkeys((CONSUMERS[1], RELAYS[1]), beside)
-        knows_dates = any("deliver-at" in page.read_text() for page in beside.glob("docs/*.md"))
-        self.sender = Sender(entrance, system.queue, rate, dates=knows_dates)
+        self.database_proxy = Proxy(self.database.port)
+        self._roots = dict.fromkeys(OF_OTHER_RELEASE, beside)
+        self.sender = Sender(entrance, system.queue, rate)
         self.subscriber = Subscriber(entrance, system.exchange)
-        url = make_url(system.database_url).set(port=self.database_proxy.port)
+        url = make_url(system.database_url)
+        if not self.replicated:
+            url = url.set(port=self.database_proxy.port)
         self._behind = {
             "AMQP_URL": f"amqp://guest:guest@127.0.0.1:{self.broker_proxy.port}/%2F"
             f"?heartbeat={HEARTBEAT}",
@@ -113,11 +118,8 @@ class Scene:
             return any(process.log().count(words) > count for process, count in before)
 
         def wait(seconds: float = 60) -> None:
-            try:
+            with self._showing_logs():
                 wait_for(heard, f"somebody to notice: {words}", seconds)
-            except AssertionError as error:
-                ends = (f"{role}: {p.log()[-1000:]}" for role, p in self.processes.items())
-                raise AssertionError("\n".join([str(error), *ends])) from error
 
         return wait
 
@@ -135,7 +137,8 @@ class Scene:
                 settled[role] = now
             return bool(found)
 
-        wait_for(works, "a consumer that works", seconds)
+        with self._showing_logs():
+            wait_for(works, "a consumer that works", seconds)
         return found[0]
 
     def kill(self, *roles: str) -> None:
@@ -174,6 +177,28 @@ class Scene:
         kind = "database" if server is self.database else "broker"
         self.done[f"{kind} restarts"] += 1
 
+    def wait_until_flowing(self, seconds: float = 90) -> None:
+        """Wait until commands are applied and events arrive; events alone may be old ones."""
+        heard, applied = self.subscriber.distinct(), self.system.count("inbox")
+
+        def flows() -> bool:
+            self.keep_running()
+            self.look_who_waits()
+            has_events = self.subscriber.distinct() >= heard + 20
+            return has_events and self.system.count("inbox") >= applied + 20
+
+        with self._showing_logs():
+            wait_for(flows, "commands and events to flow again", seconds, every=0.2)
+
+    @contextmanager
+    def _showing_logs(self) -> Iterator[None]:
+        """Add the end of each process's log to a failed assertion."""
+        try:
+            yield
+        except AssertionError as error:
+            ends = (f"{role}: {p.log()[-1500:]}" for role, p in self.processes.items())
+            raise AssertionError("\n".join([str(error), *ends])) from error
+
     def look_who_waits(self) -> None:
         """Remember the reasons of all commands that wait at this moment."""
         self.reasons |= {row[0] for row in self.system.query("SELECT DISTINCT reason FROM retries")}
@@ -204,8 +229,8 @@ class Scene:
 
     def check(self) -> Report:
         """Tell what went wrong, once everything has settled."""
-        in_order = self.sender.in_order if self._keeps_order else []
-        return check(self.system, self.sender.sent, self.subscriber.heard, in_order=in_order)
+        sender = self.sender
+        return check(self.system, sender.sent, self.subscriber.heard, in_order=sender.in_order)
 
     def _left(self) -> dict[str, int]:
         ended = self.system.count("inbox", "status <> 'retrying'")
@@ -226,35 +251,63 @@ class Scene:
 
 @contextmanager
 def staged(
-    worker: str = "tests.chaos.worker", nodes: int = 1, beside: Path = ROOT, rate: float = RATE
+    worker: str = "tests.chaos.worker", beside: Path = ROOT, rate: float = RATE
 ) -> Iterator[Scene]:
-    """Start everything on private servers; `worker` is the module that the processes run.
+    """Start everything on one private RabbitMQ and one private PostgreSQL.
 
-    `nodes`: how many RabbitMQ nodes make up the broker; `beside`: the folder of another release,
-    which runs one of the consumers and one of the relays; `rate`: of the sender.
+    `worker`: the module that the processes run; `beside`: the folder of another release, which runs
+    one of the consumers and one of the relays; `rate`: of the sender.
     """
     install_programs()
     with ExitStack() as stack:
         folder = stack.enter_context(server_folder("chaos"))
-        cluster = _broker(stack, folder, nodes)
+        nodes = _broker(stack, folder, 1)
         database = PostgreSQLCluster(folder / "database")
         stack.callback(database.stop)
         database.start()
         url = database.create_database("component")
         disk = stack.enter_context(small_disk(database))
-        logs = Path(stack.enter_context(server_folder("chaos-logs")))
-        entrance = cluster[0].url
-        if nodes > 1:
-            proxy = stack.enter_context(closing(Proxy(*(node.port for node in cluster))))
-            entrance = entrance.replace(str(cluster[0].port), str(proxy.port))
-        system = stack.enter_context(running_system(entrance, url, logs))
-        system.migrate()
-        scene = Scene(system, entrance, cluster, database, worker, beside, rate)
-        stack.enter_context(closing(scene))
+        system = _migrated_system(stack, nodes[0].url, url)
+        scene = Scene(system, nodes[0].url, nodes, database, worker, beside, rate)
         scene.disk = disk
-        scene.subscriber.start()
-        scene.sender.start()
-        yield scene
+        yield _under_load(stack, scene)
+
+
+@contextmanager
+def staged_on_clusters(
+    worker: str = "tests.chaos.worker", beside: Path = ROOT, rate: float = RATE
+) -> Iterator[Scene]:
+    """Start everything on a cluster of RabbitMQ, and a PostgreSQL with a synchronous standby.
+
+    The arguments are those of `staged`.
+    """
+    install_programs()
+    with ExitStack() as stack:
+        folder = stack.enter_context(server_folder("chaos"))
+        nodes = _broker(stack, folder, CLUSTER_NODES)
+        balancer = stack.enter_context(closing(Proxy(*(node.port for node in nodes))))
+        entrance = nodes[0].url.replace(str(nodes[0].port), str(balancer.port))
+        database = stack.enter_context(closing(ReplicatedPostgreSQL(folder)))
+        database.primary.start()
+        database.primary.create_database("component")
+        database.attach_standby()
+        database.make_synchronous()
+        system = _migrated_system(stack, entrance, database.url("component"))
+        yield _under_load(stack, Scene(system, entrance, nodes, database, worker, beside, rate))
+
+
+def _migrated_system(stack: ExitStack, amqp_url: str, database_url: str) -> System:
+    logs = stack.enter_context(server_folder("chaos-logs"))
+    system = stack.enter_context(running_system(amqp_url, database_url, logs))
+    system.migrate()
+    return system
+
+
+def _under_load(stack: ExitStack, scene: Scene) -> Scene:
+    stack.enter_context(closing(scene))
+    scene.subscriber.start()
+    scene.sender.start()
+    return scene
 
 
 def _broker(stack: ExitStack, folder: Path, count: int) -> list[RabbitMQNode]:

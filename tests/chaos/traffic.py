@@ -37,9 +37,8 @@ class Sender:
     the queue in the order of `sent`.
     """
 
-    def __init__(self, url: str, queue: str, rate: float, *, dates: bool = True) -> None:
-        """`rate`: commands a second, about; `dates`: whether the consumers know dates."""
-        self._dates = dates
+    def __init__(self, url: str, queue: str, rate: float) -> None:
+        """`rate`: commands a second, about."""
         self._url = url
         self._queue = queue
         self._pause = 20 / rate
@@ -97,13 +96,13 @@ class Sender:
     def _command(self) -> Sent:
         thing = self.hot if random.random() < 0.3 else random.choice(self._things)
         flaky = random.random() < 0.02  # each holds up the later ones for its thing
-        dated = self._dates and random.random() < 0.05
+        dated = random.random() < 0.05
         headers = {**(random.choice(ODD_HEADERS) if flaky else {}), **(_date() if dated else {})}
         value = f"{FLAKY if flaky else 'value'} {random.random()}"
         command = update(thing, value, **({"headers": headers} if headers else {}))
         jump = timedelta(days=random.uniform(-9000, 9000))
         command.body["timestamp"] = (datetime.now(UTC) + jump).isoformat()
-        if self._dates and (dated or flaky) and random.random() < 0.3:
+        if (dated or flaky) and random.random() < 0.3:
             self._to_cancel.append(command)
         return command
 

@@ -1,9 +1,9 @@
 """What is done to the component. Every fault proves that it happened, or fails the run."""
 
-from tests.chaos.faults import network, processes, servers
+from tests.chaos.faults import clusters, network, processes, servers
 from tests.chaos.faults.fault import Fault
 
-__all__ = ["CLUSTER_FAULTS", "FAULTS", "LONG_FAULTS", "Fault"]
+__all__ = ["CLUSTER_FAULTS", "FAULTS", "LONG_FAULTS", "RELEASE_FAULTS", "Fault"]
 
 # Some of the cheap ones come more often, as they do in life.
 FAULTS: tuple[Fault, ...] = (
@@ -41,4 +41,9 @@ FAULTS: tuple[Fault, ...] = (
 # By hand only: after a quorum queue was deleted under load, commands did not flow again within 90
 # seconds once; why is not known yet.
 LONG_FAULTS = (*FAULTS, Fault(servers.delete_the_queue))
-CLUSTER_FAULTS = (Fault(servers.kill_the_leader_of_the_queue),)
+CLUSTER_FAULTS = (
+    Fault(clusters.kill_the_leader_of_the_queue),
+    Fault(clusters.leave_a_node_down_across_a_deployment),
+    Fault(clusters.promote_the_synchronous_standby),
+)
+RELEASE_FAULTS = (Fault(processes.roll_back_and_forward, often=2),)  # beside another release

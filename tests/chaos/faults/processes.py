@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from tests.chaos.scene import CONSUMERS, RELAYS, Scene
+from tests.chaos.scene import CONSUMERS, OF_OTHER_RELEASE, RELAYS, Scene
 from tests.chaos.worker import SLOW_MARK
 from tests.support.health import get
 from tests.support.kill_points import CONSUMER_POINTS, RELAY_POINTS
@@ -42,14 +42,31 @@ def drain_the_working_consumer(scene: Scene) -> None:
 
 
 def replace_the_consumers(scene: Scene) -> None:
-    """As a new release does: another one comes, then the old one goes."""
-    for role in CONSUMERS:
+    deploy(scene, CONSUMERS)
+
+
+def deploy(scene: Scene, roles: Sequence[str]) -> None:
+    """Replace these processes as a rolling update does: a new one starts, then the old stops."""
+    for role in roles:
         old = scene.processes[role]
         _wait_until_alive(scene, role)  # before it has its signal handler, a signal just ends it
         scene.ports[role] = free_port()
         scene.start(role)
         _wait_until_alive(scene, role)
         assert old.stop() == 0, old.log()
+
+
+def roll_back_and_forward(scene: Scene) -> None:
+    """Let the other release do all the work, and then ours: each finds the other's wait lists."""
+    ours = [role for role in scene.processes if role not in OF_OTHER_RELEASE]
+    for stopped in (ours, OF_OTHER_RELEASE):
+        wait_for(lambda: scene.system.count("retries", "line IS NOT NULL"), "a wait list", 60)
+        scene.kill(*stopped)
+        scene.working_consumer([role for role in CONSUMERS if role not in stopped])
+        heard = scene.subscriber.distinct()
+        wait_for(lambda heard=heard: scene.subscriber.distinct() > heard + 200, "its events", 60)
+        for role in stopped:
+            scene.start(role)
 
 
 def _wait_until_alive(scene: Scene, role: str) -> None:

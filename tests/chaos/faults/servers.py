@@ -127,39 +127,9 @@ def block_publishers(scene: Scene) -> None:
         scene.broker.ctl("set_vm_memory_high_watermark", "absolute", "1GB")
 
 
-def kill_the_leader_of_the_queue(scene: Scene) -> None:
-    """One of three nodes dies: the one through which every command goes."""
-    leader = _leader(scene)
-    (victim,) = (node for node in scene.nodes if node.name == leader)
-    others = [node for node in scene.nodes if node is not victim]
-    victim.kill()
-    scene.broker = others[0]
-    wait_for(lambda: _leader(scene) not in ("", leader), "another leader", 60)
-    hold(2)
-    victim.start()
-    wait_for(lambda: _online(scene) == len(scene.nodes), "all members of the queue", 60)
-    scene.done["broker restarts"] += 1
-
-
 def _relay_is_blocked(scene: Scene) -> bool:
     """Tell whether the broker has told a relay so; rabbitmqctl may hang during the alarm."""
     return any(metric(scene.ports[role], "broker_blocked") == 1 for role in RELAYS)
-
-
-def _leader(scene: Scene) -> str:
-    return _of_the_queue(scene, "leader")
-
-
-def _online(scene: Scene) -> int:
-    return _of_the_queue(scene, "online").count("@")
-
-
-def _of_the_queue(scene: Scene, what: str) -> str:
-    lines = scene.broker.ctl("list_queues", "name", what).splitlines()
-    found = (
-        line.partition("\t")[2] for line in lines if line.startswith(f"{scene.system.queue}\t")
-    )
-    return next(found, "")
 
 
 @contextmanager
