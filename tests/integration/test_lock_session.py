@@ -3,8 +3,10 @@
 import pytest
 
 from tests.support.foreign import Sent, create
+from tests.support.health import get
 from tests.support.system import Process, System
 from tests.support.waiting import hold, wait_for
+from worker.dev.processes import free_port
 
 SLOW_POLLING = "tests.support.slow_polling"
 
@@ -18,7 +20,9 @@ def session_ids(system: System, consumer: Process, last_query: str) -> set[objec
 def test_a_standby_keeps_one_session_and_takes_over_after_losing_it(system: System) -> None:
     active = system.start("consume")
     active.wait_for_log("consuming")
-    standby = system.start("consume")
+    port = free_port()
+    standby = system.start("consume", HTTP_PORT=str(port))
+    wait_for(lambda: get(port, "/readyz")[0] == 200, "the end of its checks at the start")
 
     def asking_for_the_lock() -> set[object]:
         return session_ids(system, standby, "%pg_try_advisory_lock%")

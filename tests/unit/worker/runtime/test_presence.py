@@ -134,8 +134,8 @@ def test_a_database_that_does_not_answer_holds_up_nobody(database, begin, monkey
     wait_for(lambda: not presence._reasons, "an answer")
 
 
-def test_who_ends_a_process_does_not_wait_for_long(begin, monkeypatch):
-    presence = begin()
+def test_who_ends_a_process_does_not_wait_for_long(database, activity, monkeypatch):
+    presence = Presence(database, "tests", "consumer", "consume-1", activity, dict)
     monkeypatch.setattr(module, "PATIENCE", 0.01)
     answer, asked, answered = Event(), Event(), Event()
 
