@@ -13,6 +13,7 @@ from persistence.engine.bulk import MANY
 from persistence.engine.database import Database
 from persistence.engine.errors import Collision, Conflict, Refused, StorageUnavailable
 from persistence.messages.dead_letters import MAX_BODY_BYTES, dead_letters
+from persistence.messages.due_commands import DueCommands
 from persistence.messages.inbox import InboxEntry, inbox
 from persistence.messages.outbox import (
     APPLIED,
@@ -24,7 +25,7 @@ from persistence.messages.outbox import (
     StoredCommand,
     outbox,
 )
-from persistence.messages.retries import DueCommands, retries
+from persistence.messages.retries import retries
 from persistence.operations.groups import EVERY, Selection
 from persistence.operations.letters import DeadLetterViews
 from persistence.relay import RelaySession
@@ -229,7 +230,9 @@ def test_a_retry_comes_out_as_it_was_added(database, unit):
     command = StoredCommand(b"\x00\xff", {"type": "t", "headers": {"a": 1}})
     unit.retries.add(command, LONG_AGO)
     unit.commit()
-    assert [found for _, found in DueCommands(database, COMPONENT).first(10)] == [command]
+    commands = DueCommands(database, COMPONENT)
+    (due,) = commands.due_rows(database.now(), 10)
+    assert commands.messages([due.row.id]) == {due.row.id: command}
 
 
 def test_the_time_of_a_retry_is_kept_in_utc(database, unit):
