@@ -46,6 +46,11 @@ class Stage:
             self.broker.publish(self.workload)
         self.broker.wait_for_commands(len(self.workload))
 
+    def declare(self) -> None:
+        """Make the command queue of this component, and leave it empty."""
+        command = [sys.executable, "-m", "worker", "declare"]
+        subprocess.run(command, env=self.environment, check=True, stdout=subprocess.DEVNULL)
+
     @contextmanager
     def processes(self, programs: Sequence[Program] | None = None) -> Iterator[list[Process]]:
         """Yield the system's processes, to be started; they are stopped at the end."""

@@ -44,9 +44,9 @@ class Workload:
     """
 
     def __init__(
-        self, commands: int, entities: int, value_bytes: int = 38, hot: float = 0.0
+        self, commands: int, entities: int, value_bytes: int = 38, hot: float = 0.0, seed: int = 1
     ) -> None:
-        chance = random.Random(1)
+        chance = random.Random(seed)
         self.entities = [_uuid(chance) for _ in range(entities)]
         self.updates = [
             Update(
