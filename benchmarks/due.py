@@ -208,9 +208,8 @@ def send(
 
 
 def connect(here: Stage) -> pika.BlockingConnection:
-    return pika.BlockingConnection(
-        pika.URLParameters(f"{here.environment['AMQP_URL']}?heartbeat=0")
-    )
+    url = f"{here.environment['AMQP_URL']}?heartbeat=0"
+    return pika.BlockingConnection(pika.URLParameters(url))
 
 
 def wait_until_applied(here: Stage, update: Update, interval: float) -> None:

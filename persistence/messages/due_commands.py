@@ -11,7 +11,7 @@ from uuid import UUID
 import sqlalchemy as sa
 
 from persistence.columns import Timestamp
-from persistence.engine.bulk import OneOf, Row, own, update_rows
+from persistence.engine.bulk import OneOf, own
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import driver_errors
 from persistence.engine.marks import EVER, Mark
@@ -83,7 +83,7 @@ class DueCommands:
         self, keys: Iterable[UUID], rows_per_list: int, now: datetime
     ) -> dict[UUID, list[Candidate]]:
         """Return the first rows that have a place in each of these lists, in their order."""
-        statement = _first_rows(line_rows, self._database.is_postgresql)
+        statement = _first_in_lines(self._database.is_postgresql)
         parameters = wait_lists.list_parameters(self._component, keys, now)
         return _by_list(self._read(statement, rows_per_list=rows_per_list, **parameters))
 
@@ -100,45 +100,28 @@ class DueCommands:
         Afterwards only the first row of such a list is due. So a long list neither hides other
         lists in the index of due rows, nor is it read again and again while it is blocked.
         """
-        is_postgresql = self._database.is_postgresql
         parameters = wait_lists.list_parameters(self._component, keys, now)
-        statement = _first_rows(due_dated_rows, is_postgresql)
-        dated = _by_list(self._read(statement, rows_per_list=rows_per_list, **parameters))
-        if not dated:
+        statement = _first_dated_ids(self._database.is_postgresql)
+        ids_by_key: dict[UUID, list[int]] = defaultdict(list)
+        for row_id, key in self._read(statement, rows_per_list=rows_per_list, **parameters):
+            ids_by_key[key].append(row_id)
+        if not ids_by_key:
             return Placement(0, set())
-        keys_with_line = self.first_in_lines(dated, 1, now).keys()
-        row_ids = [each.row.id for candidates in dated.values() for each in candidates]
-        updates: list[Row] = []
-        blocked_keys = set()
+        all_ids = [row_id for ids in ids_by_key.values() for row_id in ids]
         with driver_errors(), Transaction(self._database) as transaction:
-            locked = set(transaction.execute(_LOCK_DATED, {"ids": row_ids, "now": now}).scalars())
-            for key, candidates in dated.items():
-                # Stop at a row that another transaction holds: later rows would overtake it.
-                rows = list(takewhile(lambda row: row.id in locked, (c.row for c in candidates)))
-                if len(rows) < len(candidates):
-                    blocked_keys.add(key)
-                updates += self._placed(rows, begins_line=key not in keys_with_line)
-            if updates:
-                update_rows(transaction, retries, ["id"], updates)
-                transaction.commit()
-        return Placement(len(updates), blocked_keys)
-
-    def _placed(self, rows: Sequence[RetryRow], *, begins_line: bool) -> list[Row]:
-        """Return the new columns of dated rows of one list."""
-        updates = [
-            {
-                "id": row.id,
-                "line": row.joins,
-                "joins": None,
-                "place": self._database.moment(),
-                "reason": TURN,
-                "due_at": NEVER,
+            locked = set(transaction.execute(_LOCK_DATED, {"ids": all_ids, "now": now}).scalars())
+            # Stop at a row that another transaction holds: later rows would overtake it.
+            movable = {
+                key: [*takewhile(locked.__contains__, ids)] for key, ids in ids_by_key.items()
             }
-            for row in rows
-        ]
-        if begins_line and rows:
-            updates[0]["due_at"] = rows[0].due_at
-        return list(updates)
+            movable_ids = [row_id for ids in movable.values() for row_id in ids]
+            last_place = self._database.moment()
+            self._database.moment(after=last_place + len(movable_ids))  # reserves these places
+            transaction.execute(_PLACE_DATED, {"ids": movable_ids, "last_place": last_place})
+            wait_lists.make_first_rows_due(transaction, self._component, movable)
+            transaction.commit()
+        blocked_keys = {key for key, ids in ids_by_key.items() if movable[key] != ids}
+        return Placement(len(movable_ids), blocked_keys)
 
     def restart_stalled_lists(self) -> None:
         """Make the first row due in some lists where it waits only for its turn; others next time.
@@ -174,8 +157,17 @@ _CANDIDATE_COLUMNS = [*ROW_COLUMNS, sa.func.length(retries.c.body)]
 
 
 @cache
-def _first_rows(part: wait_lists.ListPart, is_postgresql: bool) -> sa.Executable:
-    return wait_lists.first_rows_of_lists(part, _CANDIDATE_COLUMNS, is_postgresql=is_postgresql)
+def _first_in_lines(is_postgresql: bool) -> sa.Executable:
+    return wait_lists.first_rows_of_lists(
+        line_rows, _CANDIDATE_COLUMNS, is_postgresql=is_postgresql
+    )
+
+
+@cache
+def _first_dated_ids(is_postgresql: bool) -> sa.Executable:
+    columns = [retries.c.id, retries.c.joins]
+    query = wait_lists.first_rows_of_lists(due_dated_rows, columns, is_postgresql=is_postgresql)
+    return query.order_by(retries.c.due_at, retries.c.id)
 
 
 _first_in_line = first_id(line_rows(retries.c.joins))
@@ -191,7 +183,7 @@ _DUE_ROWS = (
     .where(sa.or_(_list_key.is_(None), ~OneOf(_list_key, "skipped_keys")))
     .where(~OneOf(retries.c.id, "skipped_ids"))
     .order_by(retries.c.due_at, retries.c.id)
-    .limit(sa.bindparam("limit"))
+    .limit(wait_lists.hidden_limit("limit"))
 )
 _NEXT_DUE_AT = own(retries, sa.func.min(retries.c.due_at)).where(
     retries.c.due_at > NOW, retries.c.due_at <= sa.bindparam("until", type_=Timestamp)
@@ -204,5 +196,18 @@ _LOCK_DATED = (
     sa.select(retries.c.id)
     .where(OneOf(retries.c.id), _is_still_due)
     .with_for_update(skip_locked=True)
+)
+_rank = sa.func.row_number().over(order_by=(retries.c.due_at, retries.c.id))
+_ranked = sa.select(retries.c.id, _rank.label("rank")).where(OneOf(retries.c.id)).subquery("ranked")
+_PLACE_DATED = (
+    retries.update()
+    .where(retries.c.id == _ranked.c.id)
+    .values(
+        line=retries.c.joins,
+        joins=None,
+        place=sa.bindparam("last_place", type_=sa.BigInteger) + _ranked.c.rank,
+        reason=TURN,
+        due_at=NEVER,
+    )
 )
 _LIST_KEYS = wait_lists.select_list_keys(LISTS_PER_SWEEP)

@@ -39,9 +39,9 @@ def line_rows(key: sa.ColumnElement[Any]) -> sa.Select[Any]:
 
 def due_dated_rows(key: sa.ColumnElement[Any]) -> sa.Select[Any]:
     """Select the second part of a list: the dated rows that are due."""
-    # The concatenation hides the component from the planner. It could else choose the index of all
-    # due rows, and read all of them for each key.
-    is_ours = _rows.c.component.concat("") == _COMPONENT
+    # COALESCE hides the component from the planner. It could else choose the index of all due rows,
+    # and read all of them for each key.
+    is_ours = sa.func.coalesce(_rows.c.component == _COMPONENT, sa.false(), type_=sa.Boolean)
     query = sa.select(_rows.c.id).where(_rows.c.joins == key, _rows.c.due_at <= NOW, is_ours)
     return query.order_by(_rows.c.due_at, _rows.c.id).correlate_except(_rows)
 
@@ -50,6 +50,15 @@ def first_id(rows: sa.Select[Any], *, skip: int = 0) -> sa.ColumnElement[Any]:
     """Return the id of the first of these rows, or NULL."""
     # Not EXISTS: PostgreSQL may turn that into a join that reads the whole table.
     return rows.limit(_ONE).offset(sa.literal_column(str(skip))).scalar_subquery()
+
+
+def hidden_limit(parameter: str) -> sa.ColumnElement[Any]:
+    """Return a limit that the planner cannot see, so that it reads an index in order.
+
+    If it saw a limit above the number of rows that it expects, it would read all rows and sort
+    them. Its expectation is far too low after a burst, until the table is analyzed.
+    """
+    return sa.select(sa.bindparam(parameter, type_=sa.Integer)).scalar_subquery()
 
 
 def _key_table(is_postgresql: bool) -> tuple[sa.FromClause, sa.ColumnElement[Any]]:
@@ -75,7 +84,7 @@ def first_rows_of_lists(
 ) -> sa.Select[Any]:
     """Select the first `rows_per_list` rows of one part of each list, in no particular order."""
     table, key = _key_table(is_postgresql)
-    first_ids = part(key).limit(sa.bindparam("rows_per_list", type_=sa.Integer))
+    first_ids = part(key).limit(hidden_limit("rows_per_list"))
     if not is_postgresql:
         return sa.select(*columns).select_from(table.join(retries, retries.c.id.in_(first_ids)))
     chosen = first_ids.lateral("chosen")

@@ -22,7 +22,7 @@ from worker.consumer.recovery import DatabaseState
 from worker.consumer.scheduler import Scheduler
 from worker.runtime.logs import log
 
-WAITING_BATCH_SECONDS = 0.1  # New commands wait for so long at most while the table has work.
+WAITING_BATCH_SECONDS = 0.15  # A new command waits for about so long while the table has work.
 # The server cancels our statements at 0.9 of the deadline, so an earlier end has another cause.
 EARLY_END_SHARE_OF_DEADLINE = 0.8
 

@@ -105,6 +105,7 @@ class Scheduler:
             placed = self._place_dated_rows(shared_keys, now)
             if placed >= DATED_ROWS_PLACED_PER_STEP // 2:
                 return []  # That was a step's work, and more lists may be hidden behind these rows.
+            now = self._database.now()  # The first row of each of these lists is due from now on.
             due = [each for each in self._due_rows(now, limit) if not each.shares_list]
         # Round up: only a full batch lets the batch size grow.
         rows_per_list = max(MIN_ROWS_PER_TURN, ceil(limit / max(1, len(due))))

@@ -1,23 +1,26 @@
 """The waiting commands whose time has come, as a consumer looks for them."""
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from datetime import timedelta
 from time import monotonic
 from typing import Any
 from uuid import UUID, uuid4
 
 import pytest
-from sqlalchemy import Select, text
+from sqlalchemy import event, text
 
 from persistence.engine import marks
 from persistence.engine.bulk import PAGE_BYTES
 from persistence.engine.database import Database
-from persistence.engine.marks import EVER
-from persistence.messages import retries as module
+from persistence.messages.due_commands import DueCommands
 from persistence.messages.outbox import StoredCommand
-from persistence.messages.retries import ATTEMPT, LOCK, NEVER, TURN, DueCommands
+from persistence.messages.retries import ATTEMPT, LOCK, TURN
+from persistence.tables import NEVER
 from persistence.unit_of_work import UnitOfWork
+from tests.support.messages import MAX_BYTES, codec
 from tests.support.retrying import LONG_AGO
+from worker.consumer.decoding import Decoder
+from worker.consumer.scheduler import Scheduler
 
 COMPONENT = "billing"
 
@@ -37,7 +40,15 @@ def add(database: Database, *due_in: float, component: str = COMPONENT) -> None:
 
 
 def due(commands: DueCommands, limit: int = 10) -> list[str]:
-    return [command.body.decode() for _, command in commands.first(limit)]
+    rows = [each.row for each in commands.due_rows(commands._database.now(), limit)]
+    messages = commands.messages(row.id for row in rows)
+    return [messages[row.id].body.decode() for row in rows]
+
+
+def seconds_to_next(commands: DueCommands) -> float | None:
+    now = commands._database.now()
+    due_at = commands.next_due_at(now, now + timedelta(days=1))
+    return due_at and (due_at - now).total_seconds()
 
 
 def test_what_has_been_due_for_longest_comes_first(database, commands):
@@ -61,7 +72,8 @@ def test_no_more_is_read_than_a_bite_holds(database, commands, bites, read):
         for _ in range(4):
             unit.retries.add(StoredCommand(b"x" * int(bites * PAGE_BYTES)), LONG_AGO)
         unit.commit()
-    assert len(commands.first(100)) == read
+    scheduler = Scheduler(database, COMPONENT, Decoder(codec(), MAX_BYTES), lambda: True)
+    assert len(scheduler.take_due(100)) == read
 
 
 def test_a_command_comes_with_what_its_row_knows(database, commands):
@@ -71,25 +83,23 @@ def test_a_command_comes_with_what_its_row_knows(database, commands):
         askers: list[Any] = [["sender", None]]
         unit.retries.add(StoredCommand(b""), LONG_AGO, command_id, 3, askers=askers, **options)
         unit.commit()
-    ((row, _),) = commands.first(10)
+    ((row, *_),) = commands.due_rows(database.now(), 10)
     assert (row.command_id, row.attempt, row.askers) == (command_id, 3, askers)
     assert {name: getattr(row, name) for name in options} == options
 
 
 def test_the_time_to_the_next_one_is_known(database, commands):
-    assert commands.seconds_to_next() is None
+    assert seconds_to_next(commands) is None
     before = database.now()
     add(database, 6000, 3000, 9000)
-    seconds = DueCommands(database, COMPONENT).seconds_to_next()
+    seconds = seconds_to_next(DueCommands(database, COMPONENT))
     passed = (database.now() - before).total_seconds()
     assert 3000 - passed - 1 < seconds <= 3000
-    add(database, -60)
-    assert DueCommands(database, COMPONENT).seconds_to_next() < 0
 
 
 def test_components_that_share_a_database_see_only_their_own_commands(database, commands):
     add(database, -1, component="shipping")
-    assert (due(commands), commands.seconds_to_next()) == ([], None)
+    assert (due(commands), seconds_to_next(commands)) == ([], None)
     assert due(DueCommands(database, "shipping")) == ["-1"]
 
 
@@ -98,17 +108,16 @@ def test_a_clock_of_ours_that_is_ahead_makes_nothing_due_early(postgresql, monke
     monkeypatch.setattr("persistence.engine.database.time", lambda: 1e11)
     commands = DueCommands(postgresql, COMPONENT)
     assert due(commands) == []
-    assert 5000 < commands.seconds_to_next() <= 6000
+    assert 5000 < seconds_to_next(commands) <= 6000
 
 
 def test_one_that_comes_long_after_its_time_is_found_by_the_look_at_everything(
     database, commands, monkeypatch
 ):
-    assert commands.seconds_to_next() is None
+    assert due(commands) == []
     add(database, -3600)
-    assert commands.seconds_to_next() is None
+    assert due(commands) == []
     monkeypatch.setattr(marks, "monotonic", lambda: monotonic() + marks.FULL_INTERVAL)
-    assert commands.seconds_to_next() < 0
     assert due(commands) == ["-3600"]
 
 
@@ -131,19 +140,19 @@ def test_the_first_command_of_each_line_is_made_due(database, commands):
     for line in LINES:
         stand(database, line, TURN, TURN)
     assert due(commands) == []
-    commands.go_on()
+    commands.restart_stalled_lists()
     assert sorted(due(commands)) == ["1.0", "2.0"]
 
 
 def test_a_line_whose_first_command_waits_for_its_time_is_left_alone(database, commands):
     stand(database, LINES[0], ATTEMPT, TURN)
-    commands.go_on()
+    commands.restart_stalled_lists()
     assert due(commands) == []
 
 
 def test_the_lines_of_another_component_are_left_to_it(database, commands):
     stand(database, LINES[0], TURN, component="shipping")
-    commands.go_on()
+    commands.restart_stalled_lists()
     assert due(DueCommands(database, "shipping")) == []
 
 
@@ -176,15 +185,23 @@ def pass_through(database: Database, count: int) -> None:
             connection.execute(text(statement))
 
 
-def pages(database: Database, query: Select[Any], since: object) -> int:
-    """Return how many pages a look goes through."""
-    own = {"component": COMPONENT, "limit": 1000, "now": database.now(), "since": since}
-    with database.engine.connect() as connection:
-        compiled = query.compile(connection)
-        parameters = compiled.construct_params(own, extracted_parameters=None)
-        explain = f"EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) {compiled}"
-        (plan,) = connection.exec_driver_sql(explain, parameters).scalar_one()
-    return plan["Plan"]["Shared Hit Blocks"] + plan["Plan"]["Shared Read Blocks"]
+def pages_read(database: Database, action: Callable[[], object]) -> int:
+    """Return how many pages the queries of an action go through."""
+    queries = []
+
+    def note(connection, cursor, sql, parameters, *_):
+        queries.append((sql, parameters))
+
+    event.listen(database.engine, "before_cursor_execute", note)
+    action()
+    event.remove(database.engine, "before_cursor_execute", note)
+    pages = 0
+    with database.engine.connect() as connection:  # rolled back
+        for sql, parameters in queries:
+            explain = f"EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) {sql}"
+            (plan,) = connection.exec_driver_sql(explain, parameters).scalar_one()
+            pages += plan["Plan"]["Shared Hit Blocks"] + plan["Plan"]["Shared Read Blocks"]
+    return pages
 
 
 def test_a_look_does_not_grow_with_rows_that_are_dead_but_kept(with_old_snapshot, monkeypatch):
@@ -192,10 +209,41 @@ def test_a_look_does_not_grow_with_rows_that_are_dead_but_kept(with_old_snapshot
     monkeypatch.setattr(marks, "FULL_INTERVAL", 1e9)
     commands = DueCommands(postgresql, COMPONENT)
     pass_through(postgresql, 50_000)
-    assert commands.seconds_to_next() is None  # the look at everything
-    for query in (module._first_due, module.NEXT_DUE):
-        assert pages(postgresql, query, EVER) > 500, "the dead rows are in the way"
-        assert pages(postgresql, query, commands._mark.value) < 100
+    assert pages_read(postgresql, lambda: due(commands)) > 500, "the dead rows are in the way"
+    assert pages_read(postgresql, lambda: (due(commands), seconds_to_next(commands))) < 100
     add(postgresql, -1)
-    assert commands.seconds_to_next() < 0
     assert due(commands) == ["-1"]
+
+
+@pytest.mark.parametrize("is_analyzed", [False, True])
+def test_no_statement_reads_a_whole_list(with_old_snapshot, is_analyzed):
+    database = with_old_snapshot
+    keys = [UUID(int=number) for number in range(1, 5)]
+    for column, key, due_at in [
+        ("line", keys[0], "'9000-01-01Z'"),
+        ("joins", keys[1], "now() - interval '1 second'"),
+        ("joins", keys[2], "now() + interval '1 day'"),
+    ]:
+        insert = (
+            f"INSERT INTO retries (component, {column}, place, due_at, body, properties)"
+            f" SELECT '{COMPONENT}', '{key}', n, {due_at}, repeat('x', 200)::bytea, '{{}}'"
+            " FROM generate_series(1, 20000) n"
+        )
+        database.write(text(insert))
+    if is_analyzed:
+        database.write(text("ANALYZE retries"))
+    commands = DueCommands(database, COMPONENT)
+
+    def use_every_statement():
+        now = database.now()
+        commands.restart_stalled_lists()
+        commands.due_rows(now, 30)
+        commands.next_due_at(now, now + timedelta(seconds=1))
+        commands.place_dated_rows(keys, 10, now)
+        assert len(commands.first_in_lines(keys, 10, now)) == 2
+        with UnitOfWork(database, COMPONENT) as unit:
+            assert unit.inbox.read_with_wait_lists([], keys, now) == set(keys[:2])
+            assert unit.list_heads(keys, [1, 2], now).keys() == set(keys[:2])
+
+    ((pages_of_one_list,),) = database.read(text("SELECT pg_relation_size('retries') / 8192 / 3"))
+    assert pages_read(database, use_every_statement) < pages_of_one_list
