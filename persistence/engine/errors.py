@@ -94,8 +94,8 @@ class MigrationMissing(Unsuitable):
 
 
 # Beginnings of SQLSTATEs, and of the names that SQLite gives its errors, by what they mean. The
-# longest one that fits counts; where none does, it is `Refused`. `REMEDIES` in
-# worker/consumer/batches.py says what a consumer does about each class.
+# longest one that fits counts; where none does, it is `Refused`.
+# worker/consumer/recovery.py says what a consumer does about each class.
 _CODES: dict[type[PersistenceError], str] = {
     StorageUnavailable: "08 25 28 3D 53 57 58 SQLITE",  # an outage; 28: no rights
     # Idle in a transaction for too long; the timeout of a transaction; that of a statement.
