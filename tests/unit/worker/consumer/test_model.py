@@ -222,6 +222,8 @@ class Interleavings(RuleBasedStateMachine):
         self._decoder = Decoder(codec(), MAX_BYTES)
         self._queue: list[Message] = []
         self._sent: list[Message] = []
+        self.send_creates([IDS[0], IDS[1]], is_odd=False)  # Updates of these reach their handler.
+        self.take_a_batch(count=2, is_acked=True)
 
     def teardown(self) -> None:
         """Check that all wait lists empty, unless a step has already failed."""
@@ -257,7 +259,12 @@ class Interleavings(RuleBasedStateMachine):
             content = update(thing_id, f"{len(self._sent)}", command_id=self._id(is_odd))
             self._send(message(UPDATE, content, headers=headers))
 
-    @precondition(lambda self: self._sent)
+    @rule(thing_id=strategies.sampled_from(IDS[:2]))
+    def take_updates_of_which_one_may_fail(self, thing_id: UUID) -> None:
+        """This makes wait lists, which the other rules would do too seldom."""
+        self.send_updates(thing_id, [False, True, False], has_date=False)
+        self.take_a_batch(len(self._queue), is_acked=True)
+
     @rule(data=strategies.data())
     def send_again(self, data: strategies.DataObject) -> None:
         self._queue.append(data.draw(strategies.sampled_from(self._sent)))
@@ -317,6 +324,12 @@ class Interleavings(RuleBasedStateMachine):
     def let_time_pass(self) -> None:
         self.clock.jump()
         self._model.pass_time()
+
+    @precondition(lambda self: self._model.in_backoff)
+    @rule(count=strategies.integers(1, 6))
+    def make_the_next_attempts(self, count: int) -> None:
+        self.let_time_pass()
+        self.take_what_is_due(count, dies=False)
 
     @precondition(lambda self: self._any("retrying"))
     @rule(count=strategies.integers(1, 6), dies=strategies.sampled_from([False, False, True]))
