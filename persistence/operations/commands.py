@@ -7,7 +7,7 @@ from functools import lru_cache
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from sqlalchemy import Select, Subquery, case, func, literal, null, or_, select
+from sqlalchemy import Select, Subquery, case, false, func, literal, null, or_, select
 from sqlalchemy.dialects import postgresql, sqlite
 
 from domain.messages import CommandRejected
@@ -234,7 +234,10 @@ class Waiting:
         place = case((has_date, waiting.in_microseconds(then)), else_=retries.c.place)
         chosen = of_component, waiting.awaited, OneOf(retries.c.command_id), movable
         change = retries.update().where(waiting.unlocked(*chosen))
-        due = change.values(due_at=then, place=place).returning(retries.c.command_id)
+        # A row that is due already keeps its time, by which dated rows are ordered in their list.
+        keeps_time = retries.c.due_at < now if then == now else false()
+        due_at = case((keeps_time, retries.c.due_at), else_=literal(then, retries.c.due_at.type))
+        due = change.values(due_at=due_at, place=place).returning(retries.c.command_id)
         moved: set[UUID] = set()
         for start in range(0, len(command_ids), BATCH):
             with driver_errors(), self.database.engine.begin() as connection:

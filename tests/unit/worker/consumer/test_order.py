@@ -11,6 +11,7 @@ import pytest
 from marshmallow import pre_load
 
 from persistence.engine.database import Database
+from persistence.operations.commands import Waiting
 from persistence.tables import dead_letters, outbox, retries
 from schemas.fields import Text, Uuid
 from tests.sample import thing, thing_schemas
@@ -211,6 +212,19 @@ def test_a_command_does_not_overtake_one_whose_date_has_just_passed(world):
     world.deliver(set_to("after"))
     world.pass_time(0)
     assert world.values() == ["before", "dated", "after"]
+
+
+def test_a_due_command_keeps_its_place_if_an_operator_has_it_applied_now(world):
+    world.deliver(set_to("dated", **{"x-delay": 60_000}))
+    world.time += timedelta(minutes=2)
+    world.consumer.scheduler.stop()
+    world.deliver(set_to("second"), set_to("third"))
+    command_ids = [row["command_id"] for row in rows(world.database, retries)]
+    for command_id in reversed(command_ids):
+        assert Waiting(world.database, "tests").move([command_id]) == {command_id}
+    world.deploy(world.component)
+    world.pass_time(0)
+    assert world.values() == ["dated", "second", "third"]
 
 
 # Replays
