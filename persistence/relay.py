@@ -2,7 +2,6 @@
 
 from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime, timedelta
-from operator import itemgetter
 from typing import Any, NamedTuple
 from uuid import UUID
 
@@ -33,15 +32,19 @@ class OutboxRow(NamedTuple):
         return value if isinstance(value, dict) else {}
 
 
-_ABOVE = outbox.c.id > sa.bindparam("mark")
+def _oldest_rows(is_of_kind: sa.ColumnElement[bool]) -> sa.Select[Any]:
+    """Select the fields of `OutboxRow`, in their order, of the first rows above a mark."""
+    query = first_rows(outbox, outbox.c.id, is_of_kind, outbox.c.id > sa.bindparam("mark"))
+    names = "id", "reply_to", "aggregate_id", *OutgoingMessage._fields
+    return query.with_only_columns(*(query.selected_columns[name] for name in names))
+
+
 OLDEST = {
-    EVENT: first_rows(outbox, outbox.c.id, outbox.c.reply_to.is_(None), _ABOVE),
-    REPLY: first_rows(outbox, outbox.c.id, outbox.c.reply_to.is_not(None), _ABOVE),
+    EVENT: _oldest_rows(outbox.c.reply_to.is_(None)),
+    REPLY: _oldest_rows(outbox.c.reply_to.is_not(None)),
 }
 LOWEST = own(outbox, sa.func.min(outbox.c.id))
 _removal = outbox.delete().where(OneOf(outbox.c.id))
-# By position, because a row finds a column by its name only slowly.
-_fields = itemgetter(*map(outbox.c.keys().index, OutboxRow._fields[:3] + OutgoingMessage._fields))
 WRITING = sa.text(
     "SELECT virtualtransaction FROM pg_locks WHERE relation = CAST('outbox' AS regclass)"
     " AND database = (SELECT oid FROM pg_database WHERE datname = current_database())"
@@ -133,9 +136,7 @@ class RelaySession(LockSession):
     def oldest(self, limit: int, kind: str = EVENT) -> Sequence[OutboxRow]:
         """Return the oldest rows of a kind: at most `limit`, and not much above `PAGE_BYTES`."""
         rows = self._marks[kind].rows(lambda mark: self._rows(OLDEST[kind], limit=limit, mark=mark))
-        return [
-            OutboxRow(r[0], r[1], r[2], OutgoingMessage._make(r[3:])) for r in map(_fields, rows)
-        ]
+        return [OutboxRow(r[0], r[1], r[2], OutgoingMessage._make(r[3:])) for r in rows]
 
     def _rows(self, query: sa.Executable, **values: object) -> Sequence[Any]:
         with self._asking():

@@ -180,10 +180,13 @@ class Operations:
         c = operations.c
         query = select(c.id, c.selection, c.snapshot).order_by(c.seen_at, c.id).limit(1)
         query = query.where(c.component == self._component, c.id.not_in(excluded_ids), *_IS_SENDING)
-        for row in self._database.read(query):
-            request = Request(*(row.selection[name] for name in Request._fields))
-            return row.id, request, Progress.from_stored(row.snapshot, row.selection["aggregates"])
-        return None
+        # The relay polls this while events wait, and a transaction would add two round trips.
+        with driver_errors(), self._database.autocommit_connection() as connection:
+            row = connection.execute(query).first()
+        if row is None:
+            return None
+        request = Request(*(row.selection[name] for name in Request._fields))
+        return row.id, request, Progress.from_stored(row.snapshot, row.selection["aggregates"])
 
 
 def keep_sent(session: Session, operation_id: int, replayed: Collection[Replayed | None]) -> None:

@@ -121,6 +121,7 @@ class Relay:
 
     def _take_turns(self, session: RelaySession) -> None:
         """Let each publisher do what it can; then wait until one of them can do more."""
+        self._wake_publishers(session)
         for publisher in self._publishers:
             self._pause.between()
             if publisher.take_turn(session):
@@ -130,10 +131,18 @@ class Relay:
             self._expect_news()
             session.touch()
             self._touch_at = monotonic() + TOUCH_INTERVAL
-        # psycopg may have read a notification along with the answer to our last query. The socket
-        # will not become readable for it again, so psycopg is asked before we sleep on the socket.
-        may_have_news, self._may_have_news = self._may_have_news, False
-        news = session.take_news() if may_have_news else set()
+        # psycopg may have read a notification along with the answer to a query. The socket does not
+        # become readable for that one, so the next turn has to ask psycopg before any wait.
+        if self._may_have_news:
+            self._pause.moment(0)
+        else:
+            wake_at = min(self._poll_at, *(each.next_turn_at for each in self._publishers))
+            self._pause.moment(wake_at - monotonic())
+
+    def _wake_publishers(self, session: RelaySession) -> None:
+        """Wake the publishers for which a notification has come, or all if it is time to poll."""
+        news = session.take_news() if self._may_have_news else set()
+        self._may_have_news = False
         is_due = monotonic() >= self._poll_at
         if is_due:
             is_notified = session.fileno() is not None
@@ -142,8 +151,6 @@ class Relay:
         for publisher in self._publishers:
             if is_due or publisher.kind in news:
                 publisher.wake_up()
-        wake_at = min(self._poll_at, *(publisher.next_turn_at for publisher in self._publishers))
-        self._pause.moment(wake_at - monotonic())
 
     def _expect_news(self) -> None:
         self._may_have_news = True

@@ -58,6 +58,7 @@ class World:
             lowest=lambda: self.lowest.pop(0),
         )
         self.turn()  # everything is due at the start
+        self.turn()  # and notifications may have come with the answers
         self.waits.clear()
         self.publisher.told = self.taken = 0
 
@@ -96,9 +97,20 @@ def test_a_publisher_looks_only_for_news_of_its_own_kind(world):
 def test_news_that_came_with_another_answer_are_not_slept_over(world):
     world.publisher.asks = True
     world.notifications = {"event"}  # the driver read it together with our answer
-    world.publisher.wake_up = lambda: setattr(world.publisher, "next_turn_at", 0.0)
     world.turn()
     assert world.waits == [0.0]
+    world.turn()
+    assert world.publisher.told == 1
+
+
+def test_a_notified_publisher_has_its_turn_without_another_wait(world):
+    steps = []
+    world.publisher.wake_up = lambda: steps.append("woken")
+    world.publisher.take_turn = lambda session: steps.append("turn")
+    world.notifications = {"event"}
+    world.relay._expect_news()
+    world.turn()
+    assert steps == ["woken", "turn"]
 
 
 def test_where_nothing_was_asked_and_nothing_came_the_driver_is_left_alone(world):
