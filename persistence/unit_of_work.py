@@ -4,11 +4,12 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass
 from datetime import datetime
+from functools import partial
 from typing import Any, TypeVar
 from uuid import UUID, uuid4
 
-from sqlalchemy import func, select, text
-from sqlalchemy.exc import SQLAlchemyError
+from sqlalchemy import Table, func, select, text
+from sqlalchemy.exc import NotSupportedError, SQLAlchemyError
 
 from domain.handling import D, Repository
 from domain.messages import Event
@@ -55,6 +56,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         self._session: OwnSession | None = None
         self._has_savepoints = False
         self._is_written = False
+        self._combined_update: Part | None = None
         self._dtos: dict[type[Any], IdentityMap[Any]] = {}
         self._saved: list[SavedEvent] = []  # since the command began
         self.inbox = Inbox(self._transaction, component)
@@ -183,6 +185,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
                 step()
 
     def _steps(self) -> Iterator[Callable[[], None]]:
+        yield self._take_combined_update
         for dtos in self._dtos.values():
             yield dtos.write
         if self._session:
@@ -190,9 +193,33 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         new = [part.new for part in (self.inbox, self.outbox, self.retries, self.dead_letters)]
         channel, news = relay_name(self._component), " ".join(self.outbox.kinds)
         writes: list[Change | Part] = [self.inbox.changed, *self.retries.changes, *new]
-        yield from steps_to_write(self._transaction, writes, channel, news)
+        if update := self._combined_update:
+            for step in steps_to_write(self._transaction, [update, *writes], channel, news):
+                yield partial(self._run_combined, step, update.table)
+        else:
+            yield from steps_to_write(self._transaction, writes, channel, news)
         yield self.retries.write_moves
         yield self.retries.write_turns
+
+    def _take_combined_update(self) -> None:
+        """Save a round trip: let a small UPDATE of aggregates go with the inbox and the outbox.
+
+        This delays the UPDATE. So it is done only if the transaction has used no other type of
+        aggregate and no session, whose writes might depend on it.
+        """
+        used = [dtos for dtos in self._dtos.values() if dtos.is_used]
+        if len(used) == 1 and self._session is None:
+            self._combined_update = used[0].take_small_update()
+
+    def _run_combined(self, step: Callable[[], None], table: Table) -> None:
+        """Run a step. If PostgreSQL refuses it because of a rule, have the batch repeated."""
+        try:
+            step()
+        except NotSupportedError as error:
+            if errors.meaning(error) is not errors.Refused:
+                raise
+            self._database.note_rules(table)
+            raise errors.Conflict(f"The table {table.name} needs its own statement.") from None
 
 
 class _InMemory(AbstractContextManager[None]):

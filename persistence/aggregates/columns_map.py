@@ -5,6 +5,7 @@ from collections.abc import Iterable, Sequence
 from copy import deepcopy
 from decimal import Decimal
 from functools import cache
+from operator import attrgetter
 from typing import Any
 from uuid import UUID
 
@@ -17,6 +18,7 @@ from persistence.aggregates.unknown_parts import Originals, merge_with_originals
 from persistence.columns import ExactDecimal
 from persistence.columns.value_objects import recording_originals
 from persistence.engine import bulk
+from persistence.engine.value_checks import checked_rows
 
 
 class ColumnsMap(IdentityMap[D]):
@@ -73,6 +75,20 @@ class ColumnsMap(IdentityMap[D]):
 
     def _set_version(self, dto: D, version: int) -> None:
         vars(dto)["version"] = version  # no session has to hear of it
+
+    def take_small_update(self) -> bulk.Part | None:
+        if len(self._rows) >= bulk.MANY or not self._transaction.database.can_combine(self._table):
+            return None
+        changed = [row for row in self._rows.values() if row.is_changed]
+        only_updates = all(row.dto is not None and row.stored is not None for row in changed)
+        have_same_columns = not any(self._oversized.values())
+        if not (changed and only_updates and have_same_columns):
+            return None
+        changed.sort(key=attrgetter("key.int"))
+        values = [self._values_to_update(row) for row in changed]
+        checked = checked_rows(self._table, values, self._transaction.database.engine.name)
+        self._mark_written(changed)
+        return bulk.Part(self._table, checked, key=(self._names["id"],))
 
     def _store(self, changed: Sequence[Row[D]]) -> None:
         if new := [self._values(row.latest) for row in changed if row.stored is None]:

@@ -17,7 +17,7 @@ from domain.handling import D
 from domain.messages import Event
 from persistence.aggregates.load_errors import AggregateLoadError, LoadFailure, TolerantLoader
 from persistence.aggregates.unknown_parts import LostParts
-from persistence.engine.bulk import OneOf, by_uuid, insert_rows
+from persistence.engine.bulk import OneOf, Part, by_uuid, insert_rows
 from persistence.engine.database import Transaction
 from persistence.engine.errors import Collision, driver_errors
 from persistence.tables import removed
@@ -182,6 +182,15 @@ class IdentityMap(ABC, Generic[D]):
             self._drop_unsaved(self._touched)  # and so they are read anew
         self.begin_command()
 
+    @property
+    def is_used(self) -> bool:
+        """Whether the transaction has looked up any aggregate of this type."""
+        return bool(self._rows)
+
+    def take_small_update(self) -> Part | None:
+        """Hand the changes to the caller if they are one small UPDATE; `write` then omits them."""
+        return None
+
     def write(self) -> None:
         """Store new and changed rows, in the order of ids, and delete what is gone.
 
@@ -213,7 +222,10 @@ class IdentityMap(ABC, Generic[D]):
             deleted = {row.key: row.last for row in changed if row.dto is None}
             if created or deleted:
                 self._removed.replace(created, deleted)
-        for row in changed:
+        self._mark_written(changed)
+
+    def _mark_written(self, rows: Iterable[Row[D]]) -> None:
+        for row in rows:
             row.old_version = row.last if row.dto is None else 0
             row.stored, row.removed, row.is_changed = row.dto, None, False
 

@@ -56,6 +56,7 @@ class Database(AbstractContextManager["Database"]):
         self._begin = "BEGIN" if read_only else "BEGIN IMMEDIATE"
         self._asked_at, self._offset = -inf, 0.0  # when we asked for the time, and its lead
         self._moment = 0
+        self._tables_with_rules: set[sa.Table] = set()
         if connections is None and self.is_postgresql:
             connections = 2
         # One stays open; the others are closed when they are given back.
@@ -99,6 +100,14 @@ class Database(AbstractContextManager["Database"]):
         """Run a statement in a transaction; count the changed rows. Raises `PersistenceError`."""
         with driver_errors(), self.engine.begin() as connection:
             return connection.execute(statement, values).rowcount
+
+    def can_combine(self, table: sa.Table) -> bool:
+        """Tell whether one statement can change this table together with others."""
+        return self.is_postgresql and table not in self._tables_with_rules
+
+    def note_rules(self, table: sa.Table) -> None:
+        """Remember that a table has rules (`CREATE RULE`), and needs statements of its own."""
+        self._tables_with_rules.add(table)
 
     def now(self) -> datetime:
         """Return the database's time, by which ages and due times are counted."""

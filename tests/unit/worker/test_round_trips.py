@@ -1,0 +1,105 @@
+"""The round trips to PostgreSQL for a batch of one command, as libpq's trace shows them."""
+
+import re
+from collections.abc import Iterator
+from contextlib import contextmanager
+from math import inf
+from tempfile import TemporaryFile
+from typing import Any
+from uuid import UUID, uuid4
+
+import pytest
+from psycopg import pq
+from sqlalchemy import Connection, text
+
+from persistence.engine import sessions
+from persistence.engine.database import Database
+from persistence.engine.errors import Conflict
+from persistence.relay import RelaySession
+from tests.support.component import component
+from tests.support.messages import CREATE, UPDATE, create, read, update
+from worker.amqp.channels import Sending
+from worker.consumer.batch import BatchProcessor
+from worker.relay.outbox_source import event_source
+from worker.runtime.metrics import Metrics
+
+# A round trip is a simple query, or a parsed statement with the messages that follow it.
+STATEMENT = re.compile(r'^F\t\d+\t(?:Query\t|Parse\t "")\s*"(\w+)', re.MULTILINE)
+ANSWER = re.compile(r"^B\t\d+\tReadyForQuery", re.MULTILINE)
+
+
+@pytest.fixture(autouse=True)
+def plans_are_kept(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Leave out `DISCARD PLANS`, which is sent once a second and not once a batch."""
+    monkeypatch.setattr(sessions, "PLANS_KEPT", inf)
+
+
+@contextmanager
+def round_trips(driver: Any) -> Iterator[list[str]]:
+    """Yield a list that gets the first word of each statement that the block sends."""
+    verbs: list[str] = []
+    with TemporaryFile("w+") as file:
+        driver.pgconn.trace(file.fileno())
+        driver.pgconn.set_trace_flags(pq.Trace.SUPPRESS_TIMESTAMPS)
+        try:
+            yield verbs
+        finally:
+            driver.pgconn.untrace()
+        file.seek(0)
+        trace = file.read()
+    verbs += STATEMENT.findall(trace)
+    assert len(ANSWER.findall(trace)) == len(verbs)
+
+
+def driver_of(connection: Connection) -> Any:
+    return connection.connection.driver_connection
+
+
+def created_thing(processor: BatchProcessor) -> UUID:
+    thing_id = uuid4()
+    assert processor.apply([read(CREATE, create(thing_id))]) == {"applied": 1}
+    return thing_id
+
+
+def test_the_consumer_updates_an_aggregate_in_five_round_trips(postgresql: Database):
+    processor = BatchProcessor(component(postgresql))
+    thing_id = created_thing(processor)
+    with postgresql.engine.connect() as connection:
+        driver = driver_of(connection)  # The pool keeps one connection, and hands it out again.
+
+    with round_trips(driver) as verbs:
+        processor.apply([read(UPDATE, update(thing_id, "blue"))])
+
+    assert verbs == ["BEGIN", "SELECT", "SELECT", "WITH", "COMMIT"]
+    assert postgresql.read(text("SELECT value, version FROM sample_things")) == [("blue", 2)]
+
+
+def test_the_relay_reads_and_deletes_an_event_in_two_round_trips(postgresql: Database):
+    parts = component(postgresql)
+    created_thing(BatchProcessor(parts))
+    source = event_source(parts, Metrics())
+    confirmed = Sending("events", "thing.Created", None)
+    confirmed.confirmed = True
+
+    with RelaySession(postgresql, "tests") as session:
+        with round_trips(driver_of(session._connection)) as verbs:
+            (row,) = source.read(session, 1000)
+            source.settle(session, [(row, confirmed)], 0.0)
+        assert session.lowest() is None
+
+    assert verbs == ["SELECT", "DELETE"]
+    assert source.next_read_at == inf
+
+
+def test_a_table_with_a_rule_is_written_separately_when_the_batch_is_repeated(postgresql: Database):
+    processor = BatchProcessor(component(postgresql))
+    batch = [read(UPDATE, update(created_thing(processor), "blue"))]
+    postgresql.write(text("CREATE TABLE history (value text)"))
+    keep_history = "DO ALSO INSERT INTO history VALUES (NEW.value)"
+    postgresql.write(text(f"CREATE RULE keep AS ON UPDATE TO sample_things {keep_history}"))
+
+    with pytest.raises(Conflict):
+        processor.apply(batch)
+
+    assert processor.apply(batch) == {"applied": 1}
+    assert postgresql.read(text("SELECT value FROM history")) == [("blue",)]
