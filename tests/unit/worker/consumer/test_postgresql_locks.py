@@ -6,7 +6,9 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from datetime import timedelta
+from time import monotonic
 from typing import Any
+from unittest.mock import patch
 from uuid import UUID, uuid4
 
 import pytest
@@ -30,6 +32,8 @@ from worker.amqp.wire import Message
 from worker.component import Aggregate
 from worker.composition import compose
 from worker.consumer import decisions, locks, scheduler
+
+pytestmark = pytest.mark.slow
 
 IN_AN_HOUR = {"x-delay": 3_600_000}
 MAX_STEPS = 60
@@ -102,7 +106,9 @@ class World:
 
     @contextmanager
     def locking(self, statement: Executable) -> Iterator[None]:
-        with self.database.engine.begin() as connection:
+        """Hold a lock. The time for another try of a locked table does not come meanwhile."""
+        stopped_clock = patch.object(locks, "monotonic", return_value=monotonic())
+        with stopped_clock, self.database.engine.begin() as connection:
             connection.execute(text("SET LOCAL idle_in_transaction_session_timeout = 0"))
             assert connection.execute(statement).rowcount != 0, "there is nothing to lock"
             yield
@@ -200,16 +206,14 @@ def test_commands_of_a_locked_table_stay_unacknowledged_and_others_pass_them(wor
     assert world.statuses(*sent) == ["applied", "applied"]
 
 
-def test_due_commands_go_on_while_all_new_ones_need_a_locked_table(world, monkeypatch):
+def test_due_commands_go_on_while_all_new_ones_need_a_locked_table(world):
     """The pause in an outage grows until the locked table is due for another try at each step."""
-    now = [0.0]
-    monkeypatch.setattr(locks, "monotonic", lambda: now[0])
     (due,) = world.store_dated(message(CREATE, create()))
     world.parts.scheduler.wake_up()
     with world.locking(LOCK_CUSTOMERS):
         world.send(command("customer.Register", uuid4()))
         for _ in range(4):
-            now[0] += 2 * locks.LOCKED_TABLE_RETRY_SECONDS
+            locks.monotonic.return_value += 2 * locks.LOCKED_TABLE_RETRY_SECONDS
             with suppress(Locked):
                 world.parts.loop.step()
         assert world.statuses(due) == ["applied"]
