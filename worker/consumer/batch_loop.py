@@ -207,7 +207,7 @@ class BatchLoop:
         return self._processor.defer(batch, wait)
 
     def _finish(self, source: PendingCommands, result: BatchResult) -> None:
-        """Acknowledge a committed batch, and pass on what it has shown."""
+        """Acknowledge a committed batch, and tell the scheduler and the locks its result."""
         if source is self._from_queue:
             self._deliveries.acknowledge([item for item, _ in result.settled])
             self._blocked_duplicates.add(result.blocked_duplicates)

@@ -73,5 +73,5 @@ class BatchRunner:
     def _count(self, result: BatchResult, seconds: float, cpu_seconds: float) -> None:
         self._activity.note_batch(seconds, cpu_seconds)
         self._counting.settled(result, seconds)
-        self._senders.hear(command for command, _ in result.settled)
+        self._senders.count(command for command, _ in result.settled)
         log.debug("batch", commands=result.total(), seconds=round(seconds, 4), **result)

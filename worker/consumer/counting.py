@@ -22,12 +22,13 @@ from worker.runtime.showing import shown
 _ENDED = {APPLIED, REJECTED, FAILED}  # so the command has an outcome
 # Seconds by which a command's timestamp may be ahead of our clock, or behind. Others are ignored:
 # they have another unit, or were never set.
-AHEAD, LONG_AGO = 3600.0, 365 * 86_400.0
-INTERVAL = 5.0  # seconds at least between two writes of the senders
-KNOWN = 200  # senders that a process counts one by one: they can choose any number of names
+MAX_SECONDS_AHEAD = 3600.0
+MAX_AGE_SECONDS = 365 * 86_400.0
+SENDERS_WRITE_INTERVAL_SECONDS = 5.0
+MAX_SENDERS = 200  # counted one by one; senders can choose any number of names
 OTHERS = "(others)"
 NAMELESS = "(says no name)"
-MAX_NAME = 100  # bytes of the name of a sender
+MAX_NAME_BYTES = 100
 
 _Key = tuple[str | None, int | None, str | None, str | None]
 
@@ -44,10 +45,10 @@ class Counting:
         about = "Time since the oldest command was published that this consumer has not settled."
         self._metrics.ask_gauge("oldest_waiting_command_seconds", about, self._oldest)
 
-    def settled(self, endings: BatchResult, seconds: float) -> None:
+    def settled(self, result: BatchResult, seconds: float) -> None:
         self._metrics.batches.observe(seconds)
-        self._metrics.batch_commands.observe(endings.total())
-        settled = [(received.message, ending) for received, ending in endings.settled]
+        self._metrics.batch_commands.observe(result.total())
+        settled = [(item.message, ending) for item, ending in result.settled]
         types = Counter([(message.type, ending) for message, ending in settled])
         for (type_, ending), count in types.items():
             self._metrics.settled(type_, ending, count)
@@ -55,8 +56,8 @@ class Counting:
         for published, count in times.items():
             if (age := self._age(published)) is not None:
                 self._metrics.ages.observe(age, count)
-        self._metrics.summary.add(endings, seconds)
-        retries = sum(received.row is not None for received, _ in endings.settled)
+        self._metrics.summary.add(result, seconds)
+        retries = sum(item.row is not None for item, _ in result.settled)
         self._metrics.published.labels(RETRY).inc(retries)
 
     def _oldest(self) -> float | None:
@@ -71,7 +72,7 @@ class Counting:
     def _age(self, published: int | None) -> float | None:
         """Return the age in seconds, or None if there is no timestamp that is plausible."""
         age = self._database.now().timestamp() - (published or 0)
-        return max(0.0, age) if -AHEAD < age < LONG_AGO else None
+        return max(0.0, age) if -MAX_SECONDS_AHEAD < age < MAX_AGE_SECONDS else None
 
 
 class Senders:
@@ -81,16 +82,16 @@ class Senders:
         self._database = database
         self._component_name = component_name
         self._metrics = metrics
-        self._heard: Counter[_Key] = Counter()
+        self._new_counts: Counter[_Key] = Counter()
         self._unwritten: Counter[Sender] = Counter()
         self._known: set[Sender] = set()
-        self._due = monotonic() + INTERVAL
+        self._due = monotonic() + SENDERS_WRITE_INTERVAL_SECONDS
         self._logged = Reasons()
 
-    def hear(self, commands: Iterable[Decoded]) -> None:
+    def count(self, commands: Iterable[Decoded]) -> None:
         """Count settled commands; retries are left out, because they were counted before."""
         messages = [each.message for each in commands if each.command is not None]
-        self._heard.update(
+        self._new_counts.update(
             (m.type, schema_version(m.headers), m.app_id, m.user_id)
             for m in messages
             if not (m.headers and is_retry(m))
@@ -102,14 +103,15 @@ class Senders:
 
     def write(self) -> None:
         """Store the counts. If that fails, they are kept for the next time."""
-        self._due = monotonic() + INTERVAL
-        heard, self._heard = self._heard, Counter()
-        for (type, number, app_id, user_id), commands in heard.items():
+        self._due = monotonic() + SENDERS_WRITE_INTERVAL_SECONDS
+        counts = self._new_counts
+        self._new_counts = Counter()
+        for (type, number, app_id, user_id), commands in counts.items():
             assert type is not None  # The decoder has found a command, so both are valid.
             assert number is not None
-            name = printable(app_id or user_id or NAMELESS, max_bytes=MAX_NAME)
+            name = printable(app_id or user_id or NAMELESS, max_bytes=MAX_NAME_BYTES)
             sender = Sender(type, number, name)
-            if sender not in self._known and len(self._known) >= KNOWN:
+            if sender not in self._known and len(self._known) >= MAX_SENDERS:
                 sender = Sender(type, number, OTHERS)
             self._known.add(sender)
             self._unwritten[sender] += commands

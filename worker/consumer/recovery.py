@@ -41,7 +41,7 @@ MIN_CONFLICTS_FOR_OUTAGE = 8
 
 @dataclass(frozen=True)
 class Repeat:
-    """Run the same batch again: a new transaction sees what the other one has written."""
+    """Run the same batch again: a new transaction sees the changes of the other one."""
 
 
 @dataclass(frozen=True)
@@ -94,7 +94,7 @@ class DatabaseState(Enum):
 
 @dataclass(frozen=True)
 class Tried:
-    """What was tried since the last batch that was committed.
+    """The state of the recovery since the last batch that was committed.
 
     Attributes:
         was_repeated: The failed batch is itself a repetition.
@@ -134,7 +134,7 @@ _TIMEOUTS = (errors.TooSlow, errors.Silent)
 
 
 def recover(batch: FailedBatch, tried: Tried) -> tuple[Recovery, Tried]:
-    """Return what to do about a failed batch, and what has been tried with that."""
+    """Return the decision about a failed batch, and the new state of the recovery."""
     error = _reinterpreted(batch.error, tried.database)
     if isinstance(error, errors.Locked) and (batch.waited_for_locks or error.kind):
         locked_kind = None if batch.waited_for_locks else error.kind
@@ -164,7 +164,7 @@ def after_test_write(tried: Tried) -> Tried:
 
 
 def after_commit(tried: Tried, *, has_pending_commands: bool) -> Tried:
-    """Forget what was tried; but a pending command may have caused the seeming outage."""
+    """Reset the state, but keep that of the database: a pending command may have been the cause."""
     return Tried(database=tried.database if has_pending_commands else DatabaseState.WORKING)
 
 

@@ -117,14 +117,14 @@ APPLIED = endings("applied", "applied")
 
 
 def test_who_has_sent_what_is_written_beside_the_work(world):
-    world.consumer._senders.hear([read(CREATE, create(), app_id="shop")])
+    world.consumer._senders.count([read(CREATE, create(), app_id="shop")])
     world.consumer._senders._due = 0
     world.work(FakeBatches(APPLIED))
     assert [seen.sender for seen in seen_senders(world.database, "tests")] == ["shop"]
 
 
 def test_who_has_sent_what_is_written_when_nothing_more_comes(world):
-    world.consumer._senders.hear([read(CREATE, create(), app_id="shop")])
+    world.consumer._senders.count([read(CREATE, create(), app_id="shop")])
     world.work(FakeBatches(APPLIED))
     assert seen_senders(world.database, "tests") == []  # it is not yet time
     world.consumer._senders._due = 0
@@ -133,7 +133,7 @@ def test_who_has_sent_what_is_written_when_nothing_more_comes(world):
 
 
 def test_nothing_is_written_of_senders_while_the_database_is_away(world):
-    world.consumer._senders.hear([read(CREATE, create(), app_id="shop")])
+    world.consumer._senders.count([read(CREATE, create(), app_id="shop")])
     world.consumer._senders._due = 0
     world.work(FakeBatches(GONE, BatchResult(), APPLIED), 2)
     assert seen_senders(world.database, "tests") == []

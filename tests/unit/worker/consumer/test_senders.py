@@ -27,7 +27,7 @@ from worker.amqp.channels import Delivery
 from worker.amqp.wire import ATTEMPT_HEADER
 from worker.cli import cli
 from worker.consumer.consumer import Consumer
-from worker.consumer.counting import KNOWN, MAX_NAME, Senders
+from worker.consumer.counting import MAX_NAME_BYTES, MAX_SENDERS, Senders
 from worker.runtime.health import Health
 from worker.runtime.metrics import Metrics
 from worker.runtime.stop import StopFlag
@@ -41,7 +41,7 @@ class World:
         self.senders = Senders(database, "tests", self.metrics)
 
     def hear(self, **properties: Any) -> None:
-        self.senders.hear([read(CREATE, create(), **properties)])
+        self.senders.count([read(CREATE, create(), **properties)])
 
     def seen(self) -> Any:
         self.senders.write()
@@ -87,25 +87,25 @@ def test_what_was_written_is_not_written_again(world):
 
 def test_what_we_send_again_and_what_is_no_command_is_not_counted(world):
     world.hear(app_id="shop", headers={ATTEMPT_HEADER: 2})
-    world.senders.hear([read("thing.Odd", {}, app_id="shop")])
+    world.senders.count([read("thing.Odd", {}, app_id="shop")])
     assert world.counted() == {}
     world.hear(app_id="shop", user_id="shop", headers={ATTEMPT_HEADER: 2})  # which is not ours
     assert world.counted() == {(1, "shop"): 1}
 
 
 def test_a_sender_that_calls_itself_ever_otherwise_fills_no_table(world):
-    for number in range(KNOWN + 10):
+    for number in range(MAX_SENDERS + 10):
         world.hear(app_id=f"shop {number}")
     counted = world.counted()
-    assert len(counted) == KNOWN + 1
+    assert len(counted) == MAX_SENDERS + 1
     assert counted[1, "(others)"] == 10
 
 
 def test_whatever_a_sender_is_called_can_be_stored(world):
-    world.hear(app_id="\0" + "ä" * MAX_NAME)
+    world.hear(app_id="\0" + "ä" * MAX_NAME_BYTES)
     ((_, name),) = world.counted()
     assert name.startswith("\\x00ää")
-    assert len(name.encode()) <= MAX_NAME
+    assert len(name.encode()) <= MAX_NAME_BYTES
 
 
 def test_what_cannot_be_written_is_kept_for_the_next_time(world):
