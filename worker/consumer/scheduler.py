@@ -119,9 +119,9 @@ class Scheduler:
         if not self._is_in_charge():
             self._rows_owed.clear()
             return []
-        now = self._database.now()
         keys = list(islice(self._rows_owed, limit))
-        self._place_dated_rows(set(keys), now)
+        self._place_dated_rows(set(keys), self._database.now())
+        now = self._database.now()  # A first row that was just placed is due from now on.
         most_owed = max(self._rows_owed[key] for key in keys)
         lines = self._commands.first_in_lines(keys, min(most_owed, limit // len(keys)), now)
         chosen = []
