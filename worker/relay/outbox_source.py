@@ -74,7 +74,8 @@ def reply_source(component: Component, metrics: Metrics) -> OutboxSource:
 
     def settle_replies(sent: Sent[OutboxRow]) -> tuple[list[int], Settled]:
         answered = [(row, sending) for row, sending in sent if sending.confirmed or sending.nacked]
-        return [row.id for row, _ in answered], Settled(
+        row_ids = [row.id for row, _ in answered]
+        return row_ids, Settled(
             confirmed=sum(sending.confirmed for _, sending in answered),
             undelivered=sum(sending.nacked or sending.returned for _, sending in answered),
             refused=0,

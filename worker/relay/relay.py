@@ -89,7 +89,8 @@ class Relay:
             if monotonic() >= watch_at:
                 watch_at = monotonic() + WATCH_INTERVAL
                 if (latest := session.lowest()) != lowest:
-                    lowest, since = latest, monotonic()
+                    lowest = latest
+                    since = monotonic()
                 is_stuck = lowest is not None and monotonic() - since > STUCK_AFTER
                 self._health.trouble = _STUCK if is_stuck else None
             self._pause(uniform(0.5, 1.5))  # noqa: S311
@@ -120,7 +121,7 @@ class Relay:
                     publisher.settle_if_answered(session)
 
     def _take_turns(self, session: RelaySession) -> None:
-        """Let each publisher do what it can; then wait until one of them can do more."""
+        """Give each publisher a turn, then wait for the broker, a notification or a timer."""
         self._wake_publishers(session)
         for publisher in self._publishers:
             self._pause.between()

@@ -54,7 +54,7 @@ class SnapshotSource:
         self._logged_errors = Reasons()
         self._postponed_until: dict[int, float] = {}  # by the id of the operation
         self.next_read_at = 0.0
-        # The snapshot whose page was read last, and the columns to store when that is confirmed.
+        # The snapshot of the last page, and the columns to store after the page is confirmed.
         self._operation_id = 0
         self._queue = ""
         self._columns_after_page: dict[str, Any] = {}
