@@ -52,8 +52,8 @@ class ReplicatedPostgreSQL:
 
     def fail_over(self) -> None:
         """Crash the primary and promote the standby, which then commits without a standby."""
+        self._close_link()  # First: a connection that stays silent would delay the primary's end.
         self.primary.kill()
-        self._close_link()
         self.standby.promote()
         self.primary, self.standby = self.standby, self.primary
         self.primary.configure("synchronous_standby_names", "")
