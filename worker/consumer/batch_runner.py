@@ -19,7 +19,7 @@ GIVE_BACK_AFTER_SECONDS = 300.0
 
 
 class BatchRunner:
-    """Does what is common to the batches of the command queue and of the dead-letter queue."""
+    """Runs the batches of both the command queue and the dead-letter queue."""
 
     def __init__(
         self,

@@ -42,7 +42,7 @@ NODE_TIMEOUT_SECONDS = 90.0
 
 
 class Predecessors(Enum):
-    """What the database says about consumers that may have been subscribed recently."""
+    """The consumers that may have been subscribed recently, according to the database."""
 
     NONE = auto()
     ALL_USE_TOKENS = auto()
