@@ -20,6 +20,7 @@ from worker.dev.processes import free_port
 pytestmark = [pytest.mark.server, pytest.mark.long, pytest.mark.timeout(900)]
 
 GAVE_UP = "the order is not certain"  # logged when a consumer has waited for as long as it may
+NO_TIMEOUTS = "?heartbeat=600"  # No consumer is dropped, or gives up waiting, during a test.
 SETTINGS = {
     "AGGREGATES": "tests.support.misbehaving_things",
     "BATCH_SIZE": "5",
@@ -56,13 +57,13 @@ def system(
         yield system
 
 
-def start_consumer(system: System, node: RabbitMQNode, **settings: str) -> Process:
-    return system.start("consume", AMQP_URL=node.url, **settings)
+def start_consumer(system: System, url: str, **settings: str) -> Process:
+    return system.start("consume", AMQP_URL=url, **settings)
 
 
-def start_standby(system: System, node: RabbitMQNode) -> tuple[Process, int]:
+def start_standby(system: System, url: str) -> tuple[Process, int]:
     port = free_port()
-    standby = start_consumer(system, node, HTTP_PORT=str(port))
+    standby = start_consumer(system, url, HTTP_PORT=str(port))
     wait_for(lambda: get(port, "/readyz")[0] == 200, "a standby consumer")
     assert "consuming" not in standby.log()
     return standby, port
@@ -74,9 +75,9 @@ def test_consumers_take_over_while_a_node_stays_down(
     first, second, last = nodes
     traffic = Traffic(system, things=2)
     system.start("relay")
-    active = start_consumer(system, last)
+    active = start_consumer(system, last.url)
     active.wait_for_log("consuming")
-    standby, _ = start_standby(system, second)
+    standby, _ = start_standby(system, second.url)
     traffic.change(400, "slow")
     wait_for(lambda: batches(active) > 2, "some batches")
     assert system.waiting() > 0, "no command is left that could overtake others"
@@ -87,7 +88,7 @@ def test_consumers_take_over_while_a_node_stays_down(
     traffic.settle(seconds=120)
 
     # A deployment, with an empty queue. The broker may still count the dead node's consumer.
-    successor, _ = start_standby(system, first)
+    successor, _ = start_standby(system, first.url)
     assert standby.stop() == 0
     successor.wait_for_log("consuming", seconds=120)
     traffic.change(20)
@@ -103,9 +104,9 @@ def test_order_is_kept_while_the_leader_of_the_queue_is_frozen(
     first, second, leader = nodes
     traffic = Traffic(system, things=1)
     system.start("relay")
-    active = system.start("consume", AMQP_URL=f"{first.url}?heartbeat=600")  # never dropped
+    active = start_consumer(system, first.url + NO_TIMEOUTS)
     active.wait_for_log("consuming")
-    standby, port = start_standby(system, second)
+    standby, port = start_standby(system, second.url + NO_TIMEOUTS)
     wait_for(lambda: system.count("inbox") == 1, "the first command")
 
     # The active consumer holds 20 commands, and loses its lock but not its connection.
@@ -120,7 +121,8 @@ def test_order_is_kept_while_the_leader_of_the_queue_is_frozen(
             " AND pid IN (SELECT pid FROM pg_stat_activity"
             f" WHERE application_name = 'ddd-component {active.pid}')"
         )
-        hold(20, lambda: system.count("inbox") == 1)
+        wait_for(lambda: system.has_consumer(system.queue), "a new leader", 180, every=1)
+        hold(10, lambda: system.count("inbox") == 1)
         assert "waiting to take over" in get(port, "/readyz")[1]
     finally:
         os.kill(leader.pid, signal.SIGCONT)
