@@ -210,9 +210,12 @@ class Retries(Inserts):
             with driver_errors():
                 self._transaction.execute(_SET_ASKERS, {"row": row.id, "addresses": askers})
 
-    def postpone(self, row_id: int, due_at: datetime, reason: str | None = None) -> None:
-        """Have the same attempt made at `due_at`; it keeps its place. `reason`: if it changes."""
-        self._moves.append({"row": row_id, "due": due_at, "why": reason})
+    def postpone(
+        self, row_id: int, due_at: datetime, reason: str | None = None, error: str | None = None
+    ) -> None:
+        """Have the same attempt made at `due_at`, in the same place. None changes no column."""
+        error = error and without_secrets(error)
+        self._moves.append({"row": row_id, "due": due_at, "why": reason, "new_error": error})
 
     @property
     def changes(self) -> list[Change]:
@@ -265,6 +268,7 @@ _UPDATE_ROW = retries.update().where(retries.c.id == sa.bindparam("row"))
 _MOVE = _UPDATE_ROW.values(
     due_at=sa.bindparam("due", type_=Timestamp),
     reason=sa.func.coalesce(sa.bindparam("why", type_=sa.Text), retries.c.reason),
+    error=sa.func.coalesce(sa.bindparam("new_error", type_=sa.Text), retries.c.error),
 )
 _SET_ASKERS = _UPDATE_ROW.values(askers=sa.bindparam("addresses", type_=retries.c.askers.type))
 _DELETE_SETTLED = (

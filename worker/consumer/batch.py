@@ -253,7 +253,7 @@ class BatchProcessor:
         for item in batch:
             if item.row is None:
                 to_settle.append(item)
-            elif item.row.id in locks.askers:
+            elif item.row.id in locks.askers:  # We have locked it, and read its reply addresses.
                 item.row.askers[:] = locks.askers[item.row.id]
                 locks.askers[item.row.id] = item.row.askers  # One list: a duplicate may extend it.
                 to_settle.append(item)

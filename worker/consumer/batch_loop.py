@@ -22,7 +22,7 @@ from worker.consumer.recovery import DatabaseState
 from worker.consumer.scheduler import Scheduler
 from worker.runtime.logs import log
 
-WAITING_BATCH_SECONDS = 0.15  # A new command waits for about so long while the table has work.
+WAITING_BATCH_SECONDS = 0.15  # A new command waits for about so long while waiting ones are due.
 # The server cancels our statements at 0.9 of the deadline, so an earlier end has another cause.
 EARLY_END_SHARE_OF_DEADLINE = 0.8
 
@@ -60,13 +60,13 @@ class BatchLoop:
         self._early_end_seconds = EARLY_END_SHARE_OF_DEADLINE * settings.database_deadline
         self._max_seconds_of_failure = settings.batch_seconds
         slow_command_ids: set[UUID | None] = set()
-        table_seconds = min(WAITING_BATCH_SECONDS, settings.batch_seconds)
-        table_sizer = BatchSizer(settings.batch_size, table_seconds)
+        waiting_seconds = min(WAITING_BATCH_SECONDS, settings.batch_seconds)
+        waiting_sizer = BatchSizer(settings.batch_size, waiting_seconds)
         self._from_queue = PendingCommands(sizer, slow_command_ids)
-        self._from_table = PendingCommands(table_sizer, slow_command_ids)
+        self._from_waiting = PendingCommands(waiting_sizer, slow_command_ids)
         self._blocked_duplicates = BlockedDuplicates()
         self._failed_source: PendingCommands | None = None
-        self._table_lead_seconds = 0.0  # how much more time the table has had than the queue
+        self._waiting_lead_seconds = 0.0  # how much more time they have had than the queue
         self._tried = recovery.Tried()
         self.batch_for_dry_run: Batch = ()
 
@@ -79,7 +79,7 @@ class BatchLoop:
     def seconds_until_work(self) -> float:
         """The time for which the caller may wait for a message before the next `step`."""
         policy = self._locks.policy()
-        if self._from_table or self._queue_has_work(policy):
+        if self._from_waiting or self._queue_has_work(policy):
             return 0.0
         waits = [self._scheduler.seconds_until_work, self._blocked_duplicates.seconds_until_retry]
         if self._from_queue:
@@ -93,12 +93,12 @@ class BatchLoop:
 
     @property
     def _has_pending_commands(self) -> bool:
-        return bool(self._from_queue or self._from_table)
+        return bool(self._from_queue or self._from_waiting)
 
     def stop(self) -> None:
         """Take no more waiting commands. Those that were taken stay in the table."""
         self._scheduler.stop()
-        self._from_table.clear()
+        self._from_waiting.clear()
 
     def step(self) -> BatchResult:
         """Run the next batch. The result is empty if there was none, or if it is to be repeated.
@@ -115,8 +115,9 @@ class BatchLoop:
         source = self._choose_source(policy)
         if source is None:
             return BatchResult()
-        # Rows that are owed count as time of the queue, whose commands have caused them.
-        is_time_of_table = source is self._from_table and not self._scheduler.owes_rows
+        # For each command that joins a wait list, the scheduler owes that list two rows. They count
+        # as time of the queue.
+        is_time_of_waiting = source is self._from_waiting and not self._scheduler.owes_rows
         started_at = monotonic()
         result = BatchResult()
         try:
@@ -127,23 +128,23 @@ class BatchLoop:
             seconds = monotonic() - started_at
             if not result:  # But a timeout must not give the other source a long turn.
                 seconds = min(seconds, self._max_seconds_of_failure)
-            self._table_lead_seconds += seconds if is_time_of_table else -seconds
+            self._waiting_lead_seconds += seconds if is_time_of_waiting else -seconds
         return result
 
     # Choosing the next batch
 
     def _choose_source(self, policy: LockPolicy) -> PendingCommands | None:
         queue_has_work = self._queue_has_work(policy)
-        table_has_work = bool(self._from_table) or self._scheduler.seconds_until_work == 0
-        if not (queue_has_work and table_has_work):
-            self._table_lead_seconds = 0.0  # Time that one source does not need is not saved up.
+        waiting_has_work = bool(self._from_waiting) or self._scheduler.seconds_until_work == 0
+        if not (queue_has_work and waiting_has_work):
+            self._waiting_lead_seconds = 0.0  # Time that one source does not need is not saved up.
             if queue_has_work:
                 return self._from_queue
-            return self._from_table if table_has_work else None
-        if self._failed_source:  # A recovery is not interrupted.
+            return self._from_waiting if waiting_has_work else None
+        if self._failed_source:  # A recovery is not interrupted while it has commands left.
             return self._failed_source
-        if self._scheduler.owes_rows or self._table_lead_seconds < 0:
-            return self._from_table
+        if self._scheduler.owes_rows or self._waiting_lead_seconds < 0:
+            return self._from_waiting
         return self._from_queue
 
     def _queue_has_work(self, policy: LockPolicy) -> bool:
@@ -169,7 +170,7 @@ class BatchLoop:
         return pending.next_batch()
 
     def _take_waiting(self) -> Batch:
-        pending = self._from_table
+        pending = self._from_waiting
         self._processor.lower_crash_counts()  # A count that is left would look like a crash.
         if self._scheduler.owes_rows:
             pending.clear()  # They are still in the table, and may be among the owed rows.
@@ -231,7 +232,7 @@ class BatchLoop:
         failed = recovery.FailedBatch(
             error,
             size=len(batch),
-            has_waiting_commands=source is self._from_table,
+            has_waiting_commands=source is self._from_waiting,
             waited_for_locks=policy.waits,
             ended_before_deadline=seconds < self._early_end_seconds,
         )
@@ -246,7 +247,7 @@ class BatchLoop:
                 return self._fail_command(source, batch, decision.error)
             case recovery.Outage():
                 source.put_back(batch)
-                self._begin_outage(decision.error, batch if decision.needs_dry_run else ())
+                self._raise_outage(decision.error, batch if decision.needs_dry_run else ())
             case recovery.RepeatWithoutWaiting(locked_kind=str(kind)):
                 source.put_back(batch)
                 self._skip_locked_table(kind, error)
@@ -262,11 +263,10 @@ class BatchLoop:
 
     def _skip_locked_table(self, kind: str, error: PersistenceError) -> None:
         self._locks.note_locked_table(kind)
-        self._failed_source = (
-            None  # The lock may last, and the other source may not need the table.
-        )
+        # The lock may last, and the other source may not need the table.
+        self._failed_source = None
         if self.is_blocked_by_locked_tables:
-            self._begin_outage(error, batch_for_dry_run=[next(iter(self._from_queue))])
+            self._raise_outage(error, batch_for_dry_run=[next(iter(self._from_queue))])
 
     def _defer(self, source: PendingCommands, batch: Batch, error: PersistenceError) -> BatchResult:
         database = self._component.database
@@ -277,7 +277,7 @@ class BatchLoop:
             result = self._processor.defer(batch, wait)
         except PersistenceError as second_error:
             source.put_back(batch)
-            self._begin_outage(StorageUnavailable(str(second_error)), batch)
+            self._raise_outage(StorageUnavailable(str(second_error)), batch)
         self._finish(source, result)
         self._tried = recovery.after_deferral(
             self._tried, has_pending_commands=self._has_pending_commands
@@ -294,14 +294,14 @@ class BatchLoop:
         except PersistenceError as second_error:
             source.put_back(batch)  # Not even the failure can be stored, so the message is kept.
             reason = f"a refused command cannot be stored: {second_error}"
-            self._begin_outage(StorageUnavailable(reason), batch)
+            self._raise_outage(StorageUnavailable(reason), batch)
         self._finish(source, result)
         self._tried = recovery.after_commit(
             self._tried, has_pending_commands=self._has_pending_commands
         )
         return result
 
-    def _begin_outage(self, error: PersistenceError, batch_for_dry_run: Batch) -> NoReturn:
+    def _raise_outage(self, error: PersistenceError, batch_for_dry_run: Batch) -> NoReturn:
         self.batch_for_dry_run = batch_for_dry_run
         self._tried = recovery.after_outage(self._tried)
         raise error

@@ -29,7 +29,7 @@ class BatchSizer:
     def note_duration(self, commands: int, seconds: float) -> None:
         """Adjust the size after a batch that was committed."""
         if commands == 1:
-            # Time beyond this may be the command's own: two like it would exceed the deadline.
+            # Count only so much as overhead: a longer time may be that of a slow command.
             self._overhead_seconds = 4 * self._target_seconds
         self._overhead_seconds = min(self._overhead_seconds, seconds)
         seconds -= self._overhead_seconds

@@ -72,8 +72,9 @@ class Consumer:
         self._processor = BatchProcessor(component, health.activity, pause.between)
         self._sizer = BatchSizer(settings.batch_size, settings.batch_seconds)
         self._known_locks = KnownLocks()
+        connect_for_dead_letters = partial(self._connect, "backstop")  # the connection's name
         self._dead_letter_queue = DeadLetterQueue(
-            settings, self._processor, partial(self._connect, "backstop"), self._deliveries_of
+            settings, self._processor, connect_for_dead_letters, self._deliveries_of
         )
         self._database_outage = DatabaseOutage(database, self._processor, health, pause, self._lock)
         self._senders = Senders(database, settings.component_name, health.metrics)

@@ -6,8 +6,9 @@
 2. The inbox knows its `command_id`: `Duplicate`, or `Fail` if the content is another.
 3. The message is invalid: `Fail`. Or the command's class has raised a `DomainError`: `Reject`.
 4. It has a date in the future: `Wait` for the date. It does not delay other commands until then.
-5. Its aggregate has a wait list: `Wait` at the end of the list, for its turn.
-6. Another transaction has locked a row that it needs: `Wait` for the lock.
+5. Its aggregate has a wait list: `Wait` at the end of the list, for its turn. (With parallel
+   consumers, a new command passes a list that is not blocked.)
+6. Another transaction has locked an aggregate that it names: `Wait` for the lock.
 7. Too many processes have crashed while they had it: `Fail`.
 8. The project's classes have raised another exception while it was decoded, or it is a stored
    command of a type or version that this release does not know: `FailAttempt`.
@@ -16,11 +17,20 @@
 A command that waits is stored as a row of the table `retries` and acknowledged, so commands of
 other aggregates go on. The scheduler puts it into a later batch, where it is decided again.
 
-If the row of an aggregate is locked, a batch first waits for it, for a third of the database's
-deadline. If that times out, the batch is repeated, and for half a minute all batches skip locked
-rows instead of waiting. The command then has `is_locked` set (case 6), begins the wait list of its
-aggregate, and is tried every `LOCK_RETRY_DELAY`. Later commands of the aggregate join the list
-(case 5). A lock uses up none of the command's attempts, so it never fails the command.
+A lock uses up none of a command's attempts, so it never fails the command. There are four kinds:
+
+- The row of its aggregate is locked. The batch, and so every command, first waits for the lock, for
+  a sixth of the AMQP heartbeat (5 seconds by default). If that times out, the batch is repeated.
+  From then on batches skip locked rows instead of waiting, until they have met no long lock for 30
+  seconds. The command has `is_locked` set (case 6), begins the wait list of its aggregate, and is
+  tried every `LOCK_RETRY_DELAY`. Later commands of the aggregate join the list (case 5).
+- Its own row in `retries` is locked. The batch leaves the command out, without a decision, and the
+  scheduler tries its list again a second later. Only its aggregate waits.
+- The whole table of its aggregate is locked. A new command is not stored: it stays unacknowledged,
+  and the table is tried every two seconds. A command that is stored already, or that names such an
+  aggregate only in `others`, waits as in case 6.
+- A table of the component itself, such as `retries`, is locked. That is an outage: all commands
+  wait (see `recovery.py`).
 """
 
 from collections.abc import Callable
@@ -133,6 +143,7 @@ def decide(
 ) -> Decision:
     """Decide what happens to a command, given its inbox entry and its wait list."""
     decision = _decide_from_inbox(item, entry, context)
+    # A shortcut for speed: cases 3 and 4 cannot apply to a valid command without headers.
     if decision is None and (item.command is None or item.message.headers):
         decision = _decide_from_message(item, entry, context)
     if decision is not None:
@@ -148,9 +159,9 @@ def decide_deferred(
     item: Decoded, entry: InboxEntry | None, wait_list: WaitListState, context: Context, wait: Wait
 ) -> Decision:
     """Decide as `decide` does, except that no command runs: it waits as `wait` says instead."""
-    decision = _decide_from_inbox(item, entry, context) or _decide_from_message(
-        item, entry, context
-    )
+    decision = _decide_from_inbox(item, entry, context)
+    if decision is None:
+        decision = _decide_from_message(item, entry, context)
     if decision is not None:
         return decision
     return Wait(TURN, NEVER, wait.error) if wait_list.has_earlier_commands else wait
@@ -172,7 +183,10 @@ def decide_dead_lettered(
 
 
 def wait_after_error(error: str, now: datetime) -> Wait:
-    """Return how a command waits that the database could not take, through no fault of its own."""
+    """Return how a command waits that the database could not take, through no fault of its own.
+
+    The reason `lock` covers deadlocks and missing privileges, too; the error tells them apart.
+    """
     return Wait(LOCK, now + LOCK_RETRY_DELAY, error)
 
 
@@ -191,7 +205,7 @@ def is_awaited_attempt(item: Decoded, entry: InboxEntry | None) -> bool:
 def has_crashed_too_often(item: Decoded, max_attempts: int) -> bool:
     """Tell whether a command must fail without running, and without loading its aggregates."""
     # Require two crashes: another command in the batch may have caused the first.
-    return item.row is not None and item.row.starts >= max(2, max_attempts)
+    return item.row is not None and item.crash_count >= max(2, max_attempts)
 
 
 def _decide_from_inbox(

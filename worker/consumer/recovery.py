@@ -1,18 +1,30 @@
 """Decides what happens when a batch fails. These functions read nothing and change nothing.
 
-A batch is one transaction, so a failed one has changed nothing and none of its messages is
-acknowledged. An exception in a handler does not fail the batch; only the database does.
+A batch is one transaction, and none of the messages of a failed one is acknowledged. Repeating it
+is safe even if only the answer to its commit was lost: the inbox then knows its commands.
 
-| Error                            | First          | Several commands | One command |
-|----------------------------------|----------------|------------------|-------------|
-| a lock timeout while waiting     | Repeat, and stop waiting for locks              |
-| a locked table of aggregates     | Repeat, and leave that kind out                 |
-| Collision (a duplicate key)      | Repeat         | Split            | FailCommand |
-| Conflict (a deadlock), Stale     | Repeat         | Split            | Defer       |
-| Locked (any other), Doubtful     |                | Split            | Defer       |
-| Refused (a value), TooSlow       |                | Split            | FailCommand |
-| Silent (no answer)               |                | Split            | Outage      |
-| any other (the database is away) |                | Outage           | Outage      |
+Only errors of the database come here. An exception in a handler fails one command, not the batch;
+`batch.py` undoes that command, if need be by running the batch again with savepoints. In that mode,
+a value that the database refuses also fails its command directly.
+
+| Error                                      | First time | Then, several | Then, alone |
+|--------------------------------------------|------------|---------------|-------------|
+| Locked, in a batch that waited for locks   | Repeat (1) | see Locked    | see Locked  |
+| Locked, on a whole table of aggregates     | Repeat (2) | Repeat (2)    | Repeat (2)  |
+| Collision: a duplicate key                 | Repeat     | Split         | FailCommand |
+| Conflict: a deadlock                       | Repeat     | Split         | Defer       |
+| Stale: an outdated prepared statement      | Repeat     | Split         | Defer       |
+| Locked: any other lock timeout             | as "then"  | Split         | Defer       |
+| Doubtful: no privilege, table or function  | as "then"  | Split         | Defer       |
+| Refused: a value, or a constraint          | as "then"  | Split         | FailCommand |
+| TooSlow: a statement timeout               | as "then"  | Split         | FailCommand |
+| Silent: no answer within the deadline      | as "then"  | Split         | Outage      |
+| any other: the database is away            | Outage     | Outage        | Outage      |
+
+(1) Skipping locked aggregates from now on. (2) Leaving out all aggregates of that kind.
+
+`FailCommand` counts one failed attempt; only the last attempt makes a dead letter. A command that
+was too slow runs alone afterwards. `Defer` stores the command without counting an attempt.
 
 Splitting goes on until the command at fault is alone, so the others are applied. Three rules tell
 one command's trouble from an outage:
@@ -23,7 +35,10 @@ one command's trouble from an outage:
 - If batch after batch has conflicts, no single command is the cause: it is an outage.
 
 It is also an outage if `Defer` or `FailCommand` cannot be stored, or if every new command is for an
-aggregate whose table is locked.
+aggregate whose table is locked, or if the scheduler cannot read the table of waiting commands.
+
+In an outage the consumer keeps its messages and tries again with a backoff. After five minutes, or
+when it loses the lock of the active consumer, it leaves the queue, and RabbitMQ requeues them.
 
 `batch_loop.py` carries out these decisions.
 """
@@ -76,7 +91,8 @@ class FailCommand:
 class Outage:
     """Keep all commands unacknowledged, and wait. No command fails.
 
-    `needs_dry_run`: a test write would not show that the outage is over, but this batch would.
+    `needs_dry_run`: a test write would not show that the outage is over. If the consumer leaves the
+    queue, it runs this batch and rolls it back before it subscribes again.
     """
 
     error: PersistenceError
@@ -99,7 +115,7 @@ class Tried:
     Attributes:
         was_repeated: The failed batch is itself a repetition.
         database: What is known of the database.
-        conflicts: The number of successive batches of new commands that had a conflict.
+        conflicts: The number of successive batches of new commands that had an error which defers.
         max_conflicts: So many are enough to isolate a single command of the first of them.
     """
 
@@ -136,6 +152,8 @@ _TIMEOUTS = (errors.TooSlow, errors.Silent)
 def recover(batch: FailedBatch, tried: Tried) -> tuple[Recovery, Tried]:
     """Return the decision about a failed batch, and the new state of the recovery."""
     error = _reinterpreted(batch.error, tried.database)
+    # `kind` is set if the lock was met while aggregates were being locked. If the batch skipped
+    # locked rows and timed out there all the same, their whole table is locked.
     if isinstance(error, errors.Locked) and (batch.waited_for_locks or error.kind):
         locked_kind = None if batch.waited_for_locks else error.kind
         return RepeatWithoutWaiting(locked_kind), replace(tried, was_repeated=True)

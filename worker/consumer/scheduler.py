@@ -1,8 +1,9 @@
 """Chooses the waiting commands that go into the next batch.
 
-Only the first row of each wait list is due. The scheduler takes the lists in the order of these due
-times, a few rows from each. When a list has had its turn, its next row is due from that moment, so
-the list goes to the back: all lists that are ready take turns.
+The scheduler keeps only the first row of each wait list due: if dated rows (see `RetryRow`) become
+due in a list that has other rows, it gives them places at its end. It takes the lists in the order
+of their due times, a few rows from each. When a list has had its turn, its next row is due from
+that moment, so the list goes to the back: all lists that are ready take turns.
 
 Lists must empty even while new commands keep joining them. So for each command that joins a ready
 list, the scheduler owes that list two rows, which are applied before more is taken from the queue.

@@ -201,8 +201,10 @@ class Settlement:
     def _wait(self, item: Decoded, entry: InboxEntry | None, wait: Wait) -> Ending:
         """Store a command that has not run, or let it keep the row that it has."""
         row = item.row
+        # A row with a place in a list keeps it. A dated row has none yet (see `RetryRow`): it stays
+        # as it is behind others, but needs a place if later commands are to wait for it.
         if row and (row.line or (row.joins and wait.reason == TURN)):
-            return self._keep_row(row, wait)
+            return self._keep_row(item, row, wait)
         attempt = attempts.postponed_attempt(item.message, entry)
         # If its handler has hung before, it runs alone, like a command that has crashed a process.
         has_hung = item.is_suspected_poison and item.command_id in self._hung_command_ids
@@ -219,13 +221,15 @@ class Settlement:
             self.failures.add("a command waits for a lock", item, attempt.number, why)
         return self._recorder.waiting(item, attempt, new_row)
 
-    def _keep_row(self, row: RetryRow, wait: Wait) -> Ending:
+    def _keep_row(self, item: Decoded, row: RetryRow, wait: Wait) -> Ending:
         """Leave a row in its list. Its attempt and its inbox entry stay as they are."""
         self.kept_row_ids.add(row.id)
         if row.joins:  # The scheduler gives it a place, in order with the other dated rows.
             self._wait_lists.note_dated_row(row.joins)
         elif row.starts or (row.due_at, row.reason) != (wait.due_at, wait.reason):
-            self._unit.retries.postpone(row.id, wait.due_at, wait.reason)
+            self._unit.retries.postpone(row.id, wait.due_at, wait.reason, wait.error)
+        if wait.error and wait.reason == LOCK and row.reason != LOCK:
+            self.failures.add("a command waits for a lock", item, row.attempt or 1, wait.error)
         if row.line and wait.reason != TURN:
             self._wait_lists.block(row.line)
         if wait.reason == row.reason == LOCK:
@@ -246,6 +250,8 @@ class Settlement:
         key = self._wait_lists.key_of(item)
         assert key is not None
         self._wait_lists.note_join(item, key)
-        if self._wait_lists.ends_with_dated_rows(key):  # Only a dated row can follow those.
+        # Rows with a place come before all dated rows. To follow those, the command is stored as a
+        # dated row too, with the present time as its date.
+        if self._wait_lists.ends_with_dated_rows(key):
             return new_row._replace(joins=key, due_at=self._now)
         return new_row._replace(line=key)

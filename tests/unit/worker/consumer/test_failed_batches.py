@@ -263,3 +263,13 @@ def test_a_command_that_waits_again_and_again_stops_no_other(world, error):
         with suppress(PersistenceError):
             world.go_on(objecting(error, 1), steps=3)
     assert world.settle(2, objecting(error, 1, 2), steps=9)["applied"] == 1
+
+
+def test_a_command_that_has_a_place_in_its_list_tells_why_it_is_deferred(world):
+    world.settle(1, objecting(REFUSED, 1))
+    world.make_all_due()
+    with capture_logs() as logs:
+        world.go_on(objecting(Doubtful("no such function"), 1), steps=3)
+    (row,) = rows(world.component.database, retries)
+    assert (row["reason"], row["error"]) == ("lock", "Doubtful: no such function")
+    assert [line["error"] for line in logs if line["log_level"] == "warning"] == [row["error"]]
