@@ -142,9 +142,13 @@ class Component:
     def aggregate_id(self, command: Command | None) -> UUID | None:
         return owner.key(command) if command and (owner := self.owners.get(type(command))) else None
 
+    def owner_of_type(self, type: str, version: int) -> Aggregate | None:
+        """Return the aggregate that handles the command with this public name and version."""
+        return self.owners.get(self.codec.command_class(type, version))
+
     def aggregate_id_in(self, type: str, version: int, content: dict[str, Any]) -> UUID | None:
         """Return the aggregate's id in a message, without creating a command of the project."""
-        owner = self.owners.get(self.codec.command_class(type, version))
+        owner = self.owner_of_type(type, version)
         return self.codec.id_in(type, version, content, owner.keys[0]) if owner else None
 
     def unit_of_work(self, heartbeat: Heartbeat = no_heartbeat) -> UnitOfWork:

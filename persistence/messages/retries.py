@@ -182,7 +182,8 @@ class Retries(Inserts):
     def lock(self, row_ids: Collection[int]) -> RowLocks:
         """Lock these rows, without waiting for any. A row that is gone is in neither result."""
         rows = self._transaction.read(_LOCK_ROWS, {"ids": list(row_ids)})
-        self._askers |= {row_id: askers or [] for row_id, askers in rows}
+        for row_id, askers in rows:
+            self._askers.setdefault(row_id, askers or [])  # The batch may share an earlier list.
         missing = [row_id for row_id in row_ids if row_id not in self._askers]
         existing = self._transaction.read(_READ_IDS, {"ids": missing}) if missing else []
         return RowLocks(self._askers, {row.id for row in existing})

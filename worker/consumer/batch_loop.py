@@ -16,6 +16,7 @@ from worker.consumer.batch import BatchProcessor, BatchResult
 from worker.consumer.batch_size import BatchSizer
 from worker.consumer.decoding import Batch, Decoded
 from worker.consumer.deliveries import Deliveries
+from worker.consumer.headers import schema_version
 from worker.consumer.locks import KnownLocks, LockPolicy
 from worker.consumer.pending import BlockedDuplicates, PendingCommands
 from worker.consumer.recovery import DatabaseState
@@ -157,7 +158,11 @@ class BatchLoop:
 
         Such a command stays unacknowledged, so that the backlog stays in the queue.
         """
-        owner = self._component.owner(item.command) if policy.locked_kinds else None
+        if not policy.locked_kinds:
+            return False
+        # By the type: a message of which its class made no command must keep its place, too.
+        version = schema_version(item.message.headers) or 1
+        owner = self._component.owner_of_type(item.message.type or "", version)
         return owner is not None and owner.name in policy.locked_kinds
 
     def _take_new(self, policy: LockPolicy) -> Batch:

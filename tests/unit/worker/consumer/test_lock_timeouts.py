@@ -4,6 +4,7 @@ import itertools
 from contextlib import suppress
 from time import monotonic
 from typing import Any
+from unittest.mock import Mock
 from uuid import uuid4
 
 import pytest
@@ -13,6 +14,7 @@ from persistence.engine.errors import (
     Locked,
 )
 from persistence.tables import retries
+from tests.sample.thing import UpdateValue
 from tests.sample.thing_table import things
 from tests.support.component import rows
 from tests.support.failing_batches import (
@@ -113,6 +115,20 @@ def test_what_a_locked_table_kept_is_applied_in_its_order(world, monkeypatch):
     monkeypatch.setattr(locks, "monotonic", lambda: monotonic() + LOCKED_TABLE_RETRY_SECONDS)
     assert world.go_on(fine) == {"applied": 20}
     assert world.intake.settled == list(range(1, 21))
+
+
+def test_a_command_whose_class_raises_stays_behind_those_that_a_locked_table_keeps(
+    world, monkeypatch
+):
+    monkeypatch.setattr(locks, "monotonic", lambda: 0.0)
+    thing = uuid4()
+    world.deliver(create(thing))
+    with pytest.raises(Locked):
+        world.go_on(locked_table("thing"))
+    monkeypatch.setattr(UpdateValue, "__init__", Mock(side_effect=RuntimeError("a bug")))
+    world.deliver(update(thing, "second"))
+    world.go_on(fine)
+    assert world.intake.settled == []
 
 
 def test_a_command_that_waits_for_a_lock_is_tried_without_new_ones(world):
