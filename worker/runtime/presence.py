@@ -8,7 +8,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from threading import Event, Thread
 from time import monotonic
-from typing import TYPE_CHECKING
+from typing import Any, Protocol
 from uuid import UUID, uuid4
 
 from persistence.engine.database import Database
@@ -19,14 +19,23 @@ from persistence.operations import processes
 from persistence.operations.processes import ACTIVE, INTERVAL, LATE, Sign, Span, note_hung, say
 from worker.runtime.logs import Reasons, log
 
-if TYPE_CHECKING:
-    from worker.amqp.channels import Intake
-
 LOOK = 0.5  # seconds between two looks at the main thread
 SHORT = 2.0  # seconds of a state that is not worth remembering
 REMEMBERED = 100  # states that have ended, the latest
 DEADLINE = 1.0  # seconds that a sign may take
 PATIENCE = 2.0  # seconds that anybody waits for the last one
+
+
+class HeldDeliveries(Protocol):
+    """The unsettled deliveries of a subscription, as far as other threads may read them."""
+
+    @property
+    def held(self) -> int:
+        """Their number."""
+
+    @property
+    def oldest(self) -> Any:
+        """The delivery that came first, or None."""
 
 
 @dataclass
@@ -35,7 +44,7 @@ class Activity:
 
     process_id: UUID = field(default_factory=uuid4)  # its row in the table of processes
     uses_token: bool = False  # whether it holds the broker's token while it is subscribed
-    intake: "Intake | None" = None  # the subscription to the command queue
+    intake: HeldDeliveries | None = None  # the subscription to the command queue
     last_batch_at: float = 0.0  # by `monotonic`
     busy: float = 0.0  # seconds spent on batches since the start
     computed: float = 0.0  # seconds of processor time of the main thread in them
@@ -44,7 +53,7 @@ class Activity:
     crash_counts: CrashCounts = field(default_factory=CrashCounts)
 
     @contextmanager
-    def subscribed(self, intake: "Intake") -> Iterator[None]:
+    def subscribed(self, intake: HeldDeliveries) -> Iterator[None]:
         """Show this subscription's deliveries to other threads while the block lasts."""
         self.intake = intake
         try:
