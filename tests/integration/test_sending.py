@@ -189,7 +189,11 @@ def test_json_that_is_not_one_object_per_line_gets_one_message(at_rest, send, te
     assert remedy in message
 
 
-@pytest.mark.parametrize("first", ["{", f"{FIRST},", '{"thing_id": ', "[INFO] export started"])
+@pytest.mark.parametrize(
+    "first",
+    ["{", f"{FIRST},", '{"thing_id": ', "[INFO] export started"],
+    ids=["brace", "comma", "cut off", "log line"],
+)
 def test_a_wrong_first_line_does_not_stop_the_others(at_rest, send, first):
     result = send(at_rest, "thing.Create", "-", lines=[first, *TWO_COMMANDS])
     assert (result.exit_code, at_rest.waiting()) == (1, 2)
