@@ -153,7 +153,8 @@ def test_a_retry_that_is_overdue_is_named(database):
 
 def test_dead_letters_are_counted_by_kind(database):
     who = on(database)
-    row = {**LETTER, "component": who.component_name}
+    died_at = datetime.now(UTC) - timedelta(hours=3)  # Not at the import: that may be long ago.
+    row = {**LETTER, "component": who.component_name, "died_at": died_at}
     with database.engine.begin() as connection:
         for kind in ("failed", "failed", "malformed"):
             connection.execute(insert(dead_letters), {**row, "kind": kind})
