@@ -1,6 +1,5 @@
 """PostgreSQL finds rows by their keys, also in tables that have grown since their first query."""
 
-import re
 from datetime import UTC, datetime
 from uuid import uuid4
 
@@ -8,11 +7,13 @@ import pytest
 from sqlalchemy import text
 
 from persistence.engine import sessions
-from persistence.engine.database import Database
+from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import StorageUnavailable, driver_errors
-from persistence.messages import retries
+from persistence.messages import retries, wait_lists
 from persistence.messages.inbox import InboxEntry
+from persistence.messages.list_heads import read_list_heads
 from persistence.messages.outbox import APPLIED
+from persistence.tables import NEVER
 from persistence.unit_of_work import UnitOfWork
 from tests.support.waiting import wait_for
 
@@ -38,7 +39,7 @@ def settle_some(database, number=20):
     with UnitOfWork(database, "plans") as unit:
         ids = unit.session.execute(text(query), {"n": number}).scalars().all()
         before = unit.session.execute(text(READ)).scalar_one()
-        unit.inbox.read(ids, [uuid4()])
+        unit.inbox.read_with_wait_lists(ids, [uuid4()], unit.now())
         for command_id in ids:
             unit.retries.settled(command_id)
             unit.inbox.record(InboxEntry(command_id, "", APPLIED, 1))
@@ -93,33 +94,35 @@ def many(postgresql_copies):
 def test_rows_are_locked_by_their_keys_before_there_are_statistics(many):
     many.execute(text("UPDATE retries SET body = repeat('x', 1000)::bytea"))
     many.execute(text("REINDEX TABLE retries"))  # as a vacuum, it only tells how many there are
-    assert rows_read(many, retries._locking, ids=range(1, 201)) < 1000
+    assert rows_read(many, retries._LOCK_ROWS, ids=range(1, 201)) < 1000
 
 
 def test_due_commands_of_aggregates_are_found_by_these_whatever_the_statistics_say(many):
     many.execute(text("ANALYZE retries"))  # by which none is due
     many.execute(text("UPDATE retries SET due_at = now() - interval '1 hour'"))
-    parameters = {"now": datetime.now(UTC), "limit": 500, "ids": [uuid4() for _ in range(8)]}
-    assert rows_read(many, retries._joining, **parameters) < 100
+    parameters = wait_lists.list_parameters("plans", [uuid4() for _ in range(8)], datetime.now(UTC))
+    statement = wait_lists.first_rows_of_lists(
+        wait_lists.due_dated_rows, retries.ROW_COLUMNS, is_postgresql=True
+    )
+    assert rows_read(many, statement, rows_per_list=500, **parameters) < 100
 
 
 @pytest.mark.parametrize("is_analyzed", [False, True])
-@pytest.mark.parametrize("name", ["_firsts", "_going_on", "_next_in_line"])
-def test_the_first_of_a_long_line_is_found_without_comparing_each_with_all(
-    postgresql, name, is_analyzed
+@pytest.mark.parametrize("step", ["read the head", "make it due"])
+def test_the_first_of_a_long_line_is_found_without_reading_the_others(
+    postgresql, step, is_analyzed
 ):
-    line, count = uuid4(), 500
-    with postgresql.engine.connect() as connection:
-        connection.execute(text(FILL), {"many": count})
+    line, count = uuid4(), 5000
+    with Transaction(postgresql) as transaction:
+        transaction.execute(text(FILL), {"many": count})
         in_line = text("UPDATE retries SET line = :line, place = id, due_at = :never")
-        connection.execute(in_line, {"line": line, "never": retries.NEVER})
+        transaction.execute(in_line, {"line": line, "never": NEVER})
         if is_analyzed:
-            connection.execute(text("ANALYZE retries"))
+            transaction.execute(text("ANALYZE retries"))
 
-        statement = getattr(retries, name).compile(connection)
-        given = {"ids": [line], "others": [], "due": datetime.now(UTC)}
-        parameters = statement.construct_params(given | {"own": "plans", "component": "plans"})
-        explain = f"EXPLAIN ANALYZE {statement}"
-        plan = "\n".join(connection.exec_driver_sql(explain, parameters).scalars())
-    assert sum(map(int, re.findall(r"Rows Removed by .*: (\d+)", plan))) <= 2 * count, plan
-    assert set(re.findall(r"loops=(\d+)", plan)) == {"1"}, plan
+        before = transaction.execute(text(READ)).scalar_one()
+        if step == "read the head":
+            assert read_list_heads(transaction, "plans", [line], [], datetime.now(UTC))
+        else:
+            wait_lists.make_first_rows_due(transaction, "plans", [line])
+        assert transaction.execute(text(READ)).scalar_one() - before < 10

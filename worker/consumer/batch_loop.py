@@ -23,7 +23,7 @@ from worker.consumer.recovery import DatabaseState
 from worker.consumer.scheduler import Scheduler
 from worker.runtime.logs import log
 
-WAITING_BATCH_SECONDS = 0.15  # A new command waits for about so long while waiting ones are due.
+WAITING_BATCH_SECONDS = 0.2  # A new command waits for about so long while waiting ones are due.
 # The server cancels our statements at 0.9 of the deadline, so an earlier end has another cause.
 EARLY_END_SHARE_OF_DEADLINE = 0.8
 

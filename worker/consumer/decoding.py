@@ -90,7 +90,7 @@ class Decoder:
         """Return a waiting command. Its id comes from the row, as the message may be damaged."""
         item = self.decode(from_store(command))
         command_id = CommandID(row.command_id) if row.command_id else item.command_id
-        return item._replace(command_id=command_id, row=row)
+        return Decoded(item.message, command_id, item.digest, item.command, item.fault, row=row)
 
     def refuse(self, message: Message, tag: int = 0) -> Decoded:
         """Return the fault of a message that must not be decoded, because that ends the process."""

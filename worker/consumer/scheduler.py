@@ -27,7 +27,7 @@ from worker.consumer.decoding import Decoded, Decoder
 from worker.runtime.logs import log
 
 ROWS_OWED_PER_JOIN = 2
-MIN_ROWS_PER_TURN = 8  # Rows of one aggregate share the cost of locking, loading and saving it.
+MIN_ROWS_PER_TURN = 16  # Rows of one aggregate share the cost of locking, loading and saving it.
 DATED_ROWS_PLACED_PER_STEP = 2000
 POLL_INTERVAL_SECONDS = 0.5  # for rows that other processes make due without a notification
 SWEEP_INTERVAL_SECONDS = 2.0
