@@ -335,7 +335,10 @@ class Interleavings(RuleBasedStateMachine):
     @rule(count=strategies.integers(1, 6), dies=strategies.sampled_from([False, False, True]))
     def take_what_is_due(self, count: int, dies: bool) -> None:
         scheduler = Scheduler(self.database, "tests", self._decoder, lambda: True)
-        batch = scheduler.take_due(count)
+        for _ in range(MAX_DRAIN_BATCHES):  # A call may only give dated rows their places.
+            batch = scheduler.take_due(count)
+            if batch or scheduler.seconds_until_work:
+                break
         assert bool(batch) == self._model.has_ready_list()
         if dies:
             with self._before_the_end(self._die), pytest.raises(Crash):
