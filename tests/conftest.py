@@ -13,7 +13,7 @@ import structlog
 from hypothesis import HealthCheck, settings
 from sqlalchemy import event
 
-from persistence.engine import masking
+from persistence.config import masking
 from persistence.engine.database import Database
 from persistence.schema.migrating import migrate
 from tests.sample.things import make_table

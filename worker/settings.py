@@ -13,9 +13,9 @@ from urllib.parse import urlsplit
 from environs import Env, EnvError, validate
 
 from domain.messages import SendSnapshot
-from persistence.engine import environment, project
+from persistence.config import environment, project
+from persistence.config.masking import hide, hide_password
 from persistence.engine.database import Database
-from persistence.engine.masking import hide, hide_password
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import BrokerSettings
 from worker.amqp.url import check_nodes, first_node, nodes

@@ -6,9 +6,9 @@ from time import monotonic
 from typing import Any, NamedTuple
 
 from persistence.aggregates.verification import CheckedPage, Problem, UnknownParts, check_pages
+from persistence.config.masking import without_secrets
+from persistence.config.project import program
 from persistence.engine.database import Database
-from persistence.engine.masking import without_secrets
-from persistence.engine.project import program
 from worker.aggregate_entry import Aggregate
 from worker.amqp.wire import printable
 from worker.runtime.showing import counted

@@ -14,10 +14,10 @@ from typing import Any
 import psycopg
 import sqlalchemy as sa
 
+from persistence.config.masking import latest
 from persistence.engine import errors, sessions
 from persistence.engine.errors import driver_errors
 from persistence.engine.identifiers import quote_all_keywords
-from persistence.engine.masking import latest
 
 # How many rows an INSERT has written, too: `require_all` asks for it.
 _COUNTING = {"preserve_rowcount": True}

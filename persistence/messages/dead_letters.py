@@ -10,10 +10,10 @@ from uuid import UUID
 
 from sqlalchemy import Row, bindparam, select
 
+from persistence.config.masking import without_secrets
 from persistence.engine.bulk import Inserts, OneOf, own, update_rows
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import driver_errors
-from persistence.engine.masking import without_secrets
 from persistence.messages.outbox import DeadLetter
 from persistence.tables import dead_letters
 

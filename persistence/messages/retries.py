@@ -8,11 +8,11 @@ from uuid import UUID
 import sqlalchemy as sa
 
 from persistence.columns import Timestamp
+from persistence.config.masking import without_secrets
 from persistence.engine.bulk import Change, Inserts, OneOf, Row, own
 from persistence.engine.database import Transaction
 from persistence.engine.errors import driver_errors
 from persistence.engine.marks import EVER
-from persistence.engine.masking import without_secrets
 from persistence.messages.outbox import RETRYING, StoredCommand
 from persistence.messages.wait_lists import make_first_rows_due
 from persistence.tables import NEVER, inbox, retries

@@ -14,10 +14,10 @@ from alembic.operations import MigrationScript
 from alembic.script.revision import tuple_rev_as_scalar
 from alembic.util import CommandError
 
+from persistence.config.environment import WrongVariable, database_url
+from persistence.config.project import program
 from persistence.engine.database import Database
-from persistence.engine.environment import WrongVariable, database_url
 from persistence.engine.errors import MigrationMissing, Unsuitable
-from persistence.engine.project import program
 from persistence.schema.comparing import alembic_options
 from persistence.schema.history import check_tables, histories, load_all_tables
 from persistence.schema.rendering import flatten

@@ -11,8 +11,8 @@ from uuid import UUID
 
 import sqlalchemy as sa
 
+from persistence.config.masking import without_secrets
 from persistence.engine.database import Database
-from persistence.engine.masking import without_secrets
 from persistence.messages.dead_letters import CANCELLED
 from persistence.operations.texts import says
 from persistence.tables import dead_letter_groups, dead_letters

@@ -13,7 +13,7 @@ from alembic.runtime.migration import MigrationContext
 
 from persistence.columns import metadata
 from persistence.columns.decimals import DecimalInt
-from persistence.engine import project
+from persistence.config import project
 from persistence.engine.database import Database
 from persistence.engine.errors import MigrationMissing, Unsuitable, driver_errors
 from persistence.schema.column_types import ColumnType, exact_format, types_differ

@@ -17,7 +17,7 @@ from alembic.script.revision import Revision, RevisionMap, tuple_rev_as_scalar
 from alembic.util import to_tuple
 
 from persistence.columns import metadata
-from persistence.engine import project
+from persistence.config import project
 from persistence.engine.database import Database
 from persistence.engine.errors import MigrationMissing, Unsuitable, driver_errors
 from persistence.tables import MACHINERY, dead_letters, inbox, outbox, retries, senders

@@ -17,10 +17,10 @@ from alembic.script import Script
 from alembic.util import CommandError
 from sqlalchemy import Connection, event, text
 
+from persistence.config.project import program
 from persistence.engine.database import Database, check_database
 from persistence.engine.errors import DatabaseBehind, PersistenceError, Unsuitable, driver_errors
 from persistence.engine.locks import lock
-from persistence.engine.project import program
 from persistence.schema.history import State, check_tables, histories, is_no_file, load_all_tables
 from persistence.schema.privileges import reset_privileges
 

@@ -9,7 +9,7 @@ from weakref import WeakSet
 import sqlalchemy as sa
 
 from persistence.columns import metadata
-from persistence.engine import project
+from persistence.config import project
 from persistence.engine.bulk import plain
 from persistence.engine.database import Database
 from persistence.engine.errors import Unsuitable, driver_errors

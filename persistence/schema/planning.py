@@ -9,7 +9,7 @@ from uuid import UUID
 import sqlalchemy as sa
 from alembic.operations import ops
 
-from persistence.engine import project
+from persistence.config import project
 from persistence.schema.column_types import ColumnType, exact_format, number_format, types_differ
 from persistence.schema.comparing import Comparison
 from persistence.schema.defaults import ComputedDefault, ConstantDefault, default_for_old_rows

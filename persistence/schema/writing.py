@@ -12,7 +12,7 @@ from alembic.util import template_to_file
 from sqlalchemy import Table
 
 from persistence.columns import metadata
-from persistence.engine import project
+from persistence.config import project
 from persistence.engine.database import Database
 from persistence.mapping import Mapping
 from persistence.schema.comparing import alembic_options as comparison

@@ -15,7 +15,7 @@ from urllib.request import HTTPSHandler, OpenerDirector, ProxyHandler, Request, 
 from pika.channel import Channel
 from pika.exchange_type import ExchangeType
 
-from persistence.engine.project import program
+from persistence.config.project import program
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import BrokerSettings, Declaration, declarations, protecting_policy
 from worker.amqp.url import Node, first_node, parameters_of

@@ -10,7 +10,7 @@ from urllib.parse import parse_qs, unquote, urlencode, urlsplit, urlunsplit
 
 import pika
 
-from persistence.engine.masking import ReloadableUrl, latest
+from persistence.config.masking import ReloadableUrl, latest
 from worker.amqp.wire import tolerate_bad_headers
 from worker.runtime.exceptions import BrokerUnavailable
 

@@ -3,7 +3,7 @@
 import signal
 import sys
 
-from persistence.engine.project import program
+from persistence.config.project import program
 from worker.cli.commands import cli
 
 OURS = ("migrate", "declare", "run", "consume", "relay")  # a log is all that they say

@@ -9,7 +9,7 @@ from typing import Any
 import click
 from click import Argument, FloatRange, IntRange, Option
 
-from persistence.engine.project import package, release
+from persistence.config.project import package, release
 from worker.runtime.showing import AGO, MOMENT, PAST
 
 OLD = 30  # days after which a dead letter is old, where nobody says otherwise

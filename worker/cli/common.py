@@ -18,9 +18,9 @@ from rich.table import Table
 from rich.text import Text
 
 from domain.definition_error import DefinitionError
+from persistence.config.masking import without_secrets
 from persistence.engine import errors
 from persistence.engine.database import Database
-from persistence.engine.masking import without_secrets
 from persistence.messages.dead_letters import fill_in
 from persistence.operations.audit import READ, user
 from persistence.schema.migrating import check_schema

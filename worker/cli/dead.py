@@ -15,8 +15,8 @@ from uuid import UUID
 import click
 from rich.text import Text
 
-from persistence.engine.environment import whole_as_utf8
-from persistence.engine.project import program
+from persistence.config.environment import whole_as_utf8
+from persistence.config.project import program
 from persistence.messages.dead_letters import DeadLetterView
 from persistence.operations import replays
 from persistence.operations.groups import Group, Selection

@@ -13,7 +13,7 @@ from urllib.request import url2pathname
 
 import click
 
-from persistence.engine.project import program, release
+from persistence.config.project import program, release
 from persistence.schema.writing import Differences
 from worker.cli.common import prepare, require_yes
 from worker.composition import check_classes

@@ -19,8 +19,8 @@ import click
 from rich.console import Console
 from rich.text import Text
 
-from persistence.engine.environment import as_utf8, whole_as_utf8
-from persistence.engine.project import program
+from persistence.config.environment import as_utf8, whole_as_utf8
+from persistence.config.project import program
 from persistence.operations.commands import seen_senders
 from schemas.codec import Codec, parse
 from schemas.fields.numbers import read_float

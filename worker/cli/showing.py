@@ -14,7 +14,7 @@ from rich.table import Column, Table
 from rich.text import Text
 
 from domain.exceptions import NotFound
-from persistence.engine.project import program
+from persistence.config.project import program
 from persistence.operations.audit import AuditEntries, Traces
 from persistence.operations.commands import Waiting
 from persistence.operations.processes import processes as known_processes

@@ -15,8 +15,8 @@ from starlette.requests import Request, empty_receive
 from starlette.responses import RedirectResponse, Response
 from starlette.types import Receive, Scope
 
-from persistence.engine.masking import without_secrets
-from persistence.engine.project import program
+from persistence.config.masking import without_secrets
+from persistence.config.project import program
 from persistence.messages.dead_letters import own_frame
 from persistence.operations import audit
 from persistence.operations.groups import Group

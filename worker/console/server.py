@@ -21,8 +21,8 @@ from starlette.staticfiles import StaticFiles
 from uvicorn.protocols.http.h11_impl import H11Protocol
 
 from domain.exceptions import NotFound
+from persistence.config.masking import without_secrets
 from persistence.engine.errors import PersistenceError, StorageUnavailable, TooSlow
-from persistence.engine.masking import without_secrets
 from schemas.message import Undecodable
 from worker.console import guard, letters, sending, visitors, watching
 from worker.console.request import JSON, ConsoleRequest

@@ -12,10 +12,10 @@ from time import monotonic
 from typing import Any, NamedTuple
 from uuid import UUID
 
+from persistence.config.masking import without_secrets
+from persistence.config.project import package, release
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
-from persistence.engine.masking import without_secrets
-from persistence.engine.project import package, release
 from persistence.operations.commands import SMALL, Waiting
 from persistence.operations.groups import Groups
 from persistence.operations.letters import DeadLetterViews

@@ -15,8 +15,8 @@ from urllib.parse import urlsplit
 
 from environs import validate
 
-from persistence.engine.environment import text_of
-from persistence.engine.masking import hide
+from persistence.config.environment import text_of
+from persistence.config.masking import hide
 from worker.consumer.outcomes import IN_DEV
 from worker.runtime.exceptions import SettingsError
 from worker.runtime.logs import log

@@ -12,7 +12,7 @@ from typing import Any
 from domain.messages import Event
 from persistence.aggregates.identity_map import SavedEvent
 from persistence.aggregates.load_errors import AggregateLoadError
-from persistence.engine.masking import without_secrets
+from persistence.config.masking import without_secrets
 from persistence.messages.outbox import DeadLetter, Outbox, OutgoingMessage
 from persistence.relay import OutboxRow
 from schemas.codec import EncodedEvent

@@ -8,8 +8,8 @@ from datetime import date
 from pathlib import Path
 from typing import NamedTuple
 
+from persistence.config.environment import text_of
 from persistence.engine.database import Database
-from persistence.engine.environment import text_of
 from persistence.messages.outbox import StoredCommand
 from persistence.operations.commands import sent_again
 from schemas.message import Undecodable

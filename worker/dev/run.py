@@ -21,11 +21,11 @@ from rich.table import Table
 from rich.text import Text
 from watchfiles import PythonFilter, watch
 
+from persistence.config.masking import without_secrets
+from persistence.config.project import package, program
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.engine.locks import FileLock
-from persistence.engine.masking import without_secrets
-from persistence.engine.project import package, program
 from persistence.schema.history import revisions
 from schemas.message import CommandSchema
 from worker.amqp.url import first_node

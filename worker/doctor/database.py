@@ -4,10 +4,10 @@ from collections import defaultdict
 from datetime import UTC, datetime
 from sqlite3 import sqlite_version
 
+from persistence.config.masking import shown_url
+from persistence.config.project import program
 from persistence.engine import errors
 from persistence.engine.database import Database, check_database
-from persistence.engine.masking import shown_url
-from persistence.engine.project import program
 from persistence.operations import server
 from persistence.schema.history import check_tables, is_no_file, revisions
 from persistence.schema.migrating import check_schema

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from typing import Any
 
-from persistence.engine.project import program
+from persistence.config.project import program
 from worker.amqp import declarations, topology
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import DELIVERY_LIMIT, NO_DELIVERY_LIMIT, Declaration

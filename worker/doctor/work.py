@@ -6,7 +6,7 @@ from http.client import HTTPConnection, HTTPException
 from textwrap import shorten
 from typing import Any
 
-from persistence.engine.project import program
+from persistence.config.project import program
 from persistence.operations import processes
 from persistence.operations.groups import Group, Groups
 from persistence.operations.processes import (

@@ -11,7 +11,7 @@ from typing import Any, NamedTuple, get_type_hints
 from uuid import UUID, uuid4
 
 from domain.messages import CancelCommand
-from persistence.engine.project import program
+from persistence.config.project import program
 from persistence.messages.dead_letters import DeadLetterView
 from persistence.messages.outbox import StoredCommand
 from persistence.operations.letters import DeadLetterViews

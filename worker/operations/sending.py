@@ -10,8 +10,8 @@ from uuid import UUID, uuid4
 
 from domain.exceptions import DomainError
 from domain.messages import CommandFailed, CommandRejected
+from persistence.config.project import program
 from persistence.engine.errors import Collision
-from persistence.engine.project import program
 from persistence.messages.outbox import OutgoingMessage
 from persistence.messages.retries import TURN
 from persistence.operations.commands import WaitingRow

@@ -12,9 +12,9 @@ from typing import Any, Protocol
 
 from prometheus_client import CONTENT_TYPE_LATEST, REGISTRY, generate_latest
 
+from persistence.config.project import program
 from persistence.engine.database import Database, check_database
 from persistence.engine.errors import Conflict, DatabaseBehind, PersistenceError
-from persistence.engine.project import program
 from persistence.operations.processes import ACTIVE, NO_BROKER, WAITING_TO_TAKE_OVER
 from persistence.schema.history import check_tables
 from persistence.schema.migrating import check_schema

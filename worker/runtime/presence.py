@@ -11,9 +11,9 @@ from time import monotonic
 from typing import Any, Protocol
 from uuid import UUID, uuid4
 
+from persistence.config.project import release
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, StorageUnavailable
-from persistence.engine.project import release
 from persistence.messages.crash_counts import CrashCounts
 from persistence.operations import processes
 from persistence.operations.processes import ACTIVE, INTERVAL, LATE, Sign, Span, note_hung, say

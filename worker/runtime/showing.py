@@ -11,7 +11,7 @@ from uuid import uuid4
 
 import click
 
-from persistence.engine.masking import without_secrets
+from persistence.config.masking import without_secrets
 
 # What a terminal obeys or what hides or reorders other text: C0, DEL and C1 controls, line and
 # paragraph separators, bidirectional and invisible marks, tags, what is no character at all.

@@ -16,7 +16,7 @@ from tempfile import TemporaryDirectory
 
 import click
 
-from persistence.engine import project
+from persistence.config import project
 from worker.runtime.exceptions import Unusable
 
 LAYERS = ("domain", "schemas", "persistence")

@@ -13,9 +13,9 @@ from tokenize import generate_tokens
 from typing import NoReturn
 
 from persistence.columns import metadata
-from persistence.engine import project
+from persistence.config import project
+from persistence.config.project import program
 from persistence.engine.database import Database
-from persistence.engine.project import program
 from persistence.mapping import Mapping, plural, table
 from persistence.schema import history, writing
 from worker.component import Aggregate

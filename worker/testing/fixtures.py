@@ -19,7 +19,7 @@ from pytest_bdd import parsers, then
 from domain.exceptions import DomainError
 from domain.handling import CommandHandler, QueryHandler, Repository, Views
 from domain.messages import Command, Event
-from persistence.engine import project
+from persistence.config import project
 from persistence.engine.database import Database
 from persistence.messages.outbox import StoredCommand
 from persistence.schema.migrating import migrate

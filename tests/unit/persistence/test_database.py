@@ -5,8 +5,9 @@ import pytest
 from sqlalchemy import text
 
 from persistence.columns import Timestamp
+from persistence.config.environment import check_url
+from persistence.config.masking import ReloadableUrl
 from persistence.engine.database import Database, Transaction
-from persistence.engine.environment import check_url
 from persistence.engine.errors import (
     ERRORS,
     PersistenceError,
@@ -15,7 +16,6 @@ from persistence.engine.errors import (
     driver_errors,
     name_of,
 )
-from persistence.engine.masking import ReloadableUrl
 from tests.support.component import ping
 
 

@@ -2,9 +2,9 @@
 
 import pytest
 
-from persistence.engine.environment import check_url
+from persistence.config.environment import check_url
+from persistence.config.masking import without_secrets
 from persistence.engine.hosts import remember_primary, with_last_primary_first
-from persistence.engine.masking import without_secrets
 
 PRIMARY = {"target_session_attrs": "read-write"}
 

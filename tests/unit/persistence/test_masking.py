@@ -6,7 +6,7 @@ from uuid import UUID
 
 import pytest
 
-from persistence.engine.masking import hide, hide_password, without_secrets
+from persistence.config.masking import hide, hide_password, without_secrets
 
 MASKED = {
     "postgresql://u:secret@h:5/db": "postgresql://u:***@h:5/db",

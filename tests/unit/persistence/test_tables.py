@@ -12,7 +12,7 @@ from sqlalchemy import Column, ForeignKey, Index, Numeric, Table, TypeDecorator,
 from sqlalchemy.dialects.postgresql import JSONB
 
 from persistence.columns import metadata
-from persistence.engine import project
+from persistence.config import project
 from persistence.engine.database import Database
 from persistence.schema.history import History
 from persistence.schema.writing import NextMigration, referring_to, tables_of

@@ -16,8 +16,8 @@ import structlog
 from click.testing import CliRunner
 from rich.console import Console
 
+from persistence.config.masking import without_secrets
 from persistence.engine.database import Database
-from persistence.engine.masking import without_secrets
 from schemas import fields
 from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, message, read, update
