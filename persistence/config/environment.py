@@ -12,8 +12,8 @@ from pathlib import Path
 import sqlalchemy as sa
 from psycopg import pq
 
+from persistence.config.hosts import SEVERAL_HOSTS, check_hosts
 from persistence.config.masking import ReloadableUrl, hide_password
-from persistence.engine.hosts import SEVERAL_HOSTS, check_hosts
 
 _QUOTES = "\"'`\xab\xbb\u2018-\u201f"  # a word processor's, too
 _QUOTED = re.compile(f"[{_QUOTES}].*[{_QUOTES}]", re.DOTALL)

@@ -2,8 +2,8 @@
 
 from collections.abc import Iterable
 
+from persistence.config.hosts import may_connect_to_standby
 from persistence.engine.database import Database
-from persistence.engine.hosts import may_connect_to_standby
 from persistence.operations.replication import Replication, read_replication
 from worker.doctor.report import DATABASE, Finding, Findings
 

@@ -3,8 +3,8 @@
 import pytest
 
 from persistence.config.environment import check_url
+from persistence.config.hosts import remember_primary, with_last_primary_first
 from persistence.config.masking import without_secrets
-from persistence.engine.hosts import remember_primary, with_last_primary_first
 
 PRIMARY = {"target_session_attrs": "read-write"}
 
