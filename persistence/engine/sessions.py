@@ -13,7 +13,7 @@ import psycopg
 from psycopg import errors, pq
 from sqlalchemy import URL
 
-from persistence.engine import hosts
+from persistence.config import hosts
 from persistence.engine.errors import NoAnswer, Unsuitable
 
 # Left to the administrator: what is read-only (an outage that must be seen), and the search path.
