@@ -1,1 +1,48 @@
-"""Tables and transactions: the only place that knows SQLAlchemy."""
+"""Tables, column types and transactions. Only this package imports SQLAlchemy."""
+
+from importlib import import_module
+from typing import TYPE_CHECKING
+
+__all__ = [
+    "Choice",
+    "ExactDecimal",
+    "Mapping",
+    "SerialKey",
+    "Timestamp",
+    "UnitOfWork",
+    "ValueObject",
+    "metadata",
+]
+
+_DEFINING_MODULES = {
+    "Choice": "persistence.columns",
+    "ExactDecimal": "persistence.columns",
+    "Mapping": "persistence.mapping",
+    "SerialKey": "persistence.columns",
+    "Timestamp": "persistence.columns",
+    "UnitOfWork": "persistence.unit_of_work",
+    "ValueObject": "persistence.columns",
+    "metadata": "persistence.columns",
+}
+
+if TYPE_CHECKING:
+    from persistence.columns import (
+        Choice,
+        ExactDecimal,
+        SerialKey,
+        Timestamp,
+        ValueObject,
+        metadata,
+    )
+    from persistence.mapping import Mapping
+    from persistence.unit_of_work import UnitOfWork
+else:
+
+    def __getattr__(name: str) -> object:
+        """Import a public name on its first use, so that importing the package stays cheap."""
+        if name not in _DEFINING_MODULES:
+            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        return getattr(import_module(_DEFINING_MODULES[name]), name)
+
+    def __dir__() -> list[str]:
+        return sorted({*globals(), *__all__})

@@ -1,1 +1,29 @@
-"""Messages on the wire: the only place that knows marshmallow and JSON."""
+"""The JSON form of commands and events. Only this package imports marshmallow."""
+
+from importlib import import_module
+from typing import TYPE_CHECKING
+
+__all__ = ["CommandSchema", "EventSchema", "PartSchema", "fields"]
+
+_DEFINING_MODULES = {
+    "CommandSchema": "schemas.message",
+    "EventSchema": "schemas.message",
+    "PartSchema": "schemas.fields",
+}
+
+if TYPE_CHECKING:
+    from schemas import fields
+    from schemas.fields import PartSchema
+    from schemas.message import CommandSchema, EventSchema
+else:
+
+    def __getattr__(name: str) -> object:
+        """Import a public name on its first use, so that importing the package stays cheap."""
+        if name == "fields":
+            return import_module("schemas.fields")
+        if name not in _DEFINING_MODULES:
+            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        return getattr(import_module(_DEFINING_MODULES[name]), name)
+
+    def __dir__() -> list[str]:
+        return sorted({*globals(), *__all__})

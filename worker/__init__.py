@@ -1,1 +1,48 @@
-"""The outside: processes, settings, command line, and the only place that knows pika."""
+"""The running component: its processes, settings and command line.
+
+Only this package imports pika.
+"""
+
+from importlib import import_module
+from typing import TYPE_CHECKING
+
+__all__ = [
+    "Aggregate",
+    "Component",
+    "Settings",
+    "TeamSettings",
+    "compose",
+    "json_text",
+    "main",
+    "read_settings",
+]
+
+_DEFINING_MODULES = {
+    "Aggregate": "worker.aggregate_entry",
+    "Component": "worker.component",
+    "Settings": "worker.settings",
+    "TeamSettings": "worker.team",
+    "compose": "worker.composition",
+    "json_text": "worker.runtime.showing",
+    "main": "worker.__main__",
+    "read_settings": "worker.settings",
+}
+
+if TYPE_CHECKING:
+    from worker.__main__ import main
+    from worker.aggregate_entry import Aggregate
+    from worker.component import Component
+    from worker.composition import compose
+    from worker.runtime.showing import json_text
+    from worker.settings import Settings, read_settings
+    from worker.team import TeamSettings
+else:
+
+    def __getattr__(name: str) -> object:
+        """Import a public name on its first use, so that importing the package stays cheap."""
+        if name not in _DEFINING_MODULES:
+            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        return getattr(import_module(_DEFINING_MODULES[name]), name)
+
+    def __dir__() -> list[str]:
+        return sorted({*globals(), *__all__})
