@@ -3,19 +3,13 @@
 This package uses the standard library only, and does no input or output.
 """
 
+from domain.aggregate_root import AggregateRoot
 from domain.attributes import Meta
+from domain.command_handler import Change, CommandHandler, Listener, handles
 from domain.exceptions import AlreadyExists, DomainError, NotFound
-from domain.handling import (
-    AggregateRoot,
-    Change,
-    CommandHandler,
-    Listener,
-    QueryHandler,
-    Repository,
-    Views,
-    handles,
-)
 from domain.messages import Command, CommandID, Event, EventID
+from domain.query_handler import QueryHandler, Views
+from domain.repository import Repository
 
 __all__ = [
     "AggregateRoot",

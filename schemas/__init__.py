@@ -6,15 +6,15 @@ from typing import TYPE_CHECKING
 __all__ = ["CommandSchema", "EventSchema", "PartSchema", "fields"]
 
 _DEFINING_MODULES = {
-    "CommandSchema": "schemas.message",
-    "EventSchema": "schemas.message",
+    "CommandSchema": "schemas.base",
+    "EventSchema": "schemas.base",
     "PartSchema": "schemas.fields",
 }
 
 if TYPE_CHECKING:
     from schemas import fields
+    from schemas.base import CommandSchema, EventSchema
     from schemas.fields import PartSchema
-    from schemas.message import CommandSchema, EventSchema
 else:
 
     def __getattr__(name: str) -> object:

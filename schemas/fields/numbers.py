@@ -3,126 +3,16 @@
 import decimal
 import re
 import sys
-from math import ceil, isfinite
 from typing import Any
 
 from schemas.fields.base import Field
+from schemas.fields.decimal_pattern import pattern_between
+from schemas.fields.json_numbers import Rounded, _denotes, whole
+from schemas.fields.json_numbers import read_float as read_float  # noqa  TEMPORARY
+from schemas.fields.json_numbers import whole as whole  # noqa  TEMPORARY
 
 INT64 = 2**63
 MAX_DIGITS = 18  # as many as an integer of 64 bits has for certain
-_FLOAT_DIGITS = 17  # significant digits that identify any float
-_FLOAT_INTEGERS = 2**53  # every integer up to this one is a float
-_quiet = decimal.Context(traps=[])  # makes NaN of an exponent that no Decimal can have
-
-
-def pattern_between(low: decimal.Decimal, high: decimal.Decimal, places: int) -> str:
-    """Return what matches a number from `low` to `high`, without leading zeros or needless sign."""
-    # No look-around: every dialect of regular expressions knows the rest.
-    below = _between(max(decimal.Decimal(0), -high), -low, places) if low <= 0 else []
-    above = _between(max(decimal.Decimal(0), low), high, places) if high >= 0 else []
-    if below == above:
-        return f"^-?({'|'.join(above)})$"
-    return f"^({'|'.join([*(f'-{part}' for part in below), *above])})$"
-
-
-def _between(low: decimal.Decimal, high: decimal.Decimal, places: int) -> list[str]:
-    """Return one alternative for each number of digits before the point; full ones are joined."""
-    least, most = ceil(low.scaleb(places)), int(high.scaleb(places))
-    full: list[int] = []
-    parts = []
-    for length in range(len(str(int(low))), len(str(int(high))) + 1):
-        digits = length + places
-        smallest, largest = 10 ** (digits - 1) if length > 1 else 0, 10**digits - 1
-        if length > 1 and least <= smallest and largest <= most:
-            full.append(length)
-        else:
-            begin = str(max(least, smallest)).zfill(digits)
-            end = str(min(most, largest)).zfill(digits)
-            parts.append(_rest(begin, end, length))
-    if full:
-        behind = _rest("0" * places, "9" * places, 0)
-        parts.append(f"[1-9][0-9]{_times(full[0] - 1, full[-1] - 1)}{behind}")
-    return parts
-
-
-def _rest(low: str, high: str, whole: int) -> str:
-    """Match the digits from `low` to `high`, `whole` of them before the point."""
-    # Zeros at the end may be left out behind the point, and then the point too.
-    if not low:
-        return ""
-    may_end = whole <= 0 and not low.strip("0")
-    if may_end and not high.strip("9"):
-        if whole < 0:
-            return f"[0-9]{_times(0, len(low))}"
-        digits = f"[0-9]{_times(1, len(low))}"
-    else:
-        parts = _by_first_digit(low, high, whole - 1)
-        digits = parts[0] if len(parts) == 1 else f"({'|'.join(parts)})"
-    if whole == 0:
-        digits = rf"\.{digits}"
-    return f"({digits})?" if may_end else digits
-
-
-def _by_first_digit(low: str, high: str, whole: int) -> list[str]:
-    """Return one alternative for all first digits that the same digits may follow."""
-    first, last, others = int(low[0]), int(high[0]), len(low) - 1
-    digits: dict[tuple[str, str], list[int]] = {}  # by the least and the most that may follow
-    for digit in range(first, last + 1):
-        least = low[1:] if digit == first else "0" * others
-        most = high[1:] if digit == last else "9" * others
-        digits.setdefault((least, most), []).append(digit)
-    return [
-        (f"[{same[0]}-{same[-1]}]" if len(same) > 1 else str(same[0])) + _rest(*ends, whole)
-        for ends, same in digits.items()
-    ]
-
-
-def _times(least: int, most: int) -> str:
-    if least == most:
-        return "" if least == 1 else f"{{{least}}}"
-    return "?" if (least, most) == (0, 1) else f"{{{least},{most}}}"
-
-
-class Rounded(float):
-    """The float nearest to a JSON number, where a field may need the number as it was written."""
-
-    written: decimal.Decimal
-
-
-def read_float(text: str) -> float:
-    """Return the float that a JSON number with a fraction or an exponent is, or a `Rounded`."""
-    number = float(text)
-    is_whole = number.is_integer()
-    if not is_whole and len(text) <= _FLOAT_DIGITS and abs(number) >= sys.float_info.min:
-        return number
-    written = decimal.Decimal(text, _quiet)
-    if written == number or (not is_whole and _denotes(written, number)):
-        return number
-    rounded = Rounded(number)
-    rounded.written = written
-    return rounded
-
-
-def _denotes(written: decimal.Decimal, number: float) -> bool:
-    """Tell whether `written` is a way to print the float, and so loses nothing by becoming it."""
-    if not (written.is_finite() and isfinite(number)):
-        return False
-    if written == decimal.Decimal(repr(number)):
-        return True
-    digits = len("".join(map(str, written.as_tuple().digits)).rstrip("0")) or 1
-    # Some JSON libraries print a last digit that identifies the float, but is not the nearest.
-    if digits <= _FLOAT_DIGITS and sys.float_info.min <= abs(number) < _FLOAT_INTEGERS:
-        return True
-    return written == decimal.Decimal(f"{number:.{digits - 1}e}")
-
-
-def whole(value: Any) -> Any:
-    """Return the integer that a JSON number is, also as 7.0 or 7e0; anything else as it is."""
-    if not isinstance(value, float) or not value.is_integer():
-        return value
-    if isinstance(value, Rounded):
-        return int(value.written) if value.written == value.written.to_integral_value() else value
-    return int(value)
 
 
 class Integer(Field[int]):

@@ -18,7 +18,7 @@ from domain.messages import CommandRejected
 from persistence.engine.bulk import MANY
 from persistence.engine.errors import Refused
 from persistence.tables import retries
-from schemas.message import EventSchema
+from schemas.base import EventSchema
 from tests.support.component import rows
 from tests.support.messages import codec
 from tests.support.records import Records, record_aggregate

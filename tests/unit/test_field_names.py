@@ -17,7 +17,9 @@ from click.testing import CliRunner
 from persistence.engine.bulk import MANY
 from persistence.engine.errors import MappingError
 from schemas import fields
-from schemas.message import CatalogueError, CommandSchema, EventSchema, schemas_of
+from schemas.base import CommandSchema, EventSchema
+from schemas.catalogue import schemas_of
+from schemas.errors import CatalogueError
 from tests.support.component import settings
 from tests.support.project import ROOT
 from tests.support.records import PUT, Records, record_aggregate

@@ -19,8 +19,9 @@ import schemas.fields
 from domain.attributes import Meta, kind_of
 from persistence.columns.json_types import form_of
 from persistence.mapping import Mapping
-from schemas.codec import compact
-from schemas.fields.parts import FastSchema, PartSchema, derived, with_all_fields
+from schemas.fields.fast_schema import FastSchema
+from schemas.fields.parts import PartSchema, derived, with_all_fields
+from schemas.json_body import compact
 from tests.support.project import ROOT
 
 DOCS = (ROOT / "docs" / "fields.md").read_text()

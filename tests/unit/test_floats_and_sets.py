@@ -11,12 +11,12 @@ import sqlalchemy as sa
 
 from domain.attributes import Meta
 from persistence.columns import LiteralText
-from schemas.message import CatalogueError, Undecodable
+from schemas.errors import CatalogueError, Undecodable
 from tests.support.component import settings
 from tests.support.records import PUT, Records, record_aggregate
 from worker.composition import compose
 from worker.console.sending import content_of, fields_of
-from worker.contract.check import findings
+from worker.contract.comparison import findings
 from worker.contract.document import document
 from worker.contract.page import page
 from worker.operations.sending import draft

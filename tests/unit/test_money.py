@@ -15,10 +15,12 @@ from persistence.aggregates.mapping_checks import check_mapping
 from persistence.columns import ExactDecimal
 from persistence.engine.database import Database
 from persistence.unit_of_work import UnitOfWork
-from schemas.codec import Codec, parse
+from schemas.base import CommandSchema, EventSchema
+from schemas.catalogue import Catalogue
+from schemas.codec import Codec
 from schemas.fields import Decimal as DecimalField
 from schemas.fields import Uuid as UuidField
-from schemas.message import Catalogue, CommandSchema, EventSchema
+from schemas.json_body import parse
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from domain import messages as ours
-from domain.exceptions import DomainError, VersionConflict
+from domain.exceptions import AlreadyExists, DomainError, NotFound, VersionConflict
 from domain.messages import Event, Snapshot, SnapshotSent
 from domain.public_events import domain_event_of
 from persistence.messages.dead_letters import KINDS
@@ -189,7 +189,7 @@ def rejections(aggregate: Aggregate | None) -> dict[str, str]:
     # the aggregate, or in those of what they extend. Without one, it is the command that cancels.
     owners = aggregate.handler.__mro__ + aggregate.aggregate.__mro__ if aggregate else (NotWaiting,)
     named = [value for o in owners for value in vars(sys.modules[o.__module__]).values()]
-    named += [VersionConflict] if aggregate else []
+    named += [AlreadyExists, NotFound, VersionConflict] if aggregate else []
     codes = {
         error.code: (error.__doc__ or "").strip().partition("\n")[0]
         for error in named

@@ -9,8 +9,10 @@ import pytest
 from domain import handling
 from domain.handling import Change, handles
 from domain.messages import Command, Event
+from schemas.base import CommandSchema, EventSchema
+from schemas.catalogue import Catalogue
+from schemas.errors import CatalogueError
 from schemas.fields import Uuid
-from schemas.message import Catalogue, CatalogueError, CommandSchema, EventSchema
 from tests.sample.thing import CommandHandler
 from tests.sample.thing_schemas import SCHEMAS, Create
 from tests.sample.things import THING

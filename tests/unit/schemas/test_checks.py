@@ -11,7 +11,9 @@ from marshmallow import fields as theirs
 
 from domain.messages import Command, Event
 from schemas import fields
-from schemas.message import Catalogue, CatalogueError, CommandSchema, EventSchema
+from schemas.base import CommandSchema, EventSchema
+from schemas.catalogue import Catalogue
+from schemas.errors import CatalogueError
 
 HERE = "tests.unit.schemas.test_checks"
 

@@ -14,9 +14,13 @@ from marshmallow import Schema, ValidationError, validates_schema
 from marshmallow.fields import Integer, List, Nested
 
 from domain.messages import Command, CommandFailed, CommandID, CommandRejected, Event
-from schemas.codec import Codec, compact, digest, parse, uuid_or_none
+from schemas.base import CommandSchema
+from schemas.catalogue import Catalogue
+from schemas.codec import Codec, uuid_or_none
+from schemas.digests import digest
+from schemas.errors import Undecodable
 from schemas.fields import Text, Uuid
-from schemas.message import Catalogue, CommandSchema, Undecodable
+from schemas.json_body import compact, parse
 from tests.sample.thing import Create, Created, ThingID, Updated, UpdateValue
 from tests.sample.thing_schemas import UpdateValue as UpdateValueSchema
 from tests.support.messages import CREATE, UPDATE, codec, create, update

@@ -17,12 +17,15 @@ from marshmallow import validate
 
 from domain.messages import Command, Event
 from schemas import fields
-from schemas.codec import Codec, compact, parse
+from schemas.base import CommandSchema, EventSchema
+from schemas.builtin import SCHEMAS as OF_ALL
+from schemas.catalogue import Catalogue
+from schemas.codec import Codec
 from schemas.contract import describe
+from schemas.errors import Undecodable
 from schemas.fields import PartSchema
 from schemas.fields.base import said
-from schemas.message import SCHEMAS as OF_ALL
-from schemas.message import Catalogue, CommandSchema, EventSchema, Undecodable
+from schemas.json_body import compact, parse
 from tests.support.generated import from_schema
 
 

@@ -16,10 +16,10 @@ from marshmallow import ValidationError, validate
 
 from domain.messages import Command
 from schemas import fields
-from schemas.codec import compact
+from schemas.base import CommandSchema
 from schemas.fields import PartSchema
-from schemas.fields.parts import FastSchema
-from schemas.message import CommandSchema
+from schemas.fields.fast_schema import FastSchema
+from schemas.json_body import compact
 
 
 class Status(Enum):

@@ -10,9 +10,9 @@ import pytest
 from marshmallow import ValidationError, fields, post_dump, post_load, validate
 
 from domain.messages import Command, Event
-from schemas.codec import compact, parse
+from schemas.base import CommandSchema, EventSchema
 from schemas.fields import Text, Timestamp, Uuid
-from schemas.message import CommandSchema, EventSchema
+from schemas.json_body import compact, parse
 
 
 @dataclass(frozen=True, kw_only=True)

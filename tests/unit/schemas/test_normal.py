@@ -6,10 +6,10 @@ import pytest
 from marshmallow import Schema, fields
 
 from schemas import fields as wire
-from schemas.codec import parse
 from schemas.fields import Text, Uuid
-from schemas.fields.parts import FastSchema
-from schemas.fields.parts import normal as made_normal
+from schemas.fields.fast_schema import FastSchema
+from schemas.fields.fast_schema import normal as made_normal
+from schemas.json_body import parse
 
 ID = "00000000-0000-0000-0000-00000000000a"
 

@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from schemas.fields.numbers import pattern_between
+from schemas.fields.decimal_pattern import pattern_between
 
 
 def matches(text: str, low: Decimal, high: Decimal, places: int) -> bool:

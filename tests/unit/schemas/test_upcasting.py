@@ -8,9 +8,12 @@ from uuid import UUID, uuid4
 import pytest
 
 from domain.messages import Command, CommandID
-from schemas.codec import Codec, digest
+from schemas.base import CommandSchema
+from schemas.catalogue import Catalogue
+from schemas.codec import Codec
+from schemas.digests import digest
+from schemas.errors import CatalogueError, NotUpcast, Undecodable
 from schemas.fields import Integer, Uuid
-from schemas.message import Catalogue, CatalogueError, CommandSchema, NotUpcast, Undecodable
 from tests.sample import thing
 from tests.sample.versions import LATER, SCHEMAS, UpdateValue1, UpdateValue3
 from tests.support.messages import UPDATE, read, update

@@ -12,8 +12,8 @@ from click.testing import CliRunner
 from jsonschema import Draft7Validator
 
 from persistence.messages.dead_letters import KINDS
-from schemas.message import SCHEMAS as OF_ALL
-from schemas.message import Undecodable
+from schemas.builtin import SCHEMAS as OF_ALL
+from schemas.errors import Undecodable
 from tests.sample.aggregates import ORDER
 from tests.support.component import settings
 from tests.support.project import ROOT

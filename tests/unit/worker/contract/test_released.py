@@ -9,8 +9,8 @@ from hypothesis import given
 from hypothesis import settings as hypothesis_settings
 from jsonschema import Draft7Validator
 
+from schemas.base import CommandSchema
 from schemas.codec import Codec
-from schemas.message import CommandSchema
 from tests.sample.things import THING
 from tests.sample.versions import LATER
 from tests.support.component import settings

@@ -14,8 +14,11 @@ from tests.sample.things import THING
 from tests.support.component import settings
 from tests.support.project import ROOT
 from worker.composition import compose
-from worker.contract.check import ERROR, INFO, RULES, WARNING, Accepted, check, findings
+from worker.contract.accepted import Accepted
+from worker.contract.check import check
+from worker.contract.comparison import findings
 from worker.contract.document import document
+from worker.contract.rules import ERROR, INFO, RULES, WARNING
 
 Said = dict[str, Any]
 Change = Callable[[Said], None]
