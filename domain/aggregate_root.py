@@ -4,30 +4,60 @@ from typing import Any, Generic, Protocol, TypeVar
 from uuid import UUID
 
 
-class Aggregate(Protocol):
-    """The interface that a command handler needs of an aggregate."""
+class HasID(Protocol):
+    """An object with an `id`. A command handler requires nothing else of an aggregate."""
 
     @property
-    def id(self) -> UUID: ...
+    def id(self) -> UUID:
+        """The id of the aggregate."""
 
 
 class DTO(Protocol):
-    """The stored state of an aggregate. `version` counts its events; the repository raises it."""
+    """The stored state of an aggregate (a data transfer object).
+
+    Attributes:
+        id: The id of the aggregate: a `UUID`, or a `NewType` of it.
+        version: The number of events of the aggregate. The repository increments it.
+    """
 
     id: Any
     version: int
 
 
-A = TypeVar("A", bound=Aggregate)
-D = TypeVar("D", bound=DTO)
+A = TypeVar("A", bound=HasID)  # the class of an aggregate
+D = TypeVar("D", bound=DTO)  # the class of a DTO
 
 
 class AggregateRoot(Generic[D]):
-    """An aggregate that changes its DTO, and hides it from all but its repository."""
+    """The base class of an aggregate: an object that enforces business rules on its stored state.
+
+    The type argument is the class of the DTO, from which the table is derived. A method of the
+    aggregate checks the rules, changes the DTO, and returns a domain event. To reject a command,
+    it raises a `DomainError`. Domain events are frozen dataclasses in the body of the class.
+
+    Args:
+        dto: The stored state of the aggregate.
+
+    Attributes:
+        dto: The stored state. Only the aggregate and its repository should use it.
+
+    Example:
+        ```python
+        class Account(AggregateRoot[AccountDTO]):
+            @dataclass(frozen=True, kw_only=True)
+            class Deposited:
+                amount: int
+
+            def deposit(self, amount: int) -> Deposited:
+                self.dto.balance += amount
+                return self.Deposited(amount=amount)
+        ```
+    """
 
     def __init__(self, dto: D) -> None:
         self.dto = dto
 
     @property
     def id(self) -> Any:
+        """The id of the aggregate, taken from its DTO: a `UUID`, or the project's `NewType`."""
         return self.dto.id

@@ -28,6 +28,12 @@ class Meta:
         max_items: The largest number of items of a collection.
         description: The field's description in the catalogue.
         example: The field's example value in the catalogue.
+
+    Example:
+        ```python
+        Money = Annotated[Decimal, Meta(digits=18, places=2)]
+        Owner = Annotated[str, Meta(max_length=80, description="As in the passport.")]
+        ```
     """
 
     digits: int | None = None
@@ -43,7 +49,7 @@ class Meta:
 
 
 class Kind(NamedTuple):
-    """An annotation, taken apart.
+    """A type annotation, split into its plain type, its `Meta` values and its optionality.
 
     Attributes:
         type: The type without aliases, `NewType`, `Annotated` and `| None`.
@@ -57,10 +63,10 @@ class Kind(NamedTuple):
 
 
 def kind_of(hint: Any) -> Kind:
-    """Take an annotation apart.
+    """Split a type annotation into its plain type, its `Meta` values and its optionality.
 
     Args:
-        hint: An annotation without quoted names, such as a result of `field_type`.
+        hint: An annotation without quoted names, such as the resolved type of a field.
 
     Returns:
         The plain type, its `Meta` values, and whether it allows `None`.
@@ -68,23 +74,23 @@ def kind_of(hint: Any) -> Kind:
     Raises:
         DefinitionError: An alias in the annotation cannot be resolved.
     """
-    layers = list(_layers(hint))
+    layers = list(_unwrap_annotation(hint))
     meta: dict[str, Any] = {}
     for layer in reversed(layers):
-        marks = get_args(layer)[1:] if get_origin(layer) is Annotated else ()
-        for mark in marks:
-            if isinstance(mark, Meta):
-                meta |= {name: value for name, value in vars(mark).items() if value is not None}
+        extras = get_args(layer)[1:] if get_origin(layer) is Annotated else ()
+        for extra in extras:
+            if isinstance(extra, Meta):
+                meta |= {name: value for name, value in vars(extra).items() if value is not None}
     return Kind(layers[-1], meta, any(map(_is_optional, layers)))
 
 
 def new_types_of(hint: Any) -> list[NewType]:
     """Return the `NewType`s around the plain type of an annotation, the outermost first."""
-    return [layer for layer in _layers(hint) if isinstance(layer, NewType)]
+    return [layer for layer in _unwrap_annotation(hint) if isinstance(layer, NewType)]
 
 
 def kinds(cls: type[Any]) -> dict[str, Kind]:
-    """Return the `Kind` of each field of a dataclass, by name.
+    """Return the parsed annotation of each field of a dataclass, by field name.
 
     Raises:
         DefinitionError: The annotation of a field cannot be resolved.
@@ -93,7 +99,7 @@ def kinds(cls: type[Any]) -> dict[str, Kind]:
 
 
 def field_types(cls: type[Any]) -> dict[str, Any]:
-    """Return the result of `field_type` for each field of a dataclass, by name.
+    """Return the resolved annotation of each field of a dataclass, by field name.
 
     Raises:
         DefinitionError: The annotation of a field cannot be resolved.
@@ -115,22 +121,23 @@ def field_type(cls: type[Any], name: str) -> Any:
         DefinitionError: The annotation cannot be resolved, for example because it uses a type that
             is imported under `TYPE_CHECKING`.
     """
+    place = f"{name_of(cls)}.{name}"
     try:
         owner = next(base for base in cls.__mro__ if name in get_annotations(base))
         hint = evaluate(get_annotations(owner)[name], owner.__module__, vars(owner))
         hint = expand_aliases(hint)
         kind_of(hint)  # resolves an alias inside a `NewType`, too
     except DefinitionError as error:
-        raise unresolvable(f"{name_of(cls)}.{name}", error.__cause__ or error) from error
+        raise unresolvable_type_error(place, error.__cause__ or error) from error
     except Exception as error:  # an annotation is an expression, which may raise anything
-        raise unresolvable(f"{name_of(cls)}.{name}", error) from error
+        raise unresolvable_type_error(place, error) from error
     return hint
 
 
 def declared_type(cls: type[Any], name: str) -> Any:
-    """Return the result of `field_type`, or `Any` if the annotation is missing or unresolvable.
+    """Return the resolved annotation of a field, or `Any` if it is missing or unresolvable.
 
-    Use this where a class may do without the annotation, because its schema or table is written.
+    Use this where the annotation is optional, because the project defines the schema or the table.
     """
     try:
         return field_type(cls, name)
@@ -155,7 +162,7 @@ def may_hold(hint: Any, expected: type[Any]) -> bool:
     return plain in (Any, object) or (isinstance(plain, type) and issubclass(plain, expected))
 
 
-def unresolvable(place: str, error: BaseException) -> DefinitionError:
+def unresolvable_type_error(place: str, error: BaseException) -> DefinitionError:
     """Build the error for the annotation of `place`, whose evaluation raised `error`."""
     remedy = "Correct the annotation."
     if isinstance(error, NameError):
@@ -168,26 +175,26 @@ def has_default(field: Field[Any]) -> bool:
     return field.default is not MISSING or field.default_factory is not MISSING
 
 
-def name_of(named: type[Any]) -> str:
+def name_of(cls: type[Any]) -> str:
     """Return the name of a class with that of its module, for use in messages."""
-    return f"{named.__module__}.{named.__qualname__}"
+    return f"{cls.__module__}.{cls.__qualname__}"
 
 
-def _layers(hint: Any) -> Iterator[Any]:
+def _unwrap_annotation(hint: Any) -> Iterator[Any]:
     """Yield the annotation, then each annotation that it wraps, down to the plain type."""
     try:
         hint = expand_aliases(hint)
     except Exception as error:  # the value of an alias is an expression, too
-        raise unresolvable(repr(hint), error) from error
+        raise unresolvable_type_error(repr(hint), error) from error
 
     yield hint
     if isinstance(hint, NewType):
-        yield from _layers(hint.__supertype__)
+        yield from _unwrap_annotation(hint.__supertype__)
     elif get_origin(hint) is Annotated:
-        yield from _layers(get_args(hint)[0])
+        yield from _unwrap_annotation(get_args(hint)[0])
     elif _is_optional(hint):
         (inner,) = (argument for argument in get_args(hint) if argument is not NoneType)
-        yield from _layers(inner)
+        yield from _unwrap_annotation(inner)
 
 
 def _is_optional(hint: Any) -> bool:

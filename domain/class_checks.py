@@ -15,8 +15,8 @@ from domain.messages import Command, Event
 from domain.public_events import ENVELOPE_FIELDS, domain_event_of, id_fields_of, is_public_event
 from domain.reflection import marked_methods
 
-# Without that marker, a value object inside an aggregate counts as an event, too.
-_IF_NOT_AN_EVENT = "If this class is not an event, derive the events from an inner `class Event`."
+# Without an inner `class Event`, a value object inside an aggregate counts as an event, too.
+_NOT_AN_EVENT_HINT = "If this class is not an event, derive the events from an inner `class Event`."
 
 
 def check_handler_methods(handler: type[Any]) -> None:
@@ -24,27 +24,30 @@ def check_handler_methods(handler: type[Any]) -> None:
     method_names: dict[type[Command], str] = {}
     methods = marked_methods(handler)
     for name, method in methods.items():
-        place, command = f"{name_of(handler)}.{name}", method.handles
+        place = f"{name_of(handler)}.{name}"
+        command = method.handles
         if not (isinstance(command, type) and issubclass(command, Command)):
             raise DefinitionError(
                 f"{place} handles {command!r}, which is not a command. Derive it from `Command`."
             )
         if iscoroutinefunction(method):
             raise DefinitionError(f"{place} is `async`, but handlers are synchronous. Use `def`.")
-        # The last name is the one in use. That is intended only if a subclass has added it.
-        other = method_names.get(command, name)
-        is_rival = methods[other] != method
-        if is_rival and _inheritance_depth(handler, name) >= _inheritance_depth(handler, other):
+        # Of two methods for a command, the alphabetically last one is used. That is intended
+        # only if a subclass has added it.
+        earlier_name = method_names.get(command, name)
+        is_different_method = methods[earlier_name] != method
+        if is_different_method and not _is_defined_further_down(handler, name, earlier_name):
             raise DefinitionError(
-                f"{name_of(handler)} has two methods for {name_of(command)}: {other} and {name}."
-                " Remove one, or give an overriding method the name of the one that it replaces."
+                f"{name_of(handler)} has two methods for {name_of(command)}: {earlier_name} and"
+                f" {name}. Remove one, or give an overriding method the name of the one that it"
+                " replaces."
             )
         method_names[command] = name
 
 
 def check_command(command: type[Command]) -> None:
     """Check that a command is a dataclass, and that it does not use `command_id` for other data."""
-    _check_is_decorated(command)
+    _check_has_dataclass_decorator(command)
     if not may_hold(declared_type(command, "command_id"), UUID):
         raise DefinitionError(
             f"{describe_field(command, 'command_id')}, but in every command that name is the UUID"
@@ -61,7 +64,7 @@ def check_event(event: object, handler: type[Any]) -> None:
         )
     domain_event = domain_event_of(event)
     if domain_event is not None:
-        _check_is_decorated(domain_event)
+        _check_has_dataclass_decorator(domain_event)
         _check_envelope_fields(domain_event)
         _check_id_field(event, domain_event)
         _check_constructor(event, domain_event)
@@ -85,7 +88,7 @@ def check_dto(dto: type[Any]) -> None:
 def check_dto_fields(dto: type[Any]) -> None:
     """Check that a table can be derived from a DTO: it is a dataclass with `id` and `version`."""
     check_is_dataclass(dto)
-    _check_is_decorated(dto)
+    _check_has_dataclass_decorator(dto)
     for name, declaration in {"id": "id: UUID", "version": "version: int = 0"}.items():
         if name not in dto.__dataclass_fields__:
             raise DefinitionError(
@@ -106,11 +109,16 @@ def describe_field(cls: type[Any], name: str) -> str:
     return f"{name_of(cls)}.{name} has the type {type_name}"
 
 
+def _is_defined_further_down(cls: type[Any], attribute: str, other_attribute: str) -> bool:
+    """Tell whether `attribute` comes from a more derived class than `other_attribute`."""
+    return _inheritance_depth(cls, attribute) < _inheritance_depth(cls, other_attribute)
+
+
 def _inheritance_depth(cls: type[Any], attribute: str) -> int:
     return next(depth for depth, base in enumerate(cls.__mro__) if attribute in vars(base))
 
 
-def _check_is_decorated(cls: type[Any]) -> None:
+def _check_has_dataclass_decorator(cls: type[Any]) -> None:
     """Find fields that are lost because a subclass of a dataclass lacks its own `@dataclass`."""
     for name, annotation in get_annotations(cls).items():
         if name in cls.__dataclass_fields__ or "ClassVar" in str(annotation):
@@ -124,32 +132,32 @@ def _check_is_decorated(cls: type[Any]) -> None:
 
 
 def _check_envelope_fields(domain_event: type[Any]) -> None:
-    """Check the fields that take the place of those that every public event has."""
+    """Check a domain event's use of the reserved names `command_id`, `event_id`, `timestamp`."""
     own_fields = {field.name: field for field in fields(domain_event)}
     if "command_id" in own_fields:
         raise DefinitionError(
             f"{name_of(domain_event)}.command_id has the name under which every event carries the"
             " id of its command. Rename or remove the field."
-            f" {_IF_NOT_AN_EVENT}"
+            f" {_NOT_AN_EVENT_HINT}"
         )
     if "event_id" in own_fields and own_fields["event_id"].default_factory is MISSING:
         raise DefinitionError(
             f"{name_of(domain_event)}.event_id would become the id of the message, so subscribers"
             " would take different events for repeats. Rename the field or, if it is the id of the"
             " message, give it `field(default_factory=uuid4)`."
-            f" {_IF_NOT_AN_EVENT}"
+            f" {_NOT_AN_EVENT_HINT}"
         )
     timestamp_type = declared_type(domain_event, "timestamp")
     if "timestamp" in own_fields and not may_hold(timestamp_type, datetime):
         raise DefinitionError(
             f"{describe_field(domain_event, 'timestamp')}, but in every event that name is the"
             " datetime at which it happened. Rename the field."
-            f" {_IF_NOT_AN_EVENT}"
+            f" {_NOT_AN_EVENT_HINT}"
         )
 
 
 def _check_id_field(event: type[Event], domain_event: type[Any]) -> None:
-    """Check the members of a domain event that have a name which its public event needs."""
+    """Check that a domain event does not shadow the id fields that its public event adds."""
     id_fields = id_fields_of(event)
     for name in sorted(ENVELOPE_FIELDS.union(id_fields)):
         if isinstance(getattr(event, name, None), property):

@@ -2,63 +2,139 @@
 
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
-from typing import Any, ClassVar, Generic, TypeVar
+from typing import Any, ClassVar, Generic, ParamSpec, Protocol, TypeAlias, TypeVar, overload
 
-from domain.aggregate_root import A, Aggregate
+from domain.aggregate_root import A, HasID
 from domain.event_factory import EventFactory, factories_for
 from domain.messages import Command, Event
 from domain.public_events import complete_events
 from domain.reflection import aggregate_of, marked_methods
 from domain.repository import Repository
 
-Listener = Callable[[Event], None]
+Listener: TypeAlias = Callable[[Event], None]
+"""A function that is called with each public event after the event is saved.
+
+It runs in the transaction of the command. If it raises an exception, the command is not applied.
+"""
 
 
 @dataclass(frozen=True, slots=True)
 class Change:
-    """The effect of a command on one aggregate; `happened` holds its domain events."""
+    """The effect of a command on one aggregate, as returned by a method under `@handles`.
 
-    keep: Callable[[Any, Sequence[Event]], None]
-    aggregate: Aggregate
-    happened: tuple[object, ...]
+    Create it with `CommandHandler.saved` or `CommandHandler.removed`. Nothing is stored until the
+    method has returned it.
+
+    Attributes:
+        store: The method of the repository that stores the change: `save` or `remove`.
+        aggregate: The aggregate that was created, changed or removed.
+        domain_events: The events that the aggregate returned, in order.
+    """
+
+    store: Callable[[Any, Sequence[Event]], None]
+    aggregate: HasID
+    domain_events: tuple[object, ...]
 
 
-Execute = Callable[[Any, Any], Change | Iterable[Change]]
-E = TypeVar("E", bound=Execute)
+HandlerMethod: TypeAlias = Callable[[Any, Any], Change | Iterable[Change]]
+
+C = TypeVar("C", bound=Command)
+C_co = TypeVar("C_co", covariant=True)
+C_contra = TypeVar("C_contra", contravariant=True)
+P = ParamSpec("P")
+R = TypeVar("R")
+R_co = TypeVar("R_co", covariant=True)
 
 
-def handles(command: type[Command]) -> Callable[[E], E]:
-    """Mark the method of a `CommandHandler` that executes commands of this class."""
+class MethodAccepting(Protocol[C_contra, P, R_co]):
+    """For type checkers: a method that can be called with a command of a given class.
 
-    def mark(method: E) -> E:
-        method.handles = command  # type: ignore[attr-defined]  # a mark that functions may carry
+    A method must match both overloads. The first one checks the type of its command. The second
+    one captures its signature, so that `@handles` does not narrow a base class or a union.
+    """
+
+    @overload
+    def __call__(self, handler: Any, command: C_contra, /) -> Any: ...
+
+    @overload
+    def __call__(self, *args: P.args, **kwargs: P.kwargs) -> R_co: ...
+
+
+class HandlesDecorator(Protocol[C_co]):
+    """For type checkers: the decorator that `handles` returns for one class of commands."""
+
+    def __call__(self, method: MethodAccepting[C_co, P, R], /) -> Callable[P, R]:
+        """Mark the method, and return it with its signature unchanged."""
+
+
+def handles(command: type[C]) -> HandlesDecorator[C]:
+    """Mark the method of a `CommandHandler` that executes the commands of one class.
+
+    The method takes the command, and returns a `Change`, or an iterable of them if it changes
+    several aggregates. A type checker reports a method whose parameter does not accept the class.
+
+    Args:
+        command: The class of the commands. A subclass of it needs a method of its own.
+
+    Returns:
+        A decorator that marks the method and returns it.
+
+    Example:
+        ```python
+        @handles(Deposit)
+        def deposit(self, command: Deposit) -> Change:
+            account = self.repository.get(command.account_id)
+            return self.saved(account, account.deposit(command.amount))
+        ```
+    """
+
+    def mark_method(method: Any) -> Any:
+        method.handles = command
         return method
 
-    return mark
+    return mark_method
 
 
 class CommandHandler(Generic[A]):
-    """The facade for changes: every command goes through `handle`, dispatched by its class.
+    """The base class of the handler that executes the commands of one kind of aggregate.
 
-    An aggregate returns domain events, such as `Entity.Updated`. The handler turns each into a
+    The type argument is the class of the aggregate. Write one method under `@handles` for each
+    command.
+
+    An aggregate returns domain events, such as `Account.Deposited`. The handler turns each into a
     public event: a subclass with the ids and the time added. Listeners are called with an event
     once it is saved, in the transaction that saved it.
 
+    Args:
+        repository: The repository of the handler's kind of aggregate.
+
     Attributes:
-        events: The public events. List those that are written, and those of other aggregates that
-            the handler changes; the rest is generated and appended.
+        repository: Loads aggregates in the transaction of the current command.
+        events: The classes of the public events. List those that the project defines itself, and
+            those of other aggregates that the handler changes. The rest is generated and appended.
+
+    Example:
+        ```python
+        class AccountHandler(CommandHandler[Account]):
+            @handles(Deposit)
+            def deposit(self, command: Deposit) -> Change:
+                account = self.repository.get(command.account_id)
+                return self.saved(account, account.deposit(command.amount))
+        ```
     """
 
     events: ClassVar[tuple[type[Event], ...]] = ()
-    _methods: ClassVar[dict[type[Command], Execute]] = {}
+    _methods: ClassVar[dict[type[Command], HandlerMethod]] = {}
     _event_factories: ClassVar[dict[type[Any], EventFactory]] = {}
 
     def __init_subclass__(cls) -> None:
+        """Collect the methods under `@handles`, and generate the missing public events."""
         cls._methods = {method.handles: method for method in marked_methods(cls).values()}
         if not isinstance(cls.events, tuple | list):
-            return  # one class without the comma of a tuple is refused when the component starts
-        if aggregate := aggregate_of(cls):
-            cls.events = complete_events(aggregate, cls.events, cls._methods)
+            return  # Probably a tuple without its comma. The checks at startup report it.
+        aggregate_class = aggregate_of(cls)
+        if aggregate_class:
+            cls.events = complete_events(aggregate_class, cls.events, cls._methods)
         cls._event_factories = factories_for(cls.events)
 
     def __init__(self, repository: Repository[A]) -> None:
@@ -66,64 +142,115 @@ class CommandHandler(Generic[A]):
         self._listeners: list[Listener] = []
 
     def register(self, listener: Listener) -> None:
+        """Add a listener. Adding the same listener again has no effect.
+
+        Args:
+            listener: The function to call with each saved event. Listeners are called in the
+                order of their registration.
+        """
         if listener not in self._listeners:
             self._listeners.append(listener)
 
     def unregister(self, listener: Listener) -> None:
+        """Remove a listener. Removing one that is not registered has no effect.
+
+        Args:
+            listener: A function that was passed to `register`.
+        """
         if listener in self._listeners:
             self._listeners.remove(listener)
 
     def handle(self, command: Command) -> list[Event]:
-        """Apply the command and return its events, at least one; the first is the outcome.
+        """Execute a command, store its changes, and call the listeners.
 
-        Raises `DomainError` where the domain rejects the command; nothing is saved then.
+        Args:
+            command: An instance of a class that a method names in `@handles`.
+
+        Returns:
+            The public events, at least one. The first is the outcome of the command.
+
+        Raises:
+            DomainError: The domain rejects the command. Nothing is saved.
+            TypeError: No method handles the command, or the method returned no event, or an event
+                that has no public class.
         """
         method = self._methods.get(type(command))
         if method is None:
             raise TypeError(f"no command handler for {type(command).__name__}")
+
         result = method(self, command)
         if isinstance(result, Change):
-            events = self._keep(result, command)
+            events = self._store_change(result, command)
         else:
-            events = [event for change in result for event in self._keep(change, command)]
+            events = []
+            for change in result:
+                events += self._store_change(change, command)
         if not events:
             raise TypeError(
-                f"{type(self).__qualname__}.{method.__name__} returned no event:"
-                " a command that is applied has at least one, its outcome"
+                f"{type(self).__qualname__}.{method.__name__} returned no event. An applied command"
+                " needs at least one as its outcome: pass it to `saved` or `removed`."
             )
-        for event in events if self._listeners else ():
-            for listener in self._listeners:
-                listener(event)
+
+        if self._listeners:
+            for event in events:
+                for listener in self._listeners:
+                    listener(event)
         return events
 
     @classmethod
     def commands(cls) -> set[type[Command]]:
-        """Return the command classes that `handle` knows."""
+        """List the commands that this handler executes.
+
+        Returns:
+            The classes that its methods name in `@handles`, including inherited methods.
+        """
         return set(cls._methods)
 
     def saved(
-        self, aggregate: Any, *happened: object, repository: Repository[Any] | None = None
+        self, aggregate: HasID, *domain_events: object, repository: Repository[Any] | None = None
     ) -> Change:
-        """Say that the aggregate is to be stored; `repository`: of an aggregate of another kind."""
-        return Change((repository or self.repository).save, aggregate, happened)
+        """Build the change that stores a new or modified aggregate.
+
+        Args:
+            aggregate: The aggregate to store.
+            *domain_events: The events that the aggregate returned, in order.
+            repository: The repository of the aggregate, if it is of another kind than the
+                handler's own.
+
+        Returns:
+            The change. It takes effect only if the method under `@handles` returns it.
+        """
+        return Change((repository or self.repository).save, aggregate, domain_events)
 
     def removed(
-        self, aggregate: Any, *happened: object, repository: Repository[Any] | None = None
+        self, aggregate: HasID, *domain_events: object, repository: Repository[Any] | None = None
     ) -> Change:
-        """Say that the aggregate is to be deleted."""
-        return Change((repository or self.repository).remove, aggregate, happened)
+        """Build the change that deletes an aggregate.
 
-    def _keep(self, change: Change, command: Command) -> list[Event]:
+        The aggregate must be registered with `removable=True`.
+
+        Args:
+            aggregate: The aggregate to delete.
+            *domain_events: The final events of the aggregate, in order.
+            repository: The repository of the aggregate, if it is of another kind than the
+                handler's own.
+
+        Returns:
+            The change. It takes effect only if the method under `@handles` returns it.
+        """
+        return Change((repository or self.repository).remove, aggregate, domain_events)
+
+    def _store_change(self, change: Change, command: Command) -> list[Event]:
         """Store the aggregate with the public events of the change, and return these events."""
         events = []
-        for happened in change.happened:
-            factory = self._event_factories.get(type(happened))
+        for domain_event in change.domain_events:
+            factory = self._event_factories.get(type(domain_event))
             if factory is None:
                 raise TypeError(
                     f"{type(self).__qualname__}.events has no class that extends"
-                    f" {type(happened).__qualname__}. Define the event in its aggregate as a"
+                    f" {type(domain_event).__qualname__}. Define the event in its aggregate as a"
                     " dataclass that no other event extends, or list its public event in `events`."
                 )
-            events.append(factory.create(happened, change.aggregate.id, command.command_id))
-        change.keep(change.aggregate, events.copy())
+            events.append(factory.create(domain_event, change.aggregate.id, command.command_id))
+        change.store(change.aggregate, events.copy())
         return events

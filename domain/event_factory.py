@@ -22,44 +22,45 @@ class EventFactory:
         # An event without an id field is refused later, when the component starts.
         self._id_field = next(iter(id_fields_of(public_event)), "")
         names = [field.name for field in fields(domain_event)]
-        self._has_own_id = self._id_field in names
+        self._domain_event_has_id = self._id_field in names
 
         parameters = {field.name for field in fields(public_event) if field.init}
-        self._passed = tuple(name for name in names if name in parameters)
-        self._assigned = tuple(name for name in names if name not in parameters)
+        self._constructor_fields = tuple(name for name in names if name in parameters)
+        self._fields_set_afterwards = tuple(name for name in names if name not in parameters)
         post_init = getattr(domain_event, "__post_init__", None)
         if post_init is not None and post_init is getattr(public_event, "__post_init__", None):
-            self._assigned = tuple(names)  # its second run may have changed any value
+            # `__post_init__` runs again for the public event, and may change any value.
+            self._fields_set_afterwards = tuple(names)
 
-    def create(self, happened: object, aggregate_id: Any, command_id: CommandID) -> Event:
+    def create(self, source: object, aggregate_id: Any, command_id: CommandID) -> Event:
         """Create the public event for a domain event.
 
         Args:
-            happened: The domain event.
+            source: The domain event.
             aggregate_id: The id of the aggregate that it happened to.
             command_id: The id of the command that caused it.
 
         Returns:
-            An event with the values of `happened`, and both ids.
+            An event with the values of `source`, and both ids.
 
         Raises:
             ValueError: The domain event has a field of the key's name, with another value.
         """
-        if self._has_own_id:
-            self._check_id(happened, aggregate_id)
+        if self._domain_event_has_id:
+            self._check_aggregate_id(source, aggregate_id)
         values = {"command_id": command_id, self._id_field: aggregate_id}
-        for name in self._passed:
-            values[name] = getattr(happened, name)
+        for name in self._constructor_fields:
+            values[name] = getattr(source, name)
         event = self._public_event(**values)
-        for name in self._assigned:
-            object.__setattr__(event, name, getattr(happened, name))
+        for name in self._fields_set_afterwards:
+            object.__setattr__(event, name, getattr(source, name))
         return event
 
-    def _check_id(self, happened: object, aggregate_id: Any) -> None:
-        value = getattr(happened, self._id_field)
+    def _check_aggregate_id(self, source: object, aggregate_id: Any) -> None:
+        value = getattr(source, self._id_field)
         if value != aggregate_id:
             raise ValueError(
-                f"{name_of(type(happened))}.{self._id_field} is {value}, but the id of its"
+                f"{name_of(type(source))}.{self._id_field} is {value}, but the id of its"
                 f" aggregate is {aggregate_id}. Subscribers read that field as the aggregate's id:"
                 " set it to the id, or rename the field."
             )
@@ -67,8 +68,9 @@ class EventFactory:
 
 def factories_for(public_events: Iterable[type[Event]]) -> dict[type[Any], EventFactory]:
     """Return a factory for each public event, by the class of its domain event."""
-    return {
-        domain_event: EventFactory(public_event, domain_event)
-        for public_event in public_events
-        if (domain_event := domain_event_of(public_event))
-    }
+    factories = {}
+    for public_event in public_events:
+        domain_event = domain_event_of(public_event)
+        if domain_event:
+            factories[domain_event] = EventFactory(public_event, domain_event)
+    return factories

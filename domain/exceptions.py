@@ -1,17 +1,41 @@
-"""Rejections: what the domain answers when a command is understood but not allowed."""
+"""The exceptions by which the domain rejects a well-formed command."""
 
 from typing import ClassVar
 from uuid import UUID
 
 
 class DomainError(Exception):
-    """A rejection. `code` travels in `CommandRejected`: it is public. The message is for people."""
+    """The base class of rejections: a business rule does not allow the command.
+
+    Raise a subclass in an aggregate or a command handler. The changes of the command are
+    discarded, it is not retried, and its outcome is `CommandRejected`. The text of the exception
+    is published as the `reason`. The first line of the subclass's docstring describes the code in
+    the catalogue.
+
+    Attributes:
+        code: The published identifier of the rejection. Other programs rely on it.
+
+    Example:
+        ```python
+        class InsufficientFunds(DomainError):
+            '''The balance is lower than the amount.'''
+
+            code = "insufficient-funds"
+        ```
+    """
 
     code: ClassVar[str] = "refused"
 
 
 class NotFound(DomainError):
-    """There is none with this id."""
+    """No aggregate has this id.
+
+    `Repository.get` and `QueryHandler.get` raise it. Its code is `not-found`.
+
+    Args:
+        what: The name of the kind of aggregate, such as `account`.
+        identity: The id that was not found.
+    """
 
     code = "not-found"
 
@@ -20,13 +44,20 @@ class NotFound(DomainError):
 
 
 class VersionConflict(DomainError):
-    """The aggregate has another version than its sender expected."""
+    """The aggregate does not have the version that the sender expected."""
 
     code = "version-conflict"
 
 
 class AlreadyExists(DomainError):
-    """There is one with this id already."""
+    """An aggregate with this id already exists.
+
+    `Repository.require_new` raises it. Its code is `already-exists`.
+
+    Args:
+        what: The name of the kind of aggregate, such as `account`.
+        identity: The id that is in use.
+    """
 
     code = "already-exists"
 

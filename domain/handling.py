@@ -1,4 +1,7 @@
-"""The command and query handlers, and the ports through which they reach stored aggregates."""
+"""Re-exports the base classes of aggregates and handlers, for projects that import them here.
+
+New code imports these names from `domain`.
+"""
 
 from domain.aggregate_root import AggregateRoot
 from domain.aggregate_root import D as D  # noqa  TEMPORARY

@@ -14,7 +14,7 @@ FieldTypes = dict[str, Any]
 
 
 class KeyNotFound(DefinitionError):
-    """The classes do not determine the key, so the aggregate's entry has to name it in `keys`."""
+    """The field with the aggregate's id cannot be inferred, and must be named in `keys`."""
 
 
 def conventional_key(aggregate_name: str) -> str:
@@ -52,24 +52,26 @@ def find_key(
     if not commands:
         return next((name for name in names if name.isidentifier()), "id")
 
-    clues = _Clues(
+    evidence = _KeyEvidence(
         commands=[_own_field_types(command) for command in commands],
         conventional_names=names,
         id_type=_id_new_type(dto),
         dto_fields=set(getattr(dto, "__dataclass_fields__", ())) - {"id"},
         other_kinds=other_kinds,
     )
-    marked = clues.best_marked_fields()
+    marked = evidence.best_marked_fields()
     if len(marked) == 1:
         return marked[0]
-    first = clues.first_shared_uuid()
-    if first is not None and (first in marked or not (marked or clues.contradict(first))):
+    first = evidence.first_shared_uuid()
+    if first is not None and (
+        first in marked or not (marked or evidence.points_to_another_key(first))
+    ):
         return first
-    raise KeyNotFound(_explain(commands, aggregate_names[0], clues.candidates()))
+    raise KeyNotFound(_key_not_found_message(commands, aggregate_names[0], evidence.candidates()))
 
 
 @dataclass(frozen=True)
-class _Clues:
+class _KeyEvidence:
     """The names and types from which the key of an aggregate is found."""
 
     commands: list[FieldTypes]
@@ -79,26 +81,27 @@ class _Clues:
     other_kinds: Collection[str]
 
     def best_marked_fields(self) -> list[str]:
-        """Return the shared fields with both marks or, if there are none, with one."""
-        typed = [name for name in self._shared() if self._has_id_type(name)]
-        named = [name for name in self._shared() if self._has_key_name(name)]
-        if both := [name for name in typed if name in named]:
-            return both
+        """Return the shared fields with both the id's type and the key's name, or else either."""
+        typed = [name for name in self._shared_field_names() if self._has_id_type(name)]
+        named = [name for name in self._shared_field_names() if self._has_key_name(name)]
+        typed_and_named = [name for name in typed if name in named]
+        if typed_and_named:
+            return typed_and_named
         if typed:
             named = [name for name in named if not self._has_other_id_type(name)]
         return typed + named
 
     def first_shared_uuid(self) -> str | None:
         """Return the first shared UUID field, if it is the same one in every command."""
-        shared = self._shared()
-        firsts = set()
+        shared = self._shared_field_names()
+        first_uuid_fields = set()
         for command in self.commands:
             uuids = (name for name, hint in command.items() if name in shared and _is_uuid(hint))
-            firsts.add(next(uuids, None))
-        return firsts.pop() if len(firsts) == 1 else None
+            first_uuid_fields.add(next(uuids, None))
+        return first_uuid_fields.pop() if len(first_uuid_fields) == 1 else None
 
-    def contradict(self, unmarked: str) -> bool:
-        """Tell whether the classes point to another key than this unmarked field."""
+    def points_to_another_key(self, unmarked: str) -> bool:
+        """Tell whether the classes suggest another key than this field, which is merely a UUID."""
         if all(any(map(self._is_marked, command)) for command in self.commands):
             return True
         is_another_id = (
@@ -109,12 +112,14 @@ class _Clues:
         return is_another_id and len(self.candidates()) > 1
 
     def candidates(self) -> list[str]:
-        """Return the shared UUID fields and all marked fields, sorted by name."""
-        shared = {name for name in self._shared() if any(map(_is_uuid, self._types_of(name)))}
+        """Return the fields that could be the key, sorted by name, for an error message."""
+        shared = {
+            name for name in self._shared_field_names() if any(map(_is_uuid, self._types_of(name)))
+        }
         marked = {name for command in self.commands for name in command if self._is_marked(name)}
         return sorted(shared | marked)
 
-    def _shared(self) -> list[str]:
+    def _shared_field_names(self) -> list[str]:
         first, *others = self.commands
         return sorted(set(first).intersection(*others))
 
@@ -122,6 +127,7 @@ class _Clues:
         return [command[name] for command in self.commands if name in command]
 
     def _is_marked(self, name: str) -> bool:
+        """Tell whether a field has the `NewType` of the DTO's id, or the name `<aggregate>_id`."""
         return self._has_id_type(name) or self._has_key_name(name)
 
     def _has_id_type(self, name: str) -> bool:
@@ -138,11 +144,13 @@ class _Clues:
 
 
 def _own_field_types(command: type[Command]) -> FieldTypes:
+    """Return the types of a command's fields, except `command_id` and `timestamp`."""
     names = (field.name for field in fields(command))
     return {n: declared_type(command, n) for n in names if n not in Command.__dataclass_fields__}
 
 
 def _id_new_type(dto: type[Any] | None) -> NewType | None:
+    """Return the `NewType` of a DTO's `id`, such as `AccountID`, or None if it has none."""
     return next(iter(new_types_of(declared_type(dto, "id"))), None) if dto else None
 
 
@@ -150,7 +158,9 @@ def _is_uuid(hint: Any) -> bool:
     return kind_of(hint).type is UUID
 
 
-def _explain(commands: Collection[type[Command]], aggregate: str, candidates: list[str]) -> str:
+def _key_not_found_message(
+    commands: Collection[type[Command]], aggregate: str, candidates: list[str]
+) -> str:
     classes = ", ".join(sorted(map(name_of, commands)))
     problem = f"Cannot tell which field of {classes} holds the id of the {aggregate}"
     if len(candidates) > 1:

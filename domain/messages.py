@@ -1,4 +1,7 @@
-"""The messages that a component exchanges with the world: commands in, events out."""
+"""The base classes of commands and events, and the messages that every component has.
+
+The docstrings of the built-in messages are published in the catalogue.
+"""
 
 import os
 from dataclasses import dataclass, field
@@ -11,74 +14,111 @@ from uuid import UUID, uuid4
 from domain.attributes import Meta
 
 CommandID = NewType("CommandID", UUID)
+"""The id of a command. The sender chooses it, and a repeat of the command has the same one."""
+
 EventID = NewType("EventID", UUID)
+"""The id of an event. It stays the same if the event is published again."""
 
-_now = partial(datetime.now, UTC)
+CommandType = Annotated[
+    str, Meta(description="The type of the command. Empty if the message had no type.")
+]
+AggregateNames = Annotated[tuple[str, ...], Meta(description="The names of kinds of aggregates.")]
 
-# `uuid4` makes a system call for each id. This is our own, as anybody may seed Python's; and two
-# processes shall not go on with the same numbers.
-_random = Random()  # noqa: S311 - an id is no secret
-os.register_at_fork(after_in_child=_random.seed)
-CommandType = Annotated[str, Meta(description="The type of the command; empty where it had none.")]
-_CODE, _REASON = "Why, for programs. Expect codes that you do not know.", "Why, for people."
-Kinds = Annotated[tuple[str, ...], Meta(description="Kinds of aggregates.")]
+_CODE_DESCRIPTION = "The cause, for programs. Be prepared for codes that you do not know."
+_REASON_DESCRIPTION = "The cause, as a sentence for people."
+
+_utc_now = partial(datetime.now, UTC)
+
+# Event ids do not come from `uuid4`, which makes a system call for each id. The generator is
+# private, because any code may seed the global one. It is seeded again after a fork, so that two
+# processes do not generate the same ids.
+_event_id_generator = Random()  # noqa: S311 - an id is not a secret
+os.register_at_fork(after_in_child=_event_id_generator.seed)
 
 
-def _event_id() -> EventID:
-    return EventID(UUID(int=_random.getrandbits(128), version=4))
+def _new_event_id() -> EventID:
+    return EventID(UUID(int=_event_id_generator.getrandbits(128), version=4))
 
 
 @dataclass(frozen=True, kw_only=True)
 class Command:
-    """A wish to change one aggregate. Whoever sends it again keeps its `command_id`."""
+    """The base class of commands: requests to change one aggregate.
+
+    A subclass is a frozen dataclass with a field for the id of the aggregate. Its JSON schema is
+    derived from its fields, and its docstring describes it in the catalogue.
+
+    Attributes:
+        command_id: Identifies the command. A command that is sent again with the same id is
+            applied only once. Defaults to a random UUID.
+        timestamp: When the sender issued the command. Defaults to the current time in UTC.
+
+    Example:
+        ```python
+        @dataclass(frozen=True, kw_only=True)
+        class Deposit(Command):
+            account_id: UUID
+            amount: int
+        ```
+    """
 
     command_id: CommandID = field(default_factory=lambda: CommandID(uuid4()))
-    timestamp: datetime = field(default_factory=_now)
+    timestamp: datetime = field(default_factory=_utc_now)
 
 
 @dataclass(frozen=True, kw_only=True)
 class Event:
-    """A fact that followed from the command `command_id`. Times are aware and in UTC."""
+    """The base class of public events: the published results of commands.
+
+    A project rarely extends it. The command handler generates a subclass for each domain event of
+    its aggregate, and listeners receive instances of these.
+
+    Attributes:
+        command_id: The id of the command that caused the event.
+        event_id: Identifies the event, also if it is published again. Defaults to a random UUID.
+        timestamp: When the event happened, with a time zone. Defaults to the current time in UTC.
+    """
 
     command_id: CommandID
-    event_id: EventID = field(default_factory=_event_id)
-    timestamp: datetime = field(default_factory=_now)
+    event_id: EventID = field(default_factory=_new_event_id)
+    timestamp: datetime = field(default_factory=_utc_now)
 
 
 @dataclass(frozen=True, kw_only=True)
 class CommandRejected(Event):
-    """The domain refused the command: `code` for programs, `reason` for people."""
+    """A business rule rejected the command, and nothing was changed."""
 
     command_type: CommandType
-    code: Annotated[str, Meta(description=_CODE, example="not-found")]
-    reason: Annotated[str, Meta(description=_REASON, example="There is no such thing.")]
+    code: Annotated[str, Meta(description=_CODE_DESCRIPTION, example="not-found")]
+    reason: Annotated[str, Meta(description=_REASON_DESCRIPTION, example="There is no such thing.")]
 
 
 @dataclass(frozen=True, kw_only=True)
 class CommandFailed(Event):
-    """The command became a dead letter: `code` is the dead letter's kind.
+    """The command could not be processed, and was stored as a dead letter.
 
-    The answer to a message in which no `command_id` could be found has none.
+    `code` is the kind of the dead letter. `command_id` is null if no id could be read.
     """
 
     command_id: CommandID | None  # type: ignore[assignment]  # wider than in other events
     command_type: CommandType
-    code: Annotated[str, Meta(description=_CODE, example="invalid")]
-    reason: Annotated[str, Meta(description=_REASON, example="value: Not a valid string.")]
+    code: Annotated[str, Meta(description=_CODE_DESCRIPTION, example="invalid")]
+    reason: Annotated[
+        str, Meta(description=_REASON_DESCRIPTION, example="value: Not a valid string.")
+    ]
 
 
 @dataclass(frozen=True, kw_only=True)
 class CancelCommand(Command):
-    """End a command that waits. It is the component's own, and for no aggregate."""
+    """Cancel a waiting command. This command is built in, and belongs to no aggregate."""
 
-    cancels: Annotated[CommandID, Meta(description="The command_id of the command that waits.")]
+    cancels: Annotated[CommandID, Meta(description="The command_id of the waiting command.")]
 
 
 @dataclass(frozen=True, kw_only=True)
 class CommandCancelled(Event):
-    """A waiting command has ended as failed."""
+    """A waiting command was cancelled, and counts as failed."""
 
-    cancelled: Annotated[CommandID, Meta(description="The command that has ended.")]
+    cancelled: Annotated[CommandID, Meta(description="The command_id of the cancelled command.")]
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -88,31 +128,33 @@ class SendSnapshot(Command):
     It is for a subscriber that has missed events. Without `aggregates`, all kinds are sent.
     """
 
-    aggregates: Kinds | None = None
+    aggregates: AggregateNames | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class SnapshotBegun(Event):
-    """The state of these kinds of aggregates is on its way to the queue that asked for it."""
+    """The request for a snapshot was accepted. The state of the aggregates follows."""
 
-    aggregates: Kinds
+    aggregates: AggregateNames
 
 
 @dataclass(frozen=True, kw_only=True)
 class Snapshot(Event):
-    """The present state of an aggregate. Of a removed one it has no more fields."""
+    """The present state of one aggregate. For a removed aggregate, the state is omitted."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class SnapshotSent(Event):
     """The whole snapshot has been sent."""
 
-    aggregates: Annotated[dict[str, int], Meta(description="How many, of each kind.")]
+    aggregates: Annotated[
+        dict[str, int], Meta(description="The number of aggregates sent, for each kind.")
+    ]
     skipped: Annotated[
         dict[str, int],
-        Meta(description="How many could not be loaded and were left out, of each kind."),
+        Meta(description="The number of aggregates that could not be loaded, for each kind."),
     ] = field(default_factory=dict)
     skipped_ids: Annotated[
         dict[str, tuple[str, ...]],
-        Meta(description="The ids of the first 100 that were left out, of each kind."),
+        Meta(description="The ids of the first 100 skipped aggregates, for each kind."),
     ] = field(default_factory=dict)

@@ -22,10 +22,10 @@ from domain.reflection import dto_of, nested_classes
 ENVELOPE_FIELDS = frozenset(field.name for field in fields(Event))
 """The fields that every public event has."""
 
-_ORIGIN = "__generated_from__"  # the attribute of a generated class that holds its `_Origin`
+_ORIGIN_ATTRIBUTE = "__generated_from__"  # holds the `_GeneratedFor` of a generated class
 
 
-class _Origin(NamedTuple):
+class _GeneratedFor(NamedTuple):
     """The handler for which a public event was generated."""
 
     aggregate: type[Any]
@@ -50,20 +50,24 @@ def complete_events(
     """
     if commands:
         # Replace the events of a base handler that had no commands to take the key from.
-        listed = [e for e in listed if not (is_generated_for(e, aggregate) and _is_provisional(e))]
+        listed = [
+            event
+            for event in listed
+            if not (is_generated_for(event, aggregate) and _was_generated_without_commands(event))
+        ]
     covered = {domain_event_of(event) for event in listed}
     missing = [event for event in _domain_events(aggregate, listed) if event not in covered]
     if not missing:
         return tuple(listed)
-    origin = _Origin(aggregate, has_commands=bool(commands))
-    key = _key_without_entry(aggregate, commands)
-    return (*listed, *(_generate(event, key, origin) for event in missing))
+    origin = _GeneratedFor(aggregate, has_commands=bool(commands))
+    key = _infer_key_from_classes(aggregate, commands)
+    return (*listed, *(_generate_public_event(event, key, origin) for event in missing))
 
 
 def with_key(event: type[Event], key: str) -> type[Event]:
     """Return a variant of a generated event that carries the aggregate's id in the field `key`."""
     generated: Any = event
-    return event if id_fields_of(event) == [key] else _variant(generated, key)
+    return event if id_fields_of(event) == [key] else _regenerate_with_key(generated, key)
 
 
 def is_public_event(value: object) -> TypeGuard[type[Event]]:
@@ -73,12 +77,12 @@ def is_public_event(value: object) -> TypeGuard[type[Event]]:
 
 def is_generated(event: object) -> bool:
     """Tell whether a public event was generated, and not written in the project."""
-    return is_public_event(event) and _ORIGIN in vars(event)
+    return is_public_event(event) and _ORIGIN_ATTRIBUTE in vars(event)
 
 
 def is_generated_for(event: type[Event], aggregate: type[Any]) -> bool:
     """Tell whether a public event was generated for this aggregate or one of its bases."""
-    return is_generated(event) and vars(event)[_ORIGIN].aggregate in aggregate.__mro__
+    return is_generated(event) and vars(event)[_ORIGIN_ATTRIBUTE].aggregate in aggregate.__mro__
 
 
 def domain_event_of(event: object) -> type[Any] | None:
@@ -95,15 +99,16 @@ def id_fields_of(event: type[Event]) -> list[str]:
     """
     names = [field.name for field in fields(event) if field.name not in ENVELOPE_FIELDS]
     inherited = getattr(domain_event_of(event), "__dataclass_fields__", ())
-    if added := [name for name in names if name not in inherited]:
+    added = [name for name in names if name not in inherited]
+    if added:
         return added
     public_bases = filter(is_public_event, event.__mro__)
     declared = {name for base in public_bases for name in get_annotations(base)}
     return [name for name in names if name in declared]
 
 
-def _is_provisional(generated: type[Event]) -> bool:
-    return not vars(generated)[_ORIGIN].has_commands
+def _was_generated_without_commands(generated: type[Event]) -> bool:
+    return not vars(generated)[_ORIGIN_ATTRIBUTE].has_commands
 
 
 def _domain_events(aggregate: type[Any], listed: Sequence[type[Event]]) -> list[type[Any]]:
@@ -114,15 +119,18 @@ def _domain_events(aggregate: type[Any], listed: Sequence[type[Event]]) -> list[
     """
     nested = nested_classes(aggregate)
     marker = getattr(aggregate, "Event", object)
-    if marker is object and any(_is_written_for(event, nested) for event in listed):
+    if marker is object and any(_is_handwritten_for(event, nested) for event in listed):
         return []
     events = [cls for cls in nested if is_dataclass(cls) and marker in cls.__mro__[1:]]
     common_bases = {base for event in events for base in event.__mro__[1:]}
     return [event for event in events if event not in common_bases]
 
 
-def _is_written_for(event: type[Event], nested: list[type[Any]]) -> bool:
-    """Tell whether a public event is written, and not for an event inside another aggregate."""
+def _is_handwritten_for(event: type[Event], nested: list[type[Any]]) -> bool:
+    """Tell whether the project defines this public event itself, for this aggregate's event.
+
+    A domain event outside any class counts as an event of this aggregate.
+    """
     domain_event = domain_event_of(event)
     if domain_event is None or is_generated(event):
         return False
@@ -130,11 +138,11 @@ def _is_written_for(event: type[Event], nested: list[type[Any]]) -> bool:
     return domain_event in nested or not is_inside_a_class
 
 
-def _key_without_entry(aggregate: type[Any], commands: Collection[type[Command]]) -> str:
-    """Return the key that a handler uses on its own, as in a unit test.
+def _infer_key_from_classes(aggregate: type[Any], commands: Collection[type[Command]]) -> str:
+    """Return the name of the aggregate's id field, for a handler that is used unregistered.
 
-    An unknown DTO or key is no error here: the aggregate's entry may name both, and reports them
-    if it does not.
+    That happens in unit tests. An unknown DTO or key is no error here: the aggregate's entry may
+    name both, and reports them if it does not.
     """
     dto = None
     with suppress(DefinitionError):
@@ -147,18 +155,18 @@ def _key_without_entry(aggregate: type[Any], commands: Collection[type[Command]]
 
 
 @cache
-def _variant(generated: Any, key: str) -> type[Event]:
+def _regenerate_with_key(generated: Any, key: str) -> type[Event]:
     # Cached, so that a copy of an entry gets the classes that its schemas refer to.
     domain_event, _ = generated.__bases__
-    return _generate(domain_event, key, vars(generated)[_ORIGIN])
+    return _generate_public_event(domain_event, key, vars(generated)[_ORIGIN_ATTRIBUTE])
 
 
-def _generate(domain_event: type[Any], key: str, origin: _Origin) -> type[Event]:
+def _generate_public_event(domain_event: type[Any], key: str, origin: _GeneratedFor) -> type[Event]:
     options: Any = {"frozen": True, "kw_only": True}
     namespace: dict[str, Any] = {
         "__doc__": domain_event.__doc__,
         "__module__": domain_event.__module__,
-        _ORIGIN: origin,
+        _ORIGIN_ATTRIBUTE: origin,
     }
     if hasattr(domain_event, "__post_init__"):
         # It has run on the domain event. A second run could change the values again.

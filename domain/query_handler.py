@@ -7,31 +7,71 @@ from uuid import UUID
 
 from domain.exceptions import NotFound
 
-V = TypeVar("V")
+V = TypeVar("V")  # the class of a view
 
 
 class Views(ABC, Generic[V]):
-    """Read access to aggregates of one kind, possibly from another database than the commands'."""
+    """Read-only access to the committed state of the aggregates of one kind.
+
+    A view is a frozen dataclass with some or all fields of the DTO. Views may be read from another
+    database than the one that commands write to, such as a replica.
+
+    Attributes:
+        name: The public name of this kind of aggregate, such as `account`.
+    """
 
     name: str
 
     def find(self, aggregate_id: UUID) -> V | None:
-        """Return the committed state of the aggregate, or None."""
+        """Read the view of one aggregate if it exists.
+
+        Args:
+            aggregate_id: The id of the aggregate.
+
+        Returns:
+            The committed state of the aggregate, or None.
+        """
         return next(iter(self.list(limit=1, id=aggregate_id)), None)
 
     @abstractmethod
     def list(self, *, after: UUID | None = None, limit: int = 100, **equal: Any) -> Sequence[V]:
-        """Return up to `limit` views with the given field values and ids above `after`, by id."""
+        """Read one page of views, ordered by id.
+
+        Args:
+            after: Return only views with a greater id. Pass the last id of the previous page.
+            limit: The maximum number of views.
+            **equal: The values that fields must have, such as `owner="Ann"`.
+
+        Returns:
+            The matching views.
+        """
 
 
 class QueryHandler(Generic[V]):
-    """The facade for reads: it changes nothing."""
+    """Answers queries about the aggregates of one kind, without changing them.
+
+    Args:
+        views: The source of the views.
+
+    Attributes:
+        views: The source of the views. Use `views.list` to read several.
+    """
 
     def __init__(self, views: Views[V]) -> None:
         self.views = views
 
     def get(self, aggregate_id: UUID) -> V:
-        """Return the view or raise `NotFound`."""
+        """Read the view of an aggregate that must exist.
+
+        Args:
+            aggregate_id: The id of the aggregate.
+
+        Returns:
+            The committed state of the aggregate.
+
+        Raises:
+            NotFound: No aggregate has this id.
+        """
         view = self.views.find(aggregate_id)
         if view is None:
             raise NotFound(self.views.name, aggregate_id)

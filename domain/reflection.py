@@ -4,7 +4,7 @@ from inspect import get_annotations, getmembers
 from typing import Any, get_args
 
 from domain.annotations import evaluate, expand_aliases
-from domain.attributes import name_of, unresolvable
+from domain.attributes import name_of, unresolvable_type_error
 from domain.definition_error import DefinitionError
 
 
@@ -14,7 +14,7 @@ def marked_methods(handler: type[Any]) -> dict[str, Any]:
 
 
 def aggregate_of(handler: type[Any]) -> type[Any] | None:
-    """Return `Account` for a subclass of `CommandHandler[Account]`, or None if it names none."""
+    """Return the aggregate class of a handler: `Account` for `CommandHandler[Account]`, or None."""
     return _inherited_type_argument(handler)
 
 
@@ -54,7 +54,7 @@ def nested_classes(aggregate: type[Any]) -> list[type[Any]]:
 
 
 def _type_argument(cls: type[Any]) -> type[Any] | None:
-    """Return the first class in brackets among the direct bases of a class."""
+    """Return the first class that is a type argument of a direct base, as `X` in `Base[X]`."""
     for base in vars(cls).get("__orig_bases__", ()):
         for argument in get_args(base):
             if isinstance(argument, type):
@@ -75,5 +75,6 @@ def _constructor_parameter_type(cls: type[Any]) -> type[Any] | None:
     try:
         hint = expand_aliases(evaluate(annotations[parameter], cls.__init__.__module__, {}))
     except Exception as error:  # an annotation is an expression, which may raise anything
-        raise unresolvable(f"{parameter!r} in {name_of(cls)}.__init__", error) from error
+        place = f"{parameter!r} in {name_of(cls)}.__init__"
+        raise unresolvable_type_error(place, error) from error
     return hint if isinstance(hint, type) else None

@@ -11,33 +11,76 @@ from domain.messages import Event
 
 
 class Repository(ABC, Generic[A]):
-    """Keeps aggregates and, in the same transaction, the events that changed them.
+    """Loads and stores the aggregates of one kind, within the current transaction.
 
-    `name` is what people and subscribers call such an aggregate.
+    An aggregate and its new events are stored in the same transaction. The worker passes a
+    repository to each command handler. Unit tests can use `worker.testing.MemoryRepository`.
+
+    Attributes:
+        name: The public name of this kind of aggregate, such as `account`. It appears in error
+            messages and in the headers of events.
     """
 
     name: str
 
     @abstractmethod
     def find(self, aggregate_id: UUID) -> A | None:
-        """Return the aggregate as this transaction sees it, or None."""
+        """Load an aggregate if it exists.
+
+        Args:
+            aggregate_id: The id of the aggregate.
+
+        Returns:
+            The aggregate, including the changes of the current transaction, or None.
+        """
 
     @abstractmethod
     def save(self, aggregate: A, events: Sequence[Event]) -> None:
-        """Store the aggregate and its new events, and raise its version by one an event."""
+        """Store an aggregate and its new events, and increment its version once for each event.
+
+        A command handler does not call this method itself: it returns `self.saved(...)`.
+
+        Args:
+            aggregate: A new or changed aggregate.
+            events: The public events that describe the change, in order.
+        """
 
     @abstractmethod
     def remove(self, aggregate: A, events: Sequence[Event]) -> None:
-        """Delete the aggregate; these events are its last."""
+        """Delete an aggregate, and store its final events.
+
+        A command handler does not call this method itself: it returns `self.removed(...)`.
+
+        Args:
+            aggregate: The aggregate to delete.
+            events: The public events that describe the removal, in order.
+        """
 
     def get(self, aggregate_id: UUID) -> A:
-        """Return the aggregate or raise `NotFound`."""
+        """Load an aggregate that must exist.
+
+        Args:
+            aggregate_id: The id of the aggregate.
+
+        Returns:
+            The aggregate, including the changes of the current transaction.
+
+        Raises:
+            NotFound: No aggregate has this id. Unless it is caught, the command is rejected.
+        """
         aggregate = self.find(aggregate_id)
         if aggregate is None:
             raise NotFound(self.name, aggregate_id)
         return aggregate
 
     def require_new(self, aggregate_id: UUID) -> None:
-        """Raise `AlreadyExists` where there is such an aggregate."""
+        """Check that an id is not in use, before an aggregate is created with it.
+
+        Args:
+            aggregate_id: The id of the new aggregate.
+
+        Raises:
+            AlreadyExists: An aggregate has this id. Unless it is caught, the command is rejected.
+        """
         if self.find(aggregate_id) is not None:
             raise AlreadyExists(self.name, aggregate_id)

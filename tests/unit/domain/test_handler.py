@@ -1,4 +1,4 @@
-"""What the scenarios cannot see of the facade: what happens when saving goes wrong."""
+"""The command handler: listeners, dispatch, and errors while saving."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
