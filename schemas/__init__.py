@@ -1,4 +1,8 @@
-"""The JSON form of commands and events. Only this package imports marshmallow."""
+"""The JSON form of commands and events. Only this package imports marshmallow.
+
+Schemas are derived from the dataclasses of the messages. A project writes one only to change the
+form of a message, or to keep an older version of it.
+"""
 
 from importlib import import_module
 from typing import TYPE_CHECKING

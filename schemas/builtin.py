@@ -11,27 +11,31 @@ from schemas.fields.base import said
 
 
 class CommandRejected(EventSchema):
+    """The schema of the outcome of a command that the domain rejected."""
+
     message = messages.CommandRejected
 
     def write(self, message: Any) -> dict[str, Any]:
-        """Write the rejection, also if its `DomainError` has a code that is no text."""
+        """Serialize the rejection, converting a `DomainError.code` of another type to a string."""
         if not isinstance(message.code, str):
-            code = getattr(message.code, "value", message.code)  # of an enum member
+            code = getattr(message.code, "value", message.code)  # the code may be an enum member
             message = dataclasses.replace(message, code=str(code))
         return super().write(message)
 
 
 class CommandFailed(EventSchema):
+    """The schema of the outcome of a command that became a dead letter."""
+
     message = messages.CommandFailed
 
     command_id = Uuid(
         allow_none=True,
-        metadata=said("The command; null in the answer to a message in which no id was found."),
+        metadata=said("The id of the command. Null if no id could be read from the message."),
     )
 
 
-# The messages that every component has.
-_COMMANDS = messages.CancelCommand, messages.SendSnapshot
-_EVENTS = messages.CommandCancelled, messages.SnapshotBegun, messages.SnapshotSent
-_NAMES = {message: message.__name__ for message in (*_COMMANDS, *_EVENTS)}
-SCHEMAS = schemas_of([CommandRejected, CommandFailed], _NAMES, published={})
+# The schemas of the other built-in messages are derived from their classes.
+_DERIVED_COMMANDS = messages.CancelCommand, messages.SendSnapshot
+_DERIVED_EVENTS = messages.CommandCancelled, messages.SnapshotBegun, messages.SnapshotSent
+_PUBLIC_NAMES = {message: message.__name__ for message in (*_DERIVED_COMMANDS, *_DERIVED_EVENTS)}
+SCHEMAS = schemas_of([CommandRejected, CommandFailed], _PUBLIC_NAMES, published={})

@@ -11,63 +11,103 @@ from domain.attributes import name_of
 from domain.definition_error import DefinitionError
 from domain.messages import Command
 from schemas.base import CommandSchema, EventSchema, MessageClass, SchemaClass
-from schemas.checks import _check_message, all_fields
+from schemas.checks import check_schema, walk_fields
 from schemas.errors import CatalogueError, NotUpcast
-from schemas.fields.parts import derived, with_all_fields
+from schemas.fields.parts import add_derived_fields, make_schema_class
 from schemas.fields.rounding import forbid_rounding
 
-_version = attrgetter("version")
+_schema_version = attrgetter("version")
 
 
 class Catalogue:
-    """Which public name and version belongs to which class."""
+    """An index of all message schemas of a component. Creating it validates them.
+
+    Args:
+        schemas: The schema classes of all commands and events, in all their versions.
+
+    Attributes:
+        by_class: The newest schema of each message class.
+        commands: The schemas of commands, by public name and version.
+        events: The schemas of each event class, the oldest version first.
+
+    Raises:
+        CatalogueError: Two schemas conflict, or a schema does not match its class.
+    """
 
     def __init__(self, schemas: Iterable[SchemaClass]) -> None:
-        every = [schema_class() for schema_class in schemas]
-        # Of a message with several versions, the newest.
-        self.by_class = {schema.message: schema for schema in sorted(every, key=_version)}
-        self.commands = {(s.type, s.version): s for s in every if isinstance(s, CommandSchema)}
-        events = [schema for schema in every if isinstance(schema, EventSchema)]
-        self.events: dict[MessageClass, list[EventSchema]] = {s.message: [] for s in events}
-        for schema in sorted(events, key=_version):
-            self.events[schema.message].append(schema)
-        for first, *others in self.events.values():
-            for other in (schema for schema in others if schema.type != first.type):
-                raise CatalogueError(
-                    f"{name_of(type(first))} and {name_of(type(other))} are both schemas of the"
-                    f" event {name_of(first.message)}, which can be published under one name only"
-                )
-        names = Counter((schema.type, schema.version) for schema in every)
-        for name, version in (name for name, count in names.items() if count > 1):
-            raise CatalogueError(f"two schemas are named {name} version {version}")
-        for message_schema in every:
-            _check_message(message_schema)
-        for field in (field for schema in events for field in all_fields(schema)):
-            forbid_rounding(field)
-        for (name, version), command in self.commands.items():
-            if type(command).upcast and (name, version + 1) not in self.commands:
-                raise CatalogueError(
-                    f"{name} version {version} has an upcaster to version {version + 1}, of which"
-                    " there is no schema"
-                )
+        instances = [schema_class() for schema_class in schemas]
+        commands = [schema for schema in instances if isinstance(schema, CommandSchema)]
+        events = [schema for schema in instances if isinstance(schema, EventSchema)]
+
+        oldest_first = sorted(instances, key=_schema_version)
+        self.by_class = {schema.message: schema for schema in oldest_first}
+        self.commands = {(schema.type, schema.version): schema for schema in commands}
+        self.events: dict[MessageClass, list[EventSchema]] = {
+            schema.message: [] for schema in events
+        }
+        for event_schema in sorted(events, key=_schema_version):
+            self.events[event_schema.message].append(event_schema)
+
+        self._check_each_event_has_one_name()
+        _check_names_are_unique(instances)
+        for schema in instances:
+            check_schema(schema)
+        for event_schema in events:
+            for field in walk_fields(event_schema):
+                forbid_rounding(field)
+        self._check_upcasters_have_targets()
 
     def upcast(self, schema: CommandSchema, content: dict[str, Any]) -> dict[str, Any]:
-        """Return the fields of the command; `content` is what its own schema has let through.
+        """Convert the content of an older version of a command to the arguments of its class.
 
-        Raises `NotUpcast`, or what an author's upcaster raises: the sender has done nothing wrong.
+        An exception of an upcaster passes through: it is the project's fault, not the sender's.
+
+        Args:
+            schema: The schema of the version that was sent.
+            content: The JSON object, which `schema` has already validated.
+
+        Raises:
+            NotUpcast: The schema of the newest version refuses the converted content.
         """
-        # Whatever an upcaster does, a command stays the one that its sender named.
-        kept = {n: value for n, value in content.items() if n in Command.__dataclass_fields__}
-        while step := type(schema).upcast:
-            content = {**step(dict(content)), **kept}
+        # An upcaster cannot change the id or the timestamp that the sender gave the command.
+        envelope = {
+            name: value for name, value in content.items() if name in Command.__dataclass_fields__
+        }
+        while upcaster := type(schema).upcast:
+            content = {**upcaster(dict(content)), **envelope}
             schema = self.commands[schema.type, schema.version + 1]
         try:
             return schema.read(content)
         except ValidationError as error:
             raise NotUpcast(
-                f"what the upcasters of an earlier {schema.type} make does not fit version"
+                f"the upcasters of {schema.type} returned content that is invalid in version"
                 f" {schema.version}: {error.messages_dict}"
             ) from None
+
+    def _check_each_event_has_one_name(self) -> None:
+        for first, *others in self.events.values():
+            for other in others:
+                if other.type != first.type:
+                    raise CatalogueError(
+                        f"{name_of(type(first))} and {name_of(type(other))} are both schemas of the"
+                        f" event {name_of(first.message)}, which can be published under one name"
+                        " only"
+                    )
+
+    def _check_upcasters_have_targets(self) -> None:
+        for (name, version), schema in self.commands.items():
+            if type(schema).upcast and (name, version + 1) not in self.commands:
+                raise CatalogueError(
+                    f"{name} version {version} has an upcaster to version {version + 1}, which has"
+                    " no schema"
+                )
+
+
+def _check_names_are_unique(schemas: Iterable[CommandSchema | EventSchema]) -> None:
+    counts = Counter((schema.type, schema.version) for schema in schemas)
+    for (name, version), count in counts.items():
+        if count > 1:
+            raise CatalogueError(f"two schemas are named {name} version {version}")
 
 
 def schemas_of(
@@ -75,31 +115,52 @@ def schemas_of(
     names: Mapping[type[Any], str],
     published: Mapping[type[Any], MessageClass],
 ) -> tuple[SchemaClass, ...]:
-    """Return the schemas that are written, and those that follow from the classes of messages.
+    """Complete a project's own schemas, and derive the missing ones from the message classes.
 
-    `names`: each message with the public name that it gets unless a schema has another.
-    `published`: the component's events by the aggregate's own. Only the newest version of a message
-    has all fields of its class.
+    Only the newest version of a message gets the fields of the class that its schema omits.
+
+    Args:
+        written: The schemas that the project defines.
+        names: The default public name of each message class. A schema's `type` overrides it.
+        published: The public event of each domain event.
+
+    Returns:
+        The schemas of all versions of all messages.
+
+    Raises:
+        CatalogueError: The type of a field has no JSON form.
+        DefinitionError: The annotation of a field cannot be resolved.
     """
     schemas: list[Any] = []
     for schema in written:
         message = published.get(schema.message, schema.message)
-        type = getattr(schema, "type", None) or names.get(message, message.__name__)
-        schemas.append(derived(schema, schema, message=message, type=type))
-    newest = {schema.message: schema for schema in sorted(schemas, key=_version)}
-    for message, name in names.items():
-        last = newest.get(message)
-        if last is None or getattr(last, "upcast", None):  # which leads to the class as it is now
-            base = CommandSchema if issubclass(message, Command) else EventSchema
-            about = {"type": last.type, "version": last.version + 1} if last else {"type": name}
-            newest[message] = derived(base, message, message=message, **about)
-            schemas.append(newest[message])
+        public_name = getattr(schema, "type", None) or names.get(message, message.__name__)
+        schemas.append(make_schema_class(schema, schema, message=message, type=public_name))
+
+    newest = {schema.message: schema for schema in sorted(schemas, key=_schema_version)}
+    for message, public_name in names.items():
+        latest = newest.get(message)
+        if latest is None:
+            newest[message] = _empty_schema(message, type=public_name)
+        elif getattr(latest, "upcast", None):
+            # The last upcaster converts to the class as it is now, which is one version further.
+            newest[message] = _empty_schema(message, type=latest.type, version=latest.version + 1)
+        else:
+            continue
+        schemas.append(newest[message])
+
     try:
         return tuple(
-            with_all_fields(schema, schema.message) if schema in newest.values() else schema
+            add_derived_fields(schema, schema.message) if schema in newest.values() else schema
             for schema in schemas
         )
     except DefinitionError:
-        raise  # it is a whole sentence already
+        raise  # a subclass of TypeError whose message is complete already
     except TypeError as error:
         raise CatalogueError(str(error)) from error
+
+
+def _empty_schema(message: type[Any], **attributes: Any) -> type[Any]:
+    """Create a schema class for a message, with only the fields that every message has."""
+    base = CommandSchema if issubclass(message, Command) else EventSchema
+    return make_schema_class(base, message, message=message, **attributes)

@@ -7,54 +7,65 @@ from typing import Any
 from marshmallow import Schema, fields, missing
 
 from domain.attributes import has_default, name_of
-from schemas import fields as ours
+from schemas import fields as wire_fields
 from schemas.base import CommandSchema, EventSchema
 from schemas.errors import CatalogueError
 from schemas.fields.fast_schema import FastSchema
 
-_COMPUTED = (fields.Constant, fields.Function, fields.Method)  # need no attribute
+_COMPUTED_FIELD_TYPES = (fields.Constant, fields.Function, fields.Method)  # they read no attribute
 
 
-def _check_message(schema: CommandSchema | EventSchema) -> None:
-    """Raise `CatalogueError` where it does not fit its class; hooks and upcasters hide that."""
-    way = "load" if isinstance(schema, CommandSchema) else "dump"
-    has_hooks = schema._hooks[f"pre_{way}"] or schema._hooks[f"post_{way}"]
+def check_schema(schema: CommandSchema | EventSchema) -> None:
+    """Check that a schema matches its class, and that its fields produce valid JSON.
+
+    The fields of a schema with hooks or an upcaster are not compared with the class, because these
+    may rename, add or remove fields.
+
+    Raises:
+        CatalogueError: The schema has a mistake.
+    """
+    direction = "load" if isinstance(schema, CommandSchema) else "dump"
+    has_hooks = schema._hooks[f"pre_{direction}"] or schema._hooks[f"post_{direction}"]
     if not (has_hooks or getattr(schema, "upcast", None)):
-        _check_fields(schema, schema.message)
-    for field in all_fields(schema):
-        if better := _better_field(field):
+        _check_fields_match_class(schema, schema.message)
+    for field in walk_fields(schema):
+        replacement = _replacement_for_non_json_field(field)
+        if replacement:
             raise CatalogueError(
                 f"field {field.name!r} of {name_of(type(schema))} is marshmallow's"
-                f" {type(field).__name__}, whose values JSON cannot take: use {better}"
+                f" {type(field).__name__}, whose values JSON cannot take: use {replacement}"
             )
-        if isinstance(field, ours.Nested):
-            _check_fields(field.schema, field.schema.part)
+        if isinstance(field, wire_fields.Nested):
+            _check_fields_match_class(field.schema, field.schema.part)
 
 
-def _check_fields(schema: FastSchema, message: type[Any]) -> None:
-    """Compare the fields. A sender must give those for which the class has no default."""
+def _check_fields_match_class(schema: FastSchema, message: type[Any]) -> None:
+    """Check that a schema requires each field without a default, and has no unknown field."""
     is_event = isinstance(schema, EventSchema)
-    described = {field.attribute or name: field for name, field in schema.fields.items()}
+    unmatched = {field.attribute or name: field for name, field in schema.fields.items()}
     for field in dataclasses.fields(message):
-        by_schema = described.pop(field.name, None)
+        schema_field = unmatched.pop(field.name, None)
         if is_event or has_default(field) or not field.init:
             continue
-        if by_schema is None or not (by_schema.required or by_schema.load_default is not missing):
+        if schema_field is None or not (
+            schema_field.required or schema_field.load_default is not missing
+        ):
             raise CatalogueError(
                 f"{name_of(type(schema))} must have a field {field.name!r} that is required, as"
                 f" {name_of(message)} has no default"
             )
-    for name, by_schema in described.items():  # what the class does not have
-        # An event may also publish a property.
-        is_read = is_event and hasattr(message, name)
-        if not is_read and not isinstance(by_schema, _COMPUTED):
+    for name, schema_field in unmatched.items():
+        # The class has no such field, but an event may publish a property.
+        is_property = is_event and hasattr(message, name)
+        if not is_property and not isinstance(schema_field, _COMPUTED_FIELD_TYPES):
             raise CatalogueError(
-                f"{name_of(type(schema))} has a field {name!r}, which {name_of(message)} has not"
+                f"{name_of(type(schema))} has a field {name!r}, which {name_of(message)}"
+                " does not have"
             )
 
 
-def _better_field(field: fields.Field[Any]) -> str | None:
-    """Return what to use instead of a field that makes of a value what JSON cannot take."""
+def _replacement_for_non_json_field(field: fields.Field[Any]) -> str | None:
+    """Suggest another field if this marshmallow field can produce values that are not JSON."""
     if isinstance(field, fields.Decimal) and not field.as_string:
         return "schemas.fields.Decimal, which is text"
     if isinstance(field, fields.Float) and field.allow_nan:
@@ -66,18 +77,23 @@ def _better_field(field: fields.Field[Any]) -> str | None:
     return None
 
 
-def all_fields(schema: Schema, seen: frozenset[type] = frozenset()) -> Iterator[fields.Field[Any]]:
-    """Yield the fields, and those inside them; a schema may contain itself."""
+def walk_fields(schema: Schema, seen: frozenset[type] = frozenset()) -> Iterator[fields.Field[Any]]:
+    """Yield all fields of a schema, including the items of containers and nested schemas.
+
+    Args:
+        schema: The schema, which may contain itself.
+        seen: The classes of the enclosing schemas, which are not entered again.
+    """
     if type(schema) in seen:
         return
-    waiting = list(schema.fields.values())
-    for field in waiting:  # which gets longer meanwhile
+    pending = list(schema.fields.values())
+    for field in pending:  # the loop appends to this list
         yield field
-        if isinstance(field, ours.Nested | fields.Nested):
-            yield from all_fields(field.schema, seen | {type(schema)})
-        elif isinstance(field, ours.List | ours.Mapping | fields.List):
-            waiting.append(field.inner)
+        if isinstance(field, wire_fields.Nested | fields.Nested):
+            yield from walk_fields(field.schema, seen | {type(schema)})
+        elif isinstance(field, wire_fields.List | wire_fields.Mapping | fields.List):
+            pending.append(field.inner)
         elif isinstance(field, fields.Dict):
-            waiting += filter(None, (field.key_field, field.value_field))
+            pending += filter(None, (field.key_field, field.value_field))
         elif isinstance(field, fields.Tuple):
-            waiting += field.tuple_fields
+            pending += field.tuple_fields

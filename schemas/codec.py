@@ -1,4 +1,4 @@
-"""From bytes to messages and back: JSON, and the schema that a type names."""
+"""Converts the JSON content of a message to a command, and a command or event to JSON text."""
 
 from collections.abc import Iterator
 from difflib import get_close_matches
@@ -8,70 +8,93 @@ from uuid import UUID
 from marshmallow import ValidationError
 
 from domain.messages import Command, CommandID, Event
+from schemas import json_body
 from schemas.catalogue import Catalogue
 from schemas.digests import digest as digest  # noqa  TEMPORARY
 from schemas.digests import digests_of_equals as digests_of_equals  # noqa  TEMPORARY
-from schemas.errors import Undecodable, too_deep
+from schemas.errors import Undecodable, nested_too_deeply_error
 from schemas.fields import Uuid
-from schemas.fields.fast_schema import normal
+from schemas.fields.fast_schema import normalize_json
 from schemas.fields.json_numbers import whole
-from schemas.json_body import compact
 from schemas.json_body import compact as compact  # noqa  TEMPORARY
 from schemas.json_body import parse as parse  # noqa  TEMPORARY
 
 EncodedEvent = tuple[str, int, str]  # a message's public type, its schema version, and its body
 
-_uuid = Uuid()
+# The sender controls the number and the size of validation errors, so both are limited.
+_MAX_REPORTED_FIELDS = 10
+_MAX_FIELD_PATH_LENGTH = 80
+_MAX_ERROR_TEXT_LENGTH = 200
+_MAX_SUGGESTED_TYPES = 10
+
+_UUID_FIELD = Uuid()
 
 
 def uuid_or_none(value: object) -> CommandID | None:
+    """Parse a value as a UUID, or return None if it is not one."""
     try:
-        return CommandID(_uuid.deserialize(value))
+        return CommandID(_UUID_FIELD.deserialize(value))
     except ValidationError:
         return None
 
 
 class Codec:
-    """Turns (type, content) into a command, and a message into (type, version, JSON text)."""
+    """Decodes commands and encodes messages, with the schemas of a component."""
 
     def __init__(self, catalogue: Catalogue) -> None:
         self._catalogue = catalogue
 
     def command_types(self) -> list[str]:
+        """Return the public names of all commands, sorted."""
         return sorted({type for type, _ in self._catalogue.commands})
 
     def command_id_name(self, type: str, version: object = 1) -> str:
-        """Return the name under which the body of such a command has its `command_id`.
+        """Return the JSON key of `command_id` in a command, whose schema may have renamed it.
 
-        `type` and `version` may be whatever a sender wrote.
+        `type` and `version` may be unvalidated values from a sender.
         """
-        is_number = isinstance(version, int | float)
-        schema = self._catalogue.commands.get((type, whole(version))) if is_number else None
+        if not isinstance(version, int | float):
+            return "command_id"
+        schema = self._catalogue.commands.get((type, whole(version)))
         return schema.wire_name("command_id") if schema else "command_id"
 
     def decode(self, type: str, content: dict[str, Any], version: int = 1) -> Command:
-        """Return the command. Raises `Undecodable`, and what the class of the command raises."""
+        """Validate the content of a message, and create its command.
+
+        Exceptions of an upcaster, and of the command's constructor, pass through.
+
+        Args:
+            type: The public name of the command.
+            content: The parsed JSON body.
+            version: The schema version that the sender used.
+
+        Raises:
+            Undecodable: The name or version is unknown, or the content is invalid.
+        """
         schema = self._catalogue.commands.get((type, version))
         if schema is None:
-            reason = f"There is no command {type!r} in version {version}."
-            if versions := [str(v) for known, v in self._catalogue.commands if known == type]:
-                more = f"Its versions: {', '.join(versions)}."
-            else:
-                nearest = get_close_matches(type, self.command_types(), n=10, cutoff=0)
-                more = f"The nearest: {', '.join(nearest)}."
-            raise Undecodable("unknown-type", f"{reason} {more}")
+            raise self._unknown_type_error(type, version)
         try:
-            fields = schema.read(content)
+            arguments = schema.read(content)
         except ValidationError as error:
-            error.__traceback__ = None  # marshmallow's frames refer to it, and it to them
-            errors = dict(sorted(_by_field(error.messages_dict))[:10])  # the sender chose how many
-            reason = " ".join(f"{name}: {' '.join(texts)}" for name, texts in errors.items())
-            raise Undecodable("invalid", reason, errors) from error
+            error.__traceback__ = None  # break the reference cycle with marshmallow's frames
+            raise _invalid_content_error(error) from error
         except RecursionError as error:
-            raise too_deep() from error
+            raise nested_too_deeply_error() from error
         if schema.__class__.upcast:
-            fields = self._catalogue.upcast(schema, normal(schema, content))
-        return schema.message(**fields)
+            arguments = self._catalogue.upcast(schema, normalize_json(schema, content))
+        return schema.message(**arguments)
+
+    def _unknown_type_error(self, type: str, version: int) -> Undecodable:
+        """Build the error for an unknown command, listing its versions or similar names."""
+        versions = [str(number) for name, number in self._catalogue.commands if name == type]
+        if versions:
+            hint = f"Its versions: {', '.join(versions)}."
+        else:
+            nearest = get_close_matches(type, self.command_types(), _MAX_SUGGESTED_TYPES, cutoff=0)
+            hint = f"The nearest: {', '.join(nearest)}."
+        reason = f"There is no command {type!r} in version {version}. {hint}"
+        return Undecodable("unknown-type", reason)
 
     def command_class(self, type: str, version: int) -> Any:
         """Return the class of the command with this public name and version, or None."""
@@ -79,43 +102,59 @@ class Codec:
         return schema.message if schema else None
 
     def id_in(self, type: str, version: int, content: dict[str, Any], field: str) -> UUID | None:
-        """Return the id that a command's `field` would get, without running code of the project.
+        """Read a UUID field from a command's raw content, without running code of the project.
 
-        An earlier version may have another name for the field. Then the first id is taken whose
-        name the command's class does not have any more.
+        An older version may have another name for the field. In that case, return the first UUID
+        in a field that the command's class no longer has.
         """
         schema = self._catalogue.commands[type, version]
         wire_names = {
-            each.attribute or name: each.data_key or name for name, each in schema.fields.items()
+            declared.attribute or name: declared.data_key or name
+            for name, declared in schema.fields.items()
         }
         if field in wire_names:
             return uuid_or_none(content.get(wire_names[field]))
-        present_names = schema.message.__dataclass_fields__
+        class_fields = schema.message.__dataclass_fields__
         for name, wire_name in wire_names.items():
-            if name not in present_names and (found := uuid_or_none(content.get(wire_name))):
+            if name in class_fields:
+                continue
+            found = uuid_or_none(content.get(wire_name))
+            if found:
                 return found
         return None
 
     def encode(self, message: Command | Event) -> EncodedEvent:
-        """Return the message's public type, its newest schema version and its body."""
+        """Serialize a message in its newest version, to its public type, version and JSON body."""
         schema = self._catalogue.by_class[type(message)]
-        return schema.type, schema.version, compact(schema.write(message))
+        return schema.type, schema.version, json_body.compact(schema.write(message))
 
     def encode_versions(self, event: Event) -> list[EncodedEvent]:
-        """Return the same of every version in which the event is published, the oldest first."""
-        shapes = self._catalogue.events[type(event)]
-        return [(s.type, s.version, compact(s.write(event))) for s in shapes]
+        """Serialize an event once for each version in which it is published, the oldest first."""
+        schemas = self._catalogue.events[type(event)]
+        return [
+            (schema.type, schema.version, json_body.compact(schema.write(event)))
+            for schema in schemas
+        ]
 
 
-def _by_field(messages: dict[Any, Any], path: str = "") -> Iterator[tuple[str, list[str]]]:
-    """Yield the path of each field, such as `lines.0.price`, and what is wrong with it."""
-    for name, wrong in messages.items():
-        if isinstance(wrong, dict):
-            yield from _by_field(wrong, f"{path}{name}.")
-        else:
-            texts = [wrong] if isinstance(wrong, str) else wrong
-            yield _storable(f"{path}{name}")[:80], [_storable(str(text))[:200] for text in texts]
+def _invalid_content_error(error: ValidationError) -> Undecodable:
+    """Convert marshmallow's validation error to one that names the first invalid fields."""
+    errors = dict(sorted(_flatten_errors(error.messages_dict))[:_MAX_REPORTED_FIELDS])
+    reason = " ".join(f"{path}: {' '.join(texts)}" for path, texts in errors.items())
+    return Undecodable("invalid", reason, errors)
 
 
-def _storable(text: str) -> str:
+def _flatten_errors(messages: dict[Any, Any], prefix: str = "") -> Iterator[tuple[str, list[str]]]:
+    """Yield the path of each invalid field, such as `lines.0.price`, with its error messages."""
+    for name, errors in messages.items():
+        if isinstance(errors, dict):
+            yield from _flatten_errors(errors, f"{prefix}{name}.")
+            continue
+        path = _escape_unstorable(f"{prefix}{name}")[:_MAX_FIELD_PATH_LENGTH]
+        texts = [errors] if isinstance(errors, str) else errors
+        yield path, [_escape_unstorable(str(text))[:_MAX_ERROR_TEXT_LENGTH] for text in texts]
+
+
+def _escape_unstorable(text: str) -> str:
+    """Escape NUL characters and lone surrogates, which the database cannot store."""
     return text.encode(errors="backslashreplace").decode().replace("\0", "\\x00")

@@ -1,4 +1,4 @@
-"""What other teams may know of the messages: their JSON Schemas, and an example of each."""
+"""Describes the messages of a component as JSON Schemas with examples, for other teams."""
 
 import re
 from typing import Any, NamedTuple
@@ -7,124 +7,205 @@ from apispec import APISpec
 from apispec.ext.marshmallow.openapi import OpenAPIConverter
 from marshmallow import RAISE, Schema, fields
 
-from schemas import fields as ours
+from schemas import fields as wire_fields
 from schemas.base import CommandSchema, EventSchema, MessageSchema
 from schemas.catalogue import Catalogue
-from schemas.checks import all_fields
-from schemas.examples import Json, _example
+from schemas.checks import walk_fields
+from schemas.examples import Json, example_bodies
 
-# Of OpenAPI, and not of draft-07 of JSON Schema: apispec passes them on.
-_OPENAPIS = {"deprecated", "example", "externalDocs", "nullable", "readOnly", "writeOnly", "xml"}
-# Finds what Python's patterns may have, and not all of those of Go, PHP, Java, .NET and JavaScript:
-# a group that begins with a question mark, but `(?:`, or an escape such as `\Z` or `\1`.
-_ONLY_HERE = re.compile(
+# apispec emits these keywords of OpenAPI, which draft-07 of JSON Schema does not have.
+_OPENAPI_ONLY_KEYWORDS = {
+    "deprecated",
+    "example",
+    "externalDocs",
+    "nullable",
+    "readOnly",
+    "writeOnly",
+    "xml",
+}
+# Matches a regular expression that uses syntax which Go, PHP, Java, .NET or JavaScript may lack: a
+# group that begins with a question mark, except `(?:`, or an escape such as `\Z` or `\1`.
+_NON_PORTABLE_REGEX = re.compile(
     r"(?:[^\\]|\\.)*?(?:\(\?(?!:)|\\(?![dDwWsSbBtnrfv\W]|x[0-9a-fA-F]{2}))", re.DOTALL
 )
-# Of validators, which are asked when a message is read, never when it is written.
-_LIMITS = {"field2default", "field2choices", "field2range", "field2length", "field2pattern"}
+# The methods of apispec that describe defaults and validators. These apply only when a message is
+# read, so they promise nothing about an event.
+_INPUT_ONLY_CONVERTERS = {
+    "field2default",
+    "field2choices",
+    "field2range",
+    "field2length",
+    "field2pattern",
+}
 
 
-class Described(NamedTuple):
-    """One message: `examples` are bodies, a full one and, where it differs, the least."""
+class MessageDescription(NamedTuple):
+    """The public description of one version of a command or event.
+
+    Attributes:
+        type: The public name of the message.
+        version: The version of its schema.
+        message: The class of the command or event.
+        payload: The JSON Schema of the body.
+        examples: A body with all fields and, if it differs, one with only the required fields.
+        wire_names: The JSON key of each attribute of the class.
+    """
 
     type: str
     version: int
-    message: Any  # the class of the command or event
+    message: Any
     payload: Json
     examples: list[Json]
-    wire_names: dict[str, str]  # by the attributes of the class
+    wire_names: dict[str, str]
 
 
 class Contract(NamedTuple):
-    """All messages; `parts` are schemas of objects that contain themselves, by name."""
+    """The descriptions of all commands and events of a component.
 
-    commands: list[Described]
-    events: list[Described]
+    Attributes:
+        commands: One description for each version of each command.
+        events: One description for each version of each event.
+        parts: The JSON Schemas of recursive nested objects, by the name that `$ref` uses.
+    """
+
+    commands: list[MessageDescription]
+    events: list[MessageDescription]
     parts: dict[str, Json]
 
 
-class Converter(OpenAPIConverter):
-    """Describes what a sender may write (`written=False`), or what a subscriber has to read."""
+def describe(catalogue: Catalogue) -> Contract:
+    """Generate the JSON Schema and the examples of every message in the catalogue."""
+    command_converter = JsonSchemaConverter(for_events=False)
+    event_converter = JsonSchemaConverter(for_events=True)
+    commands = [
+        command_converter.describe_message(schema) for schema in catalogue.commands.values()
+    ]
+    events = [
+        event_converter.describe_message(schema)
+        for versions in catalogue.events.values()
+        for schema in versions
+    ]
+    return Contract(commands, events, command_converter.parts | event_converter.parts)
 
-    def __init__(self, *, written: bool) -> None:
-        super().__init__("3.1.0", self._name_of_part, APISpec("", "", "3.1.0"))
+
+class JsonSchemaConverter(OpenAPIConverter):
+    """Converts marshmallow schemas to JSON Schema, draft-07.
+
+    Args:
+        for_events: Describe the output of a schema, which subscribers must be able to read.
+            Otherwise, describe the input that it accepts from senders.
+
+    Attributes:
+        parts: The JSON Schemas of the recursive nested objects found so far, by name.
+    """
+
+    def __init__(self, *, for_events: bool) -> None:
+        super().__init__("3.1.0", self._reference_name, APISpec("", "", "3.1.0"))
         self.parts: dict[str, Json] = {}
-        self._within = ""  # the title of the object that is being described
-        self._written = written
-        if written:
-            functions = self.attribute_functions
-            self.attribute_functions = [f for f in functions if f.__name__ not in _LIMITS]
+        self._enclosing_title = ""
+        self._for_events = for_events
+        if for_events:
+            self.attribute_functions = [
+                function
+                for function in self.attribute_functions
+                if function.__name__ not in _INPUT_ONLY_CONVERTERS
+            ]
 
-    def described(self, schema: CommandSchema | EventSchema) -> Described:
+    def describe_message(self, schema: CommandSchema | EventSchema) -> MessageDescription:
+        """Generate the JSON Schema and the examples of one message."""
         payload = self.schema2jsonschema(schema)
-        try:
-            full, least = (_example(payload, self.parts, whole) for whole in (True, False))
-            examples = [full] if full == least else [full, least]
-        except LookupError:
-            examples = []  # a field of a team's own gives none
-        names = {name: schema.wire_name(name) for name in schema.message.__dataclass_fields__}
-        return Described(schema.type, schema.version, schema.message, payload, examples, names)
+        attributes = schema.message.__dataclass_fields__
+        return MessageDescription(
+            type=schema.type,
+            version=schema.version,
+            message=schema.message,
+            payload=payload,
+            examples=example_bodies(payload, self.parts),
+            wire_names={name: schema.wire_name(name) for name in attributes},
+        )
 
     def field2property(self, field: fields.Field[Any]) -> Json:
-        """Return the JSON Schema of a field, with null where that is allowed."""
+        """Return the JSON Schema of a field, including null if the field allows it."""
         result = super().field2property(field)
-        if isinstance(field, ours.Field):
-            by_field = field.written_schema() if self._written else field.json_schema()
-            if isinstance(field, ours.Nested):
-                by_field = self.resolve_nested_schema(field.schema)
-            elif isinstance(field, ours.List | ours.Mapping):
-                word = "items" if isinstance(field, ours.List) else "additionalProperties"
-                by_field = {**by_field, word: self.field2property(field.inner)}
-            result = {**by_field, **result}
-        if _ONLY_HERE.match(result.get("pattern", "")):
+        if isinstance(field, wire_fields.Field):
+            result = {**self._schema_declared_by(field), **result}
+        if _NON_PORTABLE_REGEX.match(result.get("pattern", "")):
             result["x-pattern"] = result.pop("pattern")
         if "example" in result:
             result["examples"] = [result["example"]]
-        kept = {n: v for n, v in result.items() if n not in _OPENAPIS and v is not None}
-        # In an optional field, null is as absent, both ways.
-        may_be_absent = isinstance(field.parent, Schema) and not field.required
-        return _with_null(kept) if field.allow_none or may_be_absent else kept
+        result = {
+            keyword: value
+            for keyword, value in result.items()
+            if keyword not in _OPENAPI_ONLY_KEYWORDS and value is not None
+        }
+        # In an optional field, null means the same as omitting it, in commands and in events.
+        is_optional = isinstance(field.parent, Schema) and not field.required
+        if field.allow_none or is_optional:
+            return _make_nullable(result)
+        return result
 
     def schema2jsonschema(self, schema: Schema) -> Json:
-        """Return an object: closed where unknown fields are refused, open for subscribers."""
-        if isinstance(schema, MessageSchema):
-            title = schema.type if schema.version == 1 else f"{schema.type}.v{schema.version}"
-        else:
-            part = getattr(schema, "part", type(schema))
-            title = self._name_of_part(schema) or f"{self._within}.{part.__name__}"
-        outer, self._within = self._within, title
-        used = schema.dump_fields if self._written else schema.load_fields
-        # apispec gives this method no types.
-        described = self.fields2jsonschema(used)  # type: ignore[no-untyped-call]
-        self._within = outer
-        # Generators name a class after the title: `OrderPlaceV2` after order.Place.v2.
-        name = "".join(word[:1].upper() + word[1:] for word in re.split(r"[\W_]+", title))
-        result: Json = {"title": name, **described}
-        if not self._written and schema.unknown == RAISE:
+        """Return the JSON Schema of an object. That of an event allows additional properties."""
+        title = self._dotted_title(schema)
+        outer_title = self._enclosing_title
+        self._enclosing_title = title
+        schema_fields = schema.dump_fields if self._for_events else schema.load_fields
+        # apispec has no annotations for this method.
+        converted = self.fields2jsonschema(schema_fields)  # type: ignore[no-untyped-call]
+        self._enclosing_title = outer_title
+
+        # Code generators name a class after the title: order.Place.v2 becomes `OrderPlaceV2`.
+        class_name = "".join(word[:1].upper() + word[1:] for word in re.split(r"[\W_]+", title))
+        result: Json = {"title": class_name, **converted}
+        if not self._for_events and schema.unknown == RAISE:
             result["additionalProperties"] = False
         return result
 
     def resolve_nested_schema(self, schema: Schema) -> Json:
-        """Return the object that a part is; a reference to it where it contains itself."""
+        """Return the JSON Schema of a nested object: inline, or a `$ref` if it is recursive."""
         if schema.many:
             return {"type": "array", "items": self.resolve_nested_schema(type(schema)())}
-        name = self._name_of_part(schema)
+        name = self._reference_name(schema)
         if name is None:
             return self.schema2jsonschema(schema)
         if name not in self.parts:
-            self.parts[name] = {}  # known from here on, as it comes again inside
+            self.parts[name] = {}  # a placeholder, which ends the recursion of the next line
             self.parts[name] = self.schema2jsonschema(schema)
         return {"$ref": f"#/components/schemas/{name}"}
 
-    def _name_of_part(self, schema: Schema) -> str | None:
-        kind = type(schema)
-        nested = (f for f in all_fields(schema) if isinstance(f, ours.Nested | fields.Nested))
-        contains_itself = any(type(field.schema) is kind for field in nested)
-        direction = "event" if self._written else "command"
-        return f"{direction}.{kind.__name__}" if contains_itself else None
+    def _schema_declared_by(self, field: wire_fields.Field[Any]) -> Json:
+        """Return the JSON Schema that a field of `schemas.fields` declares, with its contents."""
+        declared = field.written_schema() if self._for_events else field.json_schema()
+        if isinstance(field, wire_fields.Nested):
+            return self.resolve_nested_schema(field.schema)
+        if isinstance(field, wire_fields.List):
+            return {**declared, "items": self.field2property(field.inner)}
+        if isinstance(field, wire_fields.Mapping):
+            return {**declared, "additionalProperties": self.field2property(field.inner)}
+        return declared
+
+    def _dotted_title(self, schema: Schema) -> str:
+        """Return the title of a message or nested object, such as `order.Place.v2.Line`."""
+        if isinstance(schema, MessageSchema):
+            return schema.type if schema.version == 1 else f"{schema.type}.v{schema.version}"
+        part = getattr(schema, "part", type(schema))
+        return self._reference_name(schema) or f"{self._enclosing_title}.{part.__name__}"
+
+    def _reference_name(self, schema: Schema) -> str | None:
+        """Return the name for a `$ref` to a recursive schema, or None if it is not recursive."""
+        is_recursive = any(
+            isinstance(field, wire_fields.Nested | fields.Nested)
+            and type(field.schema) is type(schema)
+            for field in walk_fields(schema)
+        )
+        if not is_recursive:
+            return None
+        prefix = "event" if self._for_events else "command"
+        return f"{prefix}.{type(schema).__name__}"
 
 
-def _with_null(schema: Json) -> Json:
+def _make_nullable(schema: Json) -> Json:
+    """Return a JSON Schema that accepts null in addition to the values of `schema`."""
     if "$ref" in schema:
         return {"anyOf": [schema, {"type": "null"}]}
     if "anyOf" in schema or "type" not in schema:
@@ -134,10 +215,3 @@ def _with_null(schema: Json) -> Json:
     if "enum" in schema and None not in schema["enum"]:
         result["enum"] = [*schema["enum"], None]
     return result
-
-
-def describe(catalogue: Catalogue) -> Contract:
-    reading, writing = Converter(written=False), Converter(written=True)
-    commands = [reading.described(schema) for schema in catalogue.commands.values()]
-    events = [writing.described(s) for versions in catalogue.events.values() for s in versions]
-    return Contract(commands, events, reading.parts | writing.parts)

@@ -9,65 +9,97 @@ from typing import Any
 
 import orjson
 
-from schemas.errors import Undecodable, too_deep
+from schemas.errors import Undecodable, nested_too_deeply_error
 from schemas.fields.json_numbers import whole
-from schemas.fields.numbers import INT64
+from schemas.fields.numbers import INT64_LIMIT
 
-SEARCHED = 2**16  # characters of JSON that are written at most to try more than two ways
-_SAME = {str, bool}
-_canonical = json.JSONEncoder(sort_keys=True, separators=(",", ":")).encode
-_UPPER = re.compile('"[0-9a-f-]*+[A-F]')  # how a UUID begins that is not in lower case
-_UUID = re.compile('"[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}"')
+# The most characters of JSON that are hashed in order to try all combinations of 7 and 7.0.
+MAX_VARIANT_SEARCH_CHARACTERS = 2**16
+_FAST_PATH_VALUE_TYPES = {str, bool}  # orjson and json write these alike, unlike numbers
+_canonical_json = json.JSONEncoder(sort_keys=True, separators=(",", ":")).encode
+_UPPERCASE_UUID_START = re.compile('"[0-9a-f-]*+[A-F]')  # a quick test before the full pattern
+_QUOTED_UUID = re.compile('"[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}"')
 
 
 def digest(type: str, content: Mapping[str, Any], *, as_written: bool = False) -> str:
-    """Return the fingerprint without `timestamp` and nulls. `as_written`: as the first release."""
+    """Return the SHA-256 hash of a command's type and content, in hexadecimal.
+
+    The hash ignores `timestamp`, the order of keys, null members, and the case of UUIDs.
+
+    Args:
+        type: The public name of the command.
+        content: The parsed JSON body.
+        as_written: Keep null members and the case of UUIDs, as the first release did.
+
+    Raises:
+        Undecodable: The content is nested too deeply.
+    """
     content = {name: value for name, value in content.items() if name != "timestamp"}
     try:
-        text = _quick(content) or _canonical(content)
+        text = _fast_canonical_json(content) or _canonical_json(content)
         if not as_written and ":null" in text:
-            text = _canonical(_without_null(content))
+            text = _canonical_json(_drop_null_members(content))
     except RecursionError as error:
-        raise too_deep() from error
-    if not as_written and _UPPER.search(text):
-        text = _UUID.sub(lambda uuid: uuid[0].lower(), text)
+        raise nested_too_deeply_error() from error
+    if not as_written and _UPPERCASE_UUID_START.search(text):
+        text = _QUOTED_UUID.sub(lambda uuid: uuid[0].lower(), text)
     return sha256(f"{type}\n{text}".encode()).hexdigest()
 
 
 def digests_of_equals(type: str, content: Mapping[str, Any]) -> Iterator[str]:
-    """Yield the fingerprints of the same content where its whole numbers are written otherwise.
+    """Yield the digests that the content would have with its whole numbers written as 7 or 7.0.
 
-    A sender may write 7 in a repeat of what said 7.0. Numbers of one name are written one way, and
-    where there are too many names to try each set of them, all numbers are.
+    A sender may write 7 in the repeat of a command that had 7.0. All numbers under the same key are
+    assumed to be written alike. If there are too many keys to try each combination, only two
+    variants are tried: all integers, and all floats.
     """
-    names: set[str] = set()
+    number_keys: set[str] = set()
     try:
-        integers = _with_numbers(content, frozenset(), names)
-        yield digest(type, integers)
+        with_integers = _rewrite_whole_numbers(content, frozenset(), number_keys)
+        yield digest(type, with_integers)
     except (RecursionError, Undecodable):
-        return  # nested so deeply that it is compared only as it was written
-    is_small = len(_canonical(integers)) << len(names) <= SEARCHED
-    for number in range(1 if is_small else len(names), len(names) + 1):
-        for floats in combinations(names, number):
-            yield digest(type, _with_numbers(integers, frozenset(floats), names))
+        return  # content that is nested so deeply is compared only as it was written
+
+    characters_to_hash = len(_canonical_json(with_integers)) * 2 ** len(number_keys)
+    can_try_all = characters_to_hash <= MAX_VARIANT_SEARCH_CHARACTERS
+    fewest_floats = 1 if can_try_all else len(number_keys)
+    for float_count in range(fewest_floats, len(number_keys) + 1):
+        for float_keys in combinations(number_keys, float_count):
+            variant = _rewrite_whole_numbers(with_integers, frozenset(float_keys), number_keys)
+            yield digest(type, variant)
 
 
-def _with_numbers(value: Any, floats: frozenset[str], names: set[str], name: str = "") -> Any:
-    """Return it with the whole numbers of the names `floats` as 7.0, and all others as 7."""
+def _rewrite_whole_numbers(
+    value: Any, float_keys: frozenset[str], seen_keys: set[str], key: str = ""
+) -> Any:
+    """Copy a JSON value, with its whole numbers as floats under some keys and integers elsewhere.
+
+    Args:
+        value: The JSON value.
+        float_keys: The keys whose whole numbers become floats.
+        seen_keys: Receives each key under which a whole number was found.
+        key: The key of `value` in the enclosing object.
+    """
     if isinstance(value, dict):
-        return {n: _with_numbers(inner, floats, names, n) for n, inner in value.items()}
+        return {
+            name: _rewrite_whole_numbers(item, float_keys, seen_keys, name)
+            for name, item in value.items()
+        }
     if isinstance(value, list):
-        return [_with_numbers(inner, floats, names, name) for inner in value]
+        return [_rewrite_whole_numbers(item, float_keys, seen_keys, key) for item in value]
     number = whole(value)
-    if type(number) is not int or not -INT64 <= number < INT64:
+    if type(number) is not int or not -INT64_LIMIT <= number < INT64_LIMIT:
         return value
-    names.add(name)
-    return float(number) if name in floats else number
+    seen_keys.add(key)
+    return float(number) if key in float_keys else number
 
 
-def _quick(content: Mapping[str, Any]) -> str | None:
-    """Return what `_canonical` does, in a tenth of the time, where orjson writes just the same."""
-    if not set(map(type, content.values())) <= _SAME:
+def _fast_canonical_json(content: Mapping[str, Any]) -> str | None:
+    """Serialize content with sorted keys using orjson, which is ten times as fast as `json`.
+
+    Return None if the text could differ from that of `json`.
+    """
+    if not set(map(type, content.values())) <= _FAST_PATH_VALUE_TYPES:
         return None
     try:
         text = orjson.dumps(content, option=orjson.OPT_SORT_KEYS).decode()
@@ -76,9 +108,12 @@ def _quick(content: Mapping[str, Any]) -> str | None:
     return text if text.isascii() and "\x7f" not in text else None
 
 
-def _without_null(value: Any) -> Any:
+def _drop_null_members(value: Any) -> Any:
+    """Copy a JSON value without the object members that are null, at any depth."""
     if isinstance(value, dict):
-        return {name: _without_null(inner) for name, inner in value.items() if inner is not None}
+        return {
+            name: _drop_null_members(inner) for name, inner in value.items() if inner is not None
+        }
     if isinstance(value, list):
-        return [_without_null(inner) for inner in value]
+        return [_drop_null_members(inner) for inner in value]
     return value

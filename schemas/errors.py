@@ -1,32 +1,36 @@
 """The errors of invalid message bodies, and of schemas that are defined wrongly."""
 
-import dataclasses
+from dataclasses import dataclass, field
 
 
 class CatalogueError(Exception):
-    """The schemas do not fit each other or the domain: a mistake in the program, found at start."""
+    """A project's schemas conflict with each other or with its classes. Raised at startup."""
 
 
 class NotUpcast(Exception):
-    """What an upcaster made fits no schema: a mistake in the program, found with the command."""
+    """An upcaster returned content that the newer schema refuses. This is a bug in the project."""
 
 
-@dataclasses.dataclass(eq=False, repr=False)
+@dataclass(eq=False, repr=False)
 class Undecodable(Exception):
-    """A body that is no command. `kind` is the dead letter's; `errors` names the fields.
+    """A message cannot be decoded into a command, and becomes a dead letter.
 
-    `reason` is public, `bug` is not: what the program raised where it could not even refuse.
+    Attributes:
+        kind: The kind of the dead letter, such as `malformed` or `invalid`.
+        reason: The explanation that is published to the sender.
+        errors: The validation messages, by the path of the field.
+        bug: The unexpected exception that decoding raised, if any. It is not published.
     """
 
     kind: str
     reason: str
-    errors: dict[str, list[str]] = dataclasses.field(default_factory=dict)
+    errors: dict[str, list[str]] = field(default_factory=dict)
     bug: Exception | None = None
 
     def __str__(self) -> str:
         return self.reason
 
 
-def too_deep() -> Undecodable:
-    """Return the fault of a body whose objects and lists are more than Python can follow."""
+def nested_too_deeply_error() -> Undecodable:
+    """Build the error for a JSON body whose nesting exceeds Python's recursion limit."""
     return Undecodable("malformed", "The body is nested too deeply.")

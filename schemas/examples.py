@@ -6,42 +6,76 @@ from uuid import UUID, uuid5
 from schemas.fields.containers import sort_key
 from schemas.fields.text import STORABLE
 
-Json = dict[str, Any]  # an object, such as a schema or a body
+Json = dict[str, Any]  # a JSON object, such as a schema or a body
+
+_EXAMPLE_NUMBER = 7
 
 
-def _example(schema: Json, parts: dict[str, Json], whole: bool) -> Any:  # noqa: PLR0911
-    """Return a value that is as the schema says; `whole`: with what may be left out."""
+def example_bodies(schema: Json, definitions: dict[str, Json]) -> list[Json]:
+    """Return a body with all fields and, if it differs, a body with only the required ones.
+
+    The list is empty if a field has no example, as a project's custom field may.
+
+    Args:
+        schema: The JSON Schema of the body.
+        definitions: The schemas that a `$ref` can refer to, by name.
+    """
+    try:
+        full = _example_value(schema, definitions, include_optional=True)
+        minimal = _example_value(schema, definitions, include_optional=False)
+    except LookupError:
+        return []
+    return [full] if full == minimal else [full, minimal]
+
+
+def _example_value(  # noqa: PLR0911 - one return for each kind of schema
+    schema: Json, definitions: dict[str, Json], include_optional: bool
+) -> Any:
+    """Return a value that is valid for a JSON Schema, or raise `LookupError` if none is known."""
+
+    def example_of(inner_schema: Json) -> Any:
+        return _example_value(inner_schema, definitions, include_optional)
+
     if "examples" in schema or "enum" in schema:
         return (schema.get("examples") or schema["enum"])[0]
     if "anyOf" in schema:
-        return _example(schema["anyOf"][0], parts, whole)
-    if "$ref" in schema:  # with what may be left out, it would never end
-        return _example(parts[schema["$ref"].rpartition("/")[2]], parts, whole=False)
+        return example_of(schema["anyOf"][0])
+    if "$ref" in schema:
+        # The schema is recursive: with its optional fields, the example would be infinite.
+        name = schema["$ref"].rpartition("/")[2]
+        return _example_value(definitions[name], definitions, include_optional=False)
     if "properties" in schema:
-        names = schema["properties"] if whole else schema.get("required", ())
-        return {name: _example(schema["properties"][name], parts, whole) for name in names}
+        names = schema["properties"] if include_optional else schema.get("required", ())
+        return {name: example_of(schema["properties"][name]) for name in names}
     if "items" in schema:
-        item, count = _example(schema["items"], parts, whole), max(1, schema.get("minItems", 0))
+        item = example_of(schema["items"])
+        count = max(1, schema.get("minItems", 0))
         if count > 1 and schema.get("uniqueItems"):
             return _distinct_examples(schema["items"], item, count)
         return [item] * count
     if "additionalProperties" in schema:
-        value = _example(schema["additionalProperties"], parts, whole)
+        value = example_of(schema["additionalProperties"])
         count = max(1, schema.get("minProperties", 0))
         return {f"name {number}": value for number in range(1, count + 1)}
-    types = schema.get("type", "anything")  # of a field of marshmallow's own, which has no example
-    type_ = types if isinstance(types, str) else types[0]
-    if type_ == "boolean":
+    return _scalar_example(schema)
+
+
+def _scalar_example(schema: Json) -> Any:
+    """Make up a boolean, number or string for a marshmallow field, which has no example."""
+    types = schema.get("type", "anything")
+    json_type = types if isinstance(types, str) else types[0]
+    if json_type == "boolean":
         return True
-    if type_ in ("integer", "number"):
-        return max(schema.get("minimum", 7), min(7, schema.get("maximum", 7)))
-    if type_ == "string" and not schema.keys() & {"format", "pattern"}:
+    if json_type in ("integer", "number"):
+        number = min(_EXAMPLE_NUMBER, schema.get("maximum", _EXAMPLE_NUMBER))
+        return max(schema.get("minimum", _EXAMPLE_NUMBER), number)
+    if json_type == "string" and not schema.keys() & {"format", "pattern"}:
         return "hello"[: schema.get("maxLength")].ljust(schema.get("minLength", 0), "!")
     raise LookupError(f"no example of {schema}")
 
 
 def _distinct_examples(schema: Json, example: Any, count: int) -> list[Any]:
-    """Return `count` different values of a schema; raise `LookupError` if none are known."""
+    """Return `count` different values of a schema; raise `LookupError` if too few are known."""
     values: list[Any] = []
     if "enum" in schema:
         values = schema["enum"]
@@ -51,8 +85,10 @@ def _distinct_examples(schema: Json, example: Any, count: int) -> list[Any]:
         nearby = [example + step for step in (*range(count), *range(-1, -count, -1))]
         values = [n for n in nearby if schema.get("minimum", n) <= n <= schema.get("maximum", n)]
     elif isinstance(example, str) and schema.get("pattern", STORABLE) == STORABLE:
-        numbers = [str(number) for number in range(count)]
-        values = [example[: -len(n)] + n for n in numbers if len(n) <= len(example)]
+        suffixes = [str(number) for number in range(count)]
+        values = [
+            example[: -len(suffix)] + suffix for suffix in suffixes if len(suffix) <= len(example)
+        ]
     if len(values) < count:
         raise LookupError(f"no {count} examples of {schema}")
     return sorted(values[:count], key=sort_key)

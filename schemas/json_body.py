@@ -9,77 +9,12 @@ from uuid import UUID
 
 import orjson
 
-from schemas.errors import Undecodable, too_deep
+from schemas.errors import Undecodable, nested_too_deeply_error
 from schemas.fields.json_numbers import read_float
 
-
-def _uuid_text(value: object) -> str:
-    if isinstance(value, UUID):
-        return str(value)
-    raise TypeError(f"a {type(value).__name__} is not JSON")
-
-
-_any = json.JSONEncoder(
-    default=_uuid_text, separators=(",", ":"), ensure_ascii=False, allow_nan=False
-).encode
-
-
-def compact(content: dict[str, Any]) -> str:
-    """Return the JSON text of what a schema has written; raise `ValueError` for NaN."""
-    try:
-        text = orjson.dumps(content).decode()
-    except TypeError:  # an integer above 64 bits, say, which a field of an author's own may write
-        return _any(content)
-    if "null" in text and text.count("null") != [*content.values()].count(None):
-        return _any(content)  # orjson writes null for NaN
-    return text
-
-
-def parse(body: bytes) -> dict[str, Any]:
-    """Return the JSON object that the body is, or raise `Undecodable` of kind `malformed`."""
-    body = body.removeprefix(BOM_UTF8)  # .NET and PowerShell put it there, and it says nothing
-    try:
-        value = _decode(body.decode())
-    except JSONDecodeError as error:
-        raise _malformed(body, f"is not JSON: {error}") from error
-    except UnicodeDecodeError as error:
-        byte = f"byte {error.start} is {body[error.start]:#04x}"
-        raise _malformed(body, f"is not UTF-8: {byte}; send UTF-8") from error
-    except RecursionError as error:
-        raise too_deep() from error
-    except ValueError as error:
-        raise _malformed(body, "has a number of too many digits") from error
-    if not isinstance(value, dict):
-        kinds = {list: "array", str: "text (encoded twice?)", bool: "boolean", NoneType: "null"}
-        kind = kinds.get(type(value), "number")
-        raise _malformed(body, f"is a JSON {kind}, and not a JSON object")
-    return value
-
-
-def _malformed(body: bytes, what: str) -> Undecodable:
-    """Return the fault, with more than `what` if the body is known to be something else."""
-    known = (name for starts, name in _BEGINNINGS.items() if body.startswith(starts))
-    what = next(known, what) if body else "is not JSON: it is empty"
-    return Undecodable("malformed", f"The body {what}.")
-
-
-def _refuse_constant(name: str) -> NoReturn:
-    raise Undecodable("malformed", f"The body is not JSON: {name} is not a JSON value.")
-
-
-def _unique(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
-    result = dict(pairs)
-    if len(result) != len(pairs):
-        raise Undecodable("malformed", "The body has the same name twice in one object.")
-    return result
-
-
-_decode = json.JSONDecoder(
-    parse_float=read_float, parse_constant=_refuse_constant, object_pairs_hook=_unique
-).decode
-
-# By its first bytes, the first that fit; no JSON object begins with any of them.
-_BEGINNINGS: dict[bytes | tuple[bytes, ...], str] = {
+# Explanations for bodies in other formats, by their first bytes. The first match is used. No JSON
+# object begins with any of these prefixes.
+_PROBLEM_BY_BODY_PREFIX: dict[bytes | tuple[bytes, ...], str] = {
     (b"\xff\xfe\0\0", b"\0\0\xfe\xff", b"{\0\0", b"\0\0\0{"): "is UTF-32: send UTF-8",
     (b"\xff\xfe", b"\xfe\xff", b"{\0", b"\0{"): "is UTF-16: send UTF-8",
     b"\x1f\x8b": "is compressed (gzip): send it plain",
@@ -94,3 +29,83 @@ _BEGINNINGS: dict[bytes | tuple[bytes, ...], str] = {
     b"[object Object]": "is what JavaScript makes of an object: send what JSON.stringify returns",
     b"{'": "is not JSON: it has single quotes, as Python writes objects",
 }
+_JSON_TYPE_NAMES = {list: "array", str: "text (encoded twice?)", bool: "boolean", NoneType: "null"}
+
+
+def compact(content: dict[str, Any]) -> str:
+    """Serialize the output of a schema to JSON text without whitespace.
+
+    Raises:
+        ValueError: The content has a NaN or an infinity.
+    """
+    try:
+        text = orjson.dumps(content).decode()
+    except TypeError:  # such as an integer above 64 bits, which a custom field may produce
+        return _encode_with_stdlib(content)
+    if "null" in text and text.count("null") != [*content.values()].count(None):
+        # orjson writes NaN as null. If a null is unaccounted for, use the encoder that refuses NaN.
+        return _encode_with_stdlib(content)
+    return text
+
+
+def parse(body: bytes) -> dict[str, Any]:
+    """Parse the body of a message, which must be a JSON object in UTF-8.
+
+    Raises:
+        Undecodable: The body is anything else. The kind of the error is `malformed`.
+    """
+    body = body.removeprefix(BOM_UTF8)  # .NET and PowerShell add a byte order mark
+    try:
+        value = _decode_strict_json(body.decode())
+    except JSONDecodeError as error:
+        raise _malformed_body_error(body, f"is not JSON: {error}") from error
+    except UnicodeDecodeError as error:
+        bad_byte = f"byte {error.start} is {body[error.start]:#04x}"
+        raise _malformed_body_error(body, f"is not UTF-8: {bad_byte}; send UTF-8") from error
+    except RecursionError as error:
+        raise nested_too_deeply_error() from error
+    except ValueError as error:
+        raise _malformed_body_error(body, "has a number of too many digits") from error
+    if not isinstance(value, dict):
+        type_name = _JSON_TYPE_NAMES.get(type(value), "number")
+        raise _malformed_body_error(body, f"is a JSON {type_name}, and not a JSON object")
+    return value
+
+
+def _malformed_body_error(body: bytes, problem: str) -> Undecodable:
+    """Build the error for a body that is not a JSON object, naming its format if it is known."""
+    if not body:
+        return Undecodable("malformed", "The body is not JSON: it is empty.")
+    for prefixes, specific_problem in _PROBLEM_BY_BODY_PREFIX.items():
+        if body.startswith(prefixes):
+            return Undecodable("malformed", f"The body {specific_problem}.")
+    return Undecodable("malformed", f"The body {problem}.")
+
+
+def _serialize_uuid(value: object) -> str:
+    """Convert a UUID for the JSON encoder, and raise `TypeError` for any other unknown type."""
+    if isinstance(value, UUID):
+        return str(value)
+    raise TypeError(f"a {type(value).__name__} is not JSON")
+
+
+def _refuse_nan_and_infinity(name: str) -> NoReturn:
+    raise Undecodable("malformed", f"The body is not JSON: {name} is not a JSON value.")
+
+
+def _dict_without_duplicate_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+    """Build the dictionary of a JSON object, and raise `Undecodable` if a key occurs twice."""
+    result = dict(pairs)
+    if len(result) != len(pairs):
+        raise Undecodable("malformed", "The body has the same name twice in one object.")
+    return result
+
+
+_encode_with_stdlib = json.JSONEncoder(
+    default=_serialize_uuid, separators=(",", ":"), ensure_ascii=False, allow_nan=False
+).encode
+_decode_strict_json = json.JSONDecoder(
+    parse_float=read_float,
+    parse_constant=_refuse_nan_and_infinity,
+    object_pairs_hook=_dict_without_duplicate_keys,
+).decode

@@ -1,4 +1,7 @@
-"""The schemas of commands and events, their catalogue, and whether they fit together."""
+"""Re-exports the base classes of schemas, for projects that import them here.
+
+New code imports these names from `schemas`.
+"""
 
 from schemas.base import CommandSchema, EventSchema
 from schemas.base import MessageSchema as MessageSchema  # noqa  TEMPORARY

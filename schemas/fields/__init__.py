@@ -1,6 +1,11 @@
-"""Field types that accept exactly what every part behind them can store and compare."""
+"""The field types of message schemas.
 
-from schemas.fields.base import Field
+They are strict: a value is never converted or rounded, and only values that JSON, PostgreSQL and
+SQLite can all store exactly are accepted. Each field also takes the options of a marshmallow
+field, such as `required`, `allow_none`, `data_key`, `attribute`, `validate` and `metadata`.
+"""
+
+from schemas.fields.base import Field, said
 from schemas.fields.containers import List, Mapping, Set
 from schemas.fields.numbers import Boolean, Decimal, Float, Integer
 from schemas.fields.parts import Nested, PartSchema
@@ -23,4 +28,5 @@ __all__ = [
     "Text",
     "Timestamp",
     "Uuid",
+    "said",
 ]

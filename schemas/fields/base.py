@@ -1,4 +1,4 @@
-"""What every field of the wire has in common, and what a field of your own is made from."""
+"""The base class of all fields, including a project's custom ones."""
 
 from abc import ABC, abstractmethod
 from typing import Any, TypeVar
@@ -9,62 +9,172 @@ T = TypeVar("T")
 
 
 def said(description: str, example: Any = None) -> dict[str, Any]:
-    """Return the metadata by which the catalogue says more of a field."""
-    return {"description": description} | ({} if example is None else {"example": example})
+    """Build the `metadata` of a field: its description and example in the catalogue.
+
+    For a field that is derived from a dataclass, use `domain.Meta` instead.
+
+    Args:
+        description: The meaning of the field.
+        example: An example, as a JSON value. Defaults to a generic one for the type of the field.
+
+    Returns:
+        The value for the field's option `metadata`.
+
+    Example:
+        ```python
+        name = Text(required=True, metadata=said("The name of the product.", "Desk lamp"))
+        ```
+    """
+    metadata = {"description": description}
+    if example is not None:
+        metadata["example"] = example
+    return metadata
 
 
 class Field(fields.Field[T], ABC):
-    """A field of the wire. One of your own says what is `invalid`, and writes two methods.
+    """The base class of fields, which convert between a Python value and its JSON form.
 
-    What `to_wire` returns, `from_wire` takes, and nothing else that could mean the same.
+    For a custom field, set `invalid`, and implement `to_wire` and `from_wire`. `from_wire` must
+    accept every result of `to_wire`, and should refuse other spellings of the same value. Override
+    `json_schema` to describe the field in the catalogue.
+
+    Args:
+        **options: The options of a marshmallow field, such as `required` or `data_key`.
+
+    Attributes:
+        invalid: The error message for a value that the field refuses.
+        writes_null: Whether None may be serialized. False in a field that is derived from a type
+            without `| None`.
+
+    Example:
+        ```python
+        class Iban(Field[str]):
+            invalid = 'Not an IBAN, such as "DE75512108001245126199".'
+
+            def to_wire(self, value: str) -> str:
+                return value
+
+            def from_wire(self, value: Any) -> str:
+                if not isinstance(value, str) or not IBAN.fullmatch(value):
+                    raise self.refusal()
+                return value
+        ```
     """
 
     invalid = "Not a valid value."
-    writes_null = True  # False in a field that is derived from a type without `| None`
+    writes_null = True
 
     def __init__(self, **options: Any) -> None:
         super().__init__(**options)
-        self._has_more = bool(self.validators or self.pre_load or self.post_load)
+        self._has_validators_or_hooks = bool(self.validators or self.pre_load or self.post_load)
 
     @abstractmethod
     def to_wire(self, value: T) -> Any:
-        """Return the JSON value of what is not None, or raise `self.unwritable()`."""
+        """Convert a Python value to its JSON form.
+
+        Args:
+            value: The attribute of a message. It is never None.
+
+        Returns:
+            A JSON value: a string, number, boolean, list or dictionary.
+
+        Raises:
+            ValueError: The value cannot be represented exactly. Raise `self.unwritable()`.
+        """
 
     def to_json(self, value: T) -> Any:
-        """Return the same as `to_wire`, or what the JSON writer writes in just that way."""
+        """Prepare a Python value for the JSON encoder. By default, this calls `to_wire`.
+
+        A subclass can save time by returning an object that the encoder converts itself.
+
+        Args:
+            value: The attribute of a message. It is never None.
+
+        Returns:
+            A value that is encoded to the same JSON text as the result of `to_wire`.
+        """
         return self.to_wire(value)
 
     def write_null(self) -> Any:
-        """Return the JSON value of None, or raise `self.unwritable()` if the type excludes it."""
+        """Convert None to its JSON form.
+
+        Returns:
+            None, which is encoded as `null`.
+
+        Raises:
+            ValueError: The type of the field does not allow None.
+        """
         if not self.writes_null:
             raise self.unwritable()
         return None
 
     @abstractmethod
     def from_wire(self, value: Any) -> T:
-        """Return what the JSON value means, which is not null, or raise `self.refusal()`."""
+        """Validate a JSON value from a sender, and convert it to a Python value.
+
+        Args:
+            value: A parsed JSON value of any type. It is never None.
+
+        Returns:
+            The value for the attribute of the command.
+
+        Raises:
+            marshmallow.ValidationError: The value is invalid. Raise `self.refusal()`.
+        """
 
     def json_schema(self) -> dict[str, Any]:
-        """Return what JSON Schema (draft-07) can say of what `from_wire` takes, with `examples`."""
+        """Describe the values that `from_wire` accepts, for the catalogue.
+
+        Returns:
+            A JSON Schema (draft-07) with `examples`. The default allows any value.
+        """
         return {}
 
     def written_schema(self) -> dict[str, Any]:
-        """Return the same of what `to_wire` returns; less, where limits hold for senders only."""
+        """Describe the values that `to_wire` returns, for the catalogue.
+
+        Returns:
+            The result of `json_schema`, without any limits that apply to commands only.
+        """
         return self.json_schema()
 
     def refusal(self, why: str | None = None) -> ValidationError:
-        """Return the error for the sender."""
+        """Build the error that `from_wire` raises for an invalid value.
+
+        Args:
+            why: The message for the sender. Defaults to `invalid`.
+
+        Returns:
+            The error to raise. It makes the command a dead letter of the kind `invalid`.
+        """
         return ValidationError(why or self.invalid)
 
     def unwritable(self) -> ValueError:
-        """Return the error for the author, whose event holds what no subscriber could read."""
+        """Build the error that `to_wire` raises for a value that it cannot represent.
+
+        Returns:
+            The error to raise. It names the field, and makes the attempt fail.
+        """
         return ValueError(f"{self.name} cannot be written: {self.invalid}")
 
     def deserialize(
         self, value: Any, attr: str | None = None, data: Any = None, **options: Any
     ) -> Any:
-        """Return what marshmallow would, without asking for what this field does not have."""
-        if value is None or value is missing or self._has_more:
+        """Deserialize a value as marshmallow does, but skip the steps that this field lacks.
+
+        Args:
+            value: The parsed JSON value, or `marshmallow.missing`.
+            attr: The key of the value in `data`.
+            data: The JSON object that contains the value.
+            **options: Further options of marshmallow.
+
+        Returns:
+            The Python value.
+
+        Raises:
+            marshmallow.ValidationError: The value is invalid, or is required and missing.
+        """
+        if value is None or value is missing or self._has_validators_or_hooks:
             return super().deserialize(value, attr, data, **options)
         return self.from_wire(value)
 

@@ -15,10 +15,13 @@ from schemas.fields.text import STORABLE, Text
 
 
 class Container(Field[Any]):
-    """Values that a field `inner` describes. The size of a message limits how many there can be."""
+    """The base class of fields that hold several values of the field `inner`.
 
-    _type: str  # JSON Schema's word
-    _counted: str  # as in JSON Schema's limits
+    Without `max_items`, only the maximum size of a message limits the number of values.
+    """
+
+    _json_type: str  # "array" or "object"
+    _size_keyword_suffix: str  # "Items" as in `minItems`, or "Properties" as in `minProperties`
 
     def __init__(
         self,
@@ -30,7 +33,8 @@ class Container(Field[Any]):
     ) -> None:
         super().__init__(**options)
         self.inner = inner
-        self._min, self._max = min_items, max_items
+        self._min_items = min_items
+        self._max_items = max_items
 
     def _bind_to_schema(self, field_name: str, parent: Any) -> None:
         super()._bind_to_schema(field_name, parent)
@@ -38,27 +42,28 @@ class Container(Field[Any]):
         self.inner._bind_to_schema(field_name, self)
 
     def json_schema(self) -> dict[str, Any]:
-        limits = {f"min{self._counted}": self._min} if self._min else {}
-        if self._max is not None:
-            limits[f"max{self._counted}"] = self._max
+        limits = {f"min{self._size_keyword_suffix}": self._min_items} if self._min_items else {}
+        if self._max_items is not None:
+            limits[f"max{self._size_keyword_suffix}"] = self._max_items
         return {**self.written_schema(), **limits}
 
     def written_schema(self) -> dict[str, Any]:
-        return {"type": self._type}
+        return {"type": self._json_type}
 
-    def _read(self, number: int, items: Iterable[tuple[Any, Any]]) -> dict[Any, Any]:
+    def _deserialize_items(self, count: int, items: Iterable[tuple[Any, Any]]) -> dict[Any, Any]:
         """Return the items by index or key; raise `ValidationError` for a wrong count or item."""
-        if number < self._min or (self._max is not None and number > self._max):
-            most = "or more" if self._max is None else f"to {self._max}"
-            raise self.refusal(f"Has {number} items: {self._min} {most} are allowed.")
-        values, wrong = {}, {}
-        for place, item in items:
+        if count < self._min_items or (self._max_items is not None and count > self._max_items):
+            upper_limit = "or more" if self._max_items is None else f"to {self._max_items}"
+            raise self.refusal(f"Has {count} items: {self._min_items} {upper_limit} are allowed.")
+        values = {}
+        errors = {}
+        for position, item in items:
             try:
-                values[place] = self.inner.deserialize(item)
+                values[position] = self.inner.deserialize(item)
             except ValidationError as error:
-                wrong[place] = error.messages
-        if wrong:
-            raise ValidationError(wrong)
+                errors[position] = error.messages
+        if errors:
+            raise ValidationError(errors)
         return values
 
 
@@ -71,9 +76,9 @@ class List(Container):
         **options: `min_items`, `max_items`, and the options of a marshmallow field.
     """
 
-    _type = "array"
+    _json_type = "array"
     invalid = "Not a JSON array, such as []."
-    _counted = "Items"
+    _size_keyword_suffix = "Items"
 
     def __init__(
         self, inner: fields.Field[Any], *, read_as: type[Any] = tuple, **options: Any
@@ -89,7 +94,7 @@ class List(Container):
     def from_wire(self, value: Any) -> Any:
         if not isinstance(value, list):
             raise self.refusal()
-        return self.read_as(self._read(len(value), enumerate(value)).values())
+        return self.read_as(self._deserialize_items(len(value), enumerate(value)).values())
 
 
 class Set(List):
@@ -129,7 +134,8 @@ def sort_key(item: object) -> tuple[Any, ...]:
     """Return a key that orders the items of a set in the same way in every process.
 
     None comes first, numbers and times are ordered by value, and dataclasses field by field.
-    Items of different types can be compared, so that their field gets to refuse the wrong one.
+    Items of different types can be compared, so that an item of the wrong type is reported by its
+    field, and not by the sort.
     """
     if isinstance(item, enum.Enum):
         item = item.value
@@ -149,12 +155,19 @@ def sort_key(item: object) -> tuple[Any, ...]:
 
 
 class Mapping(Container):
-    """A dictionary with text keys and values of one field, as a JSON object."""
+    """A JSON object with arbitrary string keys, whose values all have one type. It is a `dict`.
 
-    _type = "object"
+    Args:
+        inner: The field of each value.
+        min_items: The smallest number of keys that a command may have.
+        max_items: The largest number of keys that a command may have. Unlimited by default.
+        **options: The options of a marshmallow field.
+    """
+
+    _json_type = "object"
     invalid = 'Not a JSON object, such as {"name": …}.'
-    _counted = "Properties"
-    _key = Text()
+    _size_keyword_suffix = "Properties"
+    _key_field = Text()
 
     def json_schema(self) -> dict[str, Any]:
         return {**super().json_schema(), "propertyNames": {"pattern": STORABLE}}
@@ -167,5 +180,5 @@ class Mapping(Container):
     def from_wire(self, value: Any) -> dict[str, Any]:
         if not isinstance(value, dict):
             raise self.refusal()
-        items = ((self._key.from_wire(name), item) for name, item in value.items())
-        return self._read(len(value), items)
+        items = ((self._key_field.from_wire(name), item) for name, item in value.items())
+        return self._deserialize_items(len(value), items)

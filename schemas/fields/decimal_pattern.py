@@ -4,69 +4,96 @@ import decimal
 from math import ceil
 
 
-def pattern_between(low: decimal.Decimal, high: decimal.Decimal, places: int) -> str:
-    """Return what matches a number from `low` to `high`, without leading zeros or needless sign."""
-    # No look-around: every dialect of regular expressions knows the rest.
-    below = _between(max(decimal.Decimal(0), -high), -low, places) if low <= 0 else []
-    above = _between(max(decimal.Decimal(0), low), high, places) if high >= 0 else []
-    if below == above:
-        return f"^-?({'|'.join(above)})$"
-    return f"^({'|'.join([*(f'-{part}' for part in below), *above])})$"
+def decimal_range_pattern(low: decimal.Decimal, high: decimal.Decimal, places: int) -> str:
+    """Build a regular expression for the decimals from `low` to `high`, both included.
+
+    It allows up to `places` decimal places, but no leading zeros and no plus sign. It uses no
+    look-around, so that it works in every dialect of regular expressions.
+    """
+    zero = decimal.Decimal(0)
+    negative = _unsigned_range_patterns(max(zero, -high), -low, places) if low <= 0 else []
+    positive = _unsigned_range_patterns(max(zero, low), high, places) if high >= 0 else []
+    if negative == positive:
+        return f"^-?({'|'.join(positive)})$"
+    alternatives = [f"-{pattern}" for pattern in negative] + positive
+    return f"^({'|'.join(alternatives)})$"
 
 
-def _between(low: decimal.Decimal, high: decimal.Decimal, places: int) -> list[str]:
-    """Return one alternative for each number of digits before the point; full ones are joined."""
-    least, most = ceil(low.scaleb(places)), int(high.scaleb(places))
-    full: list[int] = []
-    parts = []
+def _unsigned_range_patterns(low: decimal.Decimal, high: decimal.Decimal, places: int) -> list[str]:
+    """Return regex alternatives that together match a range of non-negative decimals.
+
+    There is one for each number of digits before the point. The lengths whose numbers are all in
+    the range share one alternative.
+    """
+    scaled_low = ceil(low.scaleb(places))
+    scaled_high = int(high.scaleb(places))
+    fully_covered_lengths: list[int] = []
+    patterns = []
     for length in range(len(str(int(low))), len(str(int(high))) + 1):
         digits = length + places
-        smallest, largest = 10 ** (digits - 1) if length > 1 else 0, 10**digits - 1
-        if length > 1 and least <= smallest and largest <= most:
-            full.append(length)
+        smallest = 10 ** (digits - 1) if length > 1 else 0
+        largest = 10**digits - 1
+        if length > 1 and scaled_low <= smallest and largest <= scaled_high:
+            fully_covered_lengths.append(length)
         else:
-            begin = str(max(least, smallest)).zfill(digits)
-            end = str(min(most, largest)).zfill(digits)
-            parts.append(_rest(begin, end, length))
-    if full:
-        behind = _rest("0" * places, "9" * places, 0)
-        parts.append(f"[1-9][0-9]{_times(full[0] - 1, full[-1] - 1)}{behind}")
-    return parts
+            first = str(max(scaled_low, smallest)).zfill(digits)
+            last = str(min(scaled_high, largest)).zfill(digits)
+            patterns.append(_digit_range_pattern(first, last, length))
+    if fully_covered_lengths:
+        repeat = _quantifier(fully_covered_lengths[0] - 1, fully_covered_lengths[-1] - 1)
+        fraction = _digit_range_pattern("0" * places, "9" * places, 0)
+        patterns.append(f"[1-9][0-9]{repeat}{fraction}")
+    return patterns
 
 
-def _rest(low: str, high: str, whole: int) -> str:
-    """Match the digits from `low` to `high`, `whole` of them before the point."""
-    # Zeros at the end may be left out behind the point, and then the point too.
+def _digit_range_pattern(low: str, high: str, integer_digits: int) -> str:
+    """Build a regex for the digit strings from `low` to `high`, with a decimal point inserted.
+
+    Args:
+        low: The digits of the smallest number.
+        high: The digits of the largest number, as many as in `low`.
+        integer_digits: How many of the digits come before the point. It is negative if the point
+            lies further to the left, and has been matched already.
+    """
+    # Trailing zeros after the point are optional, and so is the point if only zeros follow it.
     if not low:
         return ""
-    may_end = whole <= 0 and not low.strip("0")
-    if may_end and not high.strip("9"):
-        if whole < 0:
-            return f"[0-9]{_times(0, len(low))}"
-        digits = f"[0-9]{_times(1, len(low))}"
+    is_optional = integer_digits <= 0 and not low.strip("0")
+    if is_optional and not high.strip("9"):
+        if integer_digits < 0:
+            return f"[0-9]{_quantifier(0, len(low))}"
+        digits = f"[0-9]{_quantifier(1, len(low))}"
     else:
-        parts = _by_first_digit(low, high, whole - 1)
+        parts = _alternatives_by_first_digit(low, high, integer_digits - 1)
         digits = parts[0] if len(parts) == 1 else f"({'|'.join(parts)})"
-    if whole == 0:
+    if integer_digits == 0:
         digits = rf"\.{digits}"
-    return f"({digits})?" if may_end else digits
+    return f"({digits})?" if is_optional else digits
 
 
-def _by_first_digit(low: str, high: str, whole: int) -> list[str]:
-    """Return one alternative for all first digits that the same digits may follow."""
-    first, last, others = int(low[0]), int(high[0]), len(low) - 1
-    digits: dict[tuple[str, str], list[int]] = {}  # by the least and the most that may follow
+def _alternatives_by_first_digit(low: str, high: str, integer_digits: int) -> list[str]:
+    """Split a range of digit strings into regex alternatives, by their first digit.
+
+    First digits that allow the same range of remaining digits share one alternative.
+    """
+    first = int(low[0])
+    last = int(high[0])
+    tail_length = len(low) - 1
+    digits_by_tail_range: dict[tuple[str, str], list[int]] = {}
     for digit in range(first, last + 1):
-        least = low[1:] if digit == first else "0" * others
-        most = high[1:] if digit == last else "9" * others
-        digits.setdefault((least, most), []).append(digit)
-    return [
-        (f"[{same[0]}-{same[-1]}]" if len(same) > 1 else str(same[0])) + _rest(*ends, whole)
-        for ends, same in digits.items()
-    ]
+        tail_low = low[1:] if digit == first else "0" * tail_length
+        tail_high = high[1:] if digit == last else "9" * tail_length
+        digits_by_tail_range.setdefault((tail_low, tail_high), []).append(digit)
+
+    alternatives = []
+    for (tail_low, tail_high), digits in digits_by_tail_range.items():
+        head = f"[{digits[0]}-{digits[-1]}]" if len(digits) > 1 else str(digits[0])
+        alternatives.append(head + _digit_range_pattern(tail_low, tail_high, integer_digits))
+    return alternatives
 
 
-def _times(least: int, most: int) -> str:
-    if least == most:
-        return "" if least == 1 else f"{{{least}}}"
-    return "?" if (least, most) == (0, 1) else f"{{{least},{most}}}"
+def _quantifier(minimum: int, maximum: int) -> str:
+    """Return the shortest regex quantifier for a number of repetitions, such as `{2,5}` or `?`."""
+    if minimum == maximum:
+        return "" if minimum == 1 else f"{{{minimum}}}"
+    return "?" if (minimum, maximum) == (0, 1) else f"{{{minimum},{maximum}}}"

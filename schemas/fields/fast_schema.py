@@ -1,4 +1,4 @@
-"""A marshmallow schema with a fast path for simple fields, and the normalization of its input."""
+"""A marshmallow schema with a fast path for simple fields, and the normalization of input."""
 
 from typing import Any
 
@@ -9,61 +9,104 @@ from schemas.fields.containers import Container
 from schemas.fields.json_numbers import whole
 from schemas.fields.numbers import Integer
 
-_METHODS = ("deserialize", "_deserialize", "serialize", "_serialize", "get_value")
+# The fast path bypasses these methods of marshmallow, so a field that overrides one cannot use it.
+_BYPASSED_FIELD_METHODS = ("deserialize", "_deserialize", "serialize", "_serialize", "get_value")
 
 
 class FastSchema(Schema):
-    """Reads and writes as `load` and `dump` do, in half the time where its fields are plain.
+    """A marshmallow schema whose `read` and `write` bypass `load` and `dump` if possible.
 
-    Null in an optional field is as absent.
+    The fast path takes half the time. It calls the fields directly, and is used if the schema has
+    no hooks and only simple fields. On both paths, null in an optional field counts as absent.
     """
 
     def __init__(self) -> None:
         super().__init__()
-        self._required = {name for name, field in self.fields.items() if field.required}
-        self._optional = {name for name, field in self.fields.items() if _is_optional(field)}
-        # With hooks, defaults, renamed fields or some of its own, only marshmallow knows the way.
-        self._is_plain = (
+        self._required_names = {name for name, field in self.fields.items() if field.required}
+        self._optional_names = {
+            name for name, field in self.fields.items() if _treats_null_as_absent(field)
+        }
+        self._uses_fast_path = (
             not any(self._hooks.values())
             and type(self).get_attribute is Schema.get_attribute
-            and all(map(_is_plain, self.fields.values()))
+            and all(map(_supports_fast_path, self.fields.values()))
         )
-        plain = self.fields.items() if self._is_plain else ()
-        self._readers = {name: field.deserialize for name, field in plain}
-        self._writers = [(name, field) for name, field in plain if isinstance(field, Field)]
+        fast_fields = self.fields.items() if self._uses_fast_path else ()
+        self._deserializers = {name: field.deserialize for name, field in fast_fields}
+        self._fast_path_fields = [
+            (name, field) for name, field in fast_fields if isinstance(field, Field)
+        ]
 
     def wire_name(self, attribute: str) -> str:
-        """Return the name that an attribute of the class has in JSON."""
+        """Look up the JSON key of an attribute of the message's class.
+
+        Args:
+            attribute: The name of the attribute in Python.
+
+        Returns:
+            The `data_key` or name of its field, or `attribute` if the schema has no field for it.
+        """
         for name, field in self.fields.items():
             if (field.attribute or name) == attribute:
                 return field.data_key or name
         return attribute
 
     def load(self, data: Any, **options: Any) -> Any:
-        """Return what marshmallow makes of the normal content."""
-        return super().load(normal(self, data), **options)
+        """Deserialize with marshmallow, after dropping optional nulls and converting 7.0 to 7.
+
+        Args:
+            data: The parsed JSON object.
+            **options: The options of `marshmallow.Schema.load`.
+
+        Returns:
+            The Python values, by the name of their attribute.
+
+        Raises:
+            marshmallow.ValidationError: The data is invalid.
+        """
+        return super().load(normalize_json(self, data), **options)
 
     def read(self, content: dict[str, Any]) -> dict[str, Any]:
-        """Return what `load` returns, or raise what it raises."""
-        if self._is_plain:
+        """Validate and deserialize a JSON object like `load`, on the fast path if possible.
+
+        Args:
+            content: The parsed JSON object.
+
+        Returns:
+            The Python values, by the name of their attribute.
+
+        Raises:
+            marshmallow.ValidationError: The content is invalid.
+        """
+        if self._uses_fast_path:
             try:
                 loaded = {
-                    name: self._readers[name](value)
+                    name: self._deserializers[name](value)
                     for name, value in content.items()
-                    if value is not None or name not in self._optional
+                    if value is not None or name not in self._optional_names
                 }
-                if self._required <= loaded.keys():
+                if self._required_names <= loaded.keys():
                     return loaded
             except (KeyError, ValidationError):
-                pass  # below, `load` says what is wrong with which field
+                pass  # fall back to `load`, which reports the errors of all fields
         result: dict[str, Any] = self.load(content)
         return result
 
     def write(self, message: object) -> dict[str, Any]:
-        """Return what `dump` returns, or what the JSON writer writes in that way."""
-        if self._is_plain:
+        """Serialize an object like `dump`, on the fast path if possible.
+
+        Args:
+            message: An instance of the class that the schema describes.
+
+        Returns:
+            The content for the JSON encoder. It may contain `UUID` objects.
+
+        Raises:
+            ValueError: A value cannot be represented exactly.
+        """
+        if self._uses_fast_path:
             written = {}
-            for name, field in self._writers:
+            for name, field in self._fast_path_fields:
                 value = getattr(message, name)
                 written[name] = field.write_null() if value is None else field.to_json(value)
             return written
@@ -71,39 +114,53 @@ class FastSchema(Schema):
         return result
 
 
-def _is_plain(field: fields.Field[Any]) -> bool:
+def _supports_fast_path(field: fields.Field[Any]) -> bool:
+    """Tell whether a field can be called directly: it has no default, alias or overridden step."""
     return (
         isinstance(field, Field)
-        and all(getattr(type(field), name) is getattr(Field, name) for name in _METHODS)
+        and all(
+            getattr(type(field), name) is getattr(Field, name) for name in _BYPASSED_FIELD_METHODS
+        )
         and field.data_key is field.attribute is None
         and field.load_default is field.dump_default is missing
         and not (field.load_only or field.dump_only)
-        and (not isinstance(field, Container) or _is_plain(field.inner))
+        and (not isinstance(field, Container) or _supports_fast_path(field.inner))
     )
 
 
-def _is_optional(field: fields.Field[Any]) -> bool:
-    """Tell whether null is as absent: not where the field itself has a meaning for it."""
+def _treats_null_as_absent(field: fields.Field[Any]) -> bool:
+    """Tell whether a field is optional and does not allow None as a value of its own."""
     return not (field.required or field.allow_none)
 
 
-def normal(kind: Schema | fields.Field[Any] | None, value: Any) -> Any:
-    """Return JSON of a `kind`, at any depth without null in optional fields and with 7 for 7.0."""
-    kind = getattr(kind, "schema", kind)  # of an object inside
-    if isinstance(kind, Schema) and isinstance(value, dict):
-        named = {field.data_key or name: field for name, field in kind.fields.items()}
+def normalize_json(schema_or_field: Schema | fields.Field[Any] | None, value: Any) -> Any:
+    """Copy a JSON value without nulls in optional fields, and with 7 for 7.0 in integer fields.
+
+    Args:
+        schema_or_field: Describes the value. None for an unknown field, which is left unchanged.
+        value: The parsed JSON value. It is normalized at any depth.
+    """
+    descriptor = getattr(schema_or_field, "schema", schema_or_field)  # unwrap a nested field
+    if isinstance(descriptor, Schema) and isinstance(value, dict):
+        by_key = {field.data_key or name: field for name, field in descriptor.fields.items()}
         return {
-            name: normal(named.get(name), item)
-            for name, item in value.items()
-            if not (item is None and name in named and _is_optional(named[name]))
+            key: normalize_json(by_key.get(key), item)
+            for key, item in value.items()
+            if not (item is None and key in by_key and _treats_null_as_absent(by_key[key]))
         }
-    inner: Schema | fields.Field[Any] | None = kind if isinstance(kind, Schema) else None
-    if isinstance(kind, Container | fields.List):
-        inner = kind.inner
-    elif isinstance(kind, fields.Dict):
-        inner = kind.value_field
-    if inner and isinstance(value, list):
-        return [normal(inner, item) for item in value]
-    if inner and isinstance(value, dict):
-        return {name: normal(inner, item) for name, item in value.items()}
-    return whole(value) if isinstance(kind, Integer | fields.Integer) else value
+
+    item_descriptor: Schema | fields.Field[Any] | None = None
+    if isinstance(descriptor, Schema):  # with `many=True`, it describes each item of a list
+        item_descriptor = descriptor
+    elif isinstance(descriptor, Container | fields.List):
+        item_descriptor = descriptor.inner
+    elif isinstance(descriptor, fields.Dict):
+        item_descriptor = descriptor.value_field
+    if item_descriptor and isinstance(value, list):
+        return [normalize_json(item_descriptor, item) for item in value]
+    if item_descriptor and isinstance(value, dict):
+        return {key: normalize_json(item_descriptor, item) for key, item in value.items()}
+
+    if isinstance(descriptor, Integer | fields.Integer):
+        return whole(value)
+    return value

@@ -1,26 +1,38 @@
-"""Fields of numbers, each with a limit that both databases can hold."""
+"""Fields for numbers and booleans, limited to the values that PostgreSQL and SQLite can store."""
 
 import decimal
 import re
 import sys
 from typing import Any
 
+from schemas.fields import json_numbers
 from schemas.fields.base import Field
-from schemas.fields.decimal_pattern import pattern_between
-from schemas.fields.json_numbers import Rounded, _denotes, whole
+from schemas.fields.decimal_pattern import decimal_range_pattern
+from schemas.fields.json_numbers import RoundedFloat, is_spelling_of_float
 from schemas.fields.json_numbers import read_float as read_float  # noqa  TEMPORARY
 from schemas.fields.json_numbers import whole as whole  # noqa  TEMPORARY
 
-INT64 = 2**63
-MAX_DIGITS = 18  # as many as an integer of 64 bits has for certain
+INT64_LIMIT = (
+    2**63
+)  # a signed integer of 64 bits is at least the negative of this, and less than this
+MAX_DECIMAL_DIGITS = 18  # every number of 18 digits fits into an integer of 64 bits
 
 
 class Integer(Field[int]):
-    """A whole number; of 64 bits where no other limit is given."""
+    """An `int`, as a JSON number. A whole number with a fraction, such as `7.0`, is accepted too.
 
-    def __init__(self, *, min: int = -INT64, max: int = INT64 - 1, **options: Any) -> None:
+    Args:
+        min: The lowest value. Defaults to that of a signed integer of 64 bits.
+        max: The highest value. Defaults to that of a signed integer of 64 bits.
+        **options: The options of a marshmallow field.
+    """
+
+    def __init__(
+        self, *, min: int = -INT64_LIMIT, max: int = INT64_LIMIT - 1, **options: Any
+    ) -> None:
         super().__init__(**options)
-        self._min, self._max = min, max
+        self._min = min
+        self._max = max
         self._example = sorted((min, 7, max))[1]
         self.invalid = f"Not an integer from {min} to {max}, such as {self._example}."
 
@@ -34,7 +46,7 @@ class Integer(Field[int]):
         return value
 
     def from_wire(self, value: Any) -> int:
-        number = whole(value)  # many programs have only floats, and write 7 as 7.0
+        number = json_numbers.whole(value)  # many programs have only floats, and write 7 as 7.0
         if type(number) is not int or not self._min <= number <= self._max:
             raise self.refusal()
         return number
@@ -79,9 +91,9 @@ class Float(Field[float]):
         if not self._is_in_range(value):
             raise self.refusal()
         number = float(value)
-        if isinstance(value, Rounded) and not _denotes(value.written, number):
+        if isinstance(value, RoundedFloat) and not is_spelling_of_float(value.written, number):
             raise self.refusal()
-        if isinstance(value, int) and not _denotes(decimal.Decimal(value), number):
+        if isinstance(value, int) and not is_spelling_of_float(decimal.Decimal(value), number):
             raise self.refusal()
         return number
 
@@ -92,7 +104,26 @@ class Float(Field[float]):
 
 
 class Decimal(Field[decimal.Decimal]):
-    """Exact, as text such as "12.50", never a float: `digits` in all, `places` after the point."""
+    """An exact `decimal.Decimal`, as a JSON string such as `"12.50"`.
+
+    A JSON number is refused, because many programs round them. A sender may write fewer decimal
+    places; events have all of them.
+
+    Args:
+        digits: The total number of digits, at most 18.
+        places: The number of digits after the decimal point.
+        min: The lowest value. Defaults to the lowest that the digits allow.
+        max: The highest value. Defaults to the highest that the digits allow.
+        **options: The options of a marshmallow field.
+
+    Raises:
+        ValueError: `digits` is above 18, or `places` is negative or above `digits`.
+
+    Example:
+        ```python
+        amount = Decimal(digits=18, places=2, min=0, required=True)
+        ```
+    """
 
     def __init__(
         self,
@@ -104,20 +135,22 @@ class Decimal(Field[decimal.Decimal]):
         **options: Any,
     ) -> None:
         super().__init__(**options)
-        if not 0 <= places <= digits <= MAX_DIGITS:
+        if not 0 <= places <= digits <= MAX_DECIMAL_DIGITS:
             raise ValueError(
-                f"Decimal(digits={digits}, places={places}): at most {MAX_DIGITS} digits can be"
-                " stored exactly, and no more places than digits"
+                f"Decimal(digits={digits}, places={places}): at most {MAX_DECIMAL_DIGITS} digits"
+                " can be stored exactly, and places must be between 0 and digits"
             )
-        self._exact = decimal.Context(digits, traps=[decimal.Inexact, decimal.InvalidOperation])
+        self._exact_context = decimal.Context(
+            digits, traps=[decimal.Inexact, decimal.InvalidOperation]
+        )
         self._places = places
-        self._unit = decimal.Decimal(1).scaleb(-places)
-        largest = (10**digits - 1) * self._unit
+        self._smallest_unit = decimal.Decimal(1).scaleb(-places)
+        largest = (10**digits - 1) * self._smallest_unit
         self._min = decimal.Decimal(-largest if min is None else min)
         self._max = decimal.Decimal(largest if max is None else max)
-        self._pattern = re.compile(pattern_between(self._min, self._max, places))
-        half = decimal.Decimal("12.5").quantize(self._unit, rounding=decimal.ROUND_DOWN)
-        self._example = f"{sorted((self._min, half, self._max))[1]:f}"
+        self._pattern = re.compile(decimal_range_pattern(self._min, self._max, places))
+        example = decimal.Decimal("12.5").quantize(self._smallest_unit, rounding=decimal.ROUND_DOWN)
+        self._example = f"{sorted((self._min, example, self._max))[1]:f}"
         self.invalid = (
             f"Not a number as text, from {self._min:f} to {self._max:f} with at most {places}"
             f' decimal places, such as "{self._example}".'
@@ -135,13 +168,13 @@ class Decimal(Field[decimal.Decimal]):
 
     def to_wire(self, value: decimal.Decimal) -> str:
         try:
-            exact = value.quantize(self._unit, context=self._exact)
+            exact = value.quantize(self._smallest_unit, context=self._exact_context)
             fits = self._min <= exact <= self._max
         except (AttributeError, decimal.DecimalException) as error:
             raise self.unwritable() from error
         if not fits:
             raise self.unwritable()
-        return format(exact if exact else abs(exact), "f")  # there is no -0
+        return format(exact if exact else abs(exact), "f")  # write -0 as 0
 
     def from_wire(self, value: Any) -> decimal.Decimal:
         if not isinstance(value, str) or not self._pattern.fullmatch(value):
@@ -151,6 +184,12 @@ class Decimal(Field[decimal.Decimal]):
 
 
 class Boolean(Field[bool]):
+    """A `bool`, as JSON `true` or `false`. Numbers and strings are refused.
+
+    Args:
+        **options: The options of a marshmallow field.
+    """
+
     invalid = "Not a boolean: true or false."
 
     def json_schema(self) -> dict[str, Any]:

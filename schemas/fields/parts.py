@@ -1,4 +1,4 @@
-"""Schemas of objects, whose fields follow from dataclasses."""
+"""Derives the fields of a schema from a dataclass, including nested dataclasses ("parts")."""
 
 import dataclasses
 import decimal
@@ -24,19 +24,47 @@ S = TypeVar("S", bound="FastSchema")
 
 
 class PartSchema(FastSchema):
-    """The schema of a part, such as a line of an order; `part` is its dataclass."""
+    """The JSON form of a dataclass inside a message, such as a line of an order.
+
+    Declare only the fields that need a special form: the others are derived from the dataclass. Use
+    the schema in a `Nested` field.
+
+    Attributes:
+        part: The dataclass.
+
+    Example:
+        ```python
+        class LineSchema(PartSchema):
+            part = Line
+
+            product = fields.Text(max_length=40, data_key="productName")
+        ```
+    """
 
     part: ClassVar[type[Any]]
 
 
 class Nested(Field[Any]):
-    """A JSON object that the schema of a part describes."""
+    """A dataclass, as a JSON object.
+
+    Args:
+        schema: The schema class of the dataclass.
+        **options: The options of a marshmallow field.
+
+    Raises:
+        TypeError: The dataclass has a field whose type has no JSON form.
+
+    Example:
+        ```python
+        lines = List(Nested(LineSchema), required=True)
+        ```
+    """
 
     invalid = 'Not a JSON object, such as {"name": …}.'
 
     def __init__(self, schema: type[PartSchema], **options: Any) -> None:
         super().__init__(**options)
-        self.schema = with_all_fields(schema, schema.part)()
+        self.schema = add_derived_fields(schema, schema.part)()
 
     def to_wire(self, value: Any) -> dict[str, Any]:
         if not isinstance(value, self.schema.part):
@@ -62,7 +90,7 @@ class Nested(Field[Any]):
         return self.schema.part(**self.schema.read(value))
 
 
-_FIELDS: dict[Any, type[Field[Any]]] = {
+_FIELD_CLASS_BY_TYPE: dict[Any, type[Field[Any]]] = {
     str: Text,
     int: Integer,
     float: Float,
@@ -72,7 +100,7 @@ _FIELDS: dict[Any, type[Field[Any]]] = {
     datetime: Timestamp,
     UUID: Uuid,
 }
-_CONTAINER_EXAMPLES: dict[type[Any], str] = {
+_EXAMPLE_ANNOTATION_BY_CONTAINER: dict[type[Any], str] = {
     tuple: "tuple[int, ...]",
     list: "list[int]",
     set: "set[int]",
@@ -81,74 +109,103 @@ _CONTAINER_EXAMPLES: dict[type[Any], str] = {
 }
 
 
-def derived(base: type[S], described: type[Any], /, **named: Any) -> type[S]:
-    """Return the schema of a class of which nothing is written. `named`: more attributes."""
-    named |= {"__module__": described.__module__, "__qualname__": described.__qualname__}
-    return type(described.__name__, (base,), named)
+def make_schema_class(base: type[S], named_after: type[Any], /, **attributes: Any) -> type[S]:
+    """Create a subclass of a schema at run time.
+
+    Args:
+        base: The schema class to extend.
+        named_after: The class whose name and module the subclass gets, for error messages.
+        **attributes: The fields and other class attributes of the subclass.
+    """
+    attributes |= {"__module__": named_after.__module__, "__qualname__": named_after.__qualname__}
+    return type(named_after.__name__, (base,), attributes)
 
 
-def with_all_fields(schema: type[S], described: type[Any]) -> type[S]:
-    """Return the schema with the fields of its class that it lacks, or raise `TypeError`.
+def add_derived_fields(schema: type[S], dataclass: type[Any]) -> type[S]:
+    """Extend a schema with a derived field for each field of the dataclass that it lacks.
 
-    What a hook or an upcaster makes of fields only its author knows: then nothing is added.
+    A schema with hooks or an upcaster is returned unchanged, because these may rename, add or
+    remove fields.
+
+    Raises:
+        TypeError: The type of a field has no JSON form.
+        DefinitionError: The annotation of a field cannot be resolved.
     """
     if any(schema._hooks.values()) or getattr(schema, "upcast", None):
         return schema
-    written = {field.attribute or name: name for name, field in schema._declared_fields.items()}
+    declared_names = {
+        field.attribute or name: name for name, field in schema._declared_fields.items()
+    }
+    is_event = issubclass(dataclass, Event)
+    # An event also publishes its fields with `init=False`.
+    attributes = [field for field in dataclasses.fields(dataclass) if field.init or is_event]
+    is_incomplete = any(attribute.name not in declared_names for attribute in attributes)
+
     added: dict[str, Any] = {}
-    is_event = issubclass(described, Event)  # its computed fields are published, too
-    attributes = [field for field in dataclasses.fields(described) if field.init or is_event]
-    is_partial = any(field.name not in written for field in attributes)
-    for field in attributes:
-        must_be_there = is_partial if is_event else not has_default(field)
-        if field.name not in written:
-            kind = kind_of(field_type(described, field.name))
-            if kind.type is UUID and field.default_factory is not dataclasses.MISSING:
-                kind.meta.setdefault("description", "Left out: the component picks one.")
-            try:
-                added[field.name] = _field(kind, required=must_be_there)
-            except DefinitionError:
-                raise  # it names its own class and field
-            except (TypeError, ValueError, RecursionError) as error:
-                place = f"{name_of(described)}.{field.name}"
-                raise TypeError(f"{place} has no form on the wire: {error}") from error
-            if field.default is None:  # as in `note: str = None`
-                added[field.name].writes_null = True
-        elif must_be_there:
-            declared: Any = schema._declared_fields[written[field.name]]
+    for attribute in attributes:
+        is_required = is_incomplete if is_event else not has_default(attribute)
+        if attribute.name not in declared_names:
+            added[attribute.name] = _field_for_attribute(dataclass, attribute, is_required)
+        elif is_required:
+            name = declared_names[attribute.name]
+            declared: Any = schema._declared_fields[name]
             if not declared.required and declared.load_default is missing:
-                added[written[field.name]] = required = copy(declared)
-                required.required = True
-    return derived(schema, schema, **added) if added else schema
+                added[name] = copy(declared)
+                added[name].required = True
+    return make_schema_class(schema, schema, **added) if added else schema
 
 
-def _field(kind: Kind, **options: Any) -> Field[Any]:
-    """Return the field that takes such values; raise `TypeError` or `ValueError` if none does."""
-    field = _field_of_type(kind, options)
+def _field_for_attribute(
+    dataclass: type[Any], attribute: dataclasses.Field[Any], is_required: bool
+) -> Field[Any]:
+    """Derive the schema field for one field of a dataclass, or raise `TypeError` naming it."""
+    kind = kind_of(field_type(dataclass, attribute.name))
+    if kind.type is UUID and attribute.default_factory is not dataclasses.MISSING:
+        kind.meta.setdefault("description", "Left out: the component picks one.")
+    try:
+        field = _derive_field(kind, required=is_required)
+    except DefinitionError:
+        raise  # its message already names a class and a field
+    except (TypeError, ValueError, RecursionError) as error:
+        place = f"{name_of(dataclass)}.{attribute.name}"
+        raise TypeError(f"{place} has no form on the wire: {error}") from error
+    if attribute.default is None:  # as in `note: str = None`
+        field.writes_null = True
+    return field
+
+
+def _derive_field(kind: Kind, **options: Any) -> Field[Any]:
+    """Create the schema field for a type; raise `TypeError` or `ValueError` if there is none."""
+    field = _instantiate_field(kind, options)
     field.writes_null = kind.is_optional
     return field
 
 
-def _field_of_type(kind: Kind, options: dict[str, Any]) -> Field[Any]:
+def _instantiate_field(kind: Kind, options: dict[str, Any]) -> Field[Any]:
+    """Choose the field class for a type, and create it with the limits from the type's `Meta`."""
     options |= kind.meta
-    options["metadata"] = {n: options.pop(n) for n in ("description", "example") if n in options}
+    options["metadata"] = {
+        name: options.pop(name) for name in ("description", "example") if name in options
+    }
     if kind.is_optional:
         options["allow_none"] = True
-    origin, arguments = get_origin(kind.type), get_args(kind.type)
+    origin = get_origin(kind.type)
+    arguments = get_args(kind.type)
     if kind.type is decimal.Decimal and not {"digits", "places"} <= options.keys():
         raise TypeError("say `Annotated[Decimal, Meta(digits=18, places=2)]`, for instance")
-    if kind.type in _FIELDS:
-        return _FIELDS[kind.type](**options)
+    if kind.type in _FIELD_CLASS_BY_TYPE:
+        return _FIELD_CLASS_BY_TYPE[kind.type](**options)
     if origin is typing.Literal:
         return Literal(arguments, **options)
-    if (origin or kind.type) in _CONTAINER_EXAMPLES:
+    if (origin or kind.type) in _EXAMPLE_ANNOTATION_BY_CONTAINER:
         return _container_field(origin or kind.type, arguments, options)
     if isinstance(kind.type, type) and issubclass(kind.type, enum.Enum):
         return Enum(kind.type, **options)
     if isinstance(kind.type, type) and dataclasses.is_dataclass(kind.type):
-        return Nested(derived(PartSchema, kind.type, part=kind.type), **options)
+        return Nested(make_schema_class(PartSchema, kind.type, part=kind.type), **options)
+    scalar_types = ", ".join(scalar.__name__ for scalar in _FIELD_CLASS_BY_TYPE)
     raise TypeError(
-        f"use {', '.join(known.__name__ for known in _FIELDS)}, an Enum or a Literal of texts, a"
+        f"use {scalar_types}, an Enum or a Literal of texts, a"
         " dataclass, tuple[X, ...], list[X], set[X], frozenset[X], dict[str, X] or X | None, or"
         " write a schema with this field"
     )
@@ -159,19 +216,20 @@ def _container_field(
 ) -> Field[Any]:
     """Return the field of `container[arguments]`; raise `TypeError` if there is none."""
     if container is dict and len(arguments) == 2 and arguments[0] is str:
-        return Mapping(_field(kind_of(arguments[1])), **options)
+        return Mapping(_derive_field(kind_of(arguments[1])), **options)
     if container is tuple and arguments[1:] == (...,):
-        return List(_field(kind_of(arguments[0])), **options)
+        return List(_derive_field(kind_of(arguments[0])), **options)
     if container is list and len(arguments) == 1:
-        return List(_field(kind_of(arguments[0])), read_as=list, **options)
+        return List(_derive_field(kind_of(arguments[0])), read_as=list, **options)
     if container in (set, frozenset) and len(arguments) == 1:
-        inner = _field(kind_of(arguments[0]))
+        inner = _derive_field(kind_of(arguments[0]))
         if not _is_hashable(inner):
             raise TypeError(
                 "the items of a set must be hashable: use frozen dataclasses, tuples and frozensets"
             )
         return Set(inner, read_as=container, **options)
-    raise TypeError(f"name the type of its items, as in {_CONTAINER_EXAMPLES[container]}")
+    example = _EXAMPLE_ANNOTATION_BY_CONTAINER[container]
+    raise TypeError(f"name the type of its items, as in {example}")
 
 
 def _is_hashable(field: fields.Field[Any]) -> bool:

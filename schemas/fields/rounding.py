@@ -9,7 +9,7 @@ from typing import Any
 
 from marshmallow import fields
 
-# A subclass is the project's own, and may convert values on purpose.
+# Subclasses are not checked: a project's own field may convert values on purpose.
 _ROUNDING_FIELDS = (fields.Integer, fields.Float, fields.Decimal, fields.Date)
 
 
@@ -32,6 +32,7 @@ def forbid_rounding(field: fields.Field[Any]) -> None:
 
 
 def _is_rounded(value: object, written: object) -> bool:
+    """Tell whether serializing a number or a datetime has lost part of its value."""
     if type(value) in (int, float, Decimal):
         return Decimal(str(value)) != Decimal(str(written))
     return isinstance(value, datetime)

@@ -1,4 +1,4 @@
-"""Fields that are text on the wire: texts, ids, one of a few values, days and moments."""
+"""Fields whose JSON form is a string: texts, UUIDs, enumerations, dates and timestamps."""
 
 import enum
 import re
@@ -11,35 +11,47 @@ from schemas.fields.base import Field
 
 E = TypeVar("E", bound=enum.Enum)
 
-SHOWN = 10  # values of an enumeration that an error names
+_MAX_CHOICES_IN_ERROR = 10
 
-_UUID = re.compile(r"[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}", re.ASCII)
-# PostgreSQL text has no NUL, UTF-8 no lone surrogate; JSON can carry both.
-_UNSTORABLE = re.compile("[\0\ud800-\udfff]")
-# The same for JSON Schema. Not every language can name a surrogate in a pattern: it names all other
-# characters. Where each half of a pair counts as one, as in .NET, it refuses only NUL.
-_BASIC, _BEYOND = "[\\x01-\ud7ff\ue000-\uffff\U00010000]", "[^\\x00-\U00010000\ue000-\uffff]"
-STORABLE = f"^{_BASIC}*({_BEYOND}+{_BASIC}+)*{_BEYOND}*$"
-_DAY = re.compile("[0-9]{4}-[0-9]{2}-[0-9]{2}")
-_RFC_3339 = re.compile(
-    _DAY.pattern + r"[Tt ][0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?([Zz]|[+-][0-9]{2}:[0-9]{2})"
+_UUID_PATTERN = re.compile(r"[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}", re.ASCII)
+# JSON can carry NUL, which PostgreSQL refuses, and lone surrogates, which UTF-8 cannot encode.
+_UNSTORABLE_CHARACTER = re.compile("[\0\ud800-\udfff]")
+# The same rule as a pattern for JSON Schema. Not every language can name a surrogate in a pattern,
+# so it lists all other characters. Where each half of a surrogate pair counts as a character, as in
+# .NET, the pattern refuses only NUL.
+_BASIC_PLANE = "[\\x01-\ud7ff\ue000-\uffff\U00010000]"
+_HIGHER_PLANES = "[^\\x00-\U00010000\ue000-\uffff]"
+STORABLE = f"^{_BASIC_PLANE}*({_HIGHER_PLANES}+{_BASIC_PLANE}+)*{_HIGHER_PLANES}*$"
+_DATE_PATTERN = re.compile("[0-9]{4}-[0-9]{2}-[0-9]{2}")
+_RFC_3339_PATTERN = re.compile(
+    _DATE_PATTERN.pattern
+    + r"[Tt ][0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?([Zz]|[+-][0-9]{2}:[0-9]{2})"
 )
 
 
-def _formatted(format: str, pattern: re.Pattern[str], example: str) -> dict[str, Any]:
-    """Return the JSON Schema of text of a format, with a pattern for who does not check formats."""
-    form = {"format": format, "pattern": f"^{pattern.pattern}$"}
-    return {"type": "string", **form, "examples": [example]}
+def _string_format_schema(format: str, pattern: re.Pattern[str], example: str) -> dict[str, Any]:
+    """Return the JSON Schema of a string format, with a pattern for validators that ignore it."""
+    keywords = {"format": format, "pattern": f"^{pattern.pattern}$"}
+    return {"type": "string", **keywords, "examples": [example]}
 
 
-def _not_one_of(values: Iterable[str]) -> str:
+def _invalid_choice_message(values: Iterable[str]) -> str:
     quoted = [f'"{value}"' for value in values]
-    more = ", …" if len(quoted) > SHOWN else ""
-    return f"Not one of {', '.join(quoted[:SHOWN])}{more}."
+    ellipsis = ", …" if len(quoted) > _MAX_CHOICES_IN_ERROR else ""
+    return f"Not one of {', '.join(quoted[:_MAX_CHOICES_IN_ERROR])}{ellipsis}."
 
 
 class Text(Field[str]):
-    """Any text that UTF-8 and both databases can hold; its length is in code points."""
+    """A `str`, as a JSON string. NUL and lone surrogates are refused, as they cannot be stored.
+
+    Args:
+        min_length: The smallest number of code points that a command may have.
+        max_length: The largest number of code points that a command may have. Unlimited by default.
+        **options: The options of a marshmallow field.
+
+    Attributes:
+        unstorable: The error message for a text with a NUL or a lone surrogate.
+    """
 
     invalid = "Not a valid string."
     unstorable = "Contains a NUL or a lone surrogate, which cannot be stored."
@@ -48,24 +60,25 @@ class Text(Field[str]):
         self, *, min_length: int = 0, max_length: int | None = None, **options: Any
     ) -> None:
         super().__init__(**options)
-        self._min, self._max = min_length, max_length
+        self._min_length = min_length
+        self._max_length = max_length
 
     def json_schema(self) -> dict[str, Any]:
-        limits: dict[str, Any] = {"minLength": self._min} if self._min else {}
-        if self._max is not None:
-            limits["maxLength"] = self._max
+        limits: dict[str, Any] = {"minLength": self._min_length} if self._min_length else {}
+        if self._max_length is not None:
+            limits["maxLength"] = self._max_length
         return {**self.written_schema(), "pattern": STORABLE, **limits}
 
     def written_schema(self) -> dict[str, Any]:
-        example = "hello"[: self._max].ljust(self._min, "!")
+        example = "hello"[: self._max_length].ljust(self._min_length, "!")
         return {"type": "string", "examples": [example]}
 
     def to_wire(self, value: str) -> str:
         # Neither length nor characters are checked: an outcome may quote any text of a sender.
-        return value if isinstance(value, str) else self._text_of(value)
+        return value if isinstance(value, str) else self._convert_to_text(value)
 
-    def _text_of(self, value: object) -> str:
-        """Return a value of another type as text, if that is its form on the wire anyway."""
+    def _convert_to_text(self, value: object) -> str:
+        """Convert an enum member, date, time or UUID to the string that it has in JSON anyway."""
         if isinstance(value, enum.Enum) and isinstance(value.value, str):
             return value.value
         if isinstance(value, date | time):
@@ -77,28 +90,38 @@ class Text(Field[str]):
     def from_wire(self, value: Any) -> str:
         if not isinstance(value, str):
             raise self.refusal()
-        # Most text needs no search, which takes 3 ns a character: 60 us for 20 kB.
-        if not (value.isascii() and "\0" not in value) and _UNSTORABLE.search(value):
+        # Skip the search for plain ASCII: it takes 3 ns a character, or 60 us for 20 kB.
+        is_plain_ascii = value.isascii() and "\0" not in value
+        if not is_plain_ascii and _UNSTORABLE_CHARACTER.search(value):
             raise self.refusal(self.unstorable)
         length = len(value)
-        if length < self._min or (self._max is not None and length > self._max):
-            most = "or more" if self._max is None else f"to {self._max}"
-            raise self.refusal(f"Has {length} characters: {self._min} {most} are allowed.")
+        if length < self._min_length or (
+            self._max_length is not None and length > self._max_length
+        ):
+            upper_limit = "or more" if self._max_length is None else f"to {self._max_length}"
+            raise self.refusal(
+                f"Has {length} characters: {self._min_length} {upper_limit} are allowed."
+            )
         return value
 
 
 class Uuid(Field[UUID]):
-    """A UUID in its usual form of 36 characters."""
+    """A `UUID`, as a JSON string of 36 characters with hyphens, in upper or lower case.
+
+    Args:
+        **options: The options of a marshmallow field.
+    """
 
     invalid = "Not a valid UUID, such as 7d444840-9dc0-11d1-b245-5ffdce74fad2."
 
     def json_schema(self) -> dict[str, Any]:
-        example = str(uuid5(NAMESPACE_OID, self.name or ""))  # one id by this name everywhere
-        return _formatted("uuid", _UUID, example)
+        # Fields of the same name get the same example, so that the examples refer to each other.
+        example = str(uuid5(NAMESPACE_OID, self.name or ""))
+        return _string_format_schema("uuid", _UUID_PATTERN, example)
 
     def to_wire(self, value: UUID) -> str:
         text = str(value)
-        if not _UUID.fullmatch(text):
+        if not _UUID_PATTERN.fullmatch(text):
             raise self.unwritable()
         return text
 
@@ -106,36 +129,45 @@ class Uuid(Field[UUID]):
         return value if type(value) is UUID else self.to_wire(value)
 
     def from_wire(self, value: Any) -> UUID:
-        if not isinstance(value, str) or not _UUID.fullmatch(value):
+        if not isinstance(value, str) or not _UUID_PATTERN.fullmatch(value):
             raise self.refusal()
         return UUID(value)
 
 
 class Enum(Field[E]):
-    """A member of an enumeration by its value, a text: names are Python's, values are public."""
+    """A member of an `enum.Enum`, as a JSON string with its value. Its name is not published.
+
+    Args:
+        members: The class of the enumeration. All its values must be strings.
+        **options: The options of a marshmallow field.
+
+    Raises:
+        TypeError: The value of a member is not a string.
+    """
 
     def __init__(self, members: type[E], **options: Any) -> None:
         super().__init__(**options)
-        if odd := [m.name for m in members if not isinstance(m.value, str)]:
-            raise TypeError(
-                f"{members.__qualname__}.{odd[0]} has no text as its value, which the wire shows:"
-                f' give it one, such as {odd[0]} = "{odd[0].lower()}"'
-            )
-        self._class = members
-        self._members = {member.value: member for member in members}
-        self.invalid = _not_one_of(self._members)
+        for member in members:
+            if not isinstance(member.value, str):
+                raise TypeError(
+                    f"{members.__qualname__}.{member.name} needs a string as its value, because"
+                    f' messages carry the value: write {member.name} = "{member.name.lower()}"'
+                )
+        self._enum_class = members
+        self._members_by_value = {member.value: member for member in members}
+        self.invalid = _invalid_choice_message(self._members_by_value)
 
     def json_schema(self) -> dict[str, Any]:
-        values = list(self._members)
+        values = list(self._members_by_value)
         return {"type": "string", "enum": values, "examples": values[:1]}
 
     def to_wire(self, value: E) -> str:
-        if not isinstance(value, self._class):
+        if not isinstance(value, self._enum_class):
             raise self.unwritable()
         return str(value.value)
 
     def from_wire(self, value: Any) -> E:
-        member = self._members.get(value) if isinstance(value, str) else None
+        member = self._members_by_value.get(value) if isinstance(value, str) else None
         if member is None:
             raise self.refusal()
         return member
@@ -158,7 +190,7 @@ class Literal(Field[str]):
         if isinstance(values, str) or any(type(value) is not str for value in listed):
             raise TypeError('a Literal must list only strings, such as Literal["small", "large"]')
         self._allowed = {value: value for value in listed}
-        self.invalid = _not_one_of(listed)
+        self.invalid = _invalid_choice_message(listed)
 
     def json_schema(self) -> dict[str, Any]:
         values = list(self._allowed)
@@ -176,20 +208,24 @@ class Literal(Field[str]):
 
 
 class Date(Field[date]):
-    """A day, as ISO 8601 writes it."""
+    """A `date`, as a JSON string in the form of ISO 8601, such as `"2026-01-31"`.
+
+    Args:
+        **options: The options of a marshmallow field.
+    """
 
     invalid = "Not a valid date, such as 2026-01-31."
 
     def json_schema(self) -> dict[str, Any]:
-        return _formatted("date", _DAY, "2026-01-31")
+        return _string_format_schema("date", _DATE_PATTERN, "2026-01-31")
 
     def to_wire(self, value: date) -> str:
-        if type(value) is not date:  # a moment is a date in Python
+        if type(value) is not date:  # `datetime` is a subclass of `date`
             raise self.unwritable()
         return value.isoformat()
 
     def from_wire(self, value: Any) -> date:
-        if not isinstance(value, str) or not _DAY.fullmatch(value):
+        if not isinstance(value, str) or not _DATE_PATTERN.fullmatch(value):
             raise self.refusal()
         try:
             return date.fromisoformat(value)
@@ -198,12 +234,19 @@ class Date(Field[date]):
 
 
 class Timestamp(Field[datetime]):
-    """A date and time with its offset, as RFC 3339 writes it."""
+    """A `datetime` with a time zone, as an RFC 3339 string such as `"2026-01-31T12:00:00Z"`.
+
+    A time without an offset is refused. Digits beyond microseconds are ignored, and a leap second
+    is read as the second after it.
+
+    Args:
+        **options: The options of a marshmallow field.
+    """
 
     invalid = "Not a valid RFC 3339 date-time, such as 2026-01-31T12:00:00Z."
 
     def json_schema(self) -> dict[str, Any]:
-        return _formatted("date-time", _RFC_3339, "2026-01-31T12:00:00Z")
+        return _string_format_schema("date-time", _RFC_3339_PATTERN, "2026-01-31T12:00:00Z")
 
     def to_wire(self, value: datetime) -> str:
         if not isinstance(value, datetime):
@@ -214,24 +257,26 @@ class Timestamp(Field[datetime]):
         if offset is None:
             raise self.unwritable()
         try:
-            moment = value.astimezone(UTC)
+            in_utc = value.astimezone(UTC)
         except OverflowError as error:
             raise self.unwritable() from error
-        # All offsets that RFC 3339 knows are of whole minutes.
-        return (moment if offset % timedelta(minutes=1) else value).isoformat()
+        if offset % timedelta(minutes=1):  # RFC 3339 allows only offsets of whole minutes
+            return in_utc.isoformat()
+        return value.isoformat()
 
     def from_wire(self, value: Any) -> datetime:
-        if not isinstance(value, str) or not _RFC_3339.fullmatch(value):
+        if not isinstance(value, str) or not _RFC_3339_PATTERN.fullmatch(value):
             raise self.refusal()
-        is_leap = value[17:19] == "60"  # Python knows no leap second: we take the second after it
-        text = f"{value[:17]}59{value[19:]}" if is_leap else value
+        # `datetime` cannot represent a leap second, so use the second after it.
+        is_leap_second = value[17:19] == "60"
+        text = f"{value[:17]}59{value[19:]}" if is_leap_second else value
         try:
             moment = datetime.fromisoformat(text.upper())
-            if is_leap:
+            if is_leap_second:
                 moment += timedelta(seconds=1)
-            stored = moment.astimezone(UTC)  # the year may become 10000 by that
+            in_utc = moment.astimezone(UTC)  # this may overflow into the year 10000
         except (ValueError, OverflowError) as error:
             raise self.refusal() from error
-        if is_leap and stored.time().replace(microsecond=0) != time():
+        if is_leap_second and in_utc.time().replace(microsecond=0) != time():
             raise self.refusal()  # leap seconds come at the end of a day in UTC
         return moment

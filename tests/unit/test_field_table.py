@@ -20,7 +20,7 @@ from domain.attributes import Meta, kind_of
 from persistence.columns.json_types import form_of
 from persistence.mapping import Mapping
 from schemas.fields.fast_schema import FastSchema
-from schemas.fields.parts import PartSchema, derived, with_all_fields
+from schemas.fields.parts import PartSchema, add_derived_fields, make_schema_class
 from schemas.json_body import compact
 from tests.support.project import ROOT
 
@@ -47,7 +47,7 @@ PYTHON: dict[str, Any] = {
 (CLASSES,) = re.findall(r"digits it has:\n\n```python\n(.*?)```", DOCS, re.DOTALL)
 exec(compile(CLASSES, "fields.md", "exec"), PYTHON)
 FIELDS |= {name: PYTHON[name] for name in ("Line", "Status")}
-FIELDS["LineSchema"] = derived(PartSchema, PYTHON["Line"], part=PYTHON["Line"])
+FIELDS["LineSchema"] = make_schema_class(PartSchema, PYTHON["Line"], part=PYTHON["Line"])
 COLUMNS = {
     **{
         name: getattr(sqlalchemy, name)
@@ -69,7 +69,7 @@ def schema_of(row: Row) -> FastSchema:
 
 def test_every_field_has_a_row():
     named = {name for row in ROWS for name in re.findall(r"[A-Z]\w+(?=\()", row.field)}
-    assert named == set(schemas.fields.__all__) - {"Field", "PartSchema"}
+    assert named == set(schemas.fields.__all__) - {"Field", "PartSchema", "said"}
 
 
 def test_every_column_of_ours_has_a_row():
@@ -80,7 +80,7 @@ def test_every_column_of_ours_has_a_row():
 @every_row
 def test_field_and_column_follow_from_the_python_type(row):
     one = make_dataclass("One", [("field", eval(row.python, PYTHON))])
-    schema = with_all_fields(FastSchema, one)()
+    schema = add_derived_fields(FastSchema, one)()
     assert schema.fields["field"].json_schema() == schema_of(row).fields["field"].json_schema()
     (column,) = Mapping(one, Table("one", MetaData())).table.c
     assert repr(column.type) == repr(eval(row.column, dict(COLUMNS)))

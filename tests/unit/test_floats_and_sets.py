@@ -16,7 +16,7 @@ from tests.support.component import settings
 from tests.support.records import PUT, Records, record_aggregate
 from worker.composition import compose
 from worker.console.sending import content_of, fields_of
-from worker.contract.comparison import findings
+from worker.contract.comparison import compare_documents
 from worker.contract.document import document
 from worker.contract.page import page
 from worker.operations.sending import draft
@@ -136,7 +136,7 @@ def test_the_example_of_a_set_has_distinct_items(item):
     ],
 )
 def test_the_catalogue_check_finds_a_breaking_change(before, after, rule):
-    found = findings(catalogue_with(value=before), catalogue_with(value=after))
+    found = compare_documents(catalogue_with(value=before), catalogue_with(value=after))
     assert rule in {finding.rule.id for finding in found}
 
 

@@ -1,1 +1,1 @@
-"""What other teams rely on: AsyncAPI for programs, a page for people, and whom a change breaks."""
+"""The published contract: an AsyncAPI document, its HTML page, and the compatibility check."""

@@ -1,17 +1,24 @@
-"""Reads contract/accepted.toml, the list of incompatible changes that a project has accepted."""
+"""Reads contract/accepted.toml, which lists the incompatible changes that are accepted."""
 
 import tomllib
 from datetime import date
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from persistence.config.environment import text_of
 from worker.contract.rules import RULES
 from worker.runtime.exceptions import Unusable
 
 
-class Accepted(NamedTuple):
-    """An exception: this rule, at this place, until that day."""
+class AcceptedChange(NamedTuple):
+    """An entry of accepted.toml: an incompatible change that is allowed until a date.
+
+    Attributes:
+        rule: The id of the compatibility rule.
+        where: The place of the change, exactly as the check prints it.
+        reason: Why the change is acceptable.
+        until: The last day on which the entry applies.
+    """
 
     rule: str
     where: str
@@ -19,25 +26,30 @@ class Accepted(NamedTuple):
     until: date
 
 
-def read_accepted(path: Path) -> list[Accepted]:
-    """Return the exceptions; none where there is no file. Raises `Unusable`."""
+def read_accepted(path: Path) -> list[AcceptedChange]:
+    """Read the accepted changes from a TOML file. A missing file means that there are none.
+
+    Raises:
+        Unusable: The file is not TOML, or has an invalid entry.
+    """
     if not path.is_file():
         return []
     try:
         content = tomllib.loads(text_of(path))
     except ValueError as error:
         raise Unusable(f"{path} is not TOML: {error}.") from error
-    fields: dict[str, type] = Accepted.__annotations__
-    accepted = []
-    for entry in content.get("accepted", []):
-        for name, kind in fields.items():
-            if not isinstance(entry.get(name), kind) or not entry[name]:
-                meant = "a date such as 2030-01-31" if kind is date else "text"
-                raise Unusable(
-                    f"{path}: an exception has a rule, a where, a reason and an until, and in"
-                    f" {entry} {name} is not {meant}."
-                )
-        if entry["rule"] not in RULES:
-            raise Unusable(f"{path}: no rule is named {entry['rule']}; docs/changes.md has all.")
-        accepted.append(Accepted(**{name: entry[name] for name in fields}))
-    return accepted
+    return [_parse_accepted_change(entry, path) for entry in content.get("accepted", [])]
+
+
+def _parse_accepted_change(entry: dict[str, Any], path: Path) -> AcceptedChange:
+    field_types: dict[str, type] = AcceptedChange.__annotations__
+    for name, field_type in field_types.items():
+        if not isinstance(entry.get(name), field_type) or not entry[name]:
+            expected = "a date such as 2030-01-31" if field_type is date else "text"
+            raise Unusable(
+                f"{path}: in the entry {entry}, {name} is not {expected}. Each entry needs the keys"
+                " rule, where, reason and until."
+            )
+    if entry["rule"] not in RULES:
+        raise Unusable(f"{path}: no rule is named {entry['rule']}; docs/changes.md lists them.")
+    return AcceptedChange(**{name: entry[name] for name in field_types})

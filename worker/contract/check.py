@@ -1,4 +1,4 @@
-"""Whom a change of the messages breaks: the rules, what they find, and what was accepted."""
+"""Checks whether the current messages are compatible with the released contracts."""
 
 import json
 from collections.abc import Iterable
@@ -7,9 +7,9 @@ from pathlib import Path
 from typing import NamedTuple
 
 from persistence.config.environment import text_of
-from worker.contract.accepted import Accepted
+from worker.contract.accepted import AcceptedChange
 from worker.contract.accepted import read_accepted as read_accepted  # noqa  TEMPORARY
-from worker.contract.comparison import Finding, findings
+from worker.contract.comparison import Finding, compare_documents
 from worker.contract.differences import Json
 from worker.contract.rules import ERROR, LEVELS
 from worker.contract.stored_commands import unreadable as unreadable  # noqa  TEMPORARY
@@ -17,49 +17,84 @@ from worker.runtime.exceptions import Unusable
 
 
 class Report(NamedTuple):
-    """`broken`: what fails the check; `told`: what is good to know."""
+    """The result of the compatibility check, as lines to print.
+
+    Attributes:
+        broken: The incompatible changes, which fail the check.
+        told: The warnings, compatible changes and accepted changes, which do not fail it.
+    """
 
     broken: list[str]
     told: list[str]
 
 
 def read_released(paths: Iterable[Path]) -> dict[str, Json]:
-    """Return the documents by their releases, which name the files. Raises `Unusable`."""
+    """Read the AsyncAPI documents of earlier releases, and return them by file name.
+
+    Raises:
+        Unusable: A file cannot be read, or is not an AsyncAPI 3 document.
+    """
     released = {}
     for path in paths:
         try:
             released[path.name] = json.loads(text_of(path))
-            is_ours = released[path.name]["asyncapi"].startswith("3.")
+            is_asyncapi_3 = released[path.name]["asyncapi"].startswith("3.")
         except (OSError, ValueError, LookupError, TypeError, AttributeError):
-            is_ours = False
-        if not is_ours:
+            is_asyncapi_3 = False
+        if not is_asyncapi_3:
             raise Unusable(f"{path} is no AsyncAPI 3 document that `worker catalog` has written.")
     return released
 
 
-def check(now: Json, released: dict[str, Json], accepted: list[Accepted], today: date) -> Report:
-    """Return who breaks, a sentence each, and which exceptions are no longer good."""
-    since: dict[Finding, list[str]] = {}
+def check(
+    current: Json, released: dict[str, Json], accepted: list[AcceptedChange], today: date
+) -> Report:
+    """Compare the current AsyncAPI document with each released one.
+
+    Args:
+        current: The document of the messages as they are now.
+        released: The documents of earlier releases, by file name.
+        accepted: The entries of accepted.toml. Expired and unused ones cause a warning.
+        today: The date against which the entries expire.
+    """
+    releases_by_finding: dict[Finding, list[str]] = {}
     for release, document in released.items():
-        for finding in findings(document, now):
-            since.setdefault(finding, []).append(release)
-    valid = {(one.rule, one.where): one for one in accepted if today <= one.until}
-    broken: list[str] = []
-    remarks: list[str] = []
-    for finding in sorted(since, key=lambda one: (LEVELS.index(one.rule.level), one.where)):
-        sentence = f"{finding.sentence()} Since {', '.join(since[finding])}."
-        if exception := valid.get((finding.rule.id, finding.where)):
-            remarks.append(f"accepted until {exception.until} ({exception.reason}): {sentence}")
+        for finding in compare_documents(document, current):
+            releases_by_finding.setdefault(finding, []).append(release)
+
+    unexpired = {(entry.rule, entry.where): entry for entry in accepted if today <= entry.until}
+    errors: list[str] = []
+    notes: list[str] = []
+    for finding in sorted(releases_by_finding, key=_report_order):
+        line = f"{finding.sentence()} Since {', '.join(releases_by_finding[finding])}."
+        acceptance = unexpired.get((finding.rule.id, finding.where))
+        if acceptance:
+            notes.append(f"accepted until {acceptance.until} ({acceptance.reason}): {line}")
+        elif finding.rule.level == ERROR:
+            errors.append(line)
         else:
-            (broken if finding.rule.level == ERROR else remarks).append(sentence)
-    places = {(finding.rule.id, finding.where) for finding in since}
-    for one in accepted:
-        excuse = f"warning: the exception for {one.rule} at {one.where}"
-        if today > one.until:
-            remarks.append(
-                f"{excuse} ended on {one.until}: decide anew, or remove the releases from"
-                " contract/ that nobody uses any more."
+            notes.append(line)
+    notes += _stale_entry_warnings(accepted, releases_by_finding, today)
+    return Report(errors, notes)
+
+
+def _report_order(finding: Finding) -> tuple[int, str]:
+    return LEVELS.index(finding.rule.level), finding.where
+
+
+def _stale_entry_warnings(
+    accepted: list[AcceptedChange], findings: Iterable[Finding], today: date
+) -> list[str]:
+    """Return a warning for each entry of accepted.toml that has expired or matches no change."""
+    found = {(finding.rule.id, finding.where) for finding in findings}
+    warnings = []
+    for entry in accepted:
+        subject = f"warning: the exception for {entry.rule} at {entry.where}"
+        if today > entry.until:
+            warnings.append(
+                f"{subject} ended on {entry.until}: extend it, or remove the releases that nobody"
+                " uses any more from contract/."
             )
-        elif (one.rule, one.where) not in places:
-            remarks.append(f"{excuse} excuses nothing.")
-    return Report(broken, remarks)
+        elif (entry.rule, entry.where) not in found:
+            warnings.append(f"{subject} matches no change: remove it.")
+    return warnings

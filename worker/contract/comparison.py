@@ -3,88 +3,145 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from worker.contract.differences import Json, Parts, differences, reference
+from worker.contract.differences import Definitions, Json, reference_name, schema_differences
 from worker.contract.rules import RULES, Rule
+
+# The JSON Schemas of a message, each with the word for one of its members in a finding.
+_MEMBER_NOUN_BY_SECTION = {"payload": "field", "headers": "header", "x-amqp-properties": "property"}
 
 
 class Finding(NamedTuple):
+    """One change between a released contract and the current one.
+
+    Attributes:
+        rule: The compatibility rule that applies.
+        where: The place, such as `account.Open version 1, field owner`. accepted.toml quotes it.
+        detail: The old and the new value, if they help.
+    """
+
     rule: Rule
     where: str
     detail: str = ""
 
     def sentence(self) -> str:
-        more = f" ({self.detail})" if self.detail else ""
+        """Format the finding as one line of the report."""
+        detail = f" ({self.detail})" if self.detail else ""
         return (
-            f"{self.rule.level}: {self.where}: {self.rule.change}{more}. {self.rule.who}"
-            f" {self.rule.way_out} [{self.rule.id}]"
+            f"{self.rule.level}: {self.where}: {self.rule.change}{detail}. {self.rule.impact}"
+            f" {self.rule.remedy} [{self.rule.id}]"
         )
 
 
-def findings(old: Json, new: Json) -> Iterator[Finding]:
-    parts = (old["components"].get("schemas", {}), new["components"].get("schemas", {}))
+class _PossibleAnswer(NamedTuple):
+    """An error code or a reply that a message can have; `kind` is `code` or `reply`."""
+
+    message_key: str
+    kind: str
+    where: str
+
+
+def compare_documents(old: Json, new: Json) -> Iterator[Finding]:
+    """Yield each change between two AsyncAPI documents to which a rule applies."""
+    definitions = Definitions(
+        old=old["components"].get("schemas", {}), new=new["components"].get("schemas", {})
+    )
     for side in ("command", "event"):
-        before, now = _messages(old, side), _messages(new, side)
-        for change, more, fewer in (("removed", before, now), ("added", now, before)):
-            types = {type for type, _ in fewer}
-            for type, version in sorted(more.keys() - fewer.keys()):
-                which = "-version" if type in types else ""
-                yield Finding(RULES[f"{side}{which}-{change}"], _where(more[type, version]))
-        for name in before.keys() & now.keys():
-            yield from _of_message(side, parts, before[name], now[name])
-    earlier, later = set(_answers(old)), set(_answers(new))
-    common = old["components"]["messages"].keys() & new["components"]["messages"].keys()
-    for change, answers in (("added", later - earlier), ("removed", earlier - later)):
-        for key, kind, where in sorted(answers):
-            if key in common and f"{kind}-{change}" in RULES:
-                yield Finding(RULES[f"{kind}-{change}"], where)
-    yield from _channels(old["channels"], new["channels"])
+        old_messages = _messages_by_type_and_version(old, side)
+        new_messages = _messages_by_type_and_version(new, side)
+        yield from _unmatched_messages(side, "removed", old_messages, new_messages)
+        yield from _unmatched_messages(side, "added", new_messages, old_messages)
+        for key in old_messages.keys() & new_messages.keys():
+            yield from _compare_message(side, definitions, old_messages[key], new_messages[key])
+    yield from _compare_codes_and_replies(old, new)
+    yield from _compare_channels(old["channels"], new["channels"])
 
 
-def _messages(document: Json, side: str) -> dict[tuple[str, int], Json]:
+def _messages_by_type_and_version(document: Json, side: str) -> dict[tuple[str, int], Json]:
+    """Return the commands or the events of a document; `side` is `command` or `event`."""
     keys = document["channels"][f"{side}s"]["messages"]
     messages = (document["components"]["messages"][key] for key in keys)
     return {(message["name"], message["x-schema-version"]): message for message in messages}
 
 
-def _where(message: Json, part: str = "", name: str = "") -> str:
-    place = f", {part} {name}" if name else ""
-    return f"{message['name']} version {message['x-schema-version']}{place}"
+def _unmatched_messages(
+    side: str,
+    change: str,
+    messages: dict[tuple[str, int], Json],
+    other_messages: dict[tuple[str, int], Json],
+) -> Iterator[Finding]:
+    """Report each message that the other document lacks; `change` is `added` or `removed`."""
+    other_types = {message_type for message_type, _ in other_messages}
+    for message_type, version in sorted(messages.keys() - other_messages.keys()):
+        subject = f"{side}-version" if message_type in other_types else side
+        yield Finding(RULES[f"{subject}-{change}"], _location(messages[message_type, version]))
 
 
-def _of_message(side: str, parts: Parts, old: Json, new: Json) -> Iterator[Finding]:
+def _location(message: Json, member_noun: str = "", member_path: str = "") -> str:
+    """Name a message or one of its members, as in `account.Open version 1, field owner`."""
+    member = f", {member_noun} {member_path}" if member_path else ""
+    return f"{message['name']} version {message['x-schema-version']}{member}"
+
+
+def _compare_message(
+    side: str, definitions: Definitions, old: Json, new: Json
+) -> Iterator[Finding]:
+    """Yield the changes of the body, the headers and the AMQP properties of one message."""
     is_command = side == "command"
-    new_and_required = "field-required" if is_command else "field-added"
-    harmless = "command-widened" if is_command else "event-narrowed"
-    called = {"payload": "field", "headers": "header", "x-amqp-properties": "property"}
-    for part, word in called.items():
-        for kind, field, detail in differences(old[part], new[part], parts):
-            if is_command and part != "payload" and kind in ("field-added", "field-removed"):
-                continue  # others are carried along
-            change = new_and_required if kind == "required-field-added" else kind
-            rule = RULES.get(f"{side}-{change}", RULES[harmless])
-            yield Finding(rule, _where(new, word, field), detail)
+    harmless_rule = RULES["command-widened" if is_command else "event-narrowed"]
+    for section, member_noun in _MEMBER_NOUN_BY_SECTION.items():
+        accepts_unknown_members = is_command and section != "payload"
+        for kind, path, detail in schema_differences(old[section], new[section], definitions):
+            if accepts_unknown_members and kind in ("field-added", "field-removed"):
+                continue
+            change = kind
+            if kind == "required-field-added":
+                change = "field-required" if is_command else "field-added"
+            rule = RULES.get(f"{side}-{change}", harmless_rule)
+            yield Finding(rule, _location(new, member_noun, path), detail)
 
 
-def _answers(document: Json) -> Iterator[tuple[str, str, str]]:
-    """Yield the codes and replies of each message: its key, which of both it is, and where."""
-    messages, operations = document["components"]["messages"], document["operations"]
+def _compare_codes_and_replies(old: Json, new: Json) -> Iterator[Finding]:
+    """Yield the added and removed error codes and replies of the messages in both documents."""
+    old_answers = set(_possible_answers(old))
+    new_answers = set(_possible_answers(new))
+    common_keys = old["components"]["messages"].keys() & new["components"]["messages"].keys()
+    changes = {"added": new_answers - old_answers, "removed": old_answers - new_answers}
+    for change, answers in changes.items():
+        for answer in sorted(answers):
+            rule_id = f"{answer.kind}-{change}"
+            if answer.message_key in common_keys and rule_id in RULES:
+                yield Finding(RULES[rule_id], answer.where)
+
+
+def _possible_answers(document: Json) -> Iterator[_PossibleAnswer]:
+    """Yield the error codes and the replies of every message in a document."""
+    messages = document["components"]["messages"]
     for key, message in messages.items():
-        if key != "CommandRejected":  # which has the codes of all commands
+        if key != "CommandRejected":  # it only repeats the codes of all commands
             for code in (*message.get("x-codes", ()), *message.get("x-rejections", ())):
-                yield key, "code", f"{_where(message)}, code {code['code']}"
-        for reply in operations.get(key, {}).get("reply", {}).get("messages", ()):
-            yield key, "reply", f"{key}, reply {messages[reference(reply)]['name']}"
+                yield _PossibleAnswer(key, "code", f"{_location(message)}, code {code['code']}")
+        operation = document["operations"].get(key, {})
+        for reply in operation.get("reply", {}).get("messages", ()):
+            reply_type = messages[reference_name(reply)]["name"]
+            yield _PossibleAnswer(key, "reply", f"{key}, reply {reply_type}")
 
 
-def _channels(old: Json, new: Json) -> Iterator[Finding]:
-    for channel, rule in (("commands", "queue-renamed"), ("events", "exchange-renamed")):
-        before, now = old[channel]["address"], new[channel]["address"]
-        if before != now:
-            yield Finding(RULES[rule], before, f"is now {now}")
-    queue, exchange = new["commands"]["address"], new["events"]["address"]
-    before, now = (each["events"]["bindings"]["amqp"]["exchange"]["type"] for each in (old, new))
-    if before != now:
-        yield Finding(RULES["exchange-kind-changed"], exchange, f"{before} is now {now}")
-    before, now = (channels["commands"]["x-max-message-bytes"] for channels in (old, new))
-    if now < before:
-        yield Finding(RULES["size-lowered"], queue, f"{before} bytes are now {now}")
+def _compare_channels(old: Json, new: Json) -> Iterator[Finding]:
+    """Yield the changes of the command queue and of the event exchange."""
+    for channel, rule_id in (("commands", "queue-renamed"), ("events", "exchange-renamed")):
+        old_address = old[channel]["address"]
+        new_address = new[channel]["address"]
+        if old_address != new_address:
+            yield Finding(RULES[rule_id], old_address, f"is now {new_address}")
+
+    old_type = old["events"]["bindings"]["amqp"]["exchange"]["type"]
+    new_type = new["events"]["bindings"]["amqp"]["exchange"]["type"]
+    if old_type != new_type:
+        detail = f"{old_type} is now {new_type}"
+        yield Finding(RULES["exchange-kind-changed"], new["events"]["address"], detail)
+
+    old_limit = old["commands"]["x-max-message-bytes"]
+    new_limit = new["commands"]["x-max-message-bytes"]
+    if new_limit < old_limit:
+        detail = f"{old_limit} bytes are now {new_limit}"
+        yield Finding(RULES["size-lowered"], new["commands"]["address"], detail)

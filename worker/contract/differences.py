@@ -1,89 +1,26 @@
-"""What two JSON Schemas of one thing do not share: where the newer takes less, and where more."""
+"""Compares two versions of a JSON Schema: where the new one accepts fewer values, or more."""
 
 from collections.abc import Iterator
 from math import inf
-from typing import Any
+from typing import Any, NamedTuple
 
 from schemas.fields import Date, Timestamp
 from schemas.fields.text import STORABLE
 
-Json = dict[str, Any]  # an object, such as a schema or a document
-Parts = tuple[Json, Json]  # what a `$ref` of the older and of the newer schema can name
+Json = dict[str, Any]  # a JSON object, such as a schema or a document
 
-_ALL = frozenset({"null", "boolean", "integer", "number", "string", "array", "object"})
+_ALL_JSON_TYPES = frozenset({"null", "boolean", "integer", "number", "string", "array", "object"})
 
-# The name of a rule without its side, the path of the field inside the message, and the detail.
-Difference = tuple[str, str, str]
-
-
-def differences(
-    old: Json, new: Json, parts: Parts, field: str = "", seen: frozenset[Any] = frozenset()
-) -> Iterator[Difference]:
-    pair = reference(old), reference(new)
-    if all(pair):
-        if pair in seen:  # a part that contains itself
-            return
-        seen |= {pair}
-    old, new = map(_plain, (old, new), parts)
-    for aspect, less, more, detail in _aspects(old, new):
-        when_less, when_more = _LESS_AND_MORE.get(aspect, ("narrowed", "widened"))
-        if less:
-            yield f"{aspect}-{when_less}", field, detail
-        if more:
-            yield f"{aspect}-{when_more}", field, detail
-    if any(old.get(word) != new.get(word) for word in ("anyOf", "oneOf", "allOf", "not")):
-        yield "unclear", field, ""
-    if old.get("default") != new.get("default"):
-        yield "default-changed", field, f"{old.get('default')!r} is now {new.get('default')!r}"
-    yield from _fields(old, new, field)
-    before, now = (schema.get("properties", {}) for schema in (old, new))
-    inside = [(name, before[name], now[name]) for name in before if name in now]
-    for word, name in (("items", "[]"), ("additionalProperties", "*"), ("propertyNames", "")):
-        if isinstance(old.get(word), dict) and isinstance(new.get(word), dict):
-            inside.append((name, old[word], new[word]))
-    for name, was, is_now in inside:
-        yield from differences(was, is_now, parts, _joined(field, name), seen)
-
-
-def reference(schema: Json) -> str:
-    """Return the name of the part that stands for the schema, null aside; "" where none does."""
-    references = (one["$ref"] for one in (schema, *schema.get("anyOf", ())) if "$ref" in one)
-    return next(references, "").rpartition("/")[2]
-
-
-def _plain(schema: Json, parts: Json) -> Json:
-    """Return the schema without a reference, and null as a type and not as an alternative."""
-    if "$ref" in schema:
-        return _plain(parts[reference(schema)], parts)
-    others = [one for one in schema.get("anyOf", ()) if one != {"type": "null"}]
-    if len(others) == 1 and len(schema["anyOf"]) == 2:
-        only = _plain(others[0], parts)
-        return {**only, "type": sorted(_types(only) | {"null"})}
-    return schema
-
-
-def _fields(old: Json, new: Json, field: str) -> Iterator[Difference]:
-    """Yield which fields are gone, new, or required in one of the two schemas alone."""
-    before, now = (schema.get("properties", {}).keys() for schema in (old, new))
-    must_before, must_now = (set(schema.get("required", ())) for schema in (old, new))
-    for kind, names in (
-        ("field-removed", before - now),
-        ("field-added", now - before - must_now),
-        ("required-field-added", (now - before) & must_now),
-        ("field-required", before & now & (must_now - must_before)),
-        ("field-uncertain", before & now & (must_before - must_now)),
-    ):
-        yield from ((kind, _joined(field, name), "") for name in sorted(names))
-
-
-_LESS_AND_MORE = {
+# The last words of the rule ids for an aspect, when the schema accepts fewer values and when it
+# accepts more. All other aspects are "narrowed" and "widened".
+_RULE_VERBS_BY_ASPECT = {
     "null": ("refused", "added"),
     "value": ("removed", "added"),
     "repeats": ("refused", "allowed"),
     "fields": ("closed", "opened"),
 }
-# The aspect of each limit, and what holds where it is not set: an upper one is infinite then.
-_LIMITS = {
+# The aspect of each limit, and its value if it is not set. That is `inf` for the upper limits.
+_ASPECT_AND_DEFAULT_BY_LIMIT = {
     "maxLength": ("length", inf),
     "minLength": ("length", 0),
     "maximum": ("range", inf),
@@ -95,65 +32,240 @@ _LIMITS = {
     "maxProperties": ("count", inf),
     "minProperties": ("count", 0),
 }
-# Patterns that refuse only what every release has refused, and how the first release wrote them.
-_AS_FIRST = {
+# These patterns refuse only values that every release has refused. Each is compared as the pattern
+# that the first release published in its place (None: it had none), so that it is not a change.
+_PATTERNS_OF_FIRST_RELEASE = {
     **dict.fromkeys((STORABLE, r"^[^\x00]*$"), r"^[^\u0000]*$"),
     **{field().json_schema()["pattern"]: None for field in (Date, Timestamp)},
 }
+# The keywords that hold a schema of contents, each with its segment in the path of a field.
+_PATH_SEGMENT_BY_KEYWORD = {"items": "[]", "additionalProperties": "*", "propertyNames": ""}
 
 
-def _aspects(old: Json, new: Json) -> Iterator[tuple[str, bool, bool, str]]:
-    """Yield each aspect, whether the newer schema takes less there, or more, and the detail."""
-    types, new_types = _types(old), _types(new)
-    gone, come = types - new_types, new_types - types
-    detail = f"{_listed(types)} is now {_listed(new_types)}"
-    yield "type", bool(gone - {"null"}), bool(come - {"null"}), detail
-    yield "null", "null" in gone, "null" in come, ""
-    for word, (aspect, unset) in _LIMITS.items():
-        before, now = old.get(word, unset), new.get(word, unset)
-        less, more = now < before, now > before
-        if unset != inf:  # a higher lower limit takes less
-            less, more = more, less
-        yield aspect, less, more, _changed(word, old.get(word), new.get(word))
-    # Whether one pattern takes all that another one does cannot be told; of a step it can.
-    for word in ("pattern", "format", "multipleOf"):
-        # A pattern that only Python knows is an `x-pattern`.
-        forms: list[Any] = [schema.get(word, schema.get(f"x-{word}")) for schema in (old, new)]
-        before, now = (_AS_FIRST.get(form, form) for form in forms)
-        less, more = before != now and now is not None, before != now and before is not None
-        if less and more and word == "multipleOf":
-            less, more = before % now != 0, now % before != 0
-        yield "form", less, more, _changed(word, before, now)
-    before, now = ([one["const"]] if "const" in one else one.get("enum") for one in (old, new))
-    if before is None or now is None:  # a schema that lists no values takes all
-        yield "value", now is not None, before is not None, ""
-    else:
-        lost = [f"{value!r} is gone" for value in before if value is not None and value not in now]
-        added = [f"{value!r} is new" for value in now if value is not None and value not in before]
-        yield "value", bool(lost), bool(added), ", ".join(lost + added)
-    unique, was_unique = bool(new.get("uniqueItems")), bool(old.get("uniqueItems"))
-    yield "repeats", unique > was_unique, unique < was_unique, ""
-    # How open an object is: 0 closed, 1 to values of one kind, 2 to all.
-    others = (schema.get("additionalProperties", True) for schema in (old, new))
-    before, now = (1 if isinstance(more, dict) else 2 * bool(more) for more in others)
-    yield "fields", now < before, now > before, ""
+class Definitions(NamedTuple):
+    """The named schemas that a `$ref` can refer to, in the old and in the new document."""
+
+    old: Json
+    new: Json
 
 
-def _types(schema: Json) -> frozenset[str]:
-    named = schema.get("type", _ALL)
-    types = {named} if isinstance(named, str) else set(named)
-    return frozenset(types | {"integer"} if "number" in types else types)
+class Difference(NamedTuple):
+    """One difference between two JSON Schemas.
+
+    Attributes:
+        kind: The id of a rule without `command-` or `event-`, such as `length-narrowed`.
+        path: The path of the field in the message, such as `lines.[].price`.
+        detail: The old and the new value, if they help.
+    """
+
+    kind: str
+    path: str
+    detail: str = ""
 
 
-def _listed(types: frozenset[str]) -> str:
-    hidden = {"null", "integer"} if "number" in types else {"null"}
-    return "anything" if types == _ALL else " or ".join(sorted(types - hidden)) or "null"
+class _AspectComparison(NamedTuple):
+    """The change of one aspect of a schema, such as its type. Both flags may be set."""
+
+    aspect: str
+    accepts_fewer: bool
+    accepts_more: bool
+    detail: str = ""
 
 
-def _changed(word: str, before: Any, now: Any) -> str:
-    before, now = ("none" if value is None else value for value in (before, now))
-    return f"{word} {before} is now {now}"
+def schema_differences(
+    old: Json,
+    new: Json,
+    definitions: Definitions,
+    path: str = "",
+    seen: frozenset[Any] = frozenset(),
+) -> Iterator[Difference]:
+    """Yield the differences between two versions of a JSON Schema, at any depth.
+
+    Args:
+        old: The released schema.
+        new: The current schema.
+        definitions: The targets of references.
+        path: The path of the field that the schemas describe. Empty for a whole message.
+        seen: The pairs of references that are being compared further up.
+    """
+    references = (reference_name(old), reference_name(new))
+    if all(references):
+        if references in seen:  # a recursive schema
+            return
+        seen |= {references}
+    old = _resolve_schema(old, definitions.old)
+    new = _resolve_schema(new, definitions.new)
+
+    for aspect, accepts_fewer, accepts_more, detail in _compare_aspects(old, new):
+        narrowed, widened = _RULE_VERBS_BY_ASPECT.get(aspect, ("narrowed", "widened"))
+        if accepts_fewer:
+            yield Difference(f"{aspect}-{narrowed}", path, detail)
+        if accepts_more:
+            yield Difference(f"{aspect}-{widened}", path, detail)
+    if any(old.get(keyword) != new.get(keyword) for keyword in ("anyOf", "oneOf", "allOf", "not")):
+        yield Difference("unclear", path)
+    if old.get("default") != new.get("default"):
+        detail = f"{old.get('default')!r} is now {new.get('default')!r}"
+        yield Difference("default-changed", path, detail)
+    yield from _compare_field_names(old, new, path)
+    for segment, old_inner, new_inner in _common_subschemas(old, new):
+        inner_path = _join_path(path, segment)
+        yield from schema_differences(old_inner, new_inner, definitions, inner_path, seen)
 
 
-def _joined(field: str, name: str) -> str:
-    return f"{field}.{name}" if field and name else field or name
+def reference_name(schema: Json) -> str:
+    """Return the last segment of a schema's `$ref`, also inside `anyOf`; "" if it has none."""
+    for candidate in (schema, *schema.get("anyOf", ())):
+        if "$ref" in candidate:
+            return str(candidate["$ref"]).rpartition("/")[2]
+    return ""
+
+
+def _resolve_schema(schema: Json, definitions: Json) -> Json:
+    """Follow a schema's `$ref`, and turn an `anyOf` with null into a nullable type."""
+    if "$ref" in schema:
+        return _resolve_schema(definitions[reference_name(schema)], definitions)
+    alternatives = schema.get("anyOf", ())
+    non_null = [alternative for alternative in alternatives if alternative != {"type": "null"}]
+    if len(non_null) == 1 and len(alternatives) == 2:
+        resolved = _resolve_schema(non_null[0], definitions)
+        return {**resolved, "type": sorted(_accepted_types(resolved) | {"null"})}
+    return schema
+
+
+def _common_subschemas(old: Json, new: Json) -> Iterator[tuple[str, Json, Json]]:
+    """Yield the path segment and both schemas of each field or item that both versions have."""
+    new_properties = new.get("properties", {})
+    for name, old_property in old.get("properties", {}).items():
+        if name in new_properties:
+            yield name, old_property, new_properties[name]
+    for keyword, segment in _PATH_SEGMENT_BY_KEYWORD.items():
+        if isinstance(old.get(keyword), dict) and isinstance(new.get(keyword), dict):
+            yield segment, old[keyword], new[keyword]
+
+
+def _compare_field_names(old: Json, new: Json, path: str) -> Iterator[Difference]:
+    """Yield the fields that were removed, were added, or became required or optional."""
+    old_names = old.get("properties", {}).keys()
+    new_names = new.get("properties", {}).keys()
+    old_required = set(old.get("required", ()))
+    new_required = set(new.get("required", ()))
+    names_by_kind = {
+        "field-removed": old_names - new_names,
+        "field-added": new_names - old_names - new_required,
+        "required-field-added": (new_names - old_names) & new_required,
+        "field-required": old_names & new_names & (new_required - old_required),
+        "field-uncertain": old_names & new_names & (old_required - new_required),
+    }
+    for kind, names in names_by_kind.items():
+        for name in sorted(names):
+            yield Difference(kind, _join_path(path, name))
+
+
+def _compare_aspects(old: Json, new: Json) -> Iterator[_AspectComparison]:
+    """Compare the constraints that two schemas put on a value itself, not on its contents."""
+    yield from _compare_types(old, new)
+    yield from _compare_limits(old, new)
+    yield from _compare_patterns_and_formats(old, new)
+    yield _compare_allowed_values(old, new)
+
+    was_unique = bool(old.get("uniqueItems"))
+    is_unique = bool(new.get("uniqueItems"))
+    yield _AspectComparison("repeats", is_unique > was_unique, is_unique < was_unique)
+
+    old_openness = _openness_to_unknown_fields(old)
+    new_openness = _openness_to_unknown_fields(new)
+    yield _AspectComparison("fields", new_openness < old_openness, new_openness > old_openness)
+
+
+def _compare_types(old: Json, new: Json) -> Iterator[_AspectComparison]:
+    old_types = _accepted_types(old)
+    new_types = _accepted_types(new)
+    removed = old_types - new_types
+    added = new_types - old_types
+    detail = f"{_format_types(old_types)} is now {_format_types(new_types)}"
+    yield _AspectComparison("type", bool(removed - {"null"}), bool(added - {"null"}), detail)
+    yield _AspectComparison("null", "null" in removed, "null" in added)
+
+
+def _compare_limits(old: Json, new: Json) -> Iterator[_AspectComparison]:
+    for keyword, (aspect, default) in _ASPECT_AND_DEFAULT_BY_LIMIT.items():
+        is_lowered = new.get(keyword, default) < old.get(keyword, default)
+        is_raised = new.get(keyword, default) > old.get(keyword, default)
+        detail = _format_keyword_change(keyword, old.get(keyword), new.get(keyword))
+        if default == inf:  # an upper limit
+            yield _AspectComparison(aspect, is_lowered, is_raised, detail)
+        else:
+            yield _AspectComparison(aspect, is_raised, is_lowered, detail)
+
+
+def _compare_patterns_and_formats(old: Json, new: Json) -> Iterator[_AspectComparison]:
+    """Compare `pattern`, `format` and `multipleOf`.
+
+    It cannot be decided here whether one pattern or format includes another, so a replacement
+    counts as both narrower and wider. For `multipleOf`, it can.
+    """
+    for keyword in ("pattern", "format", "multipleOf"):
+        old_value = _comparable_constraint(old, keyword)
+        new_value = _comparable_constraint(new, keyword)
+        accepts_fewer = old_value != new_value and new_value is not None
+        accepts_more = old_value != new_value and old_value is not None
+        if accepts_fewer and accepts_more and keyword == "multipleOf":
+            accepts_fewer = old_value % new_value != 0
+            accepts_more = new_value % old_value != 0
+        detail = _format_keyword_change(keyword, old_value, new_value)
+        yield _AspectComparison("form", accepts_fewer, accepts_more, detail)
+
+
+def _comparable_constraint(schema: Json, keyword: str) -> Any:
+    """Return the value of a keyword, with equivalent patterns mapped to the same value."""
+    # A pattern with syntax that only Python knows is published as `x-pattern`.
+    value = schema.get(keyword, schema.get(f"x-{keyword}"))
+    return _PATTERNS_OF_FIRST_RELEASE.get(value, value)
+
+
+def _compare_allowed_values(old: Json, new: Json) -> _AspectComparison:
+    """Compare `enum` and `const`. A schema that has neither accepts all values."""
+    old_values = [old["const"]] if "const" in old else old.get("enum")
+    new_values = [new["const"]] if "const" in new else new.get("enum")
+    if old_values is None or new_values is None:
+        return _AspectComparison("value", new_values is not None, old_values is not None)
+    removed = [value for value in old_values if value is not None and value not in new_values]
+    added = [value for value in new_values if value is not None and value not in old_values]
+    details = [f"{value!r} is gone" for value in removed] + [f"{value!r} is new" for value in added]
+    return _AspectComparison("value", bool(removed), bool(added), ", ".join(details))
+
+
+def _openness_to_unknown_fields(schema: Json) -> int:
+    """Rank `additionalProperties`: 0 if forbidden, 1 if restricted by a schema, 2 if allowed."""
+    additional = schema.get("additionalProperties", True)
+    if isinstance(additional, dict):
+        return 1
+    return 2 if additional else 0
+
+
+def _accepted_types(schema: Json) -> frozenset[str]:
+    """Return the JSON types that a schema accepts. `number` includes `integer`."""
+    declared = schema.get("type", _ALL_JSON_TYPES)
+    types = {declared} if isinstance(declared, str) else set(declared)
+    if "number" in types:
+        types.add("integer")
+    return frozenset(types)
+
+
+def _format_types(types: frozenset[str]) -> str:
+    """Format JSON types for a finding, such as `integer or string`."""
+    if types == _ALL_JSON_TYPES:
+        return "anything"
+    omitted = {"null", "integer"} if "number" in types else {"null"}
+    return " or ".join(sorted(types - omitted)) or "null"
+
+
+def _format_keyword_change(keyword: str, old_value: Any, new_value: Any) -> str:
+    old_text = "none" if old_value is None else old_value
+    new_text = "none" if new_value is None else new_value
+    return f"{keyword} {old_text} is now {new_text}"
+
+
+def _join_path(path: str, segment: str) -> str:
+    return ".".join(filter(None, (path, segment)))

@@ -5,27 +5,39 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
 
-LEVELS = ERROR, WARNING, INFO = "error", "warning", "info"  # in the order of the report
+ERROR = "error"
+WARNING = "warning"
+INFO = "info"
+LEVELS = (ERROR, WARNING, INFO)  # in the order of the report
 
 
 class Rule(NamedTuple):
-    """`change`: what was done; `who`: one sentence that says who breaks; `way_out`: what to do."""
+    """One kind of change of the contract, with its consequence and its remedy.
+
+    Attributes:
+        id: The name of the rule, such as `command-field-removed`.
+        level: `error`, `warning` or `info`. Only an error fails the check.
+        change: A short description of the change.
+        impact: A sentence that says which senders or subscribers break.
+        remedy: A sentence that says what to do.
+    """
 
     id: str
     level: str
     change: str
-    who: str
-    way_out: str
+    impact: str
+    remedy: str
 
 
-def _rules() -> Iterator[Rule]:
-    """Yield the rules of rules.toml, where each group has a usual way out."""
-    levels = tomllib.loads(Path(__file__).with_name("rules.toml").read_text())
-    for level, groups in levels.items():
+def _load_rules() -> Iterator[Rule]:
+    """Yield the rules of rules.toml. A rule without a remedy gets that of its group."""
+    groups_by_level = tomllib.loads(Path(__file__).with_name("rules.toml").read_text())
+    for level, groups in groups_by_level.items():
         for group in groups:
-            usual = group.pop("way_out", "")
-            for id, (change, who, *way_out) in group.items():
-                yield Rule(id, level, change, who, *(way_out or [usual]))
+            group_remedy = group.pop("remedy", "")
+            for rule_id, (change, impact, *own_remedy) in group.items():
+                remedy = own_remedy[0] if own_remedy else group_remedy
+                yield Rule(rule_id, level, change, impact, remedy)
 
 
-RULES = {rule.id: rule for rule in _rules()}
+RULES = {rule.id: rule for rule in _load_rules()}

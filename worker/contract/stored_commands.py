@@ -11,21 +11,33 @@ from worker.component import Component
 from worker.consumer.decoding import Decoder
 from worker.relay.unsendable import SENT_AS
 
+# Dead letters of these kinds were unusable when they arrived, so no change of a schema broke them.
+_KINDS_REFUSED_ON_ARRIVAL = {
+    "malformed",
+    "unknown-type",
+    "invalid",
+    "too-large",
+    "command-id-reused",
+}
+
 
 def unreadable(component: Component, database: Database) -> Counter[str]:
-    """Return of which commands today's schemas cannot read how many, and why."""
-    reader = Decoder(component.codec, component.settings.max_message_bytes)
-    # What was no command when it came cannot have become one less readable.
-    never_read = {"malformed", "unknown-type", "invalid", "too-large", "command-id-reused"}
+    """Count the waiting commands and dead letters that the current schemas cannot decode.
+
+    Returns:
+        The number of commands for each sentence that names their type, version and error.
+    """
+    decoder = Decoder(component.codec, component.settings.max_message_bytes)
     counts: Counter[str] = Counter()
     for row in sent_again(database, component.settings.component_name):
-        is_whole = row.body_bytes is None or row.body_bytes == len(row.body)
-        if not is_whole or row.kind in never_read or SENT_AS in row.properties:
+        is_truncated = row.body_bytes is not None and row.body_bytes != len(row.body)
+        if is_truncated or row.kind in _KINDS_REFUSED_ON_ARRIVAL or SENT_AS in row.properties:
             continue
         message = from_store(StoredCommand(row.body, row.properties))
-        fault = reader.decode(message).fault
-        if isinstance(fault, Undecodable):
+        error = decoder.decode(message).fault
+        if isinstance(error, Undecodable):
             place = "retries" if row.kind is None else "dead letters"
-            which, version = message.type or "no type", message.headers.get("schema-version", 1)
-            counts[f"{place} of {which} version {version} cannot be read: {fault.reason}"] += 1
+            type_name = message.type or "no type"
+            version = message.headers.get("schema-version", 1)
+            counts[f"{place} of {type_name} version {version} cannot be read: {error.reason}"] += 1
     return counts

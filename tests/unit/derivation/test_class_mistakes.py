@@ -6,7 +6,7 @@ import pytest
 
 from tests.support.project import PYTHON, ROOT, environment
 from tests.unit.derivation.conftest import source_of
-from tests.unit.derivation.test_keys import ID
+from tests.unit.derivation.helpers import ID
 
 UNRESOLVED = "cannot be resolved: name 'Fraction' is not defined. Import or define it"
 NOTE = "@message\nclass Note(Command):\n    account_id: UUID\n"

@@ -5,15 +5,10 @@ from uuid import uuid4
 
 import pytest
 
+from tests.unit.derivation.helpers import ID, USER, content
 from worker.testing import MemoryRepository
 
-ID, USER = str(uuid4()), str(uuid4())
-ENVELOPE = {"event_id", "command_id", "timestamp"}
 TYPED_ID = "id: AccountID"
-
-
-def content(event):
-    return {name: value for name, value in event.body.items() if name not in ENVELOPE}
 
 
 KEYS = {

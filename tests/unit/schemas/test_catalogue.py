@@ -1,4 +1,4 @@
-"""What start-up refuses: messages that do not fit each other."""
+"""Conflicts between the messages of a component are reported at startup."""
 
 from dataclasses import dataclass, fields, replace
 from types import ModuleType

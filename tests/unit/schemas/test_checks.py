@@ -1,4 +1,4 @@
-"""What an author forgets when he writes a schema is told in one sentence."""
+"""A schema that does not match its class is reported in one sentence at startup."""
 
 from dataclasses import dataclass, field
 from decimal import Decimal
@@ -76,7 +76,7 @@ def test_a_schema_and_a_class_that_share_their_fields_are_content():
 @pytest.mark.parametrize(("base", "message"), [(Commands, "Open"), (Events, "Opened")])
 def test_a_field_that_the_class_lacks_is_named(base, message):
     mine = schema(base, owner=OWNER, note=NOTE, colour=NOTE)
-    assert fault(mine) == f"Mine has a field 'colour', which {message} has not"
+    assert fault(mine) == f"Mine has a field 'colour', which {message} does not have"
 
 
 @pytest.mark.parametrize("members", [{"owner": NOTE}, {}])
@@ -172,7 +172,9 @@ def test_a_part_that_shares_its_fields_is_content():
 def test_a_part_is_compared_with_its_class_too():
     part = schema(LineSchema, "Part", colour=NOTE)
     lines = fields.Mapping(fields.List(fields.Nested(part)), required=True)
-    assert fault(schema(Orders, lines=lines)) == "Part has a field 'colour', which Line has not"
+    assert (
+        fault(schema(Orders, lines=lines)) == "Part has a field 'colour', which Line does not have"
+    )
 
 
 class Level(Enum):

@@ -7,11 +7,11 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from schemas.fields.decimal_pattern import pattern_between
+from schemas.fields.decimal_pattern import decimal_range_pattern
 
 
 def matches(text: str, low: Decimal, high: Decimal, places: int) -> bool:
-    return re.search(pattern_between(low, high, places), text) is not None
+    return re.search(decimal_range_pattern(low, high, places), text) is not None
 
 
 @st.composite
@@ -53,6 +53,6 @@ def test_minus_zero_is_zero():
 
 
 def test_every_dialect_of_regular_expressions_knows_what_it_uses():
-    pattern = pattern_between(Decimal("-20.5"), Decimal("1234.56"), 2)
+    pattern = decimal_range_pattern(Decimal("-20.5"), Decimal("1234.56"), 2)
     assert "(?" not in pattern
     assert "\\d" not in pattern  # which matches digits of every script in some

@@ -105,7 +105,7 @@ def schema_of(field: Any) -> FastSchema:
 
 
 def test_every_field_is_tried_here():
-    ours = {name for name in fields.__all__ if name not in ("Field", "PartSchema")}
+    ours = {name for name in fields.__all__ if name not in ("Field", "PartSchema", "said")}
     assert ours == KINDS.keys() - {"Shouted"}
 
 
@@ -128,7 +128,7 @@ def test_what_a_field_writes_it_reads(kind, data):
 def test_the_short_way_writes_what_marshmallow_writes(kind, data):
     make, values = KINDS[kind]
     schema, value = schema_of(make()), data.draw(st.none() | values)
-    assert schema._is_plain
+    assert schema._uses_fast_path
     assert published(schema, value) == schema.dump(SimpleNamespace(field=value))
 
 
@@ -324,7 +324,7 @@ def test_an_enumeration_whose_values_are_no_texts_is_refused_in_the_program():
     class Level(Enum):
         LOW = 1
 
-    with pytest.raises(TypeError, match=r'Level\.LOW has no text.*such as LOW = "low"$'):
+    with pytest.raises(TypeError, match=r'Level\.LOW needs a string.*write LOW = "low"$'):
         fields.Enum(Level)
 
 

@@ -1,4 +1,4 @@
-"""Contents that say the same, written as several languages write them."""
+"""Equivalent JSON from different languages is normalized to the same content."""
 
 from typing import Any
 
@@ -7,8 +7,7 @@ from marshmallow import Schema, fields
 
 from schemas import fields as wire
 from schemas.fields import Text, Uuid
-from schemas.fields.fast_schema import FastSchema
-from schemas.fields.fast_schema import normal as made_normal
+from schemas.fields.fast_schema import FastSchema, normalize_json
 from schemas.json_body import parse
 
 ID = "00000000-0000-0000-0000-00000000000a"
@@ -32,7 +31,7 @@ class Order(Schema):
 
 
 def normal(content: dict[str, Any]) -> dict[str, Any]:
-    result: dict[str, Any] = made_normal(Order(), content)
+    result: dict[str, Any] = normalize_json(Order(), content)
     return result
 
 

@@ -102,7 +102,7 @@ def test_an_upcaster_is_given_whole_numbers_as_integers():
 
 
 def test_what_an_upcaster_makes_wrong_is_no_fault_of_the_sender():
-    with pytest.raises(NotUpcast, match="make does not fit version 3"):
+    with pytest.raises(NotUpcast, match="returned content that is invalid in version 3"):
         decoded(body(1), 1, with_first(lambda content: {"thing_id": content["thing_id"]}))
 
 
@@ -115,7 +115,7 @@ def test_the_digest_is_of_the_content_as_it_was_sent():
 def test_a_way_that_leads_nowhere_is_told_at_the_start():
     with pytest.raises(
         CatalogueError,
-        match=r"^thing\.UpdateValue version 1 has an upcaster to version 2, of which there is no",
+        match=r"^thing\.UpdateValue version 1 has an upcaster to version 2, which has no schema",
     ):
         Catalogue([UpdateValue1, UpdateValue3])
 

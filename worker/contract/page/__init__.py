@@ -1,4 +1,4 @@
-"""The page for people, made of the AsyncAPI document and of nothing else; with programs to copy."""
+"""Renders an AsyncAPI document as one HTML page, with example programs to copy."""
 
 from base64 import b64encode
 from collections.abc import Callable
@@ -9,18 +9,18 @@ from typing import Any
 
 from jinja2 import Environment, PackageLoader, StrictUndefined, select_autoescape
 
-from worker.contract.differences import Json, reference
-from worker.contract.page.field_tables import general, kind, limits, rows, types_of
-from worker.contract.page.field_tables import types_of as types_of  # noqa  TEMPORARY
-from worker.contract.page.markup import coloured, prose, python
+from worker.contract.differences import Json, reference_name
+from worker.contract.page import field_tables
+from worker.contract.page.field_tables import types_of as types_of  # also used by the console
+from worker.contract.page.markup import backticks_to_html, highlight_syntax, python_literal
 from worker.runtime.showing import json_text
 
 
 def templates_of(package: str, *filters: Callable[..., Any]) -> Environment:
-    """Return the templates of a package, which know the `filters` by their names."""
+    """Create a Jinja environment for a package's templates, with filters under their own names."""
     templates = Environment(
         loader=PackageLoader(package),
-        autoescape=select_autoescape(),  # what is no HTML stays as it is
+        autoescape=select_autoescape(),  # only HTML templates are escaped
         undefined=StrictUndefined,
         trim_blocks=True,
         lstrip_blocks=True,
@@ -31,20 +31,27 @@ def templates_of(package: str, *filters: Callable[..., Any]) -> Environment:
 
 
 def page(document: Json, home: str = "#main", menu: str = "", address: str = "") -> str:
-    """Return an HTML page that needs no other. Its name leads `home`; `menu` is HTML at its top.
+    """Render the message catalogue as an HTML page without external resources.
 
-    `address`: where programs find the document; without one, the page holds it.
+    Args:
+        document: The AsyncAPI document.
+        home: The URL to which the name of the component links.
+        menu: HTML to show at the top of the page. It is not escaped.
+        address: The URL for downloading the document. By default, it is embedded in the page.
     """
     if not address:
-        text = b64encode(json_text(document, indent=2).encode()).decode()
-        address = f"data:application/json;base64,{text}"
+        encoded = b64encode(json_text(document, indent=2).encode()).decode()
+        address = f"data:application/json;base64,{encoded}"
     return TEMPLATES.get_template("page.html").render(
         document, home=home, menu=menu, subscribing=subscribing(document), address=address
     )
 
 
 def snippets(message: Json, queue: str) -> dict[str, str]:
-    """Return the full body, and programs that publish the least; none without an example."""
+    """Return the examples of a command by tab: its full JSON body, and programs that send it.
+
+    The programs send only the required fields. The result is empty if the command has no example.
+    """
     bodies = [example["payload"] for example in message["examples"]]
     if not bodies:
         return {}
@@ -52,27 +59,43 @@ def snippets(message: Json, queue: str) -> dict[str, str]:
 
 
 def command_id_name(message: Json) -> str:
-    """Return the name under which the body of a command has its `command_id`."""
+    """Return the JSON key of `command_id` in the body of an AsyncAPI command message."""
     return str(message.get("x-command-id-field", "command_id"))
 
 
 def publishing(
     message: Json, queue: str, body: Json, url: str = "amqp://guest:guest@localhost:5672"
 ) -> dict[str, str]:
+    """Generate example programs that publish a command, by language.
+
+    Args:
+        message: The AsyncAPI message object of the command.
+        queue: The name of the command queue.
+        body: The JSON body to send.
+        url: The URL of the broker, without a virtual host.
+    """
     values: Json = {"message": message, "queue": queue, "body": body, "url": url}
     values["id_name"] = command_id_name(message)
-    return {name: _program(f"publish.{name}", values) for name in ("Python", "Node", "curl")}
+    return {name: _render_program(f"publish.{name}", values) for name in ("Python", "Node", "curl")}
 
 
 def subscribing(document: Json) -> dict[str, str]:
-    return {name: _program(f"subscribe.{name}", document) for name in ("Python", "Node")}
+    """Generate example programs that subscribe to the component's events, by language."""
+    return {name: _render_program(f"subscribe.{name}", document) for name in ("Python", "Node")}
 
 
-def _program(name: str, values: Json) -> str:
+def _render_program(name: str, values: Json) -> str:
     return TEMPLATES.get_template(f"programs/{name.lower()}").render(values)
 
 
-_OF_SCHEMAS = general, kind, limits, reference, rows, types_of
-_OF_TEXTS = coloured, dumps, prose, python, quote, snippets
-TEMPLATES = templates_of("worker.contract.page", *_OF_SCHEMAS, *_OF_TEXTS)
+_SCHEMA_FILTERS = (
+    field_tables.field_rows,
+    field_tables.for_any_message,
+    field_tables.limit_labels,
+    field_tables.type_label,
+    field_tables.types_of,
+    reference_name,
+)
+_TEXT_FILTERS = highlight_syntax, dumps, backticks_to_html, python_literal, quote, snippets
+TEMPLATES = templates_of("worker.contract.page", *_SCHEMA_FILTERS, *_TEXT_FILTERS)
 TEMPLATES.filters["json"] = partial(json_text, indent=2)

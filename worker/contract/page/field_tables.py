@@ -2,71 +2,101 @@
 
 from collections.abc import Iterator
 
-from schemas.fields.numbers import INT64
-from worker.contract.differences import Json, reference
+from schemas.fields.numbers import INT64_LIMIT
+from worker.contract.differences import Json, reference_name
+
+_GENERIC_DESCRIPTIONS = {
+    "type": "The public name of the message.",
+    "aggregate-type": "The name of the kind of aggregate.",
+}
+_FORMAT_LABELS = {"uuid": "UUID", "date-time": "date-time (RFC 3339)", "date": "date (ISO 8601)"}
+_UNIT_BY_KEYWORD_SUFFIX = {"Length": "characters", "Items": "items", "Properties": "names"}
 
 
-def general(schema: Json) -> Json:
-    """Return what is said of all messages, where it is said of one: it names no type."""
-    texts = {"type": "The public name.", "aggregate-type": "What such an aggregate is called."}
-    named = {name: {"type": "string", "description": text} for name, text in texts.items()}
-    fields = schema["properties"].items()
-    return {**schema, "properties": {name: named.get(name, field) for name, field in fields}}
+def for_any_message(schema: Json) -> Json:
+    """Generalize the schema of one message's headers or properties, by removing its type names."""
+    properties = dict(schema["properties"])
+    for name, description in _GENERIC_DESCRIPTIONS.items():
+        if name in properties:
+            properties[name] = {"type": "string", "description": description}
+    return {**schema, "properties": properties}
 
 
-def rows(schema: Json, path: str = "") -> Iterator[tuple[str, Json, bool]]:
-    """Give each field with its path, such as `lines[].price`, and whether it is required."""
+def field_rows(schema: Json, prefix: str = "") -> Iterator[tuple[str, Json, bool]]:
+    """Yield each field's path, such as `lines[].price`, its schema, and whether it is required."""
     for name, field in schema.get("properties", {}).items():
-        yield f"{path}{name}", field, name in schema.get("required", ())
-        inner, below = field, f"{path}{name}."
+        path = f"{prefix}{name}"
+        yield path, field, name in schema.get("required", ())
+        inner = field
         while "items" in inner or isinstance(inner.get("additionalProperties"), dict):
-            below = f"{below[:-1]}{'[]' if 'items' in inner else '{}'}."
-            inner = inner["items"] if "items" in inner else inner["additionalProperties"]
-        yield from rows(inner, below)
+            if "items" in inner:
+                path += "[]"
+                inner = inner["items"]
+            else:
+                path += "{}"
+                inner = inner["additionalProperties"]
+        yield from field_rows(inner, f"{path}.")
 
 
-def kind(schema: Json) -> str:
-    if part := reference(schema):
-        return f"object ({part})"
+def type_label(schema: Json) -> str:
+    """Describe the type of a JSON Schema in words, such as `list: UUID`."""
+    referenced = reference_name(schema)
+    if referenced:
+        return f"object ({referenced})"
     if "items" in schema:
-        return f"{'set' if schema.get('uniqueItems') else 'list'}: {kind(schema['items'])}"
+        collection = "set" if schema.get("uniqueItems") else "list"
+        return f"{collection}: {type_label(schema['items'])}"
     if isinstance(schema.get("additionalProperties"), dict):
-        return f"names and {kind(schema['additionalProperties'])}"
+        return f"names and {type_label(schema['additionalProperties'])}"
     if "x-places" in schema:
         return "decimal, as text"
     if "const" in schema:
         return f"always {schema['const']}"
-    types = ["text" if one == "string" else one for one in types_of(schema) if one != "null"]
-    formats = {"uuid": "UUID", "date-time": "date-time (RFC 3339)", "date": "date (ISO 8601)"}
-    return formats.get(schema.get("format", ""), " or ".join(types) or "anything")
+    names = ["text" if name == "string" else name for name in types_of(schema) if name != "null"]
+    return _FORMAT_LABELS.get(schema.get("format", ""), " or ".join(names) or "anything")
 
 
-def limits(schema: Json) -> Iterator[str]:
+def limit_labels(schema: Json) -> Iterator[str]:
+    """Describe the limits and the default of a JSON Schema, such as `at most 80 characters`."""
     if "enum" in schema:
         yield "one of " + ", ".join(str(value) for value in schema["enum"] if value is not None)
     if "x-places" in schema:
         yield f"{schema['x-minimum']} to {schema['x-maximum']}, {schema['x-places']} places"
-    least, most = schema.get("minimum", -INT64), schema.get("maximum", INT64 - 1)
-    if "number" in types_of(schema):
-        if schema.keys() & {"minimum", "maximum"}:
-            yield _between(schema.get("minimum"), schema.get("maximum"))
-    elif (least, most) != (-INT64, INT64 - 1):
-        yield _between(least if least > -INT64 else None, most if most < INT64 - 1 else None)
-    for of, unit in (("Length", "characters"), ("Items", "items"), ("Properties", "names")):
-        if f"min{of}" in schema or f"max{of}" in schema:
-            yield f"{_between(schema.get(f'min{of}'), schema.get(f'max{of}'))} {unit}"
+    yield from _number_range_labels(schema)
+    for suffix, unit in _UNIT_BY_KEYWORD_SUFFIX.items():
+        if f"min{suffix}" in schema or f"max{suffix}" in schema:
+            yield f"{_format_range(schema.get(f'min{suffix}'), schema.get(f'max{suffix}'))} {unit}"
     if "default" in schema:
         yield f"else {schema['default']}"
     if "items" in schema:
-        yield from (f"each {limit}" for limit in limits(schema["items"]))
-
-
-def _between(least: float | None, most: float | None) -> str:
-    if most is None:
-        return f"{least} or more"
-    return f"at most {most}" if least is None else f"{least} to {most}"
+        yield from (f"each {label}" for label in limit_labels(schema["items"]))
 
 
 def types_of(schema: Json) -> list[str]:
+    """Return the `type` of a JSON Schema as a list, which is empty if there is none."""
     types = schema.get("type", [])
     return types if isinstance(types, list) else [types]
+
+
+def _number_range_labels(schema: Json) -> Iterator[str]:
+    """Yield the range of a number, unless it is merely that of an integer of 64 bits."""
+    if "number" in types_of(schema):
+        if schema.keys() & {"minimum", "maximum"}:
+            yield _format_range(schema.get("minimum"), schema.get("maximum"))
+        return
+    lowest = -INT64_LIMIT
+    highest = INT64_LIMIT - 1
+    minimum = schema.get("minimum", lowest)
+    maximum = schema.get("maximum", highest)
+    if (minimum, maximum) != (lowest, highest):
+        yield _format_range(
+            minimum if minimum > lowest else None, maximum if maximum < highest else None
+        )
+
+
+def _format_range(minimum: float | None, maximum: float | None) -> str:
+    if maximum is None:
+        return f"{minimum} or more"
+    if minimum is None:
+        return f"at most {maximum}"
+    return f"{minimum} to {maximum}"

@@ -7,32 +7,41 @@ from markupsafe import Markup, escape
 from worker.contract.differences import Json
 from worker.runtime.showing import json_text
 
+_KEYWORDS = "import|from|for|in|as|const|await|new|of|if|true|false|null|True|False|None|curl"
+# The name of each group is the end of a CSS class.
+_HIGHLIGHTED_TOKEN = re.compile(
+    rf"""(?P<comment>^\s*(\#|//).*$)
+    | (?P<name>"[^"\n]*"(?=:\s)) | (?P<text>"[^"\n]*"|'[^']*')
+    | (?P<word>\b({_KEYWORDS})\b) | (?P<number>\b\d+(\.\d+)?\b)""",
+    re.VERBOSE | re.MULTILINE,
+)
+_PYTHON_CONSTANTS = {"true": "True", "false": "False", "null": "None"}
 
-def prose(text: str) -> Markup:
-    """Return what an author wrote, with his backticks as code."""
-    words = re.split("`([^`]+)`", text)
+
+def backticks_to_html(text: str) -> Markup:
+    """Escape a description for HTML, and turn the spans in backticks into `<code>` elements."""
+    pieces = re.split("`([^`]+)`", text)  # the pieces at odd positions were in backticks
     code = Markup("<code>{}</code>")
-    return Markup().join(code.format(word) if n % 2 else word for n, word in enumerate(words))
-
-
-def coloured(code: str) -> Markup:
-    words = "import|from|for|in|as|const|await|new|of|if|true|false|null|True|False|None|curl"
-    parts = re.compile(
-        rf"""(?P<comment>^\s*(\#|//).*$)
-        | (?P<name>"[^"\n]*"(?=:\s)) | (?P<text>"[^"\n]*"|'[^']*')
-        | (?P<word>\b({words})\b) | (?P<number>\b\d+(\.\d+)?\b)""",
-        re.VERBOSE | re.MULTILINE,
+    return Markup().join(
+        code.format(piece) if position % 2 else piece for position, piece in enumerate(pieces)
     )
-    done, at = Markup(), 0
-    for match in parts.finditer(code):
-        part = Markup('<span class="{}">{}</span>').format(f"c-{match.lastgroup}", match.group())
-        done += escape(code[at : match.start()]) + part
-        at = match.end()
-    return done + escape(code[at:])
 
 
-def python(body: Json) -> str:
-    """Return it as Python writes it: a constant stands at the end of its line, no text."""
-    words = {"true": "True", "false": "False", "null": "None"}
+def highlight_syntax(code: str) -> Markup:
+    """Escape JSON, Python, JavaScript or shell code for HTML, and mark its tokens for colouring."""
+    html = Markup()
+    position = 0
+    for match in _HIGHLIGHTED_TOKEN.finditer(code):
+        html += escape(code[position : match.start()])
+        html += Markup('<span class="{}">{}</span>').format(f"c-{match.lastgroup}", match.group())
+        position = match.end()
+    return html + escape(code[position:])
+
+
+def python_literal(body: Json) -> str:
+    """Format a JSON object as the source code of a Python dictionary."""
     text = json_text(body, indent=4)
-    return re.sub("(true|false|null)(?=,?$)", lambda word: words[word[0]], text, flags=re.M)
+    # In indented JSON, a constant ends its line. The same word inside a string never does.
+    return re.sub(
+        "(true|false|null)(?=,?$)", lambda match: _PYTHON_CONSTANTS[match[0]], text, flags=re.M
+    )

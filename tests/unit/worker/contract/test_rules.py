@@ -14,9 +14,9 @@ from tests.sample.things import THING
 from tests.support.component import settings
 from tests.support.project import ROOT
 from worker.composition import compose
-from worker.contract.accepted import Accepted
+from worker.contract.accepted import AcceptedChange
 from worker.contract.check import check
-from worker.contract.comparison import findings
+from worker.contract.comparison import compare_documents
 from worker.contract.document import document
 from worker.contract.rules import ERROR, INFO, RULES, WARNING
 
@@ -166,12 +166,12 @@ def test_every_rule_is_tried():
 @pytest.mark.parametrize("rule", CHANGES)
 def test_a_rule_finds_its_change_and_says_who_breaks(rule):
     old, new = documents(rule)
-    found = [finding for finding in findings(old, new) if finding.rule.id == rule]
+    found = [finding for finding in compare_documents(old, new) if finding.rule.id == rule]
     assert len(found) == 1
     sentence = found[0].sentence()
     assert sentence.startswith(f"{RULES[rule].level}: ")
-    assert RULES[rule].who in sentence
-    assert RULES[rule].way_out in sentence
+    assert RULES[rule].impact in sentence
+    assert RULES[rule].remedy in sentence
 
 
 @pytest.mark.parametrize("rule", CHANGES)
@@ -187,20 +187,20 @@ def test_the_check_fails_for_an_error_and_for_nothing_else(rule):
 
 @pytest.mark.parametrize("rule", RULES.values(), ids=lambda rule: rule.id)
 def test_a_rule_is_said_in_whole_sentences(rule):
-    for sentence in (rule.who, rule.way_out):
+    for sentence in (rule.impact, rule.remedy):
         assert re.fullmatch(r"[A-Z].*[.)]", sentence)
     assert re.fullmatch(r"[a-z]+(-[a-z]+)+", rule.id)
 
 
 def test_nothing_is_found_where_nothing_has_changed():
-    assert list(findings(described(), described())) == []
+    assert list(compare_documents(described(), described())) == []
 
 
 def test_a_change_inside_of_a_list_and_of_a_part_is_found_at_its_place():
     old, new = described(), described()
     fields(new, "thing.UpdateValue")["tags"]["items"]["maxLength"] = 3
     fields(old, "thing.UpdateValue")["part"]["properties"]["name"] = {}
-    assert [(f.rule.id, f.where) for f in findings(old, new)] == [
+    assert [(f.rule.id, f.where) for f in compare_documents(old, new)] == [
         ("command-length-narrowed", "thing.UpdateValue version 1, field tags.[]"),
         ("command-field-removed", "thing.UpdateValue version 1, field part.name"),
     ]
@@ -216,7 +216,7 @@ def test_a_part_that_contains_itself_is_compared_once():
         fields(result, "thing.UpdateValue")["part"] = {"anyOf": [inner, {"type": "null"}]}
         return result
 
-    found = findings(with_part({"type": "string"}), with_part({"type": "integer"}))
+    found = compare_documents(with_part({"type": "string"}), with_part({"type": "integer"}))
     assert [f.where for f in found if f.rule.id == "command-type-narrowed"] == [
         "thing.UpdateValue version 1, field part.name"
     ]
@@ -227,7 +227,10 @@ def test_a_number_may_become_an_integer_only_for_subscribers():
     for now, type in ((old, "number"), (new, "integer")):
         for key in ("thing.UpdateValue", "thing.Updated"):
             fields(now, key)["number"]["type"] = type
-    assert [f.rule.id for f in findings(old, new)] == ["command-type-narrowed", "event-narrowed"]
+    assert [f.rule.id for f in compare_documents(old, new)] == [
+        "command-type-narrowed",
+        "event-narrowed",
+    ]
 
 
 @pytest.mark.parametrize(
@@ -245,13 +248,13 @@ def test_a_pattern_that_is_only_written_otherwise_is_no_change(before, now):
     for key in ("thing.UpdateValue", "thing.Updated"):
         fields(old, key)["code"] = before
         fields(new, key)["code"] = now
-    assert list(findings(old, new)) == []
+    assert list(compare_documents(old, new)) == []
 
 
-def accepted(rule: str, until: date) -> Accepted:
+def accepted(rule: str, until: date) -> AcceptedChange:
     old, new = documents(rule)
-    (where,) = [finding.where for finding in findings(old, new) if finding.rule.id == rule]
-    return Accepted(rule, where, "All read version 2.", until)
+    (where,) = [finding.where for finding in compare_documents(old, new) if finding.rule.id == rule]
+    return AcceptedChange(rule, where, "All read version 2.", until)
 
 
 def test_an_exception_lets_its_change_pass_and_is_told_with_its_reason():
@@ -276,7 +279,7 @@ def test_an_exception_for_another_place_or_rule_excuses_nothing():
     report = check(new, {"1.json": old}, [other], TODAY)
     assert len(report.broken) == 1
     assert report.told == [
-        f"warning: the exception for {other.rule} at {other.where} excuses nothing."
+        f"warning: the exception for {other.rule} at {other.where} matches no change: remove it."
     ]
 
 

@@ -1,0 +1,255 @@
+"""Builds the AsyncAPI message objects of commands and events: body, headers and properties."""
+
+import sys
+
+from domain.exceptions import AlreadyExists, DomainError, NotFound, VersionConflict
+from domain.messages import Event
+from domain.public_events import domain_event_of
+from persistence.messages.dead_letters import KINDS
+from schemas.contract import MessageDescription
+from schemas.fields import Timestamp
+from worker.amqp.wire import EXPECTED_HEADER, NEW_HEADER
+from worker.component import Aggregate, Component
+from worker.consumer.builtin import NotWaiting
+from worker.consumer.headers import DELAY, DELIVER_AT
+from worker.contract.asyncapi import (
+    aggregate_tags,
+    amqp_binding,
+    amqp_property_location,
+    integer_schema,
+    object_schema,
+    string_schema,
+)
+from worker.contract.differences import Json
+
+EXAMPLE_ID = "123e4567-e89b-12d3-a456-426614174000"  # for an example that needs any UUID
+
+_COMMAND_EXAMPLE_SUMMARIES = {"full": "With all fields.", "least": "With the required fields only."}
+_EVENT_CORRELATION_DESCRIPTION = "The correlation_id of the command, or else its command_id."
+_COPIED_DESCRIPTION = "Copied to every message that the command causes."
+
+
+def command_message(message: MessageDescription, component: Component) -> Json:
+    """Build the AsyncAPI message object of one version of a command."""
+    aggregate = component.owners.get(message.message)  # None for a built-in command
+    example_headers = {"schema-version": message.version}
+    examples = zip(_COMMAND_EXAMPLE_SUMMARIES.items(), message.examples, strict=False)
+    result = {
+        **_common_message_fields(message, aggregate, _COPIED_DESCRIPTION),
+        "headers": _command_headers(message, aggregate, component),
+        "x-amqp-properties": _command_properties(message),
+        "examples": [
+            {"name": name, "summary": summary, "headers": example_headers, "payload": body}
+            for (name, summary), body in examples
+        ],
+        "x-rejections": _code_list(_rejection_codes(aggregate)),
+    }
+    if message.wire_names["command_id"] != "command_id":
+        result["x-command-id-field"] = message.wire_names["command_id"]
+    return result
+
+
+def event_message(message: MessageDescription, component: Component) -> Json:
+    """Build the AsyncAPI message object of one version of an event."""
+    aggregate = _aggregate_of_event(message, component)
+    result = {
+        **_common_message_fields(message, aggregate, _EVENT_CORRELATION_DESCRIPTION),
+        "headers": _event_headers(message, aggregate, component),
+        "x-amqp-properties": _event_properties(message, component),
+        "examples": [
+            _event_example(message, body, aggregate, component) for body in message.examples[:1]
+        ],
+    }
+    if _is_snapshot_of_removable(message, aggregate):
+        result["payload"] = {**message.payload, "required": [*Event.__dataclass_fields__]}
+    if message.type == "CommandFailed":
+        result["x-codes"] = _code_list(KINDS)
+    if message.type == "CommandRejected":
+        all_codes: dict[str, str] = {}
+        for source in (*component.aggregates, None):
+            all_codes |= _rejection_codes(source)
+        result["x-codes"] = _code_list(all_codes)
+    return result
+
+
+def _common_message_fields(
+    message: MessageDescription, aggregate: Aggregate | None, correlation_description: str
+) -> Json:
+    """Return the fields that the AsyncAPI objects of commands and events both have."""
+    summary, _, description = _docstring_of(message.message).partition("\n")
+    texts = {"summary": summary, "description": description.strip()}
+    return {
+        "name": message.type,
+        "title": message.type,
+        **{name: text for name, text in texts.items() if text},
+        "contentType": "application/json",
+        "correlationId": amqp_property_location("correlation_id", correlation_description),
+        "payload": message.payload,
+        "tags": aggregate_tags(aggregate),
+        "bindings": amqp_binding({"messageType": message.type}),
+        "x-schema-version": message.version,
+    }
+
+
+def _docstring_of(message_class: type) -> str:
+    """Return the unindented docstring of a message class, or else that of its domain event."""
+    for cls in filter(None, (message_class, domain_event_of(message_class))):
+        # A dataclass without a docstring gets its signature as `__doc__`.
+        if cls.__doc__ and not cls.__doc__.startswith(f"{cls.__name__}("):
+            return "\n".join(line.strip() for line in cls.__doc__.strip().splitlines())
+    return ""
+
+
+def _command_headers(
+    message: MessageDescription, aggregate: Aggregate | None, component: Component
+) -> Json:
+    required = ["schema-version"]
+    version_description = "The version of the body's schema."
+    if message.version == 1:
+        required = []
+        version_description += " May be omitted."
+    headers = {
+        "schema-version": integer_schema(version_description, const=message.version),
+        DELIVER_AT: {
+            **Timestamp().json_schema(),
+            "description": "When to apply the command, within ten years. Until then, it waits.",
+        },
+        DELAY: integer_schema("How long the command waits after its arrival, in milliseconds."),
+    }
+    if aggregate:
+        headers[EXPECTED_HEADER] = integer_schema(
+            "Apply the command only if the aggregate has this version. 0 means that it has never"
+            " existed.",
+            minimum=0,
+        )
+    return _headers_schema(message, headers, component, required)
+
+
+def _command_properties(message: MessageDescription) -> Json:
+    """Return the JSON Schema of the AMQP properties that a sender sets."""
+    properties = {
+        "type": string_schema("The public name of the command.", const=message.type),
+        "content_type": string_schema(
+            "application/json, or omitted.", examples=["application/json"]
+        ),
+        "message_id": string_schema(
+            "A copy of the command_id. It identifies the command if the body cannot be read.",
+            maxLength=255,
+        ),
+        "correlation_id": string_schema(
+            f"{_COPIED_DESCRIPTION} Defaults to the command_id.", maxLength=255
+        ),
+        "reply_to": string_schema("A queue that also receives the outcome.", maxLength=255),
+    }
+    return object_schema(properties, ["type"])
+
+
+def _event_headers(
+    message: MessageDescription, aggregate: Aggregate | None, component: Component
+) -> Json:
+    headers: Json = {
+        "causation-id": string_schema("The id of the command.", format="uuid"),
+        "schema-version": {"type": "integer", "const": message.version},
+    }
+    # A built-in event may report on a message without an id, and then has no `causation-id`.
+    required = ["schema-version"]
+    if aggregate:
+        headers["aggregate-type"] = {"type": "string", "const": aggregate.name}
+        headers["aggregate-id"] = string_schema("The id of the aggregate.", format="uuid")
+        headers["aggregate-version"] = integer_schema(
+            "The number of the event within its aggregate, starting at 1.", minimum=1
+        )
+        required = [*headers]
+    headers[NEW_HEADER] = integer_schema(
+        "Only in the outcome of a command: the version of its aggregate afterwards.", minimum=0
+    )
+    if _is_snapshot_of_removable(message, aggregate):
+        headers["aggregate-removed"] = {
+            "type": "boolean",
+            "description": "Only in the snapshot of a removed aggregate. The body has no state.",
+        }
+    return _headers_schema(message, headers, component, required)
+
+
+def _event_properties(message: MessageDescription, component: Component) -> Json:
+    """Return the JSON Schema of the AMQP properties that the relay sets."""
+    component_name = component.settings.component_name
+    properties = {
+        "type": string_schema("The public name of the event.", const=message.type),
+        "message_id": string_schema("The event_id.", format="uuid"),
+        "correlation_id": string_schema(_EVENT_CORRELATION_DESCRIPTION, maxLength=255),
+        "app_id": string_schema("The name of the component.", const=component_name),
+        "timestamp": integer_schema("Seconds since 1970."),
+        "content_type": {"type": "string", "const": "application/json"},
+        "delivery_mode": integer_schema("Persistent.", const=2),
+    }
+    return object_schema(properties, [*properties])
+
+
+def _headers_schema(
+    message: MessageDescription, headers: Json, component: Component, required: list[str]
+) -> Json:
+    """Return the JSON Schema of these headers, and of those that events copy from a command."""
+    correlation_header = {"type": ["string", "integer"], "description": _COPIED_DESCRIPTION}
+    copied_headers = {
+        "traceparent": string_schema("W3C Trace Context; copied to the events."),
+        "tracestate": string_schema("W3C Trace Context; copied to the events."),
+        **dict.fromkeys(component.settings.correlation_headers, correlation_header),
+    }
+    title = f"{message.payload['title']}Headers"
+    return {"title": title, **object_schema(headers | copied_headers, required)}
+
+
+def _aggregate_of_event(message: MessageDescription, component: Component) -> Aggregate | None:
+    """Return the aggregate that publishes an event or a snapshot, or None for a built-in event."""
+    for aggregate in component.aggregates:
+        if message.message in (*aggregate.handler.events, aggregate.state):
+            return aggregate
+    return None
+
+
+def _is_snapshot_of_removable(message: MessageDescription, aggregate: Aggregate | None) -> bool:
+    """Tell whether a message is the snapshot of a kind of aggregate that can be removed."""
+    return aggregate is not None and aggregate.removable and message.message is aggregate.state
+
+
+def _event_example(
+    message: MessageDescription, body: Json, aggregate: Aggregate | None, component: Component
+) -> Json:
+    """Build an AsyncAPI example from the body of an event, with headers that match it."""
+    values = {name: body[key] for name, key in message.wire_names.items() if key in body}
+    causation_id = values.get("command_id", EXAMPLE_ID)
+    headers = {"causation-id": causation_id, "schema-version": message.version}
+    if aggregate:
+        fallback_id = values.get("event_id", EXAMPLE_ID)
+        headers["aggregate-type"] = aggregate.name
+        headers["aggregate-id"] = values.get(aggregate.keys[0], fallback_id)
+        headers["aggregate-version"] = 1
+    elif "command_type" in body:
+        body = {**body, "command_type": component.codec.command_types()[-1]}
+    return {"name": "full", "headers": headers, "payload": body}
+
+
+def _rejection_codes(aggregate: Aggregate | None) -> dict[str, str]:
+    """Return the codes with which an aggregate's commands may be rejected, with their meanings.
+
+    A rejection can be raised only where its class is defined or imported. So this searches the
+    modules of the handler, of the aggregate, and of their base classes. Without an aggregate, it
+    returns the codes of the built-in commands.
+    """
+    classes: tuple[type, ...] = (NotWaiting,)
+    if aggregate:
+        classes = aggregate.handler.__mro__ + aggregate.aggregate.__mro__
+    candidates = [value for cls in classes for value in vars(sys.modules[cls.__module__]).values()]
+    if aggregate:
+        candidates += [AlreadyExists, NotFound, VersionConflict]  # raised outside those modules
+    codes = {
+        error.code: (error.__doc__ or "").strip().partition("\n")[0]
+        for error in candidates
+        if isinstance(error, type) and issubclass(error, DomainError) and error is not DomainError
+    }
+    return dict(sorted(codes.items()))
+
+
+def _code_list(meanings: dict[str, str]) -> list[Json]:
+    return [{"code": code, "meaning": meaning} for code, meaning in meanings.items()]
