@@ -42,12 +42,14 @@ class Container(Field[Any]):
         self.inner._bind_to_schema(field_name, self)
 
     def json_schema(self) -> dict[str, Any]:
+        """Describe the array or object, with the limits on its size."""
         limits = {f"min{self._size_keyword_suffix}": self._min_items} if self._min_items else {}
         if self._max_items is not None:
             limits[f"max{self._size_keyword_suffix}"] = self._max_items
         return {**self.written_schema(), **limits}
 
     def written_schema(self) -> dict[str, Any]:
+        """Describe the array or object without limits, which apply to commands only."""
         return {"type": self._json_type}
 
     def _deserialize_items(self, count: int, items: Iterable[tuple[Any, Any]]) -> dict[Any, Any]:
@@ -87,11 +89,13 @@ class List(Container):
         self.read_as = read_as
 
     def to_wire(self, value: Any) -> list[Any]:
+        """Serialize each item of a tuple or list."""
         if not isinstance(value, tuple | list):
             raise self.unwritable()
         return [self.inner._serialize(item, None, None) for item in value]
 
     def from_wire(self, value: Any) -> Any:
+        """Deserialize each item of a JSON array, and collect them in the type `read_as`."""
         if not isinstance(value, list):
             raise self.refusal()
         return self.read_as(self._deserialize_items(len(value), enumerate(value)).values())
@@ -116,14 +120,17 @@ class Set(List):
         super().__init__(inner, read_as=read_as, **options)
 
     def written_schema(self) -> dict[str, Any]:
+        """Describe an array of unique items."""
         return {**super().written_schema(), "uniqueItems": True}
 
     def to_wire(self, value: Any) -> list[Any]:
+        """Serialize the items of a set or frozenset in ascending order."""
         if not isinstance(value, set | frozenset):
             raise self.unwritable()
         return super().to_wire(sorted(value, key=sort_key))
 
     def from_wire(self, value: Any) -> Any:
+        """Deserialize a JSON array to a set. Equal items are refused."""
         items = super().from_wire(value)
         if len(items) < len(value):
             raise self.refusal("Has the same item twice: send each item of a set once.")
@@ -170,14 +177,17 @@ class Mapping(Container):
     _key_field = Text()
 
     def json_schema(self) -> dict[str, Any]:
+        """Describe an object with storable keys, with the limits on its size."""
         return {**super().json_schema(), "propertyNames": {"pattern": STORABLE}}
 
     def to_wire(self, value: dict[str, Any]) -> dict[str, Any]:
+        """Serialize each value of a dictionary with string keys."""
         if not (isinstance(value, dict) and all(isinstance(key, str) for key in value)):
             raise self.unwritable()
         return {key: self.inner._serialize(item, None, None) for key, item in value.items()}
 
     def from_wire(self, value: Any) -> dict[str, Any]:
+        """Deserialize each value of a JSON object. Keys that cannot be stored are refused."""
         if not isinstance(value, dict):
             raise self.refusal()
         items = ((self._key_field.from_wire(name), item) for name, item in value.items())

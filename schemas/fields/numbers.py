@@ -37,15 +37,18 @@ class Integer(Field[int]):
         self.invalid = f"Not an integer from {min} to {max}, such as {self._example}."
 
     def json_schema(self) -> dict[str, Any]:
+        """Describe an integer within the limits."""
         limits = {"minimum": self._min, "maximum": self._max}
         return {"type": "integer", **limits, "examples": [self._example]}
 
     def to_wire(self, value: int) -> int:
+        """Return an `int` within the limits. Other types, including `bool`, are refused."""
         if type(value) is not int or not self._min <= value <= self._max:
             raise self.unwritable()
         return value
 
     def from_wire(self, value: Any) -> int:
+        """Accept a whole number within the limits, and return it as an `int`."""
         number = json_numbers.whole(value)  # many programs have only floats, and write 7 as 7.0
         if type(number) is not int or not self._min <= number <= self._max:
             raise self.refusal()
@@ -80,14 +83,17 @@ class Float(Field[float]):
         self.invalid = f"Not a finite number that a float holds{limits}, such as {self._example}."
 
     def json_schema(self) -> dict[str, Any]:
+        """Describe a number within the limits."""
         return {"type": "number", **self._limits, "examples": [self._example]}
 
     def to_wire(self, value: float) -> float:
+        """Return a float within the limits; convert an `int` that a float holds exactly."""
         if not self._is_in_range(value) or float(value) != value:
             raise self.unwritable()
         return float(value)
 
     def from_wire(self, value: Any) -> float:
+        """Accept a number within the limits that becomes a float without losing digits."""
         if not self._is_in_range(value):
             raise self.refusal()
         number = float(value)
@@ -157,6 +163,7 @@ class Decimal(Field[decimal.Decimal]):
         )
 
     def json_schema(self) -> dict[str, Any]:
+        """Describe a string with a pattern that enforces the limits and the places."""
         return {
             "type": "string",
             "pattern": self._pattern.pattern,
@@ -167,6 +174,7 @@ class Decimal(Field[decimal.Decimal]):
         }
 
     def to_wire(self, value: decimal.Decimal) -> str:
+        """Format a decimal with all its places. One that would be rounded is refused."""
         try:
             exact = value.quantize(self._smallest_unit, context=self._exact_context)
             fits = self._min <= exact <= self._max
@@ -177,6 +185,7 @@ class Decimal(Field[decimal.Decimal]):
         return format(exact if exact else abs(exact), "f")  # write -0 as 0
 
     def from_wire(self, value: Any) -> decimal.Decimal:
+        """Parse a decimal within the limits from a string."""
         if not isinstance(value, str) or not self._pattern.fullmatch(value):
             raise self.refusal()
         number = decimal.Decimal(value)
@@ -193,14 +202,17 @@ class Boolean(Field[bool]):
     invalid = "Not a boolean: true or false."
 
     def json_schema(self) -> dict[str, Any]:
+        """Describe a JSON boolean."""
         return {"type": "boolean", "examples": [True]}
 
     def to_wire(self, value: bool) -> bool:
+        """Return a `bool`. Other types are refused."""
         if not isinstance(value, bool):
             raise self.unwritable()
         return value
 
     def from_wire(self, value: Any) -> bool:
+        """Accept JSON `true` or `false`."""
         if not isinstance(value, bool):
             raise self.refusal()
         return value

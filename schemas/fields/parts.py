@@ -67,6 +67,7 @@ class Nested(Field[Any]):
         self.schema = add_derived_fields(schema, schema.part)()
 
     def to_wire(self, value: Any) -> dict[str, Any]:
+        """Serialize an instance of the dataclass. A subclass that adds fields is refused."""
         if not isinstance(value, self.schema.part):
             raise self.unwritable()
         if type(value) is not self.schema.part:
@@ -85,6 +86,7 @@ class Nested(Field[Any]):
             )
 
     def from_wire(self, value: Any) -> Any:
+        """Validate a JSON object, and create an instance of the dataclass from it."""
         if not isinstance(value, dict):
             raise self.refusal()
         return self.schema.part(**self.schema.read(value))

@@ -64,17 +64,20 @@ class Text(Field[str]):
         self._max_length = max_length
 
     def json_schema(self) -> dict[str, Any]:
+        """Describe a storable string within the limits of length."""
         limits: dict[str, Any] = {"minLength": self._min_length} if self._min_length else {}
         if self._max_length is not None:
             limits["maxLength"] = self._max_length
         return {**self.written_schema(), "pattern": STORABLE, **limits}
 
     def written_schema(self) -> dict[str, Any]:
+        """Describe any string: the limits apply to commands only."""
         example = "hello"[: self._max_length].ljust(self._min_length, "!")
         return {"type": "string", "examples": [example]}
 
     def to_wire(self, value: str) -> str:
-        # Neither length nor characters are checked: an outcome may quote any text of a sender.
+        """Return the string; convert a string enum, a date, a time or a UUID to one."""
+        # Neither length nor characters are checked: an outcome may quote any text from a sender.
         return value if isinstance(value, str) else self._convert_to_text(value)
 
     def _convert_to_text(self, value: object) -> str:
@@ -88,6 +91,7 @@ class Text(Field[str]):
         raise self.unwritable()
 
     def from_wire(self, value: Any) -> str:
+        """Accept a storable string within the limits of length."""
         if not isinstance(value, str):
             raise self.refusal()
         # Skip the search for plain ASCII: it takes 3 ns a character, or 60 us for 20 kB.
@@ -115,20 +119,24 @@ class Uuid(Field[UUID]):
     invalid = "Not a valid UUID, such as 7d444840-9dc0-11d1-b245-5ffdce74fad2."
 
     def json_schema(self) -> dict[str, Any]:
+        """Describe a string of the format `uuid`."""
         # Fields of the same name get the same example, so that the examples refer to each other.
         example = str(uuid5(NAMESPACE_OID, self.name or ""))
         return _string_format_schema("uuid", _UUID_PATTERN, example)
 
     def to_wire(self, value: UUID) -> str:
+        """Format a UUID as a string of 36 characters."""
         text = str(value)
         if not _UUID_PATTERN.fullmatch(text):
             raise self.unwritable()
         return text
 
     def to_json(self, value: UUID) -> UUID | str:
+        """Leave a `UUID` object to the JSON encoder, which formats it faster."""
         return value if type(value) is UUID else self.to_wire(value)
 
     def from_wire(self, value: Any) -> UUID:
+        """Parse a UUID from a string of 36 characters."""
         if not isinstance(value, str) or not _UUID_PATTERN.fullmatch(value):
             raise self.refusal()
         return UUID(value)
@@ -158,15 +166,18 @@ class Enum(Field[E]):
         self.invalid = _invalid_choice_message(self._members_by_value)
 
     def json_schema(self) -> dict[str, Any]:
+        """Describe a string that is the value of a member."""
         values = list(self._members_by_value)
         return {"type": "string", "enum": values, "examples": values[:1]}
 
     def to_wire(self, value: E) -> str:
+        """Return the value of a member of the enumeration."""
         if not isinstance(value, self._enum_class):
             raise self.unwritable()
         return str(value.value)
 
     def from_wire(self, value: Any) -> E:
+        """Look up the member of the enumeration that has this value."""
         member = self._members_by_value.get(value) if isinstance(value, str) else None
         if member is None:
             raise self.refusal()
@@ -193,15 +204,18 @@ class Literal(Field[str]):
         self.invalid = _invalid_choice_message(listed)
 
     def json_schema(self) -> dict[str, Any]:
+        """Describe a string that is one of the allowed texts."""
         values = list(self._allowed)
         return {"type": "string", "enum": values, "examples": values[:1]}
 
     def to_wire(self, value: str) -> str:
+        """Return one of the allowed texts as a plain string."""
         if not isinstance(value, str) or value not in self._allowed:
             raise self.unwritable()
         return self._allowed[value]
 
     def from_wire(self, value: Any) -> str:
+        """Accept one of the allowed texts."""
         if not isinstance(value, str) or value not in self._allowed:
             raise self.refusal()
         return value
@@ -217,14 +231,17 @@ class Date(Field[date]):
     invalid = "Not a valid date, such as 2026-01-31."
 
     def json_schema(self) -> dict[str, Any]:
+        """Describe a string of the format `date`."""
         return _string_format_schema("date", _DATE_PATTERN, "2026-01-31")
 
     def to_wire(self, value: date) -> str:
+        """Format a date as `YYYY-MM-DD`. A `datetime` is refused."""
         if type(value) is not date:  # `datetime` is a subclass of `date`
             raise self.unwritable()
         return value.isoformat()
 
     def from_wire(self, value: Any) -> date:
+        """Parse a date from `YYYY-MM-DD`."""
         if not isinstance(value, str) or not _DATE_PATTERN.fullmatch(value):
             raise self.refusal()
         try:
@@ -246,9 +263,11 @@ class Timestamp(Field[datetime]):
     invalid = "Not a valid RFC 3339 date-time, such as 2026-01-31T12:00:00Z."
 
     def json_schema(self) -> dict[str, Any]:
+        """Describe a string of the format `date-time`."""
         return _string_format_schema("date-time", _RFC_3339_PATTERN, "2026-01-31T12:00:00Z")
 
     def to_wire(self, value: datetime) -> str:
+        """Format a `datetime` with its offset. One without a time zone is refused."""
         if not isinstance(value, datetime):
             raise self.unwritable()
         if value.tzinfo is UTC:
@@ -265,6 +284,7 @@ class Timestamp(Field[datetime]):
         return value.isoformat()
 
     def from_wire(self, value: Any) -> datetime:
+        """Parse an RFC 3339 date and time, keeping its offset."""
         if not isinstance(value, str) or not _RFC_3339_PATTERN.fullmatch(value):
             raise self.refusal()
         # `datetime` cannot represent a leap second, so use the second after it.
