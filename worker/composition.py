@@ -12,8 +12,9 @@ from worker.aggregate_entry import Aggregate
 from worker.component import Component
 from worker.composition_checks import check_dependencies, check_entries
 from worker.derivation import replace_events
+from worker.permissions import check_senders
 from worker.runtime.exceptions import SettingsError
-from worker.settings import Settings, check_senders, module_of_aggregates
+from worker.settings import Settings, module_of_aggregates
 
 
 def compose(settings: Settings, aggregates: Iterable[Aggregate] | None = None) -> Component:

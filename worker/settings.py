@@ -3,16 +3,14 @@
 import os
 import re
 import sys
-from collections.abc import Callable, Collection, Iterator, Mapping
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 from dataclasses import dataclass, field
 from types import ModuleType
-from typing import Any, TypeVar
+from typing import Any
 from urllib.parse import urlsplit
 
-from environs import Env, EnvError, validate
+from environs import validate
 
-from domain.messages import SendSnapshot
 from persistence.config import environment, project
 from persistence.config.masking import hide, hide_password
 from persistence.engine.database import Database
@@ -20,17 +18,19 @@ from worker.amqp.broker import Broker
 from worker.amqp.declarations import BrokerSettings
 from worker.amqp.url import check_nodes, first_node, nodes
 from worker.amqp.wire import header_names
+from worker.environment import Environment, naming_variables
+from worker.permissions import (
+    Senders,
+    allowed_senders,
+)
 from worker.runtime.exceptions import SettingsError
 from worker.runtime.logs import log
 from worker.team import TeamSettings, read_team_settings
-
-Senders = Mapping[str, frozenset[str]]
-T = TypeVar("T")
+from worker.permissions import NOT_ALLOWED as NOT_ALLOWED  # noqa  TEMPORARY
+from worker.permissions import why_not_allowed as why_not_allowed  # noqa  TEMPORARY
 
 _NAME = re.compile(r"(?!amq(\.|\Z))[A-Za-z0-9][A-Za-z0-9._-]{0,47}")
 _DAYS = validate.Range(0, 36_500)
-NOT_ALLOWED = "not-allowed"  # the code of the failure, and the kind of the dead letter
-_EVERY = "*"  # in the place of a type
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -78,38 +78,6 @@ class Settings(BrokerSettings):
 
     def open_broker(self, role: str, **options: Any) -> Broker:
         return Broker(self.amqp_url, f"{self.component_name} {role}", self.heartbeat, **options)
-
-
-class Environment(Env):
-    """The variables as people and their tools set them."""
-
-    def _get_value(self, env_key: str, default: Any) -> Any:
-        value = environment.variable(env_key)
-        return default if value is None else value
-
-    def parsed(self, name: str, default: str, parse: Callable[[str], T]) -> T:
-        """Return what `parse` makes of the text; what its `ValueError` says is told."""
-        text = self.str(name, default)
-        with environment.naming(name):
-            return parse(text)
-
-    def one_of(self, words: tuple[str, ...], name: str, default: str) -> str:
-        """Return one of these words, however it is capitalised."""
-        require = validate.OneOf(words)
-        return self.str(name, default, validate=lambda text: require(text.lower())).lower()
-
-    def optional(self, name: str, parse: Callable[[str], T]) -> T | None:
-        return None if environment.variable(name) is None else self.parsed(name, "", parse)
-
-
-@contextmanager
-def naming_variables() -> Iterator[None]:
-    """Raise what is wrong with a variable as `SettingsError`."""
-    try:
-        yield
-    except (EnvError, environment.WrongVariable) as error:
-        # environs has list brackets around its reasons.
-        raise SettingsError(re.sub(r"\[[\"'](.*)[\"']\]$", r"\1", str(error))) from error
 
 
 @naming_variables()
@@ -218,35 +186,3 @@ def _delays(text: str) -> tuple[float, ...]:
         if all(0 <= delay < 1e6 for delay in delays):
             return delays
     raise ValueError("Must be seconds, separated by commas, such as 1,5,30,120.")
-
-
-def allowed_senders(text: str) -> Senders:
-    """Return the users by type; raise `ValueError` where it is not `type=user,user; *=user`."""
-    rules: dict[str, frozenset[str]] = {}
-    for rule in text.split(";"):
-        type_, _, users = map(str.strip, rule.partition("="))
-        names = frozenset(map(str.strip, users.split(",")))
-        if not type_ or not all(names):
-            raise ValueError("Must be users by type of command: entity.Create=shop,office; *=admin")
-        if type_ in rules:
-            raise ValueError(f"Names {type_} twice: put its users into one list.")
-        rules[type_] = names
-    return rules
-
-
-def check_senders(senders: Senders, types: Collection[str]) -> None:
-    """Raise `SettingsError` where a type is meant that there is not: its rule would guard none."""
-    for unknown in senders.keys() - {_EVERY, *types}:
-        known = ", ".join(sorted(types))
-        raise SettingsError(f"ALLOWED_SENDERS names {unknown}; a rule is for one of {known}.")
-
-
-def why_not_allowed(senders: Senders, type: str, user: str | None) -> str | None:
-    """Return why this user may not send that; None if they are named, or the type needs no rule."""
-    rules = [senders[name] for name in (type, _EVERY) if name in senders]
-    if not (rules or type == SendSnapshot.__name__) or any(user in users for users in rules):
-        return None
-    if not rules:
-        return f"Only users whom ALLOWED_SENDERS names may send {type}."
-    nameless = "A sender without the property user_id (your user at the broker)"
-    return f"{nameless if user is None else f'The user {user!r}'} may not send {type}."

@@ -7,7 +7,8 @@ from tests.support.fixtures import make_system
 from tests.support.system import System
 from tests.support.wire import Wire, WireWithServers
 from worker.component import Aggregate
-from worker.testing.fixtures import backend, it_is_refused, the_outcome_is, world
+from worker.testing.fixtures import backend, world
+from worker.testing.steps import it_is_refused, the_outcome_is
 
 __all__ = ["backend", "it_is_refused", "make_system", "the_outcome_is", "world"]
 

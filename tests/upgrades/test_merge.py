@@ -17,7 +17,8 @@ from tests.support.system import System
 from tests.support.waiting import wait_for
 from tests.upgrades.commands import where_it_is_there
 from tests.upgrades.release import Release
-from worker.scaffold.changes import Entries, formatted
+from worker.scaffold.aggregate_list import Entries
+from worker.scaffold.programs import formatted
 
 CLONED = Release("dade5c8")
 MIGRATIONS = "persistence/migrations"

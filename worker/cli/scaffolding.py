@@ -1,30 +1,22 @@
 """`init`, `new` and `remove`: the commands that write source files."""
 
-import json
-import re
 import sys
-from contextlib import suppress
-from importlib.metadata import PackageNotFoundError, distribution
 from importlib.util import find_spec
 from pathlib import Path
-from secrets import token_hex
-from urllib.parse import urlsplit
-from urllib.request import url2pathname
 
 import click
 
-from persistence.config.project import program, release
+from persistence.config.project import program
 from persistence.schema.writing import Differences
 from worker.cli.common import prepare, require_yes
 from worker.composition import check_classes
 from worker.runtime.exceptions import Unusable
-from worker.scaffold import changes, sample
-from worker.scaffold.changes import OURS, run
-from worker.scaffold.sample import Name, Removal, parse, renamed, require_own
+from worker.scaffold import changes, creation, layout, programs, sample
+from worker.scaffold.names import Name, parse, renamed, require_own
+from worker.scaffold.new_project import files_of_project
+from worker.scaffold.removal import Removal
+from worker.scaffold.requirement import _PACKAGE, _installed_version, address, source
 
-FILES = OURS / "worker/scaffold/project"  # of a project called shop
-_HIDDEN = "env", "gitignore", "dockerignore", "github"  # begin with a dot there
-_PACKAGE = "ddd-component"
 _UNKNOWN_REPOSITORY = (
     "The component's repository is unknown, so pyproject.toml requires {requirement}."
     " A colleague needs the wheel or folder that you installed, and installs it before the project."
@@ -85,68 +77,8 @@ def _ask_for_repository() -> str | None:
     return address(answer) if answer else None
 
 
-def _installed_version() -> str:
-    """Return a requirement that the installed component satisfies, and no other version."""
-    try:
-        return f"{_PACKAGE}=={distribution(_PACKAGE).version}"
-    except PackageNotFoundError:  # run from a clone that is not installed
-        return f"{_PACKAGE}=={release()}"
-
-
-def files_of_project(name: Name, requirement: str) -> dict[str, str]:
-    """Return the files of a project by their paths. `requirement` names the component."""
-    files = {}
-    for file in sorted(FILES.rglob("*")):
-        if file.is_file() and not {"__pycache__", ".ruff_cache"} & {*file.parts}:
-            path = str(file.relative_to(FILES))
-            path = "." * path.startswith(_HIDDEN) + path
-            text = file.read_text().replace("make lock", "sh lock.sh")
-            text = text.replace("shop", name.package).replace("SHOP", name.package.upper())
-            text = text.replace(f'"{_PACKAGE}"', f'"{requirement}"')
-            text = re.sub("PASSWORD=random", lambda _: f"PASSWORD={token_hex(16)}", text)
-            files[f"{name.package}/{path.replace('shop', name.package)}"] = text
-    return files
-
-
-def source() -> str | None:
-    """Return the URL by which others get the component that is installed here, if we know it."""
-    with suppress(PackageNotFoundError, OSError):
-        origin = json.loads(distribution(_PACKAGE).read_text("direct_url.json") or "{}")
-        url = str(origin.get("url", ""))
-        if "vcs_info" in origin:
-            return address(url, origin["vcs_info"]["commit_id"])
-        if "dir_info" not in origin:
-            return None if url.startswith("file:") else url or None
-        clone = Path(url2pathname(urlsplit(url).path))
-        remote = run(clone, "git", "remote", "get-url", "origin").stdout.strip()
-        commit = run(clone, "git", "rev-parse", f"{_commit()}^{{commit}}").stdout.strip()
-        # What was not pushed, others cannot get.
-        if remote and run(clone, "git", "branch", "--remotes", "--contains", commit).stdout:
-            return address(remote, commit)
-    return None
-
-
-def _commit() -> str:
-    return release().partition("+g")[2].partition(".")[0]
-
-
-def address(remote: str, commit: str | None = None) -> str:
-    """Return how pip names a commit, else the installed one, of what git knows by `remote`."""
-    remote = remote.removeprefix("git+")
-    if re.search(r"\.(whl|zip|tar\.gz)$", remote):
-        return remote
-    if re.match(r"[^/:]+:(?!//)", remote):  # as in git@example.com:team/repository
-        remote = f"ssh://{remote.replace(':', '/', 1)}"
-    elif "://" not in remote:
-        remote = Path(remote).resolve().as_uri()
-    # Passwords and tokens are nobody else's, and pip 23.0 wants a host: `.` is none.
-    remote = re.sub(r"^(https?://)[^/]*@", r"\1", remote).replace("file:///", "file://./")
-    commit = commit or _commit()
-    return f"git+{remote}" + (f"@{commit}" if commit and "@" not in urlsplit(remote).path else "")
-
-
 def new_migration(text: str, dry_run: bool) -> None:
-    root, settings = changes.root(), prepare()
+    root, settings = layout.root(), prepare()
     check_classes(settings)
     with settings.open_database() as database:
         differences = Differences(database)
@@ -160,7 +92,7 @@ def new_migration(text: str, dry_run: bool) -> None:
 
 
 def new_aggregate(name: str, dry_run: bool) -> None:
-    called, root = parse(name), changes.root()
+    called, root = parse(name), layout.root()
     require_own(called)
     scenarios = sample.path_of("tests/features/test_entity.py", called)
     advice = (
@@ -168,11 +100,11 @@ def new_aggregate(name: str, dry_run: bool) -> None:
         f" `pytest {scenarios}` is red where your rule goes. `python -m examples.{called.package}`"
         f" sends {called.package}.Create and others."
     )
-    _write(root, sample.made(called), advice, dry_run)
+    _write(root, creation.made(called), advice, dry_run)
 
 
 def _write(root: Path, texts: dict[str, str], advice: str, dry_run: bool) -> None:
-    written = changes.formatted(root, texts)
+    written = programs.formatted(root, texts)
     changes.show(root, written)
     if dry_run:
         click.echo("Nothing was written.")
@@ -182,7 +114,7 @@ def _write(root: Path, texts: dict[str, str], advice: str, dry_run: bool) -> Non
 
 
 def remove_aggregate(name: str, dry_run: bool) -> None:
-    called, root, settings = parse(name), changes.root(), prepare()
+    called, root, settings = parse(name), layout.root(), prepare()
     with settings.open_database(read_only=True) as database:
         removal = Removal(called, database)
     changes.show(root, removal.texts)

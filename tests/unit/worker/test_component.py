@@ -13,8 +13,9 @@ from persistence.unit_of_work import UnitOfWork
 from tests.sample.thing import CommandHandler, Create, ThingID
 from tests.sample.things import THING
 from tests.support.component import settings
-from worker.component import Aggregate, Component, Handlers
+from worker.component import Aggregate, Component
 from worker.composition import compose
+from worker.dispatch import Handlers
 from worker.runtime.exceptions import SettingsError
 from worker.settings import Settings
 from worker.team import TeamSettings

@@ -4,8 +4,8 @@ import pytest
 
 from tests.support.component import settings
 from worker.composition import compose
+from worker.permissions import allowed_senders, check_senders, why_not_allowed
 from worker.runtime.exceptions import SettingsError
-from worker.settings import allowed_senders, check_senders, why_not_allowed
 
 RULES = allowed_senders("entity.Create=shop,office; *=admin")
 

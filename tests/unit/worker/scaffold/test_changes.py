@@ -5,7 +5,9 @@ from pathlib import Path
 import pytest
 
 from worker.runtime.exceptions import Unusable
-from worker.scaffold.changes import Entries, formatted, make, read, show
+from worker.scaffold.aggregate_list import Entries
+from worker.scaffold.changes import make, read, show
+from worker.scaffold.programs import formatted
 
 
 def tree(root: Path) -> dict[str, str]:

@@ -14,7 +14,8 @@ from tests.support import command_line, installed
 from tests.support.project import PYTHON, ROOT
 from tests.support.secured import rights
 from worker.cli import common, scaffolding
-from worker.scaffold.changes import run
+from worker.scaffold import new_project, requirement
+from worker.scaffold.programs import run
 
 
 @pytest.fixture(autouse=True)
@@ -79,7 +80,7 @@ def test_a_project_needs_the_very_commit_that_is_installed(folder, monkeypatch):
     def source(**given):
         told.clear()
         told.update(given)
-        return scaffolding.source()
+        return requirement.source()
 
     vcs = {"vcs": "git", "commit_id": "abc"}
     assert source(url="https://a.test/d", vcs_info=vcs) == "git+https://a.test/d@abc"
@@ -108,7 +109,7 @@ def test_a_project_needs_the_very_commit_that_is_installed(folder, monkeypatch):
 )
 def test_a_repository_is_named_as_pip_wants_it_and_without_secrets(monkeypatch, typed, url):
     monkeypatch.setattr(scaffolding, "release", lambda: "0.1.0+gabc")
-    assert scaffolding.address(typed) == url
+    assert requirement.address(typed) == url
 
 
 def install_from(monkeypatch: pytest.MonkeyPatch, origin: dict[str, object]) -> None:
@@ -216,7 +217,7 @@ def test_its_packages_are_those_that_are_tried_with_the_component():
 
     tried, (run, dev) = (
         packages(ROOT / "requirements-dev.lock"),
-        [packages(scaffolding.FILES / f"requirements{kind}.lock") for kind in ("", "-dev")],
+        [packages(new_project.FILES / f"requirements{kind}.lock") for kind in ("", "-dev")],
     )
     assert run < dev < tried
 
@@ -253,13 +254,13 @@ def test_its_processes_have_the_rights_of_our_own_and_no_more(folder):
 def test_its_images_are_those_of_our_own_files():
     ours, theirs = (
         yaml.safe_load((place / "docker-compose.yml").read_text())["services"]
-        for place in (ROOT, scaffolding.FILES)
+        for place in (ROOT, new_project.FILES)
     )
     for service in ("broker", "database"):
         assert theirs[service]["image"] == ours[service]["image"]
         assert theirs[service]["healthcheck"] == ours[service]["healthcheck"]
     python = [
         set(re.findall(r"^FROM python:([\d.]+)", (place / "Dockerfile").read_text(), re.MULTILINE))
-        for place in (ROOT, scaffolding.FILES)
+        for place in (ROOT, new_project.FILES)
     ]
     assert python[0] == python[1]

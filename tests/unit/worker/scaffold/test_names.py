@@ -3,7 +3,7 @@
 import pytest
 
 from worker.runtime.exceptions import Unusable
-from worker.scaffold.sample import Name, ambiguous, parse, renamed, require_own
+from worker.scaffold.names import Name, ambiguous, parse, renamed, require_own
 
 
 @pytest.mark.parametrize("text", ["shopping-cart", "shopping_cart", "ShoppingCart", "shoppingCart"])

@@ -5,9 +5,10 @@ import re
 
 import pytest
 
-from worker.scaffold import sample
-from worker.scaffold.changes import OURS, Entries, listing
-from worker.scaffold.sample import Name
+from worker.scaffold import creation, sample
+from worker.scaffold.aggregate_list import Entries
+from worker.scaffold.layout import OURS, listing
+from worker.scaffold.names import Name
 
 CART = Name("shopping_cart")
 
@@ -30,13 +31,13 @@ CART = Name("shopping_cart")
     ],
 )
 def test_a_name_that_something_else_has_is_refused(package, obstacle):
-    assert any(found.startswith(obstacle) for found in sample.obstacles(Name(package)))
+    assert any(found.startswith(obstacle) for found in creation.obstacles(Name(package)))
 
 
 @pytest.mark.parametrize("package", ["account", "shopping_cart", "handlers", "entity_group", "box"])
 def test_nothing_stands_in_the_way_of_a_good_name(package):
     is_taken = package in Entries((OURS / listing()).read_text()).packages  # by a team
-    assert all(is_taken and o.endswith("already") for o in sample.obstacles(Name(package)))
+    assert all(is_taken and o.endswith("already") for o in creation.obstacles(Name(package)))
 
 
 def test_nothing_of_the_sample_s_name_is_left_in_what_is_made():

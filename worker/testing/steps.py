@@ -1,0 +1,23 @@
+"""Part of `worker.testing.fixtures`."""
+
+from pytest_bdd import parsers, then
+
+from domain.exceptions import DomainError
+from worker.testing.scenarios import World
+
+
+@then(parsers.parse('the outcome is "{name}"'))
+def the_outcome_is(world: World, name: str) -> None:
+    assert type(world.outcomes[-1]).__name__ == name
+
+
+@then(parsers.parse('the command is refused with "{code}"'))
+@then(parsers.parse('the query is refused with "{code}"'))
+def it_is_refused(world: World, code: str) -> None:
+    assert isinstance(world.error, DomainError)
+    assert world.error.code == code
+
+
+@then(parsers.re(r"the reason names the \w+( \w+)*"))
+def the_reason_names_it(world: World) -> None:
+    assert str(world.id) in str(world.error)
