@@ -1,26 +1,24 @@
-"""The aggregate `Entity`, from its commands to their handler."""
+"""The aggregate `Entity`: its commands, stored state, events and command handler."""
 
 from dataclasses import dataclass, field
 from typing import NewType
 from uuid import UUID, uuid4
 
-from domain.handling import AggregateRoot, Change, handles
-from domain.handling import CommandHandler as Base
-from domain.messages import Command
+from domain import AggregateRoot, Change, Command, CommandHandler, handles
 
 EntityID = NewType("EntityID", UUID)
 
 
 @dataclass(frozen=True, kw_only=True)
 class Create(Command):
-    """Begin one. A sender may pick its id."""
+    """Create a new entity. The id is generated if the sender omits it."""
 
     entity_id: EntityID = field(default_factory=lambda: EntityID(uuid4()))
 
 
 @dataclass(frozen=True, kw_only=True)
 class UpdateValue(Command):
-    """Give it another value."""
+    """Replace the value of an existing entity."""
 
     entity_id: EntityID
     value: str
@@ -28,7 +26,7 @@ class UpdateValue(Command):
 
 @dataclass(eq=False)
 class EntityDTO:
-    """What is kept of it."""
+    """The stored state of one entity. Each field is a table column."""
 
     id: EntityID
     value: str | None = None
@@ -36,18 +34,18 @@ class EntityDTO:
 
 
 class Entity(AggregateRoot[EntityDTO]):
-    """The aggregate: it decides what changes, and its own events say so."""
+    """The aggregate. Its methods check business rules, change the state and return events."""
 
     class Event:
-        """Something that happened to it."""
+        """The base class of this aggregate's events."""
 
     @dataclass(frozen=True, kw_only=True)
     class Created(Event):
-        """It has begun; it has no value yet."""
+        """The entity was created."""
 
     @dataclass(frozen=True, kw_only=True)
     class Updated(Event):
-        """It has another value now."""
+        """The value of the entity was replaced."""
 
         value: str
 
@@ -60,15 +58,30 @@ class Entity(AggregateRoot[EntityDTO]):
         return self.Updated(value=value)
 
 
-class CommandHandler(Base[Entity]):
-    """What each command does."""
+class EntityHandler(CommandHandler[Entity]):
+    """Handles each command: loads the aggregate, calls it, and returns the change to save."""
 
     @handles(Create)
     def create(self, command: Create) -> Change:
         self.repository.require_new(command.entity_id)
-        return self.saved(*Entity.create(command.entity_id))
+        entity, created = Entity.create(command.entity_id)
+        return self.saved(entity, created)
 
     @handles(UpdateValue)
     def update_value(self, command: UpdateValue) -> Change:
         entity = self.repository.get(command.entity_id)
         return self.saved(entity, entity.update(command.value))
+
+
+# `new aggregate` does not copy the rest of this file.
+# Existing clones refer to the handler by this name in worker/aggregates.py.
+CommandHandler = EntityHandler  # type: ignore[misc, assignment]
+__all__ = [
+    "CommandHandler",
+    "Create",
+    "Entity",
+    "EntityDTO",
+    "EntityHandler",
+    "EntityID",
+    "UpdateValue",
+]

@@ -1,6 +1,6 @@
-"""Sends commands from outside: plain pika, nothing of ours.
+"""An example client that sends commands with plain pika, and prints their outcomes.
 
-While the component runs, and with the `export` lines that it printed:
+Start the component, enter the `export` lines that it prints, and run:
 
     python -m examples.entity
 """
@@ -13,32 +13,35 @@ from uuid import uuid4
 
 import pika
 
+TIMEOUT_SECONDS = 30
+
 
 def main(
     url: str = os.environ.get("AMQP_URL", "amqp://guest:guest@127.0.0.1:5672/%2F"),
     component: str = os.environ.get("COMPONENT_NAME", "component"),
 ) -> None:
-    """Publish three commands, and print the events and the replies that they lead to."""
+    """Publish three commands, and print the resulting events and replies."""
     entity_id = str(uuid4())
     commands = [
         ("entity.Create", {"entity_id": entity_id}),
         ("entity.UpdateValue", {"entity_id": entity_id, "value": "blue"}),
-        ("entity.UpdateValue", {"entity_id": str(uuid4()), "value": "there is no such one"}),
+        ("entity.UpdateValue", {"entity_id": str(uuid4()), "value": "rejected: unknown id"}),
     ]
-    # Each command has one outcome: everybody hears of it, and whoever asked gets it once more.
+    # Each outcome arrives twice: as an event for all subscribers, and as a reply to the sender.
     expected = ["event", "reply"] * len(commands)
 
-    def begin(channel: Any) -> None:
+    def on_channel_open(channel: Any) -> None:
         queue = f"{component}.example.{uuid4()}"
         channel.queue_declare(queue, exclusive=True)
         channel.queue_bind(queue, f"{component}.events")
-        channel.basic_consume(queue, hear, auto_ack=True)
-        for type, body in commands:
-            properties = pika.BasicProperties(type=type, reply_to=queue)
-            content = json.dumps({"command_id": str(uuid4()), **body})
-            channel.basic_publish("", f"{component}.commands", content, properties, mandatory=True)
+        channel.basic_consume(queue, on_message, auto_ack=True)
+        for message_type, fields in commands:
+            properties = pika.BasicProperties(type=message_type, reply_to=queue)
+            body = json.dumps({"command_id": str(uuid4()), **fields})
+            channel.basic_publish("", f"{component}.commands", body, properties, mandatory=True)
 
-    def hear(channel: Any, method: Any, properties: pika.BasicProperties, body: bytes) -> None:
+    def on_message(channel: Any, method: Any, properties: Any, body: bytes) -> None:
+        # Replies come through the default exchange, whose name is empty.
         kind = "event" if method.exchange else "reply"
         version = properties.headers.get("aggregate-version", "-")
         print(kind, properties.type, version, json.loads(body), flush=True)
@@ -46,13 +49,14 @@ def main(
         if not expected:
             channel.connection.ioloop.stop()
 
-    connection = pika.SelectConnection(
-        pika.URLParameters(url), lambda opened: opened.channel(on_open_callback=begin)
-    )
-    connection.ioloop.call_later(30, connection.ioloop.stop)
+    def on_connection_open(connection: Any) -> None:
+        connection.channel(on_open_callback=on_channel_open)
+
+    connection = pika.SelectConnection(pika.URLParameters(url), on_connection_open)
+    connection.ioloop.call_later(TIMEOUT_SECONDS, connection.ioloop.stop)
     connection.ioloop.start()
     if expected:
-        sys.exit("Not everything was heard within 30 seconds: is the component running?")
+        sys.exit(f"Outcomes are missing after {TIMEOUT_SECONDS} seconds. Is the component running?")
 
 
 if __name__ == "__main__":

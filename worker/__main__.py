@@ -1,4 +1,4 @@
-"""`python -m worker …`: answers signals from the first moment on; the heavy imports come after."""
+"""The entry point of `python -m worker`. It sets up signal handling before the slow imports."""
 
 import os
 import re
@@ -8,58 +8,92 @@ from importlib import import_module
 from pathlib import Path
 from types import FrameType
 
-PROCESSES = ("run", "consume", "relay")
-NAMES = ("domain", "schemas", "persistence", "worker")
-FOLDER = Path(__file__).parents[1]
-_OF_OUR_NAMES = re.compile(rf"\n({'|'.join(NAMES)})/".encode())
-_OURSELVES = b"\nworker/__main__.py,"
+SERVICE_COMMANDS = ("run", "consume", "relay")
+TOP_LEVEL_PACKAGES = ("domain", "schemas", "persistence", "worker")
+INSTALL_FOLDER = Path(__file__).parents[1]
+# These two match lines of a RECORD file, which lists the files of an installed distribution.
+_RECORD_LINE_IN_OUR_PACKAGES = re.compile(rf"\n({'|'.join(TOP_LEVEL_PACKAGES)})/".encode())
+_RECORD_LINE_OF_THIS_FILE = b"\nworker/__main__.py,"
 
 
 def main() -> None:
-    """Run the command line. As process 1, we would be deaf to signals until it is imported."""
-    # Who started us may have blocked signals, or not want to hear how its children end.
-    signal.pthread_sigmask(signal.SIG_SETMASK, ())
-    signal.signal(signal.SIGCHLD, signal.SIG_DFL)
-    for number in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP):
-        if signal.getsignal(number) is not signal.SIG_IGN:  # as `nohup` sets it
-            signal.signal(number, _end)
-    for number in (signal.SIGUSR1, signal.SIGUSR2, signal.SIGTTOU):
-        signal.signal(number, signal.SIG_IGN)  # left alone, they would end or stop us
+    """Run the command line with the arguments in `sys.argv`.
 
-    if trouble := trouble_with_packages():
-        sys.exit(f"Error: {trouble}")
+    The environment variable `AGGREGATES` names the module that lists the aggregates. Call this
+    function in the main thread, because it installs signal handlers.
+
+    Raises:
+        SystemExit: The command has ended. The exception carries its exit status.
+
+    Example:
+        ```python
+        os.environ["AGGREGATES"] = "shop.component"
+        worker.main()
+        ```
+    """
+    _install_startup_signal_handlers()
+    conflict = find_package_conflict()
+    if conflict:
+        sys.exit(f"Error: {conflict}")
     from worker.cli import main as command_line  # noqa: PLC0415
 
     command_line()
 
 
-def _end(number: int, frame: FrameType | None) -> None:
-    """End well what had not taken anything yet; what was to do something has not done it."""
-    os._exit(0 if sys.argv[1:2] in ([name] for name in PROCESSES) else 128 + number)
+def _install_startup_signal_handlers() -> None:
+    """Handle signals during the imports: process 1 of a container ignores unhandled signals."""
+    # The parent process may have blocked signals or ignored SIGCHLD, and both are inherited.
+    signal.pthread_sigmask(signal.SIG_SETMASK, ())
+    signal.signal(signal.SIGCHLD, signal.SIG_DFL)
+    for signal_number in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP):
+        if signal.getsignal(signal_number) is not signal.SIG_IGN:  # respect `nohup`
+            signal.signal(signal_number, _exit_on_signal)
+    # By default, these signals would end or suspend the process.
+    for signal_number in (signal.SIGUSR1, signal.SIGUSR2, signal.SIGTTOU):
+        signal.signal(signal_number, signal.SIG_IGN)
 
 
-def trouble_with_packages() -> str | None:
-    """Import our packages, whatever else is on the path; return why that cannot be, if so."""
-    sys.path.insert(0, str(FOLDER))
+def _exit_on_signal(signal_number: int, frame: FrameType | None) -> None:
+    """Exit at once: with status 0 for a service, and with the signal's status for other commands.
+
+    A service has taken no message yet, so it stops cleanly. Any other command has not done its job.
+    """
+    is_service = len(sys.argv) > 1 and sys.argv[1] in SERVICE_COMMANDS
+    os._exit(0 if is_service else 128 + signal_number)
+
+
+def find_package_conflict() -> str | None:
+    """Import the four top-level packages, even if others with their names come first on the path.
+
+    Returns:
+        An error message if a foreign package takes the place of one of them, otherwise None.
+    """
+    sys.path.insert(0, str(INSTALL_FOLDER))
     try:
-        paths = {name: Path(import_module(name).__path__[0]) for name in NAMES}
+        paths = {name: Path(import_module(name).__path__[0]) for name in TOP_LEVEL_PACKAGES}
     finally:
-        sys.path.remove(str(FOLDER))
+        sys.path.remove(str(INSTALL_FOLDER))
     for name, path in paths.items():
-        if path != FOLDER / name:
+        if path != INSTALL_FOLDER / name:
             return (
-                f"The package {name} was imported from {path}, but the component needs that in"
-                f" {FOLDER}: take {path.parent} out of Python's path."
+                f"The package {name} was imported from {path}, but the component needs the one in"
+                f" {INSTALL_FOLDER}. Remove {path.parent} from Python's path."
             )
-    # Another distribution may have files in our folders: pip lets one replace those of another.
-    # `importlib.metadata` would take thirty milliseconds for what takes one or two here.
-    for record in FOLDER.glob("*.dist-info/RECORD"):
-        files = b"\n" + record.read_bytes()
-        if (name_of_ours := _OF_OUR_NAMES.search(files)) and _OURSELVES not in files:
-            other = record.parent.name.partition("-")[0]
+    return _find_overlapping_distribution()
+
+
+def _find_overlapping_distribution() -> str | None:
+    """Return an error message if another distribution has installed files into our packages."""
+    # pip lets one distribution overwrite the files of another. Reading the RECORD files takes one
+    # or two milliseconds; `importlib.metadata` would take thirty.
+    for record in INSTALL_FOLDER.glob("*.dist-info/RECORD"):
+        lines = b"\n" + record.read_bytes()
+        overlap = _RECORD_LINE_IN_OUR_PACKAGES.search(lines)
+        if overlap and _RECORD_LINE_OF_THIS_FILE not in lines:
+            distribution = record.parent.name.partition("-")[0]
             return (
-                f"The distribution {other} has a package {name_of_ours[1].decode()}, as"
-                " ddd-component has: install each into a virtual environment of its own."
+                f"The distribution {distribution} has a package {overlap[1].decode()}, as"
+                " ddd-component does. Install them into separate virtual environments."
             )
     return None
 

@@ -1,4 +1,4 @@
-"""An entry of `AGGREGATES`: an aggregate with its handler, table and schemas."""
+"""The class `Aggregate`, which registers an aggregate with its handler, table and schemas."""
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -15,7 +15,7 @@ from domain.messages import Command, Event, Snapshot
 from domain.reflection import aggregate_of
 from persistence.aggregates.views import SQLViews
 from persistence.engine.database import Database
-from persistence.mapping import Mapping as Mapped
+from persistence.mapping import Mapping as TableMapping
 from persistence.unit_of_work import ORMRepository, UnitOfWork
 from schemas.message import CommandSchema, EventSchema
 from worker import derivation
@@ -28,28 +28,47 @@ DERIVED: Any = None  # the default of a part that is derived from the classes
 
 @dataclass(frozen=True, kw_only=True)
 class Aggregate:
-    """An entry of `AGGREGATES`. Only `name` and `handler` are required; the rest is derived.
+    """Registers one kind of aggregate with the component, as an entry of `AGGREGATES`.
+
+    Only `name` and `handler` are required. The table, the schemas, the view and the key are derived
+    from the handler's classes, unless you pass them.
 
     Example:
-        `Aggregate(name="account", handler=AccountHandler, keys=("account_id", "to_id"))`
+        ```python
+        AGGREGATES = (
+            Aggregate(name="customer", handler=CustomerHandler),
+            Aggregate(name="account", handler=AccountHandler, keys=("account_id", "to_id")),
+        )
+        ```
 
     Attributes:
-        name: The aggregate's name in message types, headers and the command line.
-        handler: The class of its command handler. If the handler's generated events lack the first
-            of `keys`, the entry holds a subclass whose events have it.
-        commands: The module that defines its commands.
-        schemas: The schemas that are written. The entry adds the derived ones.
-        aggregate: The class of the aggregate.
-        mapping: The DTO and its table.
-        view: The dataclass that queries return.
-        keys: The fields of its commands that hold ids of its kind. Every command has the first,
-            which names the aggregate that the command is for; events carry the id under that name.
-            All aggregates that a batch names are locked first, in the order of their ids.
-        others: The fields that hold ids of another kind, each with the name of that kind.
-        removable: Whether the handler removes aggregates. The last version of each is kept.
-        listeners: Functions that create a listener for a unit of work.
-        dependencies: A function that returns further keyword arguments for the handler.
-        snapshot: Whether subscribers may ask for the present values of the view.
+        name: The aggregate's name in message types, headers and the command line, such as
+            `account`. A derived table is named by its plural.
+        handler: The command handler class. If its generated events do not carry the id under the
+            first of `keys`, this attribute holds a subclass whose events do.
+        commands: The module that defines the commands. Every command in it must have a handler.
+            By default, the module of the handler's commands.
+        schemas: Schema classes for messages whose JSON form you define yourself. The schemas of
+            all other messages are derived, and added to this attribute.
+        aggregate: The class of the aggregate. By default, the type argument of the handler's base
+            class, such as `Account` in `CommandHandler[Account]`.
+        mapping: The mapping of the DTO to its table. By default, a table with a column for each
+            field of the DTO.
+        view: The dataclass that queries return. Each field must be a column of the aggregate's
+            table. By default, it is derived from the DTO.
+        keys: The command fields that hold ids of this kind of aggregate. Every command must have
+            the first one: it identifies the aggregate that the command is for, and events carry the
+            id under its name. All aggregates that a batch refers to are locked first, in the order
+            of their ids. By default, one key is derived from the commands.
+        others: The command fields that hold ids of other kinds of aggregates, each with the name of
+            that kind, such as `{"customer_id": "customer"}`. Those aggregates are locked too.
+        removable: Whether the handler may remove aggregates. The last version of a removed
+            aggregate is kept, so that version numbers continue if its id is used again.
+        listeners: Functions that take a unit of work and return a listener. The listener is called
+            with each event of the handler, in the transaction that saves the event.
+        dependencies: A function that takes the unit of work and the settings, and returns keyword
+            arguments for the handler's constructor. It is called at the start, and for each batch.
+        snapshot: Whether subscribers may request the current views of all these aggregates.
 
     Raises:
         DefinitionError: A class has a mistake, or the classes do not determine the key.
@@ -63,7 +82,7 @@ class Aggregate:
     commands: ModuleType = DERIVED
     schemas: Sequence[type[CommandSchema | EventSchema]] = ()
     aggregate: type[Any] = DERIVED
-    mapping: Mapped = DERIVED
+    mapping: TableMapping = DERIVED
     view: type[Any] = DERIVED
     keys: tuple[str, ...] = DERIVED
     others: Mapping[str, str] = field(default_factory=dict)
@@ -91,24 +110,55 @@ class Aggregate:
         return derivation.own_public_events(self.handler, self.aggregate)
 
     def repository(self, unit_of_work: UnitOfWork) -> ORMRepository[Any]:
-        """Return the repository of these aggregates in a unit of work."""
+        """Create the repository of this kind of aggregate.
+
+        Use it in `dependencies`, to let the handler of another aggregate change this one.
+
+        Args:
+            unit_of_work: The transaction in which aggregates are loaded and saved.
+
+        Returns:
+            The repository.
+        """
         self.mapping.apply()
         dtos = unit_of_work.dtos(self.mapping.dto, self.name, removable=self.removable)
         return ORMRepository(dtos, self.aggregate, self.name)
 
     def views(self, database: Database) -> SQLViews[Any]:
-        """Return read access to the committed state of these aggregates."""
+        """Create a reader for the committed state of this kind of aggregate.
+
+        Args:
+            database: The database to read.
+
+        Returns:
+            An object whose `find` and `list` return instances of `view`.
+        """
         return SQLViews(database, self.view, self.mapping, self.name)
 
     def key(self, command: Command) -> UUID:
-        """Return the id of the aggregate that a command is for."""
+        """Return the id of the aggregate that a command is for.
+
+        Args:
+            command: A command that this entry's handler accepts.
+
+        Returns:
+            The value of the first field in `keys`.
+        """
         aggregate_id: UUID = getattr(command, self.keys[0])
         return aggregate_id
 
     def named_by(self, command: Command) -> Iterable[Named]:
-        """Return the kinds and ids of all aggregates that the command names."""
+        """List all aggregates that a command refers to by `keys` and `others`.
+
+        Args:
+            command: A command that this entry's handler accepts.
+
+        Yields:
+            The kind and id of each aggregate. Fields that are missing or None are skipped.
+        """
         for name, kind in self._kind_by_field.items():
-            if (aggregate_id := getattr(command, name, None)) is not None:
+            aggregate_id = getattr(command, name, None)
+            if aggregate_id is not None:
                 yield kind, aggregate_id
 
     @cached_property
@@ -116,7 +166,7 @@ class Aggregate:
         return {**dict.fromkeys(self.keys, self.name), **self.others}
 
     def _check_collections(self) -> None:
-        """Refuse a single value in the place of a tuple: `("account_id")` lacks its comma."""
+        """Reject a single value where a tuple is required, as in `("account_id")` with no comma."""
         sequences = {
             "keys": () if self.keys is DERIVED else self.keys,
             "schemas": self.schemas,
@@ -128,7 +178,7 @@ class Aggregate:
             if not isinstance(value, tuple | list):
                 item = getattr(value, "__name__", repr(value))
                 raise SettingsError(
-                    f"AGGREGATES: {name} of {self.name} must be a tuple, also for one value:"
+                    f"AGGREGATES: {name} of {self.name} must be a tuple, even for one value:"
                     f" {name}=({item},)."
                 )
         if not isinstance(self.others, Mapping):
@@ -142,18 +192,18 @@ class Aggregate:
         for command in derivation.sorted_commands(self.handler):
             class_checks.check_command(command)
         if self.commands is DERIVED:
-            self._set("commands", derivation.command_module(self.handler))
+            self._set_frozen_field("commands", derivation.command_module(self.handler))
         if self.aggregate is DERIVED:
-            self._set("aggregate", aggregate_of(self.handler))
+            self._set_frozen_field("aggregate", aggregate_of(self.handler))
         if self.aggregate is None:
             raise SettingsError(
-                f"AGGREGATES: the handler of {self.name} does not say whose commands it handles:"
-                " write its class in brackets, such as `class CommandHandler(Base[Account])`."
+                f"AGGREGATES: the handler of {self.name} does not name its aggregate class. Add it"
+                " in brackets, as in `class AccountHandler(CommandHandler[Account])`."
             )
 
     def _derive_storage(self) -> None:
         if self.mapping is DERIVED:
-            self._set("mapping", derivation.derive_mapping(self.name, self.aggregate))
+            self._set_frozen_field("mapping", derivation.derive_mapping(self.name, self.aggregate))
         mappings = [self.mapping]
         while mappings:
             mapping = mappings.pop()
@@ -161,7 +211,7 @@ class Aggregate:
             mappings += mapping.parts
         if self.view is DERIVED:
             class_checks.check_is_dataclass(self.mapping.dto)
-            self._set("view", self.mapping.view())
+            self._set_frozen_field("view", self.mapping.view())
 
     def _derive_keys(self) -> None:
         if not self.keys:
@@ -169,22 +219,22 @@ class Aggregate:
                 field_types(command)  # report an unresolvable type, which may be that of the key
             names = [self.name, self.aggregate.__name__]
             key = find_key(self.handler.commands(), self.mapping.dto, names, self.others)
-            self._set("keys", (key,))
+            self._set_frozen_field("keys", (key,))
 
     def _derive_messages(self) -> None:
         replacements = derivation.events_with_key(self.handler, self.aggregate, self.keys[0])
-        self._set("handler", derivation.replace_events(self.handler, replacements))
+        self._set_frozen_field("handler", derivation.replace_events(self.handler, replacements))
         for event in self.handler.events:
             class_checks.check_event(event, self.handler)
 
         handled = self.handler.commands()
-        commands = [c for c in derivation.commands_of(self.commands) if c in handled]
+        commands = [cls for cls in derivation.commands_of(self.commands) if cls in handled]
         snapshots = [self.state] if self.state else []
         messages: list[type[Command | Event]] = [*commands, *self.events, *snapshots]
         schemas = derivation.derive_schemas(
             self.name, messages, self.schemas, self.handler, replacements
         )
-        self._set("schemas", schemas)
+        self._set_frozen_field("schemas", schemas)
 
-    def _set(self, name: str, value: object) -> None:
-        object.__setattr__(self, name, value)  # the class is frozen
+    def _set_frozen_field(self, name: str, value: object) -> None:
+        object.__setattr__(self, name, value)

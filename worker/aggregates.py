@@ -1,4 +1,4 @@
-"""The aggregates of this component: a new one is one more entry here."""
+"""The aggregates of this component. Add an entry to `AGGREGATES` for each new aggregate."""
 
 import domain.entity
 from worker.component import Aggregate

@@ -1,8 +1,8 @@
-"""What every process works with: the aggregates, the codec, the database, the settings."""
+"""The `Component`, which holds the aggregates, codec, database and settings of a process."""
 
 from collections.abc import Iterable, Sequence
 from functools import cached_property, lru_cache
-from typing import Any
+from typing import Any, TypeVar, overload
 from uuid import UUID
 
 from domain.handling import QueryHandler
@@ -12,79 +12,235 @@ from persistence.schema.number_check import guard_number_columns
 from persistence.unit_of_work import UnitOfWork
 from schemas.codec import Codec
 from schemas.message import Undecodable
+from worker import dispatch, permissions
 from worker.aggregate_entry import Aggregate
-from worker.dispatch import Handlers, Heartbeat, no_heartbeat
-from worker.permissions import why_not_allowed
 from worker.runtime.tracing import Tracing
 from worker.settings import Settings
 
-__all__ = ["Aggregate", "Component", "Handlers"]
+from worker.dispatch import Handlers as Handlers  # isort: skip  # noqa  TEMPORARY
+from worker.dispatch import Heartbeat as Heartbeat  # isort: skip  # noqa  TEMPORARY
+from worker.dispatch import no_heartbeat as no_heartbeat  # isort: skip  # noqa  TEMPORARY
+
+# Existing projects import `Aggregate` from this module.
+__all__ = ["Aggregate", "Component"]
+
+ViewT = TypeVar("ViewT")
+
+_PERMISSION_CACHE_SIZE = 1000
 
 
 class Component:
-    """Everything that one process needs. It is put together in `worker.composition`."""
+    """The aggregates of a project, with the codec, database and settings that they need.
+
+    Create it with `compose`. A program of your own typically uses it to read aggregates.
+
+    Attributes:
+        settings: The settings of the process.
+        aggregates: The entries of `AGGREGATES`.
+        owners: The entry of the aggregate that handles each command class.
+        codec: Converts commands and events from and to JSON.
+        why_not_allowed: Takes a command type and a broker user. Returns the reason why the user
+            may not send that type, or None if the user may.
+        tracing: Creates OpenTelemetry spans.
+        database: The database that commands change. It connects when it is first used.
+
+    Example:
+        ```python
+        component = compose(read_settings())
+        with component.read_database() as database:
+            account = component.queries("account", database).get(account_id)
+        ```
+    """
 
     def __init__(self, settings: Settings, aggregates: Iterable[Aggregate], codec: Codec) -> None:
         self.settings = settings
         self.aggregates = tuple(aggregates)
-        self.owners = {c: a for a in self.aggregates for c in a.handler.commands()}
+        self.owners = {
+            command_class: aggregate
+            for aggregate in self.aggregates
+            for command_class in aggregate.handler.commands()
+        }
         self.codec = codec
-        self.why_not_allowed = lru_cache(1000)(self._why_not_allowed)
+        self.why_not_allowed = lru_cache(_PERMISSION_CACHE_SIZE)(self._check_permission)
         self.tracing = Tracing()
         self.database = settings.open_database()
 
     @cached_property
     def ruled(self) -> frozenset[str]:
-        """The types that rules can name. A command can be cancelled by whoever may send it."""
+        """The command types that a rule in `ALLOWED_SENDERS` may name.
+
+        `CancelCommand` is not among them: a user who may send a command may also cancel it.
+        """
         return frozenset(self.codec.command_types()) - {CancelCommand.__name__}
 
-    def _why_not_allowed(self, type: str, user: str | None) -> str | None:
-        """Return why this user may not send that. Who may send any type may send unruled ones."""
-        senders = self.settings.allowed_senders
-        if type in self.ruled:
-            return why_not_allowed(senders, type, user)
-        if any(why_not_allowed(senders, other, user) is None for other in self.ruled):
-            return None
+    def _check_permission(self, command_type: str, user: str | None) -> str | None:
+        """Return the reason why a user may not send a type of command, or None if the user may."""
+        rules = self.settings.allowed_senders
+        if command_type in self.ruled:
+            return permissions.why_not_allowed(rules, command_type, user)
+        # `CancelCommand` and unknown types are open to every user who may send some command.
+        for known_type in self.ruled:
+            if permissions.why_not_allowed(rules, known_type, user) is None:
+                return None
         return f"Only users in ALLOWED_SENDERS may send commands; your user_id is {user!r}."
 
     def owner(self, command: Command | None) -> Aggregate | None:
-        """Return whose command it is; the component's own are no aggregate's."""
-        return self.owners.get(type(command))  # type: ignore[arg-type]  # there is none for None
+        """Find the aggregate that handles a command.
 
-    def kinds_in_snapshots(self, named: Sequence[str] | None) -> tuple[str, ...]:
-        """Return these kinds of aggregates, or all. Raises `Undecodable` if one is not sent."""
-        known = [aggregate.name for aggregate in self.aggregates if aggregate.snapshot]
-        for kind in named or known or ("",):
-            if kind not in known:
-                sent = ", ".join(known) or "none"
-                reason = f"aggregates: Snapshots have none of this name; they have: {sent}."
-                raise Undecodable("invalid", reason)
-        return tuple(dict.fromkeys(named or known))
+        Args:
+            command: The command, or None for a message that could not be decoded.
 
-    def aggregate_id(self, command: Command | None) -> UUID | None:
-        return owner.key(command) if command and (owner := self.owners.get(type(command))) else None
+        Returns:
+            The aggregate's entry. None for a built-in command, and if `command` is None.
+        """
+        return self.owners.get(type(command))  # type: ignore[arg-type]  # NoneType is never a key
 
     def owner_of_type(self, type: str, version: int) -> Aggregate | None:
-        """Return the aggregate that handles the command with this public name and version."""
+        """Find the aggregate that handles a type of command.
+
+        Args:
+            type: The type of the message, such as `account.Deposit`.
+            version: The schema version of the message.
+
+        Returns:
+            The aggregate's entry, or None if no aggregate handles the type.
+        """
         return self.owners.get(self.codec.command_class(type, version))
 
-    def aggregate_id_in(self, type: str, version: int, content: dict[str, Any]) -> UUID | None:
-        """Return the aggregate's id in a message, without creating a command of the project."""
-        owner = self.owner_of_type(type, version)
-        return self.codec.id_in(type, version, content, owner.keys[0]) if owner else None
+    def aggregate_id(self, command: Command | None) -> UUID | None:
+        """Return the id of the aggregate that a command is for.
 
-    def unit_of_work(self, heartbeat: Heartbeat = no_heartbeat) -> UnitOfWork:
+        Args:
+            command: The command, or None for a message that could not be decoded.
+
+        Returns:
+            The value of the command's key. None for a built-in command, and if `command` is None.
+        """
+        if not command:
+            return None
+        aggregate = self.owners.get(type(command))
+        return aggregate.key(command) if aggregate else None
+
+    def aggregate_id_in(self, type: str, version: int, content: dict[str, Any]) -> UUID | None:
+        """Read the aggregate's id from a message, without running the project's command class.
+
+        Args:
+            type: The type of the message, such as `account.Deposit`.
+            version: The schema version of the message.
+            content: The parsed JSON body.
+
+        Returns:
+            The id, or None if it cannot be determined.
+        """
+        aggregate = self.owner_of_type(type, version)
+        if aggregate is None:
+            return None
+        return self.codec.id_in(type, version, content, aggregate.keys[0])
+
+    def kinds_in_snapshots(self, requested: Sequence[str] | None) -> tuple[str, ...]:
+        """Validate the names of the aggregates that a snapshot request asks for.
+
+        Args:
+            requested: The names. None or an empty list means all aggregates that offer snapshots.
+
+        Returns:
+            The names to include in the snapshot, without duplicates.
+
+        Raises:
+            Undecodable: A requested aggregate offers no snapshots, or no aggregate does.
+        """
+        available = [aggregate.name for aggregate in self.aggregates if aggregate.snapshot]
+        names = requested or available
+        if not names or any(name not in available for name in names):
+            choices = ", ".join(available) or "none"
+            reason = f"aggregates: Snapshots are available only for these aggregates: {choices}."
+            raise Undecodable("invalid", reason)
+        return tuple(dict.fromkeys(names))
+
+    def unit_of_work(self, heartbeat: dispatch.Heartbeat = dispatch.no_heartbeat) -> UnitOfWork:
+        """Create a unit of work on the component's database.
+
+        Args:
+            heartbeat: Called between slow steps, to keep a broker connection alive.
+
+        Returns:
+            The unit of work, for use in a `with` block.
+        """
         return UnitOfWork(self.database, self.settings.component_name, heartbeat)
 
-    def handlers(self, unit_of_work: UnitOfWork, heartbeat: Heartbeat = no_heartbeat) -> Handlers:
-        return Handlers(self, unit_of_work, heartbeat)
+    def handlers(
+        self, unit_of_work: UnitOfWork, heartbeat: dispatch.Heartbeat = dispatch.no_heartbeat
+    ) -> dispatch.Handlers:
+        """Create the command handlers of all aggregates, with their dependencies and listeners.
+
+        Args:
+            unit_of_work: The transaction in which the handlers load and save aggregates.
+            heartbeat: Called between slow steps, to keep a broker connection alive.
+
+        Returns:
+            An object that passes each command to its handler.
+        """
+        return dispatch.Handlers(
+            self.aggregates, self.owners, self.settings, unit_of_work, heartbeat
+        )
 
     def read_database(self) -> Database:
+        """Create a read-only connection pool for `READ_DATABASE_URL`.
+
+        Returns:
+            A new pool on each call. Keep it, or use it in a `with` block, which closes it.
+        """
         settings = self.settings
         return Database(settings.read_database_url, settings.database_deadline, read_only=True)
 
-    def queries(self, name: str, database: Database) -> QueryHandler[Any]:
-        """Return the reads of the aggregates of this name; raise `KeyError` if there are none."""
-        aggregate = {aggregate.name: aggregate for aggregate in self.aggregates}[name]
+    @overload
+    def queries(self, name: type[ViewT], database: Database) -> QueryHandler[ViewT]: ...
+
+    @overload
+    def queries(self, name: str, database: Database) -> QueryHandler[Any]: ...
+
+    def queries(self, name: str | type[Any], database: Database) -> QueryHandler[Any]:
+        """Create the query handler that reads one kind of aggregate.
+
+        Args:
+            name: The name of the aggregate, or the class that its entry has as `view`. With the
+                class, a type checker knows the type of the results.
+            database: The database to read, usually from `read_database`.
+
+        Returns:
+            The query handler, which sees only committed changes.
+
+        Raises:
+            KeyError: No aggregate has that name or view.
+            ValueError: Several aggregates have that view.
+
+        Example:
+            ```python
+            orders = component.queries(OrderView, component.read_database())
+            order = orders.get(order_id)  # an OrderView
+            ```
+        """
+        if isinstance(name, str):
+            aggregate = self._aggregate_with_name(name)
+        else:
+            aggregate = self._aggregate_with_view(name)
         guard_number_columns(database)
         return QueryHandler(aggregate.views(database))
+
+    def _aggregate_with_name(self, name: str) -> Aggregate:
+        return {aggregate.name: aggregate for aggregate in self.aggregates}[name]
+
+    def _aggregate_with_view(self, view: type[Any]) -> Aggregate:
+        matches = [aggregate for aggregate in self.aggregates if aggregate.view is view]
+        view_name = getattr(view, "__qualname__", repr(view))
+        if not matches:
+            raise KeyError(
+                f"No aggregate has the view {view_name}. Add `view={view_name}` to the"
+                " aggregate's entry in AGGREGATES, or pass the name of the aggregate."
+            )
+        if len(matches) > 1:
+            names = ", ".join(aggregate.name for aggregate in matches)
+            raise ValueError(
+                f"Several aggregates have the view {view_name}: {names}. Pass one of these names."
+            )
+        return matches[0]

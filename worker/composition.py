@@ -12,9 +12,9 @@ from worker.aggregate_entry import Aggregate
 from worker.component import Component
 from worker.composition_checks import check_dependencies, check_entries
 from worker.derivation import replace_events
-from worker.permissions import check_senders
+from worker.permissions import check_rule_types
 from worker.runtime.exceptions import SettingsError
-from worker.settings import Settings, module_of_aggregates
+from worker.settings import Settings, import_aggregates_module
 
 
 def compose(settings: Settings, aggregates: Iterable[Aggregate] | None = None) -> Component:
@@ -22,20 +22,31 @@ def compose(settings: Settings, aggregates: Iterable[Aggregate] | None = None) -
 
     Args:
         settings: The settings of the process.
-        aggregates: The entries to serve; by default those of `aggregates_of_environment`.
+        aggregates: The aggregates to serve. By default, the `AGGREGATES` of the module that the
+            environment variable `AGGREGATES` names.
 
     Returns:
-        The component.
+        The component. Its database connects when it is first used.
 
     Raises:
         DefinitionError: A class of the project has a mistake.
         CatalogueError: Messages, schemas and handlers do not fit each other.
         MappingError: A DTO or a view does not fit its table.
         SettingsError: An entry or a setting is wrong.
+
+    Example:
+        ```python
+        component = compose(read_settings())
+        accounts = component.queries("account", component.read_database())
+        ```
     """
-    entries = aggregates_of_environment() if aggregates is None else _link_events(tuple(aggregates))
+    if aggregates is None:
+        aggregates = aggregates_of_environment()
+    else:
+        aggregates = _link_foreign_events(tuple(aggregates))
+    entries = tuple(aggregates)
     component = Component(settings, entries, Codec(catalogue(entries)))
-    check_senders(settings.allowed_senders, component.ruled)
+    check_rule_types(settings.allowed_senders, component.ruled)
     unit_of_work = component.unit_of_work()
     for entry in entries:
         dependencies = entry.dependencies(unit_of_work, settings) if entry.dependencies else {}
@@ -69,14 +80,14 @@ def aggregates_of_environment() -> tuple[Aggregate, ...]:
     Raises:
         SettingsError: The module does not exist, or has no tuple `AGGREGATES`.
     """
-    module = module_of_aggregates()
+    module = import_aggregates_module()
     name = module.__name__
     aggregates: Iterable[Aggregate] | None = getattr(module, "AGGREGATES", None)
     if aggregates is None:
         raise SettingsError(f"AGGREGATES: the module {name} has no AGGREGATES.")
     if isinstance(aggregates, Aggregate):
-        raise SettingsError(f"AGGREGATES of {name} must be a tuple: one entry needs a comma, too.")
-    return _link_events(tuple(aggregates))
+        raise SettingsError(f"AGGREGATES of {name} must be a tuple. Add a comma after its entry.")
+    return _link_foreign_events(tuple(aggregates))
 
 
 def catalogue(aggregates: Sequence[Aggregate]) -> Catalogue:
@@ -86,13 +97,13 @@ def catalogue(aggregates: Sequence[Aggregate]) -> Catalogue:
         CatalogueError: Messages, schemas and handlers do not fit each other.
         DefinitionError: An id, a key or a command's `timestamp` has the wrong type.
     """
-    entries = _link_events(aggregates)
+    entries = _link_foreign_events(aggregates)
     result = Catalogue(chain(schemas.message.SCHEMAS, *(entry.schemas for entry in entries)))
     check_entries(entries, result)
     return result
 
 
-def _link_events(entries: Sequence[Aggregate]) -> tuple[Aggregate, ...]:
+def _link_foreign_events(entries: Sequence[Aggregate]) -> tuple[Aggregate, ...]:
     """Make each handler publish another aggregate's events with the key of that aggregate's entry.
 
     A handler copies those events from the other handler's class, before any entry has named a key.
@@ -101,8 +112,11 @@ def _link_events(entries: Sequence[Aggregate]) -> tuple[Aggregate, ...]:
     by_domain_event = {domain_event_of(event): event for event in published}
     linked = []
     for entry in entries:
-        outdated = [e for e in entry.handler.events if is_generated(e) and e not in published]
-        replacements = {e: by_domain_event.get(domain_event_of(e), e) for e in outdated}
+        replacements = {
+            event: by_domain_event.get(domain_event_of(event), event)
+            for event in entry.handler.events
+            if is_generated(event) and event not in published
+        }
         handler = replace_events(entry.handler, replacements)
         linked.append(entry if handler is entry.handler else replace(entry, handler=handler))
     return tuple(linked)

@@ -25,10 +25,11 @@ def check_entries(entries: Sequence[Aggregate], catalogue: Catalogue) -> None:
     """Check the entries against each other, and against the schemas of their messages.
 
     Raises:
-        CatalogueError: Something is missing, is there twice, or does not fit.
+        CatalogueError: A schema, handler, key or event is missing, duplicated or inconsistent.
         DefinitionError: An id, a key or a command's `timestamp` has the wrong type.
     """
-    if mistake := next(_mistakes(entries, catalogue), None):
+    mistake = next(_describe_mistakes(entries, catalogue), None)
+    if mistake:
         raise CatalogueError(mistake)
     for entry in entries:
         _check_id_type(entry)
@@ -57,41 +58,50 @@ def check_dependencies(entry: Aggregate, dependencies: Mapping[str, Any]) -> Non
         raise SettingsError(f"AGGREGATES: {handler} {problem}") from error
 
 
-def _mistakes(entries: Sequence[Aggregate], catalogue: Catalogue) -> Iterator[str]:
+def _describe_mistakes(entries: Sequence[Aggregate], catalogue: Catalogue) -> Iterator[str]:
     """Describe each mistake, in an order that is the same at every start."""
     for entry in entries:
         for message in (*sorted_commands(entry.handler), *entry.handler.events):
             if message not in catalogue.by_class:
                 yield f"{name_of(message)} has no schema"
 
-    names = Counter(entry.name for entry in entries)
-    handlers = Counter(command for entry in entries for command in sorted_commands(entry.handler))
-    yield from (f"two aggregates are named {name}" for name, count in names.items() if count > 1)
+    name_counts = Counter(entry.name for entry in entries)
+    handler_counts = Counter(
+        command for entry in entries for command in sorted_commands(entry.handler)
+    )
+    for name, count in name_counts.items():
+        if count > 1:
+            yield f"two aggregates are named {name}"
     for entry in entries:
         for command in commands_of(entry.commands):
-            if command not in handlers:
+            if command not in handler_counts:
                 yield f"{name_of(command)} has no handler"
         for kind in entry.others.values():
-            if kind not in names:
-                yield f"{entry.name} names another kind, {kind}, that there is not"
-        yield from _undecorated_events(entry)
-        yield from _missing_keys(entry)
-        yield from _misshapen_events(entry)
-    yield from (f"{c.__qualname__} has two handlers" for c, count in handlers.items() if count > 1)
+            if kind not in name_counts:
+                yield f"{entry.name} names the unknown aggregate {kind} in `others`"
+        yield from _describe_undecorated_events(entry)
+        yield from _describe_missing_keys(entry)
+        yield from _describe_invalid_public_events(entry)
+    for command, count in handler_counts.items():
+        if count > 1:
+            yield f"{command.__qualname__} has two handlers"
 
 
-def _undecorated_events(entry: Aggregate) -> Iterator[str]:
-    marker = getattr(entry.aggregate, "Event", None)
-    events = [cls for cls in nested_classes(entry.aggregate) if marker in cls.__mro__[1:]]
+def _describe_undecorated_events(entry: Aggregate) -> Iterator[str]:
+    """Describe each domain event that lacks the `dataclass` decorator."""
+    event_base = getattr(entry.aggregate, "Event", None)
+    events = [cls for cls in nested_classes(entry.aggregate) if event_base in cls.__mro__[1:]]
     common_bases = {base for event in events for base in event.__mro__[1:]}
     for event in events:
         if not is_dataclass(event) and event not in common_bases:
             yield f"{name_of(event)} needs `@dataclass(frozen=True, kw_only=True)` before it"
 
 
-def _missing_keys(entry: Aggregate) -> Iterator[str]:
+def _describe_missing_keys(entry: Aggregate) -> Iterator[str]:
+    """Describe each command that lacks the first key, and each further key that none has."""
     commands = sorted_commands(entry.handler)
-    key, *further_keys = *entry.keys, *entry.others
+    key = entry.keys[0]
+    further_keys = [*entry.keys[1:], *entry.others]
     for command in commands:
         if key not in command.__dataclass_fields__:
             yield f"{name_of(command)} has no field {key!r}, its aggregate's key"
@@ -100,7 +110,8 @@ def _missing_keys(entry: Aggregate) -> Iterator[str]:
             yield f"{entry.name} names a key {name!r}, which is a field of none of its commands"
 
 
-def _misshapen_events(entry: Aggregate) -> Iterator[str]:
+def _describe_invalid_public_events(entry: Aggregate) -> Iterator[str]:
+    """Describe each public event that is not a domain event with exactly one added id field."""
     for event in entry.handler.events:
         domain_event = domain_event_of(event)
         id_fields = id_fields_of(event)
@@ -120,7 +131,7 @@ def _check_id_type(entry: Aggregate) -> None:
     dto = entry.mapping.dto
     if may_hold(declared_type(dto, "id"), UUID):
         return
-    # A column that is written decides over the annotation.
+    # An explicit UUID column takes precedence over the annotation.
     if not getattr(entry.mapping.column("id").type, "as_uuid", False):
         raise DefinitionError(
             f"{describe_field(dto, 'id')}, but the id of an aggregate must be a UUID. Declare it as"
@@ -132,7 +143,7 @@ def _check_key_type(command: type[Command], key: str, schema: MessageSchema) -> 
     """Refuse a key whose values are not UUIDs, because they cannot be locked or looked up."""
     wire_field = _wire_field(schema, key)
     if isinstance(wire_field, fields.Uuid):
-        return  # a schema that is written decides over the annotation
+        return  # an explicit schema takes precedence over the annotation
     if not may_hold(declared_type(command, key), UUID):
         raise DefinitionError(
             f"{describe_field(command, key)}, but it is a key, and the id of an aggregate must be a"

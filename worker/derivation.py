@@ -30,21 +30,23 @@ def sorted_commands(handler: HandlerClass) -> list[type[Command]]:
 
 def command_module(handler: HandlerClass) -> ModuleType:
     """Return the module of a handler's commands, or that of the handler if it has none."""
-    first = next(iter(sorted_commands(handler)), handler)
-    return sys.modules[first.__module__]
+    commands = sorted_commands(handler)
+    defining_class = commands[0] if commands else handler
+    return sys.modules[defining_class.__module__]
 
 
 def commands_of(module: ModuleType) -> list[type[Command]]:
     """Return the commands that a module defines, in their order; imported ones are left out."""
     classes = (value for value in vars(module).values() if isinstance(value, type))
-    return [c for c in classes if issubclass(c, Command) and c.__module__ == module.__name__]
+    commands = (cls for cls in classes if issubclass(cls, Command))
+    return [command for command in commands if command.__module__ == module.__name__]
 
 
 def derive_mapping(name: str, aggregate: type[Any]) -> TableMapping:
     """Map the DTO of an aggregate to a new table, whose name is the plural of `name`.
 
     Raises:
-        DefinitionError: The aggregate names no DTO, or the DTO lacks a field that all have.
+        DefinitionError: The aggregate names no DTO, or the DTO lacks `id` or `version`.
         MappingError: The table exists already, or a field cannot be stored.
     """
     dto = dto_of(aggregate)
@@ -70,7 +72,8 @@ def events_with_key(handler: HandlerClass, aggregate: type[Any], key: str) -> Ev
     """
     generated = [event for event in handler.events if is_generated_for(event, aggregate)]
     if key == "command_id":
-        key = "id"  # each command creates an aggregate; events need that name for the command
+        # Each command creates an aggregate with the command's id. In events, `command_id` is taken.
+        key = "id"
     if generated and key in ENVELOPE_FIELDS:
         raise DefinitionError(
             f"The key of {name_of(aggregate)} is {key!r}, but in every event that name belongs to"
@@ -87,13 +90,17 @@ def replace_events(handler: HandlerClass, replacements: EventReplacements) -> Ha
     events = tuple(replacements.get(event, event) for event in handler.events)
     if events == tuple(handler.events):
         return handler
-    names = {"__module__": handler.__module__, "__qualname__": handler.__qualname__}
-    return type(handler.__name__, (handler,), {**names, "events": events})
+    namespace = {
+        "__module__": handler.__module__,
+        "__qualname__": handler.__qualname__,
+        "events": events,
+    }
+    return type(handler.__name__, (handler,), namespace)
 
 
 def own_public_events(handler: HandlerClass, aggregate: type[Any]) -> list[type[Event]]:
     """Return the public events for the domain events inside an aggregate, in their order."""
-    public = _by_domain_event(handler.events)
+    public = _index_by_domain_event(handler.events)
     return [public[cls] for cls in nested_classes(aggregate) if cls in public]
 
 
@@ -104,13 +111,13 @@ def derive_schemas(
     handler: HandlerClass,
     replacements: EventReplacements,
 ) -> tuple[SchemaClass, ...]:
-    """Complete the written schemas of an aggregate, and derive those that are missing.
+    """Complete the schemas that an entry lists, and derive one for every other message.
 
     Args:
         name: The name of the aggregate, with which the type of each message begins.
         messages: The commands and events that need a schema.
         written: The schemas that the entry lists.
-        handler: The handler of the aggregate. A written schema may name a domain event in place
+        handler: The handler of the aggregate. A listed schema may name a domain event in place
             of the handler's public event.
         replacements: The events that the handler publishes in place of its generated ones.
 
@@ -121,7 +128,7 @@ def derive_schemas(
         CatalogueError: A field has no form in JSON.
     """
     types = {message: f"{name}.{message.__name__}" for message in messages}
-    return schemas_of(written, types, {**_by_domain_event(handler.events), **replacements})
+    return schemas_of(written, types, {**_index_by_domain_event(handler.events), **replacements})
 
 
 @cache
@@ -132,7 +139,8 @@ def snapshot_class(view: Any, name: str) -> type[Snapshot]:
         SettingsError: The view has a field with a name that every event uses.
     """
     types = field_types(view)
-    if reserved := sorted(ENVELOPE_FIELDS.intersection(types)):
+    reserved = sorted(ENVELOPE_FIELDS.intersection(types))
+    if reserved:
         raise SettingsError(
             f"AGGREGATES: {name} cannot be in snapshots: its view has a field {reserved[0]!r}, as"
             " every event has. Rename the field, or name a `view` without it."
@@ -143,5 +151,11 @@ def snapshot_class(view: Any, name: str) -> type[Snapshot]:
     return snapshot
 
 
-def _by_domain_event(events: Iterable[type[Event]]) -> dict[type[Any], type[Event]]:
-    return {domain_event: event for event in events if (domain_event := domain_event_of(event))}
+def _index_by_domain_event(events: Iterable[type[Event]]) -> dict[type[Any], type[Event]]:
+    """Map each domain event class to the public event class that extends it."""
+    public_events = {}
+    for event in events:
+        domain_event = domain_event_of(event)
+        if domain_event:
+            public_events[domain_event] = event
+    return public_events

@@ -1,93 +1,127 @@
-"""Part of `worker.component`."""
+"""Locks the aggregates of a batch, and passes each command to its command handler."""
 
 import os
 import sys
-from collections.abc import Callable, Collection, Iterable
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Collection, Iterable, Mapping
+from typing import Any, NoReturn
 from uuid import UUID
 
 from domain.handling import CommandHandler
 from domain.messages import Command, Event
 from persistence.engine.errors import Locked
 from persistence.unit_of_work import ORMRepository, UnitOfWork
-from worker.aggregate_entry import Named
+from worker.aggregate_entry import Aggregate, Named
 from worker.runtime.exceptions import Quit
-
-if TYPE_CHECKING:
-    from worker.component import Component
+from worker.settings import Settings
 
 # Called between the steps of a batch, each of which may be slow. It may raise to end the batch.
 Heartbeat = Callable[[], None]
 
 
 def no_heartbeat() -> None:
-    """Do nothing: for work outside a consumer, which has no connection to keep alive."""
+    """Do nothing. This is the heartbeat for code that has no broker connection to keep alive."""
 
 
 class Handlers:
-    """The command handlers of all aggregates, in one unit of work."""
+    """The command handlers and repositories of all aggregates, bound to one unit of work."""
 
     def __init__(
-        self, component: "Component", unit_of_work: UnitOfWork, heartbeat: Heartbeat
+        self,
+        aggregates: Iterable[Aggregate],
+        aggregate_by_command: Mapping[type[Command], Aggregate],
+        settings: Settings,
+        unit_of_work: UnitOfWork,
+        heartbeat: Heartbeat,
     ) -> None:
-        self._process = os.getpid()
+        self._process_id = os.getpid()
         self._heartbeat = heartbeat
-        self._owners = component.owners
+        self._aggregate_by_command = aggregate_by_command
         self._repositories: dict[str, ORMRepository[Any]] = {}
         self._handlers: dict[type[Command], CommandHandler[Any]] = {}
-        for aggregate in component.aggregates:
-            repository = self._repositories[aggregate.name] = aggregate.repository(unit_of_work)
-            more = aggregate.dependencies
-            dependencies = more(unit_of_work, component.settings) if more else {}
+        for aggregate in aggregates:
+            repository = aggregate.repository(unit_of_work)
+            self._repositories[aggregate.name] = repository
+            dependencies = {}
+            if aggregate.dependencies:
+                dependencies = aggregate.dependencies(unit_of_work, settings)
             handler = aggregate.handler(repository, **dependencies)
-            for listener in aggregate.listeners:
-                handler.register(listener(unit_of_work))
+            for create_listener in aggregate.listeners:
+                handler.register(create_listener(unit_of_work))
             self._handlers |= dict.fromkeys(aggregate.handler.commands(), handler)
 
     def lock(
         self, commands: Iterable[Command], *, wait: bool = True, skipped_kinds: Collection[str] = ()
     ) -> set[Named]:
-        """Lock and load the aggregates that the commands name, and return those that were skipped.
+        """Lock and load the aggregates that the commands refer to.
 
-        Those of `skipped_kinds` are skipped, and without `wait` those that others have locked.
+        Args:
+            commands: The commands of the batch.
+            wait: Whether to wait for aggregates that another transaction has locked, or skip them.
+            skipped_kinds: The names of the kinds of aggregates to skip without trying to lock them.
+
+        Returns:
+            The kind and id of each aggregate that was skipped.
+
+        Raises:
+            Locked: The wait for a lock timed out. The error's `kind` names the kind of aggregate.
         """
-        ids: dict[str, set[UUID]] = {kind: set() for kind in self._repositories}
+        ids_by_kind: dict[str, set[UUID]] = {kind: set() for kind in self._repositories}
         for command in commands:
-            if owner := self._owners.get(type(command)):
-                for kind, aggregate_id in owner.named_by(command):
-                    ids[kind].add(aggregate_id)
-        taken: set[Named] = set()
-        for kind, wanted in ids.items():
+            aggregate = self._aggregate_by_command.get(type(command))
+            if aggregate:
+                for kind, aggregate_id in aggregate.named_by(command):
+                    ids_by_kind[kind].add(aggregate_id)
+
+        skipped: set[Named] = set()
+        for kind, ids in ids_by_kind.items():
             if kind in skipped_kinds:
-                taken.update((kind, aggregate_id) for aggregate_id in wanted)
+                skipped.update((kind, aggregate_id) for aggregate_id in ids)
                 continue
             self._heartbeat()
             try:
-                left_out = self._repositories[kind].lock(wanted, wait=wait)
+                locked_by_others = self._repositories[kind].lock(ids, wait=wait)
             except Locked as error:
                 error.kind = kind
                 raise
-            taken.update((kind, aggregate_id) for aggregate_id in left_out)
-        return taken
+            skipped.update((kind, aggregate_id) for aggregate_id in locked_by_others)
+        return skipped
 
     def version(self, command: Command | None) -> int | None:
-        if command and (owner := self._owners.get(type(command))):
-            return self._repositories[owner.name].version(owner.key(command))
-        return None
+        """Return the current version of the command's aggregate, or None if it has no aggregate."""
+        if not command:
+            return None
+        aggregate = self._aggregate_by_command.get(type(command))
+        if aggregate is None:
+            return None
+        return self._repositories[aggregate.name].version(aggregate.key(command))
 
     def handle(self, command: Command) -> list[Event]:
+        """Run the command's handler, and return its events. The first event is the outcome.
+
+        Raises:
+            DomainError: The domain rejected the command.
+            Quit: The handler raised `SystemExit` or another exception outside `Exception`.
+        """
         try:
             return self._handlers[type(command)].handle(command)
         except Exception:
-            raise  # a refusal, or a bug: told apart by who called us
-        except BaseException as error:  # no signal of ours raises: it is the handler's own
+            raise  # The caller distinguishes a rejection from a bug.
+        except BaseException as error:
+            # Our signal handlers never raise, so this exception comes from the command handler.
             raise Quit(error) from error
         finally:
-            # A process that the handler has forked shares our connections: going on with our work,
-            # it would speak on them in our name. So it ends where the handler does.
-            if os.getpid() != self._process:
-                raised = sys.exception()
-                cause = raised.__cause__ if isinstance(raised, Quit) else raised
-                if isinstance(cause, SystemExit) and isinstance(cause.code, int | None):
-                    os._exit(cause.code or 0)
-                os._exit(0 if cause is None else 1)  # as Python would end
+            if os.getpid() != self._process_id:
+                _exit_forked_child(sys.exception())
+
+
+def _exit_forked_child(error: BaseException | None) -> NoReturn:
+    """End a child process that a command handler forked, with the status that Python would use.
+
+    The child shares the consumer's connections. If it returned from the handler, it would continue
+    the consumer's work on them.
+    """
+    if isinstance(error, Quit):
+        error = error.__cause__
+    if isinstance(error, SystemExit) and isinstance(error.code, int | None):
+        os._exit(error.code or 0)
+    os._exit(0 if error is None else 1)

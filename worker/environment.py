@@ -1,4 +1,4 @@
-"""Part of `worker.settings`."""
+"""Reads environment variables with environs, and reports invalid values as `SettingsError`."""
 
 import re
 from collections.abc import Callable, Iterator
@@ -14,32 +14,37 @@ T = TypeVar("T")
 
 
 class Environment(Env):
-    """The variables as people and their tools set them."""
+    """An `environs.Env` that treats empty variables as unset, and rejects stray quotes."""
 
     def _get_value(self, env_key: str, default: Any) -> Any:
         value = environment.variable(env_key)
         return default if value is None else value
 
     def parsed(self, name: str, default: str, parse: Callable[[str], T]) -> T:
-        """Return what `parse` makes of the text; what its `ValueError` says is told."""
+        """Read a variable and convert it with `parse`. A `ValueError` gets the variable's name."""
         text = self.str(name, default)
         with environment.naming(name):
             return parse(text)
 
-    def one_of(self, words: tuple[str, ...], name: str, default: str) -> str:
-        """Return one of these words, however it is capitalised."""
-        require = validate.OneOf(words)
-        return self.str(name, default, validate=lambda text: require(text.lower())).lower()
+    def one_of(self, choices: tuple[str, ...], name: str, default: str) -> str:
+        """Read a variable that must be one of the choices, in any case; return it in lower case."""
+        check_choice = validate.OneOf(choices)
+        value = self.str(name, default, validate=lambda text: check_choice(text.lower()))
+        return value.lower()
 
     def optional(self, name: str, parse: Callable[[str], T]) -> T | None:
-        return None if environment.variable(name) is None else self.parsed(name, "", parse)
+        """Read a variable and convert it with `parse`, or return None if it is unset."""
+        if environment.variable(name) is None:
+            return None
+        return self.parsed(name, "", parse)
 
 
 @contextmanager
 def naming_variables() -> Iterator[None]:
-    """Raise what is wrong with a variable as `SettingsError`."""
+    """Convert errors about invalid environment variables to `SettingsError`."""
     try:
         yield
     except (EnvError, environment.WrongVariable) as error:
-        # environs has list brackets around its reasons.
-        raise SettingsError(re.sub(r"\[[\"'](.*)[\"']\]$", r"\1", str(error))) from error
+        # environs formats its reasons as a Python list. Remove the brackets and quotes.
+        message = re.sub(r"\[[\"'](.*)[\"']\]$", r"\1", str(error))
+        raise SettingsError(message) from error

@@ -1,42 +1,60 @@
-"""Part of `worker.settings`."""
+"""Parses `ALLOWED_SENDERS`, and decides which broker user may send which type of command."""
 
 from collections.abc import Collection, Mapping
 
 from domain.messages import SendSnapshot
 from worker.runtime.exceptions import SettingsError
 
-Senders = Mapping[str, frozenset[str]]
-NOT_ALLOWED = "not-allowed"  # the code of the failure, and the kind of the dead letter
-_EVERY = "*"  # in the place of a type
+UsersByCommandType = Mapping[str, frozenset[str]]
+
+NOT_ALLOWED = "not-allowed"  # the error code of the outcome, and the kind of the dead letter
+_ANY_COMMAND_TYPE = "*"
 
 
-def allowed_senders(text: str) -> Senders:
-    """Return the users by type; raise `ValueError` where it is not `type=user,user; *=user`."""
+def allowed_senders(text: str) -> UsersByCommandType:
+    """Parse rules of the form `type=user,user; *=user` into the allowed users for each type.
+
+    Raises:
+        ValueError: A rule has another form, or a type has two rules.
+    """
     rules: dict[str, frozenset[str]] = {}
     for rule in text.split(";"):
-        type_, _, users = map(str.strip, rule.partition("="))
-        names = frozenset(map(str.strip, users.split(",")))
-        if not type_ or not all(names):
+        command_type, _, user_list = rule.partition("=")
+        command_type = command_type.strip()
+        users = frozenset(user.strip() for user in user_list.split(","))
+        if not command_type or not all(users):
             raise ValueError("Must be users by type of command: entity.Create=shop,office; *=admin")
-        if type_ in rules:
-            raise ValueError(f"Names {type_} twice: put its users into one list.")
-        rules[type_] = names
+        if command_type in rules:
+            raise ValueError(f"Names {command_type} twice: put its users into one list.")
+        rules[command_type] = users
     return rules
 
 
-def check_senders(senders: Senders, types: Collection[str]) -> None:
-    """Raise `SettingsError` where a type is meant that there is not: its rule would guard none."""
-    for unknown in senders.keys() - {_EVERY, *types}:
-        known = ", ".join(sorted(types))
-        raise SettingsError(f"ALLOWED_SENDERS names {unknown}; a rule is for one of {known}.")
+def check_rule_types(rules: UsersByCommandType, command_types: Collection[str]) -> None:
+    """Raise `SettingsError` if a rule names an unknown command type, and so protects nothing."""
+    unknown_types = rules.keys() - {_ANY_COMMAND_TYPE, *command_types}
+    if unknown_types:
+        raise SettingsError(
+            f"ALLOWED_SENDERS names the unknown command type {min(unknown_types)}."
+            f" Use one of: {', '.join(sorted(command_types))}."
+        )
 
 
-def why_not_allowed(senders: Senders, type: str, user: str | None) -> str | None:
-    """Return why this user may not send that; None if they are named, or the type needs no rule."""
-    rules = [senders[name] for name in (type, _EVERY) if name in senders]
-    if not (rules or type == SendSnapshot.__name__) or any(user in users for users in rules):
+def why_not_allowed(rules: UsersByCommandType, command_type: str, user: str | None) -> str | None:
+    """Return the reason why a user may not send a type of command, or None if the user may.
+
+    Anyone may send a type to which no rule applies, except `SendSnapshot`, which requires a rule.
+    """
+    user_sets = [rules[name] for name in (command_type, _ANY_COMMAND_TYPE) if name in rules]
+    if not user_sets:
+        if command_type == SendSnapshot.__name__:
+            return f"Only users whom ALLOWED_SENDERS names may send {command_type}."
         return None
-    if not rules:
-        return f"Only users whom ALLOWED_SENDERS names may send {type}."
-    nameless = "A sender without the property user_id (your user at the broker)"
-    return f"{nameless if user is None else f'The user {user!r}'} may not send {type}."
+    if any(user in users for users in user_sets):
+        return None
+    if user is None:
+        return (
+            "A sender without the property user_id (your user at the broker)"
+            f" may not send {command_type}."
+        )
+    return f"The user {user!r} may not send {command_type}."

@@ -1,4 +1,4 @@
-"""Everything that can be set from the environment."""
+"""The settings of a process, and how they are read from environment variables."""
 
 import os
 import re
@@ -6,36 +6,75 @@ import sys
 from contextlib import suppress
 from dataclasses import dataclass, field
 from types import ModuleType
-from typing import Any
+from typing import Any, TypeVar
 from urllib.parse import urlsplit
 
 from environs import validate
 
+import worker.environment
 from persistence.config import environment, project
 from persistence.config.masking import hide, hide_password
 from persistence.engine.database import Database
+from worker import permissions
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import BrokerSettings
 from worker.amqp.url import check_nodes, first_node, nodes
 from worker.amqp.wire import header_names
-from worker.environment import Environment, naming_variables
-from worker.permissions import (
-    Senders,
-    allowed_senders,
-)
 from worker.runtime.exceptions import SettingsError
 from worker.runtime.logs import log
 from worker.team import TeamSettings, read_team_settings
-from worker.permissions import NOT_ALLOWED as NOT_ALLOWED  # noqa  TEMPORARY
-from worker.permissions import why_not_allowed as why_not_allowed  # noqa  TEMPORARY
 
-_NAME = re.compile(r"(?!amq(\.|\Z))[A-Za-z0-9][A-Za-z0-9._-]{0,47}")
-_DAYS = validate.Range(0, 36_500)
+from worker.environment import Environment as Environment  # isort: skip  # noqa  TEMPORARY
+from worker.environment import naming_variables as naming_variables  # isort: skip  # noqa  TEMPORARY
+from worker.permissions import NOT_ALLOWED as NOT_ALLOWED  # isort: skip  # noqa  TEMPORARY
+from worker.permissions import allowed_senders as allowed_senders  # isort: skip  # noqa  TEMPORARY
+from worker.permissions import why_not_allowed as why_not_allowed  # isort: skip  # noqa  TEMPORARY
+
+ProjectSettingsT = TypeVar("ProjectSettingsT", bound=TeamSettings)
+
+_COMPONENT_NAME_PATTERN = re.compile(r"(?!amq(\.|\Z))[A-Za-z0-9][A-Za-z0-9._-]{0,47}")
+_RETENTION_DAYS_RANGE = validate.Range(0, 36_500)
+_MAX_BROKER_NAME_BYTES = 250
+_RETRY_DELAY_LIMIT_SECONDS = 1e6
 
 
 @dataclass(frozen=True, kw_only=True)
 class Settings(BrokerSettings):
-    """The settings of one process. URLs may hold secrets and stay out of the representation."""
+    """The settings of one process, as `read_settings` returns them.
+
+    Each attribute comes from the environment variable of the same name in upper case. URLs may
+    contain passwords, so `repr` omits them.
+
+    Attributes:
+        amqp_url: The URL of the broker, or the comma-separated URLs of a cluster's nodes.
+        command_queue: The name of the queue from which commands are consumed.
+        event_exchange: The name of the exchange to which events are published.
+        declare: Whether the component declares its queues and its exchange.
+        management_url: The URL of RabbitMQ's management API, or None for the default.
+        single_active_consumer: None or True if one consumer at a time handles commands, in order.
+            True also declares the queue with `x-single-active-consumer`. False if all consumers
+            work in parallel.
+        database_url: The URL of the database that commands change.
+        read_database_url: The URL of the database for queries, which may be a replica.
+        component_name: The name from which the default names of queue and exchange are built.
+        prefetch_count: The largest number of unacknowledged commands that a consumer holds.
+        batch_size: The largest number of commands in one transaction.
+        max_attempts: How many times a failing command is tried before it becomes a dead letter.
+        ordered_retries: Whether later commands of an aggregate wait for one that is being retried.
+        retry_delays: The seconds between the attempts of a command.
+        max_message_bytes: The size of the largest command that is accepted.
+        inbox_retention_days: How long a repeated command is recognised as a duplicate.
+        dead_letter_retention_days: How long dead letters are kept, or None for no limit.
+        audit_retention_days: How long the audit log is kept, or None for no limit.
+        drain_timeout: The seconds after SIGTERM in which delivered commands are still handled.
+        http_host: The address on which health checks and metrics are served.
+        http_port: The port for health checks and metrics, or None to serve neither.
+        log_level: `debug`, `info`, `warning` or `error`.
+        log_format: `console` or `json`.
+        correlation_headers: The headers that are copied from a command to its events and log lines.
+        allowed_senders: The broker users who may send each type of command.
+        team: The project's own settings, from `read_team_settings`. `of` returns them typed.
+    """
 
     database_url: str = field(repr=False)
     read_database_url: str = field(repr=False)
@@ -47,7 +86,7 @@ class Settings(BrokerSettings):
     retry_delays: tuple[float, ...]
     max_message_bytes: int
     inbox_retention_days: float
-    dead_letter_retention_days: float | None = None  # None: for ever
+    dead_letter_retention_days: float | None = None
     audit_retention_days: float | None = None
     drain_timeout: float
     http_host: str
@@ -55,98 +94,184 @@ class Settings(BrokerSettings):
     log_level: str
     log_format: str
     correlation_headers: tuple[str, ...] = ("user-id", "session-id")
-    allowed_senders: Senders = field(default_factory=dict)
+    allowed_senders: permissions.UsersByCommandType = field(default_factory=dict)
     team: TeamSettings = field(default_factory=TeamSettings)
 
     @property
     def heartbeat(self) -> int:
-        """Seconds after which a silent broker counts as lost; of several nodes, the first one's."""
+        """The AMQP heartbeat timeout in seconds. With several broker nodes, that of the first."""
         return first_node(self.amqp_url).heartbeat
 
     @property
     def database_deadline(self) -> float:
-        """Seconds a database call may take: half the heartbeat, so that the broker keeps us."""
+        """The timeout of a database call in seconds.
+
+        It is half the heartbeat timeout, so that a slow call does not cost the broker connection.
+        """
         return self.heartbeat / 2
 
     @property
     def batch_seconds(self) -> float:
-        """Seconds a batch should take: less than a wait for any lock, far from any deadline."""
+        """The target duration of a batch in seconds, well below the lock and database timeouts."""
         return self.database_deadline / 8
 
+    def of(self, settings_class: type[ProjectSettingsT]) -> ProjectSettingsT:
+        """Return the project's own settings, typed as the given class.
+
+        Args:
+            settings_class: The subclass of `TeamSettings` that `read_team_settings` returns.
+
+        Returns:
+            The object in `team`.
+
+        Raises:
+            SettingsError: The project's settings are not an instance of that class.
+
+        Example:
+            ```python
+            def dependencies(unit_of_work: UnitOfWork, settings: Settings) -> dict[str, Any]:
+                return {"limit": settings.of(ShopSettings).overdraft_limit}
+            ```
+        """
+        if not isinstance(self.team, settings_class):
+            expected = settings_class.__qualname__
+            raise SettingsError(
+                f"settings.of({expected}) failed: the project's settings are of the class"
+                f" {type(self.team).__qualname__}. Return an instance of {expected} from"
+                " `read_team_settings`."
+            )
+        return self.team
+
     def open_database(self, **options: Any) -> Database:
+        """Create a connection pool for `database_url`. It connects when it is first used.
+
+        Args:
+            **options: Further arguments of `Database`, such as `read_only=True`.
+
+        Returns:
+            The database. Use it in a `with` block, which closes its connections.
+        """
         return Database(self.database_url, self.database_deadline, **options)
 
     def open_broker(self, role: str, **options: Any) -> Broker:
+        """Create a client for the broker at `amqp_url`.
+
+        Args:
+            role: The purpose of the connection, which RabbitMQ shows as part of its name.
+            **options: Further arguments of `Broker`.
+
+        Returns:
+            The client.
+        """
         return Broker(self.amqp_url, f"{self.component_name} {role}", self.heartbeat, **options)
 
 
-@naming_variables()
+@worker.environment.naming_variables()
 def read_settings() -> Settings:
-    """Return the settings, or raise `SettingsError` with one line that names the variable."""
-    env = Environment()
-    hide(os.environ.get("CONSOLE_TOKEN", ""))  # whichever process comes to show it
-    # Without this folder, prometheus_client ends whoever makes a metric.
-    path = os.environ.get(variable := "PROMETHEUS_MULTIPROC_DIR")
-    if path is not None and not os.access(path or ".", os.W_OK | os.X_OK):
-        with environment.naming(variable):
-            way_out = "Unset it: each of our processes shows its own metrics."
-            raise ValueError(f"There is no folder {path} to write to. {way_out}")
-    # A project's own module has its name, and what worker/team.py has in a clone.
-    module = module_of_aggregates() if project.package() else None
-    name = env.parsed("COMPONENT_NAME", getattr(module, "NAME", "component"), _component_name)
-    database_url = environment.database_url("DATABASE_URL", "sqlite:///component.db", _tell)
-    active = env.bool("SINGLE_ACTIVE_CONSUMER", None)
-    headers = env.parsed("CORRELATION_HEADERS", "user-id,session-id", header_names)
-    if os.environ.get("CORRELATION_HEADERS") == "":  # the one list that may be empty
-        headers = ()
-    log_format = "console" if sys.stderr.isatty() else "json"
+    """Read the settings from environment variables. No server is contacted.
+
+    Returns:
+        The settings, including those that the project's `read_team_settings` returns.
+
+    Raises:
+        SettingsError: A value is invalid. The message is one line, and names the variable.
+
+    Example:
+        ```python
+        component = compose(read_settings())
+        ```
+    """
+    env = worker.environment.Environment()
+    hide(os.environ.get("CONSOLE_TOKEN", ""))  # in every process, because any of them could log it
+    _check_prometheus_folder()
+    # A project's module may define `NAME` and `read_team_settings`. A clone uses worker/team.py.
+    project_module = import_aggregates_module() if project.package() else None
+    default_name = getattr(project_module, "NAME", "component")
+    read_project_settings = getattr(project_module, "read_team_settings", read_team_settings)
+
+    name = env.parsed("COMPONENT_NAME", default_name, _parse_component_name)
+    database_url = environment.database_url(
+        "DATABASE_URL", "sqlite:///component.db", _warn_of_unreadable_url_file
+    )
+    single_active_consumer = env.bool("SINGLE_ACTIVE_CONSUMER", None)
+    correlation_headers = env.parsed("CORRELATION_HEADERS", "user-id,session-id", header_names)
+    if os.environ.get("CORRELATION_HEADERS") == "":  # Only here, empty does not mean the default.
+        correlation_headers = ()
+    default_log_format = "console" if sys.stderr.isatty() else "json"
     return Settings(
         database_url=database_url,
-        read_database_url=environment.database_url("READ_DATABASE_URL", database_url, _tell),
+        read_database_url=environment.database_url(
+            "READ_DATABASE_URL", database_url, _warn_of_unreadable_url_file
+        ),
         amqp_url=environment.secret(
-            "AMQP_URL", "amqp://guest:guest@127.0.0.1:5672/%2F", _check_amqp, _tell
+            "AMQP_URL",
+            "amqp://guest:guest@127.0.0.1:5672/%2F",
+            _check_and_mask_amqp_urls,
+            _warn_of_unreadable_url_file,
         ),
         component_name=name,
-        command_queue=env.parsed("COMMAND_QUEUE", f"{name}.commands", _amqp_name),
-        event_exchange=env.parsed("EVENT_EXCHANGE", f"{name}.events", _amqp_name),
+        command_queue=env.parsed("COMMAND_QUEUE", f"{name}.commands", _parse_queue_or_exchange),
+        event_exchange=env.parsed("EVENT_EXCHANGE", f"{name}.events", _parse_queue_or_exchange),
         declare=env.bool("DECLARE", True),
-        management_url=env.optional("MANAGEMENT_URL", _management_url),
-        single_active_consumer=active,
+        management_url=env.optional("MANAGEMENT_URL", _parse_management_url),
+        single_active_consumer=single_active_consumer,
         prefetch_count=env.int("PREFETCH_COUNT", 2000, validate=validate.Range(1, 65535)),
         batch_size=env.int("BATCH_SIZE", 1000, validate=validate.Range(1, 10_000)),
         max_attempts=env.int("MAX_ATTEMPTS", 5, validate=validate.Range(1, 1000)),
-        retry_delays=env.parsed("RETRY_DELAYS", "1,5,30,120", _delays),
-        ordered_retries=env.bool("ORDERED_RETRIES", active is not False),
+        retry_delays=env.parsed("RETRY_DELAYS", "1,5,30,120", _parse_retry_delays),
+        ordered_retries=env.bool("ORDERED_RETRIES", single_active_consumer is not False),
         max_message_bytes=env.int("MAX_MESSAGE_BYTES", 2**20, validate=validate.Range(1)),
-        inbox_retention_days=env.float("INBOX_RETENTION_DAYS", 30, validate=_DAYS),
-        dead_letter_retention_days=env.float("DEAD_LETTER_RETENTION_DAYS", None, validate=_DAYS),
-        audit_retention_days=env.float("AUDIT_RETENTION_DAYS", None, validate=_DAYS),
+        inbox_retention_days=env.float("INBOX_RETENTION_DAYS", 30, validate=_RETENTION_DAYS_RANGE),
+        dead_letter_retention_days=env.float(
+            "DEAD_LETTER_RETENTION_DAYS", None, validate=_RETENTION_DAYS_RANGE
+        ),
+        audit_retention_days=env.float(
+            "AUDIT_RETENTION_DAYS", None, validate=_RETENTION_DAYS_RANGE
+        ),
         drain_timeout=env.float("DRAIN_TIMEOUT", 20, validate=validate.Range(0)),
         http_host=env.str("HTTP_HOST", "127.0.0.1", validate=validate.Length(min=1)),
         http_port=env.int("HTTP_PORT", None, validate=validate.Range(1, 65535)),
         log_level=env.one_of(("info", "debug", "warning", "error"), "LOG_LEVEL", "info"),
-        log_format=env.one_of(("console", "json"), "LOG_FORMAT", log_format),
-        correlation_headers=headers,
-        allowed_senders=env.optional("ALLOWED_SENDERS", allowed_senders) or {},
-        team=getattr(module, "read_team_settings", read_team_settings)(env),
+        log_format=env.one_of(("console", "json"), "LOG_FORMAT", default_log_format),
+        correlation_headers=correlation_headers,
+        allowed_senders=env.optional("ALLOWED_SENDERS", permissions.allowed_senders) or {},
+        team=read_project_settings(env),
     )
 
 
-def module_of_aggregates() -> ModuleType:
+def import_aggregates_module() -> ModuleType:
+    """Import the module that the environment variable `AGGREGATES` names.
+
+    Raises:
+        SettingsError: The module does not exist.
+    """
     name = project.module_name()
     try:
         return project.module()
     except ModuleNotFoundError as error:
         if error.name is None or not name.startswith(error.name):
-            raise  # a module that this one imports
+            raise  # The module exists, but one of its own imports failed.
         raise SettingsError(f"AGGREGATES: there is no module {name}.") from error
 
 
-def _tell(error: str) -> None:
+def _check_prometheus_folder() -> None:
+    """Reject an unwritable `PROMETHEUS_MULTIPROC_DIR`, with which creating a metric would crash."""
+    variable = "PROMETHEUS_MULTIPROC_DIR"
+    path = os.environ.get(variable)
+    if path is not None and not os.access(path or ".", os.W_OK | os.X_OK):
+        with environment.naming(variable):
+            raise ValueError(
+                f"There is no folder {path} to write to."
+                " Unset the variable: each process serves its own metrics."
+            )
+
+
+def _warn_of_unreadable_url_file(error: str) -> None:
     log.warning("a mounted URL cannot be read, and the last one is used", error=error)
 
 
-def _check_amqp(urls: str) -> None:
+def _check_and_mask_amqp_urls(urls: str) -> None:
+    """Validate the URL of each broker node, and register its password for masking."""
     for url in nodes(urls):
         environment.require_one_at(url)
     check_nodes(urls)
@@ -154,9 +279,10 @@ def _check_amqp(urls: str) -> None:
         hide_password(url)
 
 
-def _management_url(url: str) -> str:
+def _parse_management_url(url: str) -> str:
     environment.require_one_at(url)
-    with suppress(ValueError):  # of a port; its words may hold the password
+    # The error for an invalid port may quote the password, so it must not be shown.
+    with suppress(ValueError):
         parts = urlsplit(url)
         if parts.scheme in ("http", "https") and parts.hostname and parts.port != 0:
             hide_password(url)
@@ -164,25 +290,27 @@ def _management_url(url: str) -> str:
     raise ValueError("Must be http://host:port or https://host:port.")
 
 
-def _component_name(name: str) -> str:
-    if not _NAME.fullmatch(name):
+def _parse_component_name(name: str) -> str:
+    if not _COMPONENT_NAME_PATTERN.fullmatch(name):
         raise ValueError(
             "Must be 1 to 48 letters, digits, dots, dashes or underscores, and not begin with amq."
         )
     return name
 
 
-def _amqp_name(name: str) -> str:
-    if not 1 <= len(name.encode(errors="surrogateescape")) <= 250 or not name.isprintable():
-        raise ValueError("Must be 1 to 250 bytes of printable text.")
+def _parse_queue_or_exchange(name: str) -> str:
+    """Return the name of a queue or exchange, or raise `ValueError` if RabbitMQ would reject it."""
+    size = len(name.encode(errors="surrogateescape"))
+    if not 1 <= size <= _MAX_BROKER_NAME_BYTES or not name.isprintable():
+        raise ValueError(f"Must be 1 to {_MAX_BROKER_NAME_BYTES} bytes of printable text.")
     if name.startswith("amq."):
-        raise ValueError("Must not begin with amq.: such names are the broker's own.")
+        raise ValueError("Must not begin with amq.: RabbitMQ reserves such names.")
     return name
 
 
-def _delays(text: str) -> tuple[float, ...]:
+def _parse_retry_delays(text: str) -> tuple[float, ...]:
     with suppress(ValueError):
         delays = tuple(float(delay) for delay in text.split(","))
-        if all(0 <= delay < 1e6 for delay in delays):
+        if all(0 <= delay < _RETRY_DELAY_LIMIT_SECONDS for delay in delays):
             return delays
     raise ValueError("Must be seconds, separated by commas, such as 1,5,30,120.")

@@ -1,4 +1,4 @@
-"""The settings of those who put their aggregates in: one place, beside the component's own."""
+"""The base class of a project's own settings. A clone adds its settings in this file."""
 
 from dataclasses import dataclass
 
@@ -7,12 +7,28 @@ from environs import Env
 
 @dataclass(frozen=True, kw_only=True)
 class TeamSettings:
-    """What handlers reach as `settings.team`, by the `dependencies` of their aggregate."""
+    """The base class for the settings that a project adds to those of the component.
+
+    Return an instance of your subclass from `read_team_settings` in the project's `component.py`.
+    The `dependencies` function of an aggregate gets it by `settings.of(ShopSettings)`, or without
+    its type as `settings.team`.
+
+    Example:
+        ```python
+        @dataclass(frozen=True, kw_only=True)
+        class ShopSettings(TeamSettings):
+            largest_order: int
+
+
+        def read_team_settings(env: Env) -> ShopSettings:
+            return ShopSettings(largest_order=env.int("LARGEST_ORDER", 100))
+        ```
+    """
 
 
 def read_team_settings(env: Env) -> TeamSettings:
-    """Return what the environment says, such as `env.str("PRICE_LIST_URL")`.
+    """Read a clone's own settings from the environment, such as `env.str("PRICE_LIST_URL")`.
 
-    A wrong value stops the start with a line that names the variable, as with all others.
+    An invalid value stops the process at the start, with an error that names the variable.
     """
     return TeamSettings()

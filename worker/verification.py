@@ -1,4 +1,4 @@
-"""Checks stored aggregates against the present classes: all of them, or a sample for a warning."""
+"""Checks stored aggregates against the current classes, either all of them or a sample."""
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
@@ -25,7 +25,7 @@ def check_all(aggregate: Aggregate, database: Database) -> Iterator[CheckedPage]
 
 
 def describe(aggregate: Aggregate, problem: Problem) -> dict[str, Any]:
-    """Return a problem as `verify` prints it."""
+    """Return a problem with a stored aggregate as the JSON object that `verify` prints."""
     if isinstance(problem, UnknownParts):
         kind = UNKNOWN_PARTS
         reason = f"The class does not know the stored parts {', '.join(problem.parts)}."
@@ -43,7 +43,7 @@ def describe(aggregate: Aggregate, problem: Problem) -> dict[str, Any]:
 
 
 class SampleWarning(NamedTuple):
-    """One kind of problem that the sample has shown. It quotes no stored value."""
+    """A warning about a problem found in a sample of stored aggregates, without stored values."""
 
     sentence: str
     remedy: str
@@ -64,16 +64,16 @@ def check_sample(aggregates: Sequence[Aggregate], database: Database) -> list[Sa
         for page in check_all(aggregate, database):
             checked += page.aggregate_count
             for problem in page.problems:
-                group = type(problem), problem.place
+                group = (type(problem), problem.place)
                 counts[group] += 1
                 examples.setdefault(group, problem)
             if monotonic() > deadline:
                 break
-        warnings += [_warning(examples[group], counts[group], checked) for group in examples]
+        warnings += [_build_warning(examples[group], counts[group], checked) for group in examples]
     return warnings
 
 
-def _warning(example: Problem, count: int, checked: int) -> SampleWarning:
+def _build_warning(example: Problem, count: int, checked: int) -> SampleWarning:
     scope = (
         f"in {count:,} of {counted(checked, 'aggregate')} checked, such as {example.aggregate_id}"
     )

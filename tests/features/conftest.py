@@ -6,7 +6,7 @@ from tests.sample.things import THING
 from tests.support.fixtures import make_system
 from tests.support.system import System
 from tests.support.wire import Wire, WireWithServers
-from worker.component import Aggregate
+from worker import Aggregate
 from worker.testing.fixtures import backend, world
 from worker.testing.steps import it_is_refused, the_outcome_is
 

@@ -1,13 +1,16 @@
-"""The scenarios of entity.feature, on memory and on both databases."""
+"""The steps of the scenarios in entity.feature.
+
+Each scenario runs in memory, on SQLite and on PostgreSQL. The fixture `world` holds its state.
+"""
 
 import pytest
 from pytest_bdd import given, parsers, scenarios, then, when
 
 from domain.entity import Create, UpdateValue
-from worker.component import Aggregate
+from worker import Aggregate
 from worker.testing import World, aggregate_named
 
-# The steps ask for the backend themselves, which is too late for its parameters.
+# Steps request their fixtures at run time, which is too late for pytest to parametrize `backend`.
 pytestmark = pytest.mark.usefixtures("backend")
 
 scenarios("entity.feature")
@@ -15,46 +18,47 @@ scenarios("entity.feature")
 
 @pytest.fixture
 def kind() -> Aggregate:
+    """Select the aggregate that these scenarios test."""
     return aggregate_named("entity")
 
 
-@given("it exists")
-@when("it is created")
-@when("it is created again")
-def it_is_created(world: World) -> None:
+@given("the entity exists")
+@when("the entity is created")
+@when("the entity is created again")
+def create(world: World) -> None:
     world.handle(Create(entity_id=world.id))
 
 
-@when("it is created without naming an id")
-def it_is_created_without_an_id(world: World) -> None:
+@when("the entity is created without an id")
+def create_without_id(world: World) -> None:
     world.handle(Create())
 
 
-@when(parsers.parse('its value is updated to "{value}"'))
-def its_value_is_updated(world: World, value: str) -> None:
+@when(parsers.parse('the value is updated to "{value}"'))
+def update_value(world: World, value: str) -> None:
     world.handle(UpdateValue(entity_id=world.id, value=value))
 
 
-@then("the outcome has an id by which it can be found")
-def the_outcome_names_it(world: World) -> None:
+@then("the entity can be found by the id in the outcome")
+def check_generated_id(world: World) -> None:
     assert world.view(world.outcomes[-1].entity_id).version == 1
 
 
 @then(parsers.parse('the outcome has the value "{value}"'))
-def the_outcome_has_the_value(world: World, value: str) -> None:
+def check_outcome_value(world: World, value: str) -> None:
     assert world.outcomes[-1].value == value
 
 
-@then("it has no value")
-def it_has_no_value(world: World) -> None:
+@then("the entity has no value")
+def check_no_value(world: World) -> None:
     assert world.view().value is None
 
 
-@then(parsers.parse('it has the value "{value}"'))
-def it_has_the_value(world: World, value: str) -> None:
+@then(parsers.parse('the entity has the value "{value}"'))
+def check_value(world: World, value: str) -> None:
     assert world.view().value == value
 
 
-@then(parsers.parse("it has version {version:d}"))
-def it_has_the_version(world: World, version: int) -> None:
+@then(parsers.parse("the entity has version {version:d}"))
+def check_version(world: World, version: int) -> None:
     assert world.view().version == version

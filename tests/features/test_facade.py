@@ -23,7 +23,7 @@ class Unheard(Command):
     """A command that no handler knows."""
 
 
-class Ear:
+class RecordingListener:
     """A listener that remembers."""
 
     def __init__(self, on_event: Callable[[Event], object] = lambda event: None) -> None:
@@ -58,35 +58,35 @@ def another_thing(world: World, value: str) -> None:
     world.handle(UpdateValue(thing_id=world.other_id, value=value))
 
 
-@given("a listener", target_fixture="ear")
-def a_listener(world: World) -> Ear:
-    ear = Ear()
-    world.facade.commands.register(ear)
-    return ear
+@given("a listener", target_fixture="listener")
+def a_listener(world: World) -> RecordingListener:
+    listener = RecordingListener()
+    world.facade.commands.register(listener)
+    return listener
 
 
-@given("another listener", target_fixture="other_ear")
-def another_listener(world: World) -> Ear:
-    ear = Ear()
-    world.facade.commands.register(ear)
-    return ear
+@given("another listener", target_fixture="other_listener")
+def another_listener(world: World) -> RecordingListener:
+    listener = RecordingListener()
+    world.facade.commands.register(listener)
+    return listener
 
 
-@given("a listener that looks at the thing when it hears of an event", target_fixture="ear")
-def a_curious_listener(world: World) -> Ear:
-    ear = Ear(lambda event: world.facade.repository.find(world.id).dto.version)
-    world.facade.commands.register(ear)
-    return ear
+@given("a listener that looks at the thing when it hears of an event", target_fixture="listener")
+def a_curious_listener(world: World) -> RecordingListener:
+    listener = RecordingListener(lambda event: world.facade.repository.find(world.id).dto.version)
+    world.facade.commands.register(listener)
+    return listener
 
 
 @given("the listener registers once more")
-def the_listener_registers_again(world: World, ear: Ear) -> None:
-    world.facade.commands.register(ear)
+def the_listener_registers_again(world: World, listener: RecordingListener) -> None:
+    world.facade.commands.register(listener)
 
 
 @when("the listener unregisters")
-def the_listener_unregisters(world: World, ear: Ear) -> None:
-    world.facade.commands.unregister(ear)
+def the_listener_unregisters(world: World, listener: RecordingListener) -> None:
+    world.facade.commands.unregister(listener)
 
 
 @when("the thing is created again")
@@ -168,25 +168,25 @@ def no_handler(world: World, name: str) -> None:
 
 
 @then(parsers.parse('the listener has heard of "{names}"'))
-def the_listener_has_heard(ear: Ear, names: str) -> None:
-    assert ear.heard == names
+def the_listener_has_heard(listener: RecordingListener, names: str) -> None:
+    assert listener.heard == names
 
 
 @then("the listener has heard of nothing")
-def the_listener_has_heard_nothing(ear: Ear) -> None:
-    assert ear.events == []
+def the_listener_has_heard_nothing(listener: RecordingListener) -> None:
+    assert listener.events == []
 
 
 @then(parsers.parse('the other listener has heard of "{names}"'))
-def the_other_listener_has_heard(other_ear: Ear, names: str) -> None:
-    assert other_ear.heard == names
+def the_other_listener_has_heard(other_listener: RecordingListener, names: str) -> None:
+    assert other_listener.heard == names
 
 
 @then("what the listener heard last is the outcome")
-def the_listener_heard_the_outcome(world: World, ear: Ear) -> None:
-    assert ear.events[-1] is world.outcomes[-1]
+def the_listener_heard_the_outcome(world: World, listener: RecordingListener) -> None:
+    assert listener.events[-1] is world.outcomes[-1]
 
 
 @then(parsers.parse('the listener has seen the versions "{versions}"'))
-def the_listener_has_seen(ear: Ear, versions: str) -> None:
-    assert ", ".join(map(str, ear.seen)) == versions
+def the_listener_has_seen(listener: RecordingListener, versions: str) -> None:
+    assert ", ".join(map(str, listener.seen)) == versions

@@ -1,12 +1,14 @@
 # This goes with the sample aggregate.
 """docs/tutorial.md, followed to the letter from an empty folder."""
 
+import ast
 import os
 import re
 import signal
 import subprocess
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from importlib import import_module
 from pathlib import Path
 from typing import NamedTuple
 from uuid import uuid4
@@ -15,10 +17,12 @@ import pika
 import pytest
 
 from tests.support import installed
-from tests.support.project import ROOT, environment
+from tests.support.project import PACKAGES, ROOT, environment
 from tests.support.waiting import wait_for
 
 PAGE = (ROOT / "docs" / "tutorial.md").read_text()
+PUBLIC_MODULES = ("domain", "schemas", "persistence", "worker", "worker.testing")
+MIGRATION_MODULES = ("persistence.columns", "persistence.schema")
 
 
 class Block(NamedTuple):
@@ -33,7 +37,7 @@ BLOCKS = [Block(*found) for found in re.findall(r"^```(\w+) ?(.*)\n([\s\S]*?)^``
 
 
 # Installing takes minutes on a busy machine.
-REALLY = [pytest.mark.long, pytest.mark.timeout(900)]
+INSTALLS_FROM_GIT = [pytest.mark.long, pytest.mark.timeout(900)]
 
 
 class Reader:
@@ -107,6 +111,28 @@ def edited(text: str, listing: str) -> str:
     return text
 
 
+def private_imports(project: Path) -> list[str]:
+    """List the imports of our code in a project that are not in a public package's `__all__`."""
+    found = []
+    for file in sorted(project.rglob("*.py")):
+        for node in ast.walk(ast.parse(file.read_text())):
+            if isinstance(node, ast.Import):
+                imports = [(alias.name, None) for alias in node.names]
+            elif isinstance(node, ast.ImportFrom):
+                imports = [(node.module or "", alias.name) for alias in node.names]
+            else:
+                continue
+            for module, name in imports:
+                if module.partition(".")[0] not in PACKAGES:
+                    continue
+                if file.parent.name == "migrations" and module in MIGRATION_MODULES:
+                    continue
+                is_public = module in PUBLIC_MODULES
+                if not is_public or (name and name not in import_module(module).__all__):
+                    found.append(f"{file.relative_to(project)}: {module} {name}")
+    return found
+
+
 @contextmanager
 def names_of_its_own(amqp_url: str) -> Iterator[str]:
     """Give a name for the component, and delete at the end what it has declared."""
@@ -136,7 +162,7 @@ def from_git(folder: Path) -> dict[str, str]:
 
 @pytest.mark.parametrize(
     ("blocks", "prepare"),
-    [(BLOCKS[1:], lent), pytest.param(BLOCKS, from_git, marks=REALLY)],
+    [(BLOCKS[1:], lent), pytest.param(BLOCKS, from_git, marks=INSTALLS_FROM_GIT)],
     ids=["lent", "git"],
 )
 def test_who_follows_the_page_ends_with_a_refused_overdraft(
@@ -151,6 +177,7 @@ def test_who_follows_the_page_ends_with_a_refused_overdraft(
                 reader.follow(block)
         finally:
             reader.stop()
+    assert private_imports(folder / "shop") == []
 
 
 def test_who_follows_the_page_types_at_most_120_lines() -> None:

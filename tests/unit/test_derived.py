@@ -111,9 +111,11 @@ def test_the_aggregate_of_the_readme_is_whole(sqlite, monkeypatch):
     module = ModuleType("account")
     monkeypatch.setitem(sys.modules, "account", module)
     known = dataclass, Command, UUID, Decimal, AggregateRoot, handles, Change
-    vars(module).update({one.__name__: one for one in known}, Money=Money, Base=CommandHandler)
+    vars(module).update({one.__name__: one for one in known}, Money=Money)
+    vars(module).update(Base=CommandHandler, CommandHandler=CommandHandler)
     exec(source, vars(module))
-    account = Aggregate(name="account", handler=module.CommandHandler)
+    handler = vars(module).get("AccountHandler", module.CommandHandler)
+    account = Aggregate(name="account", handler=handler)
     account.mapping.table.create(sqlite.engine)
     made = compose(settings(str(sqlite.url)), [account])
     content = {"command_id": str(uuid4()), "account_id": str(uuid4()), "amount": "1.50"}

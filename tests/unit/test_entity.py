@@ -8,14 +8,14 @@ from uuid import UUID
 import pytest
 from sqlalchemy import inspect
 
-from domain.entity import CommandHandler, Create, EntityID, UpdateValue
+from domain.entity import CommandHandler, Create, EntityHandler, EntityID, UpdateValue
 from domain.messages import CommandID, EventID
 from schemas.codec import Codec
 from schemas.message import Undecodable
 from tests.support.backends import aggregate_named
 from worker.composition import catalogue
 
-Created, Updated = CommandHandler.events
+Created, Updated = EntityHandler.events
 COMMAND, ENTITY, EVENT = (f"00000000-0000-0000-0000-00000000000{n}" for n in (1, 2, 3))
 OF_COMMAND = {
     "command_id": CommandID(UUID(COMMAND)),
@@ -82,3 +82,7 @@ def test_the_table_of_entities_has_its_columns_and_its_rule(database):
         (check,) = inspector.get_check_constraints("entities")
     assert columns == ["id", "value", "version"]
     assert check["name"] == "ck_entities_version_is_positive"
+
+
+def test_the_handler_is_still_importable_under_its_old_name():
+    assert CommandHandler is EntityHandler

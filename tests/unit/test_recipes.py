@@ -183,7 +183,7 @@ def test_another_kind_is_changed_too(sqlite, monkeypatch):
 
 
 def test_the_projection_gets_its_row(sqlite, monkeypatch):
-    listener = block("def keep_turnover").replace("ExactDecimal, metadata", "ExactDecimal")
+    listener = block("def keep_turnover").replace("UnitOfWork, metadata", "UnitOfWork")
     replaced(
         'keys=("account_id",)', 'keys=("account_id",), listeners=(keep_turnover,)', monkeypatch
     )
@@ -263,7 +263,7 @@ def test_the_team_s_settings_are_read(monkeypatch):
     names: dict[str, Any] = {}
     exec(
         "from dataclasses import dataclass\nfrom decimal import Decimal\nfrom environs import Env\n"
-        "from worker.team import TeamSettings\n" + block("class ShopSettings"),
+        "from worker import TeamSettings\n" + block("class ShopSettings"),
         names,
     )
     monkeypatch.setenv("OVERDRAFT_LIMIT", "12.50")

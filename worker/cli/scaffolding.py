@@ -1,7 +1,6 @@
-"""`init`, `new` and `remove`: the commands that write source files."""
+"""The commands that write source files: `init`, `new` and `remove`."""
 
 import sys
-from importlib.util import find_spec
 from pathlib import Path
 
 import click
@@ -10,53 +9,44 @@ from persistence.config.project import program
 from persistence.schema.writing import Differences
 from worker.cli.common import prepare, require_yes
 from worker.composition import check_classes
-from worker.runtime.exceptions import Unusable
-from worker.scaffold import changes, creation, layout, programs, sample
-from worker.scaffold.names import Name, parse, renamed, require_own
-from worker.scaffold.new_project import files_of_project
-from worker.scaffold.removal import Removal
-from worker.scaffold.requirement import _PACKAGE, _installed_version, address, source
+from worker.scaffold.changes import apply_changes, print_changes
+from worker.scaffold.creation import generate_aggregate
+from worker.scaffold.layout import editable_root
+from worker.scaffold.names import check_not_reserved, parse_name
+from worker.scaffold.new_project import check_project_name, generate_project
+from worker.scaffold.programs import formatted
+from worker.scaffold.removal import plan_removal
+from worker.scaffold.requirement import (
+    DISTRIBUTION_NAME,
+    find_download_url,
+    pinned_requirement,
+    to_pip_url,
+)
+from worker.scaffold.sample import render_path
 
-_UNKNOWN_REPOSITORY = (
+_UNKNOWN_REPOSITORY_WARNING = (
     "The component's repository is unknown, so pyproject.toml requires {requirement}."
     " A colleague needs the wheel or folder that you installed, and installs it before the project."
     " To let colleagues, CI and `docker build` download it, replace that requirement with"
     " `ddd-component @ git+URL@COMMIT`."
 )
-_TAKEN = {
-    "a folder that tools write": "build dist",
-    "a package that is installed": "ddd_component",
-    # Those of bash, and some of zsh, that are no words of Python's.
-    "a command that shells have": "alias bg bind builtin caller case cd command compgen complete"
-    " compopt coproc declare dirs disable disown do done echo enable end esac eval exit export fc"
-    " fg fi function functions getopts hash help history integer jobs kill let limit local log"
-    " logout mapfile popd printf pushd read readarray readonly set shift shopt source suspend then"
-    " times trap true typeset ulimit umask unalias unset until wait whence where which",
-    "a module that Python has": "examples tests",
-}
 
 
 def init(name: str, component: str | None) -> None:
-    called, folder = parse(name), Path.cwd()
-    require_own(called)
-    package = called.package
-    if (folder / package).exists():
-        raise Unusable(f"There is {folder / package} already: take another name.")
-    for what, names in _TAKEN.items():  # Python or a shell would not find the project
-        if package in names.split() or ("module" in what and find_spec(package)):
-            way_out = f"take another name, such as {package}_component"
-            raise Unusable(f"{package} is the name of {what} already: {way_out}.")
-    if renamed(package, Name("other")) != package:
-        raise Unusable(f"{package} has the name of the sample in it, entity: take another name.")
-    url = address(component) if component else source() or _ask_for_repository()
-    requirement = f"{_PACKAGE} @ {url}" if url else _installed_version()
-    files = files_of_project(called, requirement)
-    changes.show(folder, files)
-    changes.make(folder, files)
-    (folder / package / ".env").chmod(0o600)
-    click.echo(f'Next: `cd {package}`, `pip install -e ".[dev]"`, and read README.md.')
+    """Create a project in a new folder. `component` is the repository URL of ddd-component."""
+    project_name = parse_name(name)
+    parent_folder = Path.cwd()
+    check_project_name(project_name, parent_folder)
+    url = to_pip_url(component) if component else (find_download_url() or _ask_for_repository())
+    requirement = f"{DISTRIBUTION_NAME} @ {url}" if url else pinned_requirement()
+
+    files = generate_project(project_name, requirement)
+    print_changes(parent_folder, files)
+    apply_changes(parent_folder, files)
+    (parent_folder / project_name.package / ".env").chmod(0o600)  # It holds passwords.
+    click.echo(f'Next: `cd {project_name.package}`, `pip install -e ".[dev]"`, and read README.md.')
     if not url:
-        click.echo(_UNKNOWN_REPOSITORY.format(requirement=requirement), err=True)
+        click.echo(_UNKNOWN_REPOSITORY_WARNING.format(requirement=requirement), err=True)
 
 
 def _is_interactive() -> bool:
@@ -64,67 +54,82 @@ def _is_interactive() -> bool:
 
 
 def _ask_for_repository() -> str | None:
-    """Ask for the component's repository on a terminal. A script's input is not read."""
+    """Ask for the repository of ddd-component, but only if standard input is a terminal."""
     if not _is_interactive():
         return None
-    question = f"Which git repository has {_PACKAGE}? URL, or Enter to skip"
+    question = f"Which git repository has {DISTRIBUTION_NAME}? URL, or Enter to skip"
     try:
         answer = click.prompt(question, default="", show_default=False).strip()
     except click.Abort:
         click.echo(err=True)
-        remedy = f"name the git repository of {_PACKAGE} with --component URL"
-        raise click.ClickException(f"Nothing was done: {remedy}.") from None
-    return address(answer) if answer else None
+        raise click.ClickException(
+            f"No project was created. Pass the git repository of {DISTRIBUTION_NAME}"
+            " with --component URL."
+        ) from None
+    return to_pip_url(answer) if answer else None
 
 
 def new_migration(text: str, dry_run: bool) -> None:
-    root, settings = layout.root(), prepare()
+    """Write a migration that makes the tables match the classes. `text` is its description."""
+    root = editable_root()
+    settings = prepare()
     check_classes(settings)
     with settings.open_database() as database:
         differences = Differences(database)
     if not differences.steps:
-        click.echo("The migrations make all that the tables of the aggregates have.")
+        click.echo("No migration is needed: the existing migrations match the classes.")
         return
     for step in differences.steps:
         click.echo(f"{'found':>12}  {step}")
-    advice = f"Next: read it, and run `{program()} migrate`."
-    _write(root, differences.migration(text), advice, dry_run)
+    next_steps = f"Next: review the migration, and run `{program()} migrate`."
+    _format_and_write(root, differences.migration(text), next_steps, dry_run)
 
 
 def new_aggregate(name: str, dry_run: bool) -> None:
-    called, root = parse(name), layout.root()
-    require_own(called)
-    scenarios = sample.path_of("tests/features/test_entity.py", called)
-    advice = (
-        f"Next: change what came out, also its migration, and only then run `{program()} migrate`."
-        f" `pytest {scenarios}` is red where your rule goes. `python -m examples.{called.package}`"
-        f" sends {called.package}.Create and others."
+    """Generate an aggregate with its migration, tests, example and entry in `AGGREGATES`."""
+    aggregate_name = parse_name(name)
+    root = editable_root()
+    check_not_reserved(aggregate_name)
+    package = aggregate_name.package
+    test_file = render_path("tests/features/test_entity.py", aggregate_name)
+    next_steps = (
+        f"Next: edit the aggregate and its migration, and only then run `{program()} migrate`."
+        f" `pytest {test_file}` fails until you write your first business rule."
+        f" `python -m examples.{package}` sends {package}.Create and other commands."
     )
-    _write(root, creation.made(called), advice, dry_run)
+    _format_and_write(root, generate_aggregate(aggregate_name), next_steps, dry_run)
 
 
-def _write(root: Path, texts: dict[str, str], advice: str, dry_run: bool) -> None:
-    written = programs.formatted(root, texts)
-    changes.show(root, written)
+def _format_and_write(root: Path, texts: dict[str, str], next_steps: str, dry_run: bool) -> None:
+    """Format the generated files and list them. Unless this is a dry run, write them."""
+    changes = formatted(root, texts)
+    print_changes(root, changes)
     if dry_run:
         click.echo("Nothing was written.")
-    else:
-        changes.make(root, written)
-        click.echo(advice)
+        return
+    apply_changes(root, changes)
+    click.echo(next_steps)
 
 
 def remove_aggregate(name: str, dry_run: bool) -> None:
-    called, root, settings = parse(name), layout.root(), prepare()
+    """Delete an aggregate's files and entry, after the user has confirmed it."""
+    aggregate_name = parse_name(name)
+    root = editable_root()
+    settings = prepare()
     with settings.open_database(read_only=True) as database:
-        removal = Removal(called, database)
-    changes.show(root, removal.texts)
-    for path in removal.users:
-        click.echo(f"{'keep':>12}  {path}, which imports it: yours to change")
+        plan = plan_removal(aggregate_name, database)
+    print_changes(root, plan.changes)
+    for path in plan.remaining_importers:
+        click.echo(f"{'keep':>12}  {path}, which imports the aggregate: update it yourself")
     if dry_run:
         click.echo("Nothing was changed.")
         return
-    if not removal.is_under_git:
-        click.echo("Nothing here is under git: what is deleted cannot be brought back.")
-    require_yes(f"Remove {called.package}?")
-    changes.make(root, removal.texts)
-    click.echo(f"Commands of {called.package} that still come are dead letters. {removal.advice}")
+
+    if not plan.is_under_git:
+        click.echo("This folder is not in a git repository, so deleted files cannot be restored.")
+    require_yes(f"Remove {aggregate_name.package}?")
+    apply_changes(root, plan.changes)
+    click.echo(
+        f"Any further commands for {aggregate_name.package} will become dead letters."
+        f" {plan.migration_advice}"
+    )

@@ -1,1 +1,1 @@
-"""New aggregates, made from the sample by renaming, and their removal."""
+"""Generates projects and aggregates, and removes aggregates: `init`, `new` and `remove`."""

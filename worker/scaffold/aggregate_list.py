@@ -1,59 +1,77 @@
-"""Part of `worker.scaffold.changes`."""
+"""Adds and removes entries in the source code of `AGGREGATES`, and keeps the rest of the file."""
 
 import ast
 import re
 
 from persistence.config import project
 from worker.runtime.exceptions import Unusable
-from worker.scaffold.changes import read
-from worker.scaffold.imports import packages_of
-from worker.scaffold.layout import listing
+from worker.scaffold.imports import imported_aggregates, read_source
+from worker.scaffold.layout import aggregates_file
 
 
 class Entries:
-    """The file that lists the aggregates; `packages`: the text of each entry, by its package."""
+    """The parsed source code of the module that defines `AGGREGATES`.
+
+    Attributes:
+        packages: The source code of each entry, by the name of the aggregate's module in `domain`.
+            An entry that mentions no such module is its own key.
+    """
 
     def __init__(self, source: str, file: str = "<unknown>") -> None:
         tree = ast.parse(source, file)
-        for statement in tree.body:
-            match statement:
-                case (
-                    ast.Assign(targets=[ast.Name("AGGREGATES")], value=ast.Tuple() as listed)
-                    | ast.AnnAssign(target=ast.Name("AGGREGATES"), value=ast.Tuple() as listed)
-                ):
-                    break
-        else:
-            raise Unusable(
-                "The module that lists the aggregates has no `AGGREGATES = (Aggregate(…), …)` to"
-                " edit: write it in this form."
-            )
+        assignment, entries = _find_aggregates_assignment(tree)
         self._source = source
-        self._statement = ast.get_source_segment(source, statement) or ""
+        self._assignment_source = ast.get_source_segment(source, assignment) or ""
+        self._imports = [
+            statement
+            for statement in tree.body
+            if isinstance(statement, ast.Import | ast.ImportFrom)
+        ]
         self.packages: dict[str, str] = {}
-        for entry in (ast.get_source_segment(source, node) or "" for node in listed.elts):
-            package = re.search(r"\bdomain\.(\w+)", entry)
-            self.packages[package[1] if package else entry] = entry
-        self._imports = [s for s in tree.body if isinstance(s, ast.Import | ast.ImportFrom)]
+        for node in entries.elts:
+            entry = ast.get_source_segment(source, node) or ""
+            domain_module = re.search(r"\bdomain\.(\w+)", entry)
+            self.packages[domain_module[1] if domain_module else entry] = entry
 
     @classmethod
-    def of_project(cls) -> "Entries":
-        file = project.root() / listing()
-        return cls(read(file), str(file))
+    def read_from_project(cls) -> "Entries":
+        """Parse the file that defines `AGGREGATES` in the current project or clone."""
+        file = project.root() / aggregates_file()
+        return cls(read_source(file), str(file))
 
     def with_entry(self, entry: str, imports: str) -> str:
-        statement = f"{self._statement.removesuffix(')')}{entry},)"
+        """Return the module's source code, unformatted, with an entry and its imports appended."""
         if self.packages:
-            before, last, behind = self._statement.rpartition([*self.packages.values()][-1])
-            statement = f"{before}{last},\n{entry}{behind}"
+            last_entry = list(self.packages.values())[-1]
+            before, _, after = self._assignment_source.rpartition(last_entry)
+            assignment = f"{before}{last_entry},\n{entry}{after}"
+        else:
+            assignment = f"{self._assignment_source.removesuffix(')')}{entry},)"
         lines = self._source.split("\n")
         lines.insert(self._imports[-1].end_lineno or 0, imports)
-        return "\n".join(lines).replace(self._statement, statement)
+        return "\n".join(lines).replace(self._assignment_source, assignment)
 
-    def without_entry(self, package: str) -> str:
-        before, _, behind = self._statement.partition(self.packages[package])
+    def without_entry(self, aggregate_name: str) -> str:
+        """Return the module's source code without the entry and the imports of one aggregate."""
+        before, _, after = self._assignment_source.partition(self.packages[aggregate_name])
+        assignment = before + re.sub(r"^\s*,", "", after)
         lines = self._source.split("\n")
         for statement in reversed(self._imports):
-            if package in packages_of(statement):
+            if aggregate_name in imported_aggregates(statement):
                 del lines[statement.lineno - 1 : statement.end_lineno]
-        rest = before + re.sub(r"^\s*,", "", behind)
-        return "\n".join(lines).replace(self._statement, rest)
+        return "\n".join(lines).replace(self._assignment_source, assignment)
+
+
+def _find_aggregates_assignment(tree: ast.Module) -> tuple[ast.stmt, ast.Tuple]:
+    """Return the statement `AGGREGATES = (…)` and its tuple, or raise `Unusable`."""
+    for statement in tree.body:
+        match statement:
+            case (
+                ast.Assign(targets=[ast.Name("AGGREGATES")], value=ast.Tuple() as entries)
+                | ast.AnnAssign(target=ast.Name("AGGREGATES"), value=ast.Tuple() as entries)
+            ):
+                return statement, entries
+    raise Unusable(
+        "The module that lists the aggregates has no `AGGREGATES = (Aggregate(…), …)` to edit."
+        " Write it as a tuple in this form."
+    )

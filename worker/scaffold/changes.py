@@ -1,4 +1,4 @@
-"""Where source files are written, and how their changes are shown and made."""
+"""Prints and applies a set of file changes, so that either all of them take effect or none."""
 
 import shutil
 import tokenize
@@ -9,52 +9,69 @@ from pathlib import Path
 
 import click
 
+from worker.scaffold.aggregate_list import Entries as Entries  # isort: skip  # noqa  TEMPORARY
+from worker.scaffold.imports import importers as importers  # isort: skip  # noqa  TEMPORARY
+from worker.scaffold.programs import formatted as formatted  # isort: skip  # noqa  TEMPORARY
 
-def show(root: Path, texts: Mapping[str, str | None]) -> None:
-    for path, text in texts.items():
-        written = "edit" if (root / path).exists() else "create"
-        click.echo(f"{'delete' if text is None else written:>12}  {path}")
+# The new text of each file, by its path relative to a root folder. None deletes the file.
+FileChanges = Mapping[str, str | None]
 
 
-def make(root: Path, texts: Mapping[str, str | None]) -> None:
-    """Write each text to its path, and delete files without one; where one fails, none is left."""
+def print_changes(root: Path, changes: FileChanges) -> None:
+    """Print a line for each file, which says whether it will be created, edited or deleted."""
+    for path, text in changes.items():
+        if text is None:
+            action = "delete"
+        elif (root / path).exists():
+            action = "edit"
+        else:
+            action = "create"
+        click.echo(f"{action:>12}  {path}")
+
+
+def apply_changes(root: Path, changes: FileChanges) -> None:
+    """Write and delete the files. If one change fails, the earlier ones are undone."""
     with ExitStack() as undo:
-        for path, text in texts.items():
-            target = root / path
-            before = target.read_bytes() if target.exists() else None
-            undo.callback(_write, target, before)
-            _write(target, None if text is None else _encoded(text, before or b""))
+        for path, text in changes.items():
+            file = root / path
+            old_content = file.read_bytes() if file.exists() else None
+            if old_content is None:
+                undo.callback(_delete_with_empty_folders, file)
+            else:
+                undo.callback(_write_atomically, file, old_content)
+
+            if text is None:
+                _delete_with_empty_folders(file)
+            else:
+                _write_atomically(file, _encode_like(text, old_content or b""))
         undo.pop_all()
 
 
-def read(path: Path) -> str:
-    """Return a file's text as Python reads it: it may begin with a mark, or end lines by CR LF."""
-    with tokenize.open(path) as file:
-        return file.read()
-
-
-def _encoded(text: str, before: bytes) -> bytes:
-    """Return the text with the mark and the line ends that the file had before."""
-    if BytesIO(before).readline().endswith(b"\r\n"):
+def _encode_like(text: str, old_content: bytes) -> bytes:
+    """Encode a text with the encoding, byte order mark and line endings of the old content."""
+    if BytesIO(old_content).readline().endswith(b"\r\n"):
         text = text.replace("\n", "\r\n")
-    return text.encode(tokenize.detect_encoding(BytesIO(before).readline)[0])
+    encoding, _ = tokenize.detect_encoding(BytesIO(old_content).readline)
+    return text.encode(encoding)
 
 
-def _write(target: Path, content: bytes | None) -> None:
-    """Write anew, so that whoever reads finds the old text or the new one; None: delete."""
-    if content is None:
-        target.unlink(missing_ok=True)
-        folder = target.parent
-        while folder.is_dir() and all(entry.name == "__pycache__" for entry in folder.iterdir()):
-            shutil.rmtree(folder)  # nothing is left in it but what Python has compiled
-            folder = folder.parent
-        return
-    target.parent.mkdir(parents=True, exist_ok=True)
-    draft = target.with_name(f".{target.name}.new")
+def _write_atomically(file: Path, content: bytes) -> None:
+    """Write a file by renaming a temporary one, so that no reader sees partial content."""
+    file.parent.mkdir(parents=True, exist_ok=True)
+    temporary_file = file.with_name(f".{file.name}.new")
     try:
-        draft.write_bytes(content)
-        if target.exists():
-            shutil.copymode(target, draft)
-        draft.replace(target)
+        temporary_file.write_bytes(content)
+        if file.exists():
+            shutil.copymode(file, temporary_file)
+        temporary_file.replace(file)
     finally:
-        draft.unlink(missing_ok=True)
+        temporary_file.unlink(missing_ok=True)
+
+
+def _delete_with_empty_folders(file: Path) -> None:
+    """Delete a file, and each parent folder that is then empty or holds only `__pycache__`."""
+    file.unlink(missing_ok=True)
+    folder = file.parent
+    while folder.is_dir() and all(entry.name == "__pycache__" for entry in folder.iterdir()):
+        shutil.rmtree(folder)
+        folder = folder.parent

@@ -1,4 +1,4 @@
-"""Part of `worker.scaffold.sample`."""
+"""Generates the files of a new aggregate, if its name does not conflict with anything."""
 
 from collections.abc import Iterator
 from importlib import import_module
@@ -7,44 +7,58 @@ from persistence.columns import metadata
 from persistence.mapping import Mapping, table
 from persistence.schema import history, writing
 from worker.runtime.exceptions import Unusable
+from worker.scaffold import sample
 from worker.scaffold.aggregate_list import Entries
-from worker.scaffold.layout import listing
-from worker.scaffold.names import Name, ambiguous
-from worker.scaffold.sample import (
-    _files_at,
-    drafts,
-    paths,
-    refuse,
-    sources,
-    text_of,
-)
+from worker.scaffold.layout import aggregates_file, existing_files
+from worker.scaffold.names import Name, clashing_identifiers
 
 
-def made(name: Name) -> dict[str, str]:
-    """Return all that a new aggregate writes, unformatted; refuse a taken or ambiguous name."""
-    entries = Entries.of_project()
+def generate_aggregate(name: Name) -> dict[str, str]:
+    """Return the unformatted text of each file that a new aggregate creates or edits, by path.
+
+    Raises:
+        Unusable: The name is in use, or the sample is missing.
+    """
+    entries = Entries.read_from_project()
     if name.package in entries.packages:
-        raise Unusable(f"There is an aggregate {name.package} already; nothing was changed.")
-    for obstacle in obstacles(name):
-        way_out = f"take another name, such as my-{name.package.replace('_', '-')}"
-        refuse(f"{name.package} cannot be taken, as {obstacle}: {way_out}.")
-    texts, migration = drafts(name), writing.NextMigration(name.package)
-    mapping = Mapping(import_module("domain.entity").EntityDTO, table(name.table))
+        raise Unusable(f"The aggregate {name.package} already exists. Nothing was changed.")
+    conflict = next(name_conflicts(name), None)
+    if conflict:
+        raise Unusable(
+            f"The name {name.package} cannot be used, because {conflict}. Choose another name,"
+            f" such as my-{name.package.replace('_', '-')}. Nothing was changed."
+        )
+
+    texts = sample.render_templates(name)
+    migration = writing.NextMigration(name.package)
+    # Imported only here, because a clone may have removed the sample.
+    sample_dto = import_module("domain.entity").EntityDTO
+    mapping = Mapping(sample_dto, table(name.table))
     texts[migration.path] = migration.creating([mapping.table])
-    module = text_of("domain.entity", name)
-    entry = f'Aggregate(name="{name.package}", handler={module}.CommandHandler, snapshot=True)'
-    # The file that is edited comes last: what it imports is there by then.
-    return {**texts, listing(): entries.with_entry(entry, f"import {module}")}
+
+    module = sample.render_text("domain.entity", name)
+    handler = f"{module}.{name.class_name}Handler"
+    entry = f'Aggregate(name="{name.package}", handler={handler}, snapshot=True)'
+    # This file is written last, so that the modules that it imports exist by then.
+    texts[aggregates_file()] = entries.with_entry(entry, f"import {module}")
+    return texts
 
 
-def obstacles(name: Name) -> Iterator[str]:
-    """Give what stands in the way of a new aggregate of this name, a sentence each."""
-    for path in paths(name):
-        beside = path.removesuffix(".py") if path.endswith(".py") else f"{path}.py"
-        yield from (f"{taken} is there already" for taken in (path, beside) if _files_at(taken))
+def name_conflicts(name: Name) -> Iterator[str]:
+    """Describe each file, table or identifier that prevents a new aggregate with this name."""
+    for path in sample.paths(name):
+        # A module and a package of the same name would hide each other.
+        alternative = path.removesuffix(".py") if path.endswith(".py") else f"{path}.py"
+        for candidate in (path, alternative):
+            if existing_files(candidate):
+                yield f"{candidate} already exists"
+
     history.load_all_tables()
     if name.table in metadata.tables:
-        yield f"there is a table {name.table} already"
-    for path, text in sources().items():
-        if path.endswith(".py") and (twice := ambiguous(text, name)):
-            yield f"`{min(twice)}` means something else in {path}, which it is made from"
+        yield f"the table {name.table} already exists"
+
+    for path, text in sample.read_templates().items():
+        if path.endswith(".py"):
+            clashes = clashing_identifiers(text, name)
+            if clashes:
+                yield f"`{min(clashes)}` has another meaning in the template {path}"

@@ -1,33 +1,45 @@
-"""Part of `worker.scaffold.changes`."""
+"""Reads Python source files, and finds those that import the modules of an aggregate."""
 
 import ast
 import re
+import tokenize
 from collections.abc import Iterator
 from pathlib import Path
 
-from worker.scaffold.changes import read
-from worker.scaffold.layout import LAYERS
+from worker.scaffold.layout import AGGREGATE_LAYERS
 
-# What belongs to an aggregate; the layers of a project are in its package.
-_PART = re.compile(rf"(?:\w+\.)?(?:{'|'.join(LAYERS)})\.(\w+)")
+# Captures `order` in `domain.order.Create` and in `shop.domain.order`.
+_AGGREGATE_MODULE_PATTERN = re.compile(rf"(?:\w+\.)?(?:{'|'.join(AGGREGATE_LAYERS)})\.(\w+)")
 
 
-def packages_of(statement: ast.AST) -> set[str]:
-    """Return the packages and modules below the layers from which a statement imports."""
-    if not isinstance(statement, ast.Import | ast.ImportFrom):
+def read_source(file: Path) -> str:
+    """Read a source file as Python does, whatever its encoding, byte order mark or line endings."""
+    with tokenize.open(file) as stream:
+        return stream.read()
+
+
+def imported_aggregates(node: ast.AST) -> set[str]:
+    """Return the modules of `domain`, `schemas` and `persistence` that a statement imports."""
+    if isinstance(node, ast.Import):
+        dotted_names = [alias.name for alias in node.names]
+    elif isinstance(node, ast.ImportFrom):
+        dotted_names = [f"{node.module}.{alias.name}" for alias in node.names]
+    else:
         return set()
-    module = f"{statement.module}." if isinstance(statement, ast.ImportFrom) else ""
-    parts = (_PART.match(f"{module}{alias.name}") for alias in statement.names)
-    return {part[1] for part in parts if part}
+    matches = (_AGGREGATE_MODULE_PATTERN.match(name) for name in dotted_names)
+    return {match[1] for match in matches if match}
 
 
-def importers(root: Path, package: str) -> Iterator[str]:
-    """Give the files that import what belongs to an aggregate, by their paths below `root`."""
+def importers(root: Path, aggregate_name: str) -> Iterator[str]:
+    """Yield the path, relative to `root`, of each file that imports a module of an aggregate."""
     for folder in sorted(root.iterdir()):
-        if folder.name.startswith(".") or (folder / "pyvenv.cfg").exists():
-            continue  # it is of a tool, or a virtual environment
-        for path in sorted(folder.rglob("*.py")):
-            text = read(path)
-            statements = ast.walk(ast.parse(text, str(path))) if package in text else ()
-            if any(package in packages_of(statement) for statement in statements):
-                yield str(path.relative_to(root))
+        is_virtual_environment = (folder / "pyvenv.cfg").exists()
+        if folder.name.startswith(".") or is_virtual_environment:
+            continue
+        for file in sorted(folder.rglob("*.py")):
+            source = read_source(file)
+            if aggregate_name not in source:
+                continue  # Do not parse unrelated files, which may not be valid Python.
+            nodes = ast.walk(ast.parse(source, str(file)))
+            if any(aggregate_name in imported_aggregates(node) for node in nodes):
+                yield str(file.relative_to(root))

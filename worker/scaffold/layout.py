@@ -1,24 +1,44 @@
-"""Part of `worker.scaffold.changes`."""
+"""Locates the source files of the project or clone that the scaffolding edits."""
 
 from pathlib import Path
 
 from persistence.config import project
 from worker.runtime.exceptions import Unusable
 
-LAYERS = ("domain", "schemas", "persistence")
-OURS = Path(__file__).resolve().parents[2]  # the folder of our packages: a clone, or site-packages
+# The packages in which an aggregate has modules. In a project, they are inside its own package.
+AGGREGATE_LAYERS = ("domain", "schemas", "persistence")
+# The folder that contains the component's packages: a clone, or site-packages.
+INSTALL_FOLDER = Path(__file__).resolve().parents[2]
 
 
-def root() -> Path:
-    """Return the folder with what can be edited; raise where there is none."""
-    folder, package = project.root(), project.package()
-    way_out = "use the command of your project, such as `shop`, or begin one with `worker init`"
+def editable_root() -> Path:
+    """Return the root folder of the project or clone.
+
+    Raises:
+        Unusable: The code runs from an installed package, and not from its source folder.
+    """
+    folder = project.root()
+    if (folder / "pyproject.toml").is_file():
+        return folder
+    package = project.package()
     if package:
-        way_out = f"install {package} from its folder with `pip install -e`"
-    if not (folder / "pyproject.toml").is_file():
-        raise Unusable(f"There is no pyproject.toml in {folder}: {way_out}.")
-    return folder
+        remedy = f"Install {package} from its folder with `pip install -e`"
+    else:
+        remedy = "Use your project's command, such as `shop`, or create a project by `worker init`"
+    raise Unusable(f"There is no pyproject.toml in {folder}. {remedy}.")
 
 
-def listing() -> str:
+def aggregates_file() -> str:
+    """Return the path of the file that defines `AGGREGATES`, relative to the project's root."""
     return f"{project.module_name().replace('.', '/')}.py"
+
+
+def existing_files(path: str) -> list[str]:
+    """List the project's file at a path, or all files in the folder at that path."""
+    root = project.root()
+    candidates = [root / path, *(root / path).rglob("*")]
+    return [
+        str(file.relative_to(root))
+        for file in sorted(candidates)
+        if file.is_file() and "__pycache__" not in file.parts
+    ]

@@ -1,23 +1,31 @@
-"""Part of `worker.scaffold.sample`."""
+"""Parses the name of a new aggregate or project, and substitutes it for the sample's name."""
 
 import builtins
 import keyword
 import re
+import token
 from io import StringIO
-from token import NAME
 from tokenize import generate_tokens
 
 from persistence.mapping import plural
 from worker.runtime.exceptions import Unusable
 
-LONGEST = 30  # a name of PostgreSQL holds 63 characters: with plural, prefix and constraint
-_SHAPE = re.compile(r"[A-Za-z][A-Za-z0-9]*([-_][A-Za-z0-9]+)*", re.ASCII)
-_NEXT_WORD = re.compile(r"(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])|-")
-_ENTITY = re.compile(r"(?<![A-Za-z])(Entity|entity|entities)(?![a-z])")
+# PostgreSQL allows 63 characters. Constraint names add a prefix, the plural and a suffix.
+MAX_NAME_LENGTH = 30
+
+_VALID_NAME_PATTERN = re.compile(r"[A-Za-z][A-Za-z0-9]*([-_][A-Za-z0-9]+)*", re.ASCII)
+_WORD_BOUNDARY_PATTERN = re.compile(r"(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])|-")
+_SAMPLE_NAME_PATTERN = re.compile(r"(?<![A-Za-z])(Entity|entity|entities)(?![a-z])")
 
 
 class Name:
-    """What an aggregate is called: `package` is its module, its wire name, and begins its key."""
+    """The spellings of an aggregate's or project's name.
+
+    Attributes:
+        package: The name of the module, also used in message types and keys: `shopping_cart`.
+        class_name: The name of the aggregate's class: `ShoppingCart`.
+        table: The name of the aggregate's table: `shopping_carts`.
+    """
 
     def __init__(self, package: str) -> None:
         self.package = package
@@ -25,38 +33,51 @@ class Name:
         self.table = plural(package)
 
 
-def parse(text: str) -> Name:
-    """Return the name; `ShoppingCart`, `shopping-cart` and `shopping_cart` are the same."""
-    if not _SHAPE.fullmatch(text):
+def parse_name(text: str) -> Name:
+    """Parse a name. `ShoppingCart`, `shopping-cart` and `shopping_cart` give the same result.
+
+    Raises:
+        Unusable: The text is too long, or does not consist of ASCII words.
+    """
+    if not _VALID_NAME_PATTERN.fullmatch(text):
         raise Unusable(
-            f"{text!r} is no name: take words of ASCII letters and digits, such as account,"
+            f"{text!r} is not a valid name. Use words of ASCII letters and digits, such as account,"
             " shopping-cart or ShoppingCart."
         )
-    name = Name(_NEXT_WORD.sub("_", text).lower())
-    if len(name.package) > LONGEST:
-        raise Unusable(f"{name.package} is too long: take a name of at most {LONGEST} characters.")
+    name = Name(_WORD_BOUNDARY_PATTERN.sub("_", text).lower())
+    if len(name.package) > MAX_NAME_LENGTH:
+        raise Unusable(f"{name.package} is too long. Use at most {MAX_NAME_LENGTH} characters.")
     return name
 
 
-def require_own(name: Name) -> None:
-    """Refuse a name that Python has given away."""
-    for form in (name.package, name.class_name, name.table):
-        # `license` and the like are there for Python's prompt only.
-        builtin = getattr(builtins, form, None)
+def check_not_reserved(name: Name) -> None:
+    """Raise `Unusable` if a spelling of the name is a Python keyword or built-in."""
+    for spelling in (name.package, name.class_name, name.table):
+        builtin = getattr(builtins, spelling, None)
+        # `license` and similar built-ins serve only the interactive prompt, and may be shadowed.
         is_builtin = builtin is not None and type(builtin).__module__ != "_sitebuiltins"
-        if is_builtin or keyword.iskeyword(form) or keyword.issoftkeyword(form):
-            way_out = f"take another name, such as my-{form}"
-            raise Unusable(f"{form} is a word of Python's own: {way_out}.")
+        if is_builtin or keyword.iskeyword(spelling) or keyword.issoftkeyword(spelling):
+            raise Unusable(
+                f"{spelling} is a Python keyword or built-in."
+                f" Choose another name, such as my-{spelling}."
+            )
 
 
-def renamed(text: str, name: Name) -> str:
-    forms = {"Entity": name.class_name, "entity": name.package, "entities": name.table}
-    return _ENTITY.sub(lambda match: forms[match[0]], text)
+def contains_sample_name(text: str) -> bool:
+    """Return whether a text contains the word `entity`, `Entity` or `entities`."""
+    return _SAMPLE_NAME_PATTERN.search(text) is not None
 
 
-def ambiguous(source: str, name: Name) -> set[str]:
-    """Return the identifiers that would stand for two things: the sample has one of that name."""
+def replace_sample_name(text: str, name: Name) -> str:
+    """Replace `entity`, `Entity` and `entities` by the matching spellings of another name."""
+    spellings = {"Entity": name.class_name, "entity": name.package, "entities": name.table}
+    return _SAMPLE_NAME_PATTERN.sub(lambda match: spellings[match[0]], text)
+
+
+def clashing_identifiers(source: str, name: Name) -> set[str]:
+    """Return the identifiers that would have two meanings after renaming the sample's code."""
     tokens = generate_tokens(StringIO(source).readline)
-    known = {token.string for token in tokens if token.type == NAME}
-    kept = {identifier for identifier in known if not _ENTITY.search(identifier)}
-    return kept & {renamed(identifier, name) for identifier in known - kept}
+    identifiers = {item.string for item in tokens if item.type == token.NAME}
+    unchanged = {identifier for identifier in identifiers if not contains_sample_name(identifier)}
+    renamed = {replace_sample_name(identifier, name) for identifier in identifiers - unchanged}
+    return unchanged & renamed

@@ -1,26 +1,82 @@
-"""Part of `worker.cli.scaffolding`."""
+"""Checks the name of a new project, and generates its files from the template project `shop`."""
 
 import re
+from importlib.util import find_spec
+from pathlib import Path
 from secrets import token_hex
 
-from worker.scaffold.layout import OURS
-from worker.scaffold.names import Name
-from worker.scaffold.requirement import _PACKAGE
+from worker.runtime.exceptions import Unusable
+from worker.scaffold.layout import INSTALL_FOLDER
+from worker.scaffold.names import Name, check_not_reserved, contains_sample_name
+from worker.scaffold.requirement import DISTRIBUTION_NAME
 
-FILES = OURS / "worker/scaffold/project"  # of a project called shop
-_HIDDEN = "env", "gitignore", "dockerignore", "github"  # begin with a dot there
+TEMPLATE_FOLDER = INSTALL_FOLDER / "worker/scaffold/project"
+# The template stores these files and folders without their leading dot.
+_DOTFILE_NAMES = ("env", "gitignore", "dockerignore", "github")
+_CACHE_FOLDERS = {"__pycache__", ".ruff_cache"}
+# The built-in commands of bash, and some of zsh, except those that are also reserved in Python.
+_SHELL_BUILTINS = (
+    "alias bg bind builtin caller case cd command compgen complete compopt coproc declare dirs"
+    " disable disown do done echo enable end esac eval exit export fc fg fi function functions"
+    " getopts hash help history integer jobs kill let limit local log logout mapfile popd printf"
+    " pushd read readarray readonly set shift shopt source suspend then times trap true typeset"
+    " ulimit umask unalias unset until wait whence where which"
+)
 
 
-def files_of_project(name: Name, requirement: str) -> dict[str, str]:
-    """Return the files of a project by their paths. `requirement` names the component."""
-    files = {}
-    for file in sorted(FILES.rglob("*")):
-        if file.is_file() and not {"__pycache__", ".ruff_cache"} & {*file.parts}:
-            path = str(file.relative_to(FILES))
-            path = "." * path.startswith(_HIDDEN) + path
-            text = file.read_text().replace("make lock", "sh lock.sh")
-            text = text.replace("shop", name.package).replace("SHOP", name.package.upper())
-            text = text.replace(f'"{_PACKAGE}"', f'"{requirement}"')
-            text = re.sub("PASSWORD=random", lambda _: f"PASSWORD={token_hex(16)}", text)
-            files[f"{name.package}/{path.replace('shop', name.package)}"] = text
-    return files
+def check_project_name(name: Name, parent_folder: Path) -> None:
+    """Raise `Unusable` if a project with this name cannot be created, imported or run."""
+    check_not_reserved(name)
+    package = name.package
+    if (parent_folder / package).exists():
+        raise Unusable(f"{parent_folder / package} already exists. Choose another name.")
+    existing_use = _describe_existing_use(package)
+    if existing_use:
+        raise Unusable(
+            f"{package} is already the name of {existing_use}."
+            f" Choose another name, such as {package}_component."
+        )
+    if contains_sample_name(package):  # `new aggregate` would replace that word in import paths
+        raise Unusable(
+            f"{package} contains the name of the sample aggregate, entity. Choose another name."
+        )
+
+
+def _describe_existing_use(package: str) -> str | None:
+    """Describe the folder, package or command that would hide a project of this name, if any."""
+    if package in ("build", "dist"):
+        return "a folder that build tools create"
+    if package == "ddd_component":
+        return "an installed package"
+    if package in _SHELL_BUILTINS.split():
+        return "a shell command"
+    if package in ("examples", "tests") or find_spec(package):
+        return "a Python module"
+    return None
+
+
+def generate_project(name: Name, requirement: str) -> dict[str, str]:
+    """Return the text of each file of a new project, by a path that begins with its folder.
+
+    Args:
+        name: The name of the project.
+        requirement: The pip requirement by which the project depends on ddd-component.
+    """
+    texts = {}
+    for file in sorted(TEMPLATE_FOLDER.rglob("*")):
+        if not file.is_file() or _CACHE_FOLDERS.intersection(file.parts):
+            continue
+        path = str(file.relative_to(TEMPLATE_FOLDER))
+        if path.startswith(_DOTFILE_NAMES):
+            path = f".{path}"
+        path = path.replace("shop", name.package)
+        texts[f"{name.package}/{path}"] = _render_template(file.read_text(), name, requirement)
+    return texts
+
+
+def _render_template(text: str, name: Name, requirement: str) -> str:
+    """Fill in the project's name, its requirement of ddd-component, and random passwords."""
+    text = text.replace("make lock", "sh lock.sh")  # in the header of the lock files
+    text = text.replace("shop", name.package).replace("SHOP", name.package.upper())
+    text = text.replace(f'"{DISTRIBUTION_NAME}"', f'"{requirement}"')
+    return re.sub("PASSWORD=random", lambda _: f"PASSWORD={token_hex(16)}", text)

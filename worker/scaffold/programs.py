@@ -1,4 +1,4 @@
-"""Part of `worker.scaffold.changes`."""
+"""Runs the external programs that the scaffolding needs: ruff and git."""
 
 import json
 import shutil
@@ -11,41 +11,57 @@ from tempfile import TemporaryDirectory
 
 from worker.runtime.exceptions import Unusable
 
+_RUFF_COMMANDS = (("check", "--fix-only", "--select", "I,F401"), ("format",))
+
 
 def formatted(root: Path, texts: Mapping[str, str]) -> dict[str, str]:
-    """Return the texts with imports sorted, unused ones left out, and lines laid out."""
+    """Format source code with ruff, sort its imports, and remove the unused ones.
+
+    Args:
+        root: The project's folder, whose pyproject.toml configures ruff. It is not changed.
+        texts: The text of each file, by its path relative to `root`.
+
+    Returns:
+        The formatted texts, by the same paths.
+
+    Raises:
+        Unusable: ruff is not installed, or reports an error.
+    """
     if find_spec("ruff") is None:
         raise Unusable(
-            "ruff, which lays out what is written, is not installed: run"
+            "ruff is needed to format the generated files, but is not installed. Run"
             ' `pip install "ddd-component[project]"`, or `make setup` in a clone.'
         )
-    with TemporaryDirectory() as name:
-        folder = Path(name)
+    with TemporaryDirectory() as folder_name:
+        folder = Path(folder_name)
         for path, text in texts.items():
             (folder / path).parent.mkdir(parents=True, exist_ok=True)
             (folder / path).write_text(text)
-        # What JSON writes, TOML reads; a path may have quotes in it.
-        sources = json.dumps([str(root), str(folder)], ensure_ascii=False)
-        settings = "--config", str(root / "pyproject.toml"), "--config", f"src = {sources}"
-        for step in (("check", "--fix-only", "--select", "I,F401"), ("format",)):
-            ruff = sys.executable, "-m", "ruff", *step, "--quiet", "--no-cache"
-            result = run(folder, *ruff, *settings, ".")
+        # A JSON list of strings is valid TOML, and escapes any quotes in the paths.
+        source_folders = json.dumps([str(root), str(folder)], ensure_ascii=False)
+        options = ["--quiet", "--no-cache"]
+        options += ["--config", str(root / "pyproject.toml"), "--config", f"src = {source_folders}"]
+        for command in _RUFF_COMMANDS:
+            result = run_program(folder, sys.executable, "-m", "ruff", *command, *options, ".")
             if result.returncode:
-                why = result.stderr.strip()
-                raise Unusable(f"ruff, which lays out what is written, says: {why}.")
+                raise Unusable(f"ruff cannot format the generated files: {result.stderr.strip()}.")
         return {path: (folder / path).read_text() for path in texts}
 
 
-def kept_by_git(root: Path, paths: Sequence[str]) -> set[str] | None:
-    """Return those of the files that are in a commit or staged as they are; None without git."""
+def restorable_from_git(root: Path, paths: Sequence[str]) -> set[str] | None:
+    """Return the files at these paths whose current content is committed or staged.
+
+    Returns None if git is not installed, or if `root` is not in a repository.
+    """
     if shutil.which("git") is None:
         return None
-    tracked = run(root, "git", "ls-files", "-z", "--", *paths)
-    changed = run(root, "git", "ls-files", "-z", "--modified", "--", *paths)
-    if tracked.returncode or changed.returncode:  # there is no repository
+    tracked = run_program(root, "git", "ls-files", "-z", "--", *paths)
+    modified = run_program(root, "git", "ls-files", "-z", "--modified", "--", *paths)
+    if tracked.returncode or modified.returncode:
         return None
-    return {*tracked.stdout.split("\0")} - {*changed.stdout.split("\0"), ""}
+    return set(tracked.stdout.split("\0")) - set(modified.stdout.split("\0")) - {""}
 
 
-def run(folder: Path, *words: str) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(words, cwd=folder, capture_output=True, text=True, check=False)
+def run_program(folder: Path, *command: str) -> subprocess.CompletedProcess[str]:
+    """Run a program in a folder and capture its output. The caller checks the exit status."""
+    return subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)

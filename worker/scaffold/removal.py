@@ -1,89 +1,147 @@
-"""Part of `worker.scaffold.sample`."""
+"""Plans the removal of an aggregate: the files to delete, and the migration for its tables."""
 
+from collections.abc import Sequence
 from contextlib import suppress
+from dataclasses import dataclass
+from typing import Any, NoReturn
 
 from persistence.config import project
-from persistence.config.project import program
 from persistence.engine.database import Database
 from persistence.schema import history, writing
-from worker.component import Aggregate
+from worker.aggregate_entry import Aggregate
 from worker.runtime.exceptions import Unusable
-from worker.scaffold import changes, imports, layout, programs
+from worker.scaffold import sample
 from worker.scaffold.aggregate_list import Entries
-from worker.scaffold.layout import listing
+from worker.scaffold.changes import FileChanges
+from worker.scaffold.imports import importers, read_source
+from worker.scaffold.layout import AGGREGATE_LAYERS, aggregates_file, existing_files
 from worker.scaffold.names import Name
-from worker.scaffold.programs import formatted
-from worker.scaffold.sample import SAMPLE, _files_at, drafts, paths, refuse
+from worker.scaffold.programs import formatted, restorable_from_git
 
 
-class Removal:
-    """What a removal does, unless it is refused.
+@dataclass(frozen=True)
+class RemovalPlan:
+    """The changes that remove an aggregate from a project.
 
-    `texts`: what each file will hold, None where it will be gone. `users`: the files that import
-    the aggregate, its own and the list aside. `advice`: what a person has to know of the table.
+    Attributes:
+        changes: The new text of each file, or None for a file to delete.
+        remaining_importers: Other tests and examples that import the aggregate. They are kept.
+        is_under_git: Whether the project is in a git repository.
+        migration_advice: A sentence that tells the user about the migration of the tables.
     """
 
-    def __init__(self, name: Name, database: Database) -> None:
-        root, entries = project.root(), Entries.of_project()
-        if name.package not in entries.packages:
-            there = ", ".join(entries.packages) or "none"
-            refuse(f"There is no aggregate {name.package}; there are: {there}.")
-        self._name = name
-        self._files = [file for path in paths(name) for file in _files_at(path)]
-        self._aggregates: tuple[Aggregate, ...] = project.module().AGGREGATES
-        module = f".domain.{name.package}."
-        aggregate = next(a for a in self._aggregates if module in f".{a.commands.__name__}.")
-        self._tables = writing.tables_of(aggregate.mapping, map(root.joinpath, self._files))
-        importers = imports.importers(root, name.package)
-        self.users = [path for path in importers if path not in {listing(), *self._files}]
-        self._require_unused(aggregate, database)
-        self._edited = {listing(): entries.without_entry(name.package)}
-        self._take_files(history.revisions(database))
-        self.texts = {**formatted(root, self._edited), **dict.fromkeys(self._files)}
+    changes: FileChanges
+    remaining_importers: list[str]
+    is_under_git: bool
+    migration_advice: str
 
-    def _require_unused(self, aggregate: Aggregate, database: Database) -> None:
-        """Refuse while code of the component needs the aggregate, or a database has rows of it."""
-        package = self._name.package
-        # Tests and examples may go on to import it: a person changes them.
-        code = {project.package()} if project.package() else {*layout.LAYERS, "worker"}
-        needing = [path for path in self.users if path.partition("/")[0] in code]
-        needing += writing.referring_to(self._tables)
-        needing += [a.name for a in self._aggregates if aggregate.name in a.others.values()]
-        if needing:
-            refuse(f"{package} is needed by {', '.join(needing)}: change that first.")
-        types = [schema.type for schema in aggregate.schemas]
-        if left := history.leftovers(database, self._tables, types):
-            refuse(
-                f"{database.url.render_as_string()} still has of {package}: {', '.join(left)}. Let"
-                " the worker finish, delete rows and dead letters (`dead purge`), or name another"
-                " database by DATABASE_URL."
-            )
 
-    def _take_files(self, applied: set[str]) -> None:
-        """Delete what git could bring back, or `new` make again; undo a migration that was seen."""
-        root, name = project.root(), self._name
-        newest = writing.NextMigration(name.package, instead_of_newest=True)
-        kept = programs.kept_by_git(root, [*paths(name), newest.path])
-        self.is_under_git = kept is not None
-        anew = {newest.path: newest.creating(self._tables)}
-        if name.package != SAMPLE:
-            with suppress(Unusable):  # where the sample has gone
-                anew |= drafts(name)
-        as_made = {
-            path
-            for path, text in formatted(root, anew).items()
-            if (root / path).is_file() and changes.read(root / path) == text
-        }
-        for path in self._files:
-            if kept is not None and path not in kept | as_made:
-                way_out = "commit it first, then git can bring it back"
-                refuse(f"{path} is in no commit as it is now: {way_out}.")
-        if kept is not None and newest.path in as_made - kept and newest.name not in applied:
-            self._files.append(newest.path)
-            self.advice = (
-                "The migration that makes its table was neither applied nor committed: it goes too."
-            )
-        else:
-            migration = writing.NextMigration(f"{name.package}_removed")
-            self._edited[migration.path] = migration.dropping(self._tables)
-            self.advice = f"Before `{program()} migrate`, read {migration.path}."
+def plan_removal(name: Name, database: Database) -> RemovalPlan:
+    """Work out the changes that remove an aggregate, without making them.
+
+    Raises:
+        Unusable: The aggregate does not exist, other code needs it, the database still has its
+            data, or one of its files has uncommitted changes.
+    """
+    root = project.root()
+    entries = Entries.read_from_project()
+    if name.package not in entries.packages:
+        existing = ", ".join(entries.packages) or "none"
+        _refuse(f"There is no aggregate {name.package}. The aggregates are: {existing}.")
+
+    files = [file for path in sample.paths(name) for file in existing_files(path)]
+    aggregate = _find_entry(name)
+    tables = writing.tables_of(aggregate.mapping, map(root.joinpath, files))
+    handled_files = {aggregates_file(), *files}
+    other_importers = [path for path in importers(root, name.package) if path not in handled_files]
+    _check_no_dependents(name, aggregate, tables, other_importers)
+    _check_no_data(name, aggregate, tables, database)
+    edits = {aggregates_file(): entries.without_entry(name.package)}
+    applied_revisions = history.revisions(database)
+
+    # If the newest migration created this aggregate's tables, it has this name and path.
+    newest = writing.NextMigration(name.package, instead_of_newest=True)
+    restorable = restorable_from_git(root, [*sample.paths(name), newest.path])
+    unedited = _unedited_generated_files(name, {newest.path: newest.creating(tables)})
+    can_delete_migration = False
+    if restorable is not None:
+        _check_recoverable(files, restorable | unedited)
+        is_only_local = newest.path in unedited and newest.path not in restorable
+        can_delete_migration = is_only_local and newest.name not in applied_revisions
+
+    if can_delete_migration:
+        files.append(newest.path)
+        advice = "Its migration was neither applied nor committed, so it was deleted too."
+    else:
+        migration = writing.NextMigration(f"{name.package}_removed")
+        edits[migration.path] = migration.dropping(tables)
+        advice = f"Review {migration.path} before you run `{project.program()} migrate`."
+
+    return RemovalPlan(
+        changes={**formatted(root, edits), **dict.fromkeys(files)},
+        remaining_importers=other_importers,
+        is_under_git=restorable is not None,
+        migration_advice=advice,
+    )
+
+
+def _find_entry(name: Name) -> Aggregate:
+    """Return the entry of `AGGREGATES` whose commands are in the domain module of this name."""
+    entries: Sequence[Aggregate] = project.module().AGGREGATES
+    module = f".domain.{name.package}."
+    return next(entry for entry in entries if module in f".{entry.commands.__name__}.")
+
+
+def _check_no_dependents(
+    name: Name, aggregate: Aggregate, tables: Sequence[Any], importing_files: Sequence[str]
+) -> None:
+    """Refuse the removal if production code, another table or another aggregate depends on it."""
+    # Imports in tests and examples do not prevent the removal. The user is told to update them.
+    package = project.package()
+    production_folders = {package} if package else {*AGGREGATE_LAYERS, "worker"}
+    dependents = [path for path in importing_files if path.partition("/")[0] in production_folders]
+    dependents += writing.referring_to(tables)
+    for entry in project.module().AGGREGATES:
+        if aggregate.name in entry.others.values():
+            dependents.append(entry.name)
+    if dependents:
+        _refuse(f"{name.package} is needed by {', '.join(dependents)}. Remove those uses first.")
+
+
+def _check_no_data(
+    name: Name, aggregate: Aggregate, tables: Sequence[Any], database: Database
+) -> None:
+    """Refuse the removal if the database still has rows or messages of the aggregate."""
+    message_types = [schema.type for schema in aggregate.schemas]
+    leftovers = history.leftovers(database, tables, message_types)
+    if leftovers:
+        _refuse(
+            f"{database.url.render_as_string()} still has data of {name.package}:"
+            f" {', '.join(leftovers)}. Let the worker finish, delete the rows and dead letters"
+            " (`dead purge`), or set DATABASE_URL to another database."
+        )
+
+
+def _unedited_generated_files(name: Name, migration_texts: dict[str, str]) -> set[str]:
+    """Return the paths of an aggregate's files that `new aggregate` would generate identically."""
+    root = project.root()
+    generated = dict(migration_texts)
+    if name.package != sample.SAMPLE:
+        with suppress(Unusable):  # raised if the sample was removed
+            generated |= sample.render_templates(name)
+    return {
+        path
+        for path, text in formatted(root, generated).items()
+        if (root / path).is_file() and read_source(root / path) == text
+    }
+
+
+def _check_recoverable(files: Sequence[str], recoverable_files: set[str]) -> None:
+    """Refuse to delete a file that could be neither restored from git nor generated again."""
+    for path in files:
+        if path not in recoverable_files:
+            _refuse(f"{path} has uncommitted changes. Commit it first, so that git can restore it.")
+
+
+def _refuse(reason: str) -> NoReturn:
+    raise Unusable(f"{reason} Nothing was changed.")

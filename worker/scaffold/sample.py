@@ -1,93 +1,107 @@
-"""A new aggregate, which is made from the sample by renaming, and the removal of one."""
+"""The files of the sample aggregate `entity`, which are the templates for a new aggregate."""
 
 import re
 from pathlib import Path
-from typing import NoReturn
 
 from persistence.config import project
 from worker.runtime.exceptions import Unusable
-from worker.scaffold import changes, layout
-from worker.scaffold.layout import OURS
-from worker.scaffold.names import (
-    Name,
-    renamed,
-)
+from worker.scaffold import names
+from worker.scaffold.imports import read_source
+from worker.scaffold.layout import AGGREGATE_LAYERS, INSTALL_FOLDER
+
+from worker.scaffold.names import Name as Name  # isort: skip  # noqa  TEMPORARY
 
 SAMPLE = "entity"
-# The files of an aggregate, as those of the sample are called.
-FILES = (
+TEMPLATE_PATHS = (
     "domain/entity.py",
     "tests/features/entity.feature",
     "tests/features/test_entity.py",
     "examples/entity.py",
 )
-# What else may belong to one: what is special about it, and the layers as packages.
-MORE = "domain/entity", "schemas/entity.py", "persistence/entity.py", "persistence/entity"
-# What goes with the sample, too, and from which nothing is made; and how its tests begin.
-OF_THE_SAMPLE = "worker/scaffold/sample_files", "contract/0.1.0.json", "contract/samples"
-TEST_OF_THE_SAMPLE = "# This goes with the sample aggregate.\n"
-# Those files that stand in none of our packages are linked here, so that a wheel has them.
-LINKS = Path(__file__).parent / "sample_files"
-# The one scenario that is red until its author replaces it, and its steps.
-RULE = Path(__file__).parent / "rule"
-_OF_THE_SAMPLE = re.compile(rf"(?<![\w./])({'|'.join(layout.LAYERS)})(?=([./])entity\b)")
+# An aggregate may also have these files and folders. They are not generated, but are removed.
+OPTIONAL_PATHS = (
+    "domain/entity",
+    "schemas/entity.py",
+    "persistence/entity.py",
+    "persistence/entity",
+)
+# Removing the sample also deletes these paths, and each test file that begins with the marker.
+SAMPLE_ONLY_PATHS = ("worker/scaffold/sample_files", "contract/0.1.0.json", "contract/samples")
+SAMPLE_TEST_MARKER = "# This goes with the sample aggregate.\n"
+# A template ends before this comment.
+END_OF_TEMPLATE_MARKER = "\n\n# `new aggregate` does not copy the rest of this file.\n"
+# Symbolic links to the templates outside our packages, so that a wheel includes them.
+TEMPLATE_LINKS_FOLDER = Path(__file__).parent / "sample_files"
+# Appended to the generated tests: a scenario that fails until the user writes a business rule.
+PLACEHOLDER_SCENARIO_FILES = {
+    "tests/features/entity.feature": Path(__file__).parent / "rule.feature.txt",
+    "tests/features/test_entity.py": Path(__file__).parent / "rule.py.txt",
+}
+
+# Captures `domain` and the separator in `domain.entity` and in `domain/entity`.
+_SAMPLE_MODULE_PATTERN = re.compile(rf"(?<![\w./])({'|'.join(AGGREGATE_LAYERS)})(?=([./])entity\b)")
 
 
-def path_of(path: str, name: Name) -> str:
-    """Return where an aggregate has the file that the sample has at `path` in a clone."""
-    if package := project.package():
-        is_ours = path.partition("/")[0] in layout.LAYERS
-        path = f"{package}/{path}" if is_ours else path.replace("tests/features/", "tests/")
-    return renamed(path, name)
+def render_path(sample_path: str, name: names.Name) -> str:
+    """Convert the path of a sample file to the path of that file for another aggregate."""
+    path = sample_path
+    package = project.package()
+    if package:
+        if path.partition("/")[0] in AGGREGATE_LAYERS:
+            path = f"{package}/{path}"
+        else:
+            path = path.replace("tests/features/", "tests/")
+    return names.replace_sample_name(path, name)
 
 
-def text_of(text: str, name: Name) -> str:
-    """Return a text of the sample with another name, and with its modules where they belong."""
-    if package := project.package():
-        called = getattr(project.module(), "NAME", "component")
-        text = text.replace('"COMPONENT_NAME", "component"', f'"COMPONENT_NAME", "{called}"')
-        text = _OF_THE_SAMPLE.sub(rf"{package}\2\1", text)
-    return renamed(text, name)
+def render_text(text: str, name: names.Name) -> str:
+    """Adapt a text of the sample to another aggregate, and to the project's package and name."""
+    package = project.package()
+    if package:
+        component_name = getattr(project.module(), "NAME", "component")
+        text = text.replace(
+            '"COMPONENT_NAME", "component"', f'"COMPONENT_NAME", "{component_name}"'
+        )
+        text = _SAMPLE_MODULE_PATTERN.sub(rf"{package}\2\1", text)
+    return names.replace_sample_name(text, name)
 
 
-def paths(name: Name) -> list[str]:
-    belonging = [path_of(path, name) for path in FILES + MORE]
-    if name.package == SAMPLE:
-        tests = sorted((project.root() / "tests").rglob("test_*.py"))
-        marked = (path for path in tests if changes.read(path).startswith(TEST_OF_THE_SAMPLE))
-        belonging += [*OF_THE_SAMPLE, *(str(path.relative_to(project.root())) for path in marked)]
-    return belonging
+def read_templates() -> dict[str, str]:
+    """Return the text of each template by its path, with the placeholder scenario appended.
 
-
-def sources() -> dict[str, str]:
-    """Return the sample's files, with the scenario that is left to the author."""
-    texts = {}
-    for path in FILES:
-        link = LINKS / f"{path.replace('/', '.')}.txt"
-        file = link if link.is_file() else OURS / path
+    Raises:
+        Unusable: A file of the sample is missing.
+    """
+    templates = {}
+    for path in TEMPLATE_PATHS:
+        link = TEMPLATE_LINKS_FOLDER / f"{path.replace('/', '.')}.txt"
+        file = link if link.is_file() else INSTALL_FOLDER / path
         if not file.is_file():
             raise Unusable(
-                f"A new aggregate is made from the sample, and there is no {path} here: bring it"
-                " back from the history, or work in a whole clone."
+                f"A new aggregate is copied from the sample, but {path} is missing."
+                " Restore it from git, or use a complete clone."
             )
-        texts[path] = file.read_text()
-        if path.startswith("tests/"):
-            texts[path] += RULE.with_suffix(f"{Path(path).suffix}.txt").read_text()
-    return texts
+        text, _, _ = file.read_text().partition(END_OF_TEMPLATE_MARKER)
+        if path in PLACEHOLDER_SCENARIO_FILES:
+            text += PLACEHOLDER_SCENARIO_FILES[path].read_text()
+        templates[path] = text
+    return templates
 
 
-def drafts(name: Name) -> dict[str, str]:
-    return {path_of(path, name): text_of(text, name) for path, text in sources().items()}
+def render_templates(name: names.Name) -> dict[str, str]:
+    """Return the unformatted source files of a new aggregate, by their paths."""
+    return {
+        render_path(path, name): render_text(text, name) for path, text in read_templates().items()
+    }
 
 
-def _files_at(path: str) -> list[str]:
-    root = project.root()
-    return [
-        str(file.relative_to(root))
-        for file in sorted([root / path, *(root / path).rglob("*")])
-        if file.is_file() and "__pycache__" not in file.parts
-    ]
-
-
-def refuse(why: str) -> NoReturn:
-    raise Unusable(f"{why} Nothing was changed.")
+def paths(name: names.Name) -> list[str]:
+    """Return the paths of all files and folders that may belong to an aggregate."""
+    result = [render_path(path, name) for path in TEMPLATE_PATHS + OPTIONAL_PATHS]
+    if name.package == SAMPLE:
+        result += SAMPLE_ONLY_PATHS
+        root = project.root()
+        for file in sorted((root / "tests").rglob("test_*.py")):
+            if read_source(file).startswith(SAMPLE_TEST_MARKER):
+                result.append(str(file.relative_to(root)))
+    return result

@@ -1,4 +1,4 @@
-"""What a team tests its aggregates with. `-p worker.testing` makes it a plugin of pytest."""
+"""Tools for testing a project's aggregates. Load them as a pytest plugin by `-p worker.testing`."""
 
 import os
 from collections.abc import Callable
@@ -6,60 +6,91 @@ from contextlib import suppress
 from importlib import import_module
 from importlib.util import find_spec
 from time import monotonic, sleep
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 import pytest
 
-from worker.__main__ import trouble_with_packages
+from worker.__main__ import find_package_conflict
+
+__all__ = ["MemoryRepository", "Published", "Saved", "Wire", "World", "aggregate_named", "wait_for"]
+
+_DEFINING_MODULES = {
+    "MemoryRepository": "worker.testing.memory",
+    "Published": "worker.testing.wire",
+    "Saved": "worker.testing.memory",
+    "Wire": "worker.testing.wire",
+    "World": "worker.testing.scenarios",
+    "aggregate_named": "worker.testing.scenarios",
+}
 
 if TYPE_CHECKING:
-    from worker.testing.fixtures import MemoryRepository, Wire, World, aggregate_named
+    from worker.testing.memory import MemoryRepository, Saved
+    from worker.testing.scenarios import World, aggregate_named
+    from worker.testing.wire import Published, Wire
+else:
 
-__all__ = ["MemoryRepository", "Wire", "World", "aggregate_named", "wait_for"]
-
-
-def __getattr__(name: str) -> Any:
-    """Import the names above when they are asked for: by then, our packages are found."""
-    if name in __all__:
-        return getattr(import_module("worker.testing.fixtures"), name)
-    raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+    def __getattr__(name: str) -> object:
+        """Import a public name on its first use, after the plugin has located our packages."""
+        if name not in _DEFINING_MODULES:
+            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        return getattr(import_module(_DEFINING_MODULES[name]), name)
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
+    """Add the option `component` to pytest's configuration file."""
     parser.addini("component", "The module with the AGGREGATES to test, such as shop.component")
 
 
 def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
-    if trouble := trouble_with_packages():
-        raise pytest.UsageError(trouble)
-    if component := early_config.getini("component"):
-        os.environ["AGGREGATES"] = component
+    """Select the project's aggregates and register the fixtures, before any conftest.py loads."""
+    conflict = find_package_conflict()
+    if conflict:
+        raise pytest.UsageError(conflict)
+    module_name = early_config.getini("component")
+    if module_name:
+        os.environ["AGGREGATES"] = module_name
     early_config.pluginmanager.import_plugin("worker.testing.fixtures")
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Say in a sentence where there is no such component: conftests may have set the path."""
-    if name := config.getini("component"):
-        with suppress(ModuleNotFoundError):  # of its package
-            if find_spec(name):
-                return
-        raise pytest.UsageError(
-            f"component in {config.inipath}: there is no module {name}. Correct the name, or"
-            " install the project with `pip install -e .`."
-        )
+    """Report a missing `component` module. This runs late, as a conftest.py may extend the path."""
+    module_name = config.getini("component")
+    if not module_name:
+        return
+    with suppress(ModuleNotFoundError):  # raised if the parent package is missing
+        if find_spec(module_name):
+            return
+    raise pytest.UsageError(
+        f"component in {config.inipath}: there is no module {module_name}. Correct the name, or"
+        " install the project with `pip install -e .`."
+    )
 
 
 def wait_for(
     condition: Callable[[], object], what: str, seconds: float = 60, every: float = 0.5
 ) -> None:
-    """Return when the condition holds; fail, naming `what`, when it does not in time.
+    """Poll a condition until it is true, and fail the test if that takes too long.
 
-    The longer it takes, the less often we look, but at least `every` so many seconds: most looks
-    ask a server, which has our processes to serve.
+    The interval between polls grows, because most conditions query a server that the processes
+    under test need too.
+
+    Args:
+        condition: A function that returns a true value when the wait is over.
+        what: A description of the awaited state, for the failure message.
+        seconds: The timeout.
+        every: The longest interval between two polls, in seconds.
+
+    Raises:
+        AssertionError: The condition is still false after the timeout.
+
+    Example:
+        ```python
+        wait_for(lambda: len(received) == 3, "three events", seconds=10)
+        ```
     """
-    began = monotonic()
+    started_at = monotonic()
     while not condition():
-        waited = monotonic() - began
-        if waited > seconds:
+        elapsed = monotonic() - started_at
+        if elapsed > seconds:
             raise AssertionError(f"not within {seconds:g} s: {what}")
-        sleep(min(every, 0.01 + waited / 10))
+        sleep(min(every, 0.01 + elapsed / 10))

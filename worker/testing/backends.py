@@ -1,4 +1,4 @@
-"""Part of `worker.testing.fixtures`."""
+"""The two kinds of storage on which test scenarios run: memory, and a SQL database."""
 
 from collections import defaultdict
 from collections.abc import Iterator
@@ -13,69 +13,79 @@ from domain.exceptions import DomainError
 from domain.handling import Repository, Views
 from persistence.engine.database import Database
 from persistence.unit_of_work import UnitOfWork
-from worker.component import Aggregate
+from worker.aggregate_entry import Aggregate
 from worker.settings import Settings, read_settings
-from worker.testing.memory import Kept, MemoryRepository, MemoryViews
+from worker.testing.memory import DTOsByKind, MemoryRepository, MemoryViews
 
-COMPONENT = "tests"
+COMPONENT = "tests"  # the name of the component in tests
 
 
-def settings() -> Settings:
-    """Return the settings of the environment, with the team's own, for a component of tests."""
+def read_test_settings() -> Settings:
+    """Read the settings from the environment, and replace the component's name by `tests`."""
     return replace(read_settings(), component_name=COMPONENT)
 
 
-class _NoSQL:
+class _SkippingUnitOfWork:
+    """Replaces the unit of work in memory, and skips any test that uses it."""
+
     def __getattr__(self, name: str) -> NoReturn:
-        pytest.skip("This needs SQL: it is tried on the databases.")
+        pytest.skip("This test needs SQL, so it runs only on the databases.")
 
 
 class MemoryBackend:
-    """Where the aggregates of a scenario are kept."""
+    """Stores the aggregates of a scenario in memory."""
 
     def __init__(self) -> None:
-        self.unit_of_work: Any = _NoSQL()
-        self._kept: Kept = defaultdict(dict)
+        self.unit_of_work: Any = _SkippingUnitOfWork()
+        self._committed: DTOsByKind = defaultdict(dict)
 
     def views(self, kind: Aggregate) -> Views[Any]:
-        return MemoryViews(kind.view, kind.name, self._kept)
+        """Return a reader for the committed aggregates of one kind."""
+        return MemoryViews(kind.view, kind.name, self._committed)
 
     @contextmanager
     def transaction(self, kind: Aggregate) -> Iterator[Repository[Any]]:
-        """Give a repository for one command; a block that is left by an exception keeps nothing."""
-        used: dict[str, MemoryRepository] = {}
+        """Provide a repository for one command, and commit its changes unless the block raises."""
+        repositories: dict[str, MemoryRepository] = {}
 
-        def repository(kind: Aggregate, _: object) -> MemoryRepository:
-            new = MemoryRepository(kind.aggregate, kind.name, dict(self._kept[kind.name]))
-            return used.setdefault(kind.name, new)
+        def get_repository(kind: Aggregate, unit_of_work: object) -> MemoryRepository:
+            if kind.name not in repositories:
+                dtos = dict(self._committed[kind.name])
+                repositories[kind.name] = MemoryRepository(kind.aggregate, kind.name, dtos)
+            return repositories[kind.name]
 
-        # `dependencies` ask an aggregate's entry for its repository.
-        with patch.object(Aggregate, "repository", repository):
-            yield repository(kind, None)
-        self._kept.update({name: repository.dtos for name, repository in used.items()})
+        # A `dependencies` function gets the repositories of other aggregates by this method.
+        with patch.object(Aggregate, "repository", get_repository):
+            yield get_repository(kind, None)
+        for name, repository in repositories.items():
+            self._committed[name] = repository.dtos
 
 
 class SQLBackend:
-    """The same in a database. `reader`: the same database, as the query side sees it."""
+    """Stores the aggregates of a scenario in a database. Queries use the read-only `reader`."""
 
     def __init__(self, database: Database, reader: Database) -> None:
-        self._database, self._reader = database, reader
+        self._database = database
+        self._reader = reader
 
     def views(self, kind: Aggregate) -> Views[Any]:
+        """Return a reader for the committed aggregates of one kind."""
         return kind.views(self._reader)
 
     @contextmanager
     def transaction(self, kind: Aggregate) -> Iterator[Repository[Any]]:
-        with UnitOfWork(self._database, COMPONENT) as unit:
-            self.unit_of_work: Any = unit
-            repository = kind.repository(unit)
+        """Provide a repository for one command, and commit its changes unless the block raises."""
+        with UnitOfWork(self._database, COMPONENT) as unit_of_work:
+            self.unit_of_work: Any = unit_of_work
+            repository = kind.repository(unit_of_work)
             try:
-                with unit.command():
+                with unit_of_work.command():
                     yield repository
-            except DomainError:  # as in a batch: its command is undone, and the rest is committed
-                unit.commit()
+            except DomainError:
+                # As in a batch, the rejected command is undone, and the transaction still commits.
+                unit_of_work.commit()
                 raise
-            unit.commit()
+            unit_of_work.commit()
 
 
 Backend = MemoryBackend | SQLBackend

@@ -1,4 +1,4 @@
-"""What tests of an aggregate speak with, on memory and databases: classes, fixtures and steps."""
+"""The pytest fixtures that `worker.testing` provides."""
 
 import shutil
 from collections.abc import Iterator
@@ -11,26 +11,28 @@ import pytest
 from persistence.config import project
 from persistence.engine.database import Database
 from persistence.schema.migrating import migrate
-from worker.component import Aggregate
+from worker.aggregate_entry import Aggregate
 from worker.settings import read_settings
 from worker.testing.backends import Backend, MemoryBackend, SQLBackend
 from worker.testing.scenarios import Facade, World
 from worker.testing.wire import Wire
-from worker.testing.backends import COMPONENT as COMPONENT  # noqa  TEMPORARY
-from worker.testing.scenarios import aggregate_named as aggregate_named  # noqa  TEMPORARY
-from worker.testing.wire import Published as Published  # noqa  TEMPORARY
-from worker.testing.memory import MemoryRepository as MemoryRepository  # noqa  TEMPORARY
+
+from worker.testing.backends import COMPONENT as COMPONENT  # isort: skip  # noqa  TEMPORARY
+from worker.testing.scenarios import aggregate_named as aggregate_named  # isort: skip  # noqa  TEMPORARY
+from worker.testing.wire import Published as Published  # isort: skip  # noqa  TEMPORARY
+
+pytest_plugins = ["worker.testing.steps"]
 
 
 @pytest.fixture
 def kind() -> Aggregate:
-    """Which aggregate the scenarios are about: a test file says so."""
+    """The aggregate that the scenarios test. Each test file must override this fixture."""
     pytest.fail('Write a fixture `kind` that returns the aggregate: aggregate_named("…").')
 
 
 @pytest.fixture(params=["memory", "sqlite", "postgresql"])
 def backend(request: pytest.FixtureRequest) -> Iterator[Backend]:
-    """Where the aggregates of a scenario are kept: in each of these in turn."""
+    """The storage of a scenario. Each test runs in memory, on SQLite and on PostgreSQL."""
     if request.param == "memory":
         yield MemoryBackend()
         return
@@ -42,22 +44,25 @@ def backend(request: pytest.FixtureRequest) -> Iterator[Backend]:
 
 @pytest.fixture
 def world(kind: Aggregate, backend: Backend) -> World:
+    """The state of a scenario, which starts with no stored aggregate."""
     return World(Facade(kind, backend))
 
 
 @pytest.fixture
 def aggregates() -> str:
-    """Which module lists the aggregates that `wire` leads to: a test file may say another one."""
+    """The name of the module whose `AGGREGATES` the fixture `wire` uses. You may override it."""
     return project.module_name()
 
 
 @pytest.fixture(params=["sqlite", "postgresql"])
 def wire(request: pytest.FixtureRequest, aggregates: str) -> Wire:
+    """A `Wire` for sending JSON commands. Each test runs on SQLite and on PostgreSQL."""
     return Wire(request.getfixturevalue(request.param), aggregates)
 
 
 @pytest.fixture(scope="session")
 def sqlite_template(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """The path of a migrated SQLite file, which is copied for each test."""
     path = tmp_path_factory.mktemp("template") / "migrated.db"
     with Database(f"sqlite:///{path}") as database:
         migrate(database)
@@ -66,7 +71,7 @@ def sqlite_template(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 @pytest.fixture
 def sqlite(sqlite_template: Path, tmp_path: Path) -> Iterator[Database]:
-    """A migrated SQLite file of this test's own."""
+    """A migrated SQLite database for one test."""
     path = shutil.copy(sqlite_template, tmp_path / "component.db")
     with Database(f"sqlite:///{path}") as database:
         yield database
@@ -74,24 +79,25 @@ def sqlite(sqlite_template: Path, tmp_path: Path) -> Iterator[Database]:
 
 @pytest.fixture(scope="session")
 def postgresql_template() -> Iterator[str]:
-    with _new_postgresql("template0") as database:
+    """The name of a migrated PostgreSQL database, which is copied for each test."""
+    with _temporary_postgresql_database("template0") as database:
         migrate(database)
-        database.dispose()  # what somebody is connected to cannot be copied
+        database.dispose()  # PostgreSQL cannot copy a database that has open connections.
         yield str(database.url.database)
 
 
 @pytest.fixture
 def postgresql(postgresql_template: str) -> Iterator[Database]:
-    """A migrated database of this test's own, on the server that `DATABASE_URL` names."""
-    with _new_postgresql(postgresql_template) as database:
+    """A migrated PostgreSQL database for one test, on the server in `DATABASE_URL`."""
+    with _temporary_postgresql_database(postgresql_template) as database:
         yield database
 
 
 @contextmanager
-def _new_postgresql(template: str) -> Iterator[Database]:
-    """Copy the template; drop the copy at the end."""
+def _temporary_postgresql_database(template: str) -> Iterator[Database]:
+    """Create a database as a copy of the template, and drop it when the block ends."""
     name = f"test_{uuid4().hex}"
-    # On a busy server, a copy waits for the disk.
+    # No timeout, because copying waits for the disk on a busy server.
     with Database(read_settings().database_url, deadline=None) as server:
         if not server.is_postgresql:
             pytest.skip("DATABASE_URL names no PostgreSQL on which to create a database.")
@@ -103,6 +109,3 @@ def _new_postgresql(template: str) -> Iterator[Database]:
                     yield database
             finally:
                 connection.exec_driver_sql(f'DROP DATABASE "{name}" WITH (FORCE)')
-
-
-pytest_plugins = ["worker.testing.steps"]

@@ -1,4 +1,4 @@
-"""Part of `worker.testing.fixtures`."""
+"""A repository and views that keep aggregates in dictionaries, for tests without a database."""
 
 from collections.abc import Sequence
 from copy import deepcopy
@@ -9,11 +9,17 @@ from uuid import UUID
 from domain.handling import Repository, Views
 from domain.messages import Event
 
-Kept = dict[str, dict[UUID, Any]]  # DTOs, by the names of their kinds
+DTOsByKind = dict[str, dict[UUID, Any]]  # aggregate name -> aggregate id -> DTO
 
 
 class Saved(NamedTuple):
-    """An event as it was saved, with the version that its aggregate had then."""
+    """An event that a `MemoryRepository` has saved.
+
+    Attributes:
+        event: The public event.
+        aggregate_id: The id of the aggregate that it changed.
+        version: The version of the aggregate after this event.
+    """
 
     event: Event
     aggregate_id: UUID
@@ -22,46 +28,84 @@ class Saved(NamedTuple):
 
 @dataclass(eq=False)
 class MemoryRepository(Repository[Any]):
-    """Aggregates in a dictionary. As in a transaction, who asks again gets the same DTO."""
+    """A repository that keeps aggregates in a dictionary, for testing a command handler alone.
+
+    As in a database transaction, loading an aggregate twice gives the same DTO object.
+
+    Attributes:
+        aggregate: The class of the aggregate.
+        name: The name of the aggregate, which appears in error messages.
+        dtos: A copy of each saved DTO, by id. Fill it to start with existing aggregates.
+        saved: All saved events, in order.
+
+    Example:
+        ```python
+        repository = MemoryRepository(Account, "account")
+        AccountHandler(repository).handle(Create(account_id=account_id))
+        assert [saved.version for saved in repository.saved] == [1]
+        ```
+    """
 
     aggregate: type[Any]
     name: str
     dtos: dict[UUID, Any] = field(default_factory=dict)
     saved: list[Saved] = field(default_factory=list)
-    _loaded: dict[UUID, Any] = field(default_factory=dict)
+    _loaded_dtos: dict[UUID, Any] = field(default_factory=dict)
 
     def find(self, aggregate_id: UUID) -> Any:
+        """Load an aggregate. Changes to it do not reach `dtos` until it is saved.
+
+        Args:
+            aggregate_id: The id of the aggregate.
+
+        Returns:
+            The aggregate, or None if it does not exist.
+        """
         if aggregate_id not in self.dtos:
             return None
-        dto = self._loaded.setdefault(aggregate_id, deepcopy(self.dtos[aggregate_id]))
+        dto = self._loaded_dtos.setdefault(aggregate_id, deepcopy(self.dtos[aggregate_id]))
         return self.aggregate(dto)
 
     def save(self, aggregate: Any, events: Sequence[Event]) -> None:
+        """Store a copy of the aggregate's DTO, and append the events to `saved`.
+
+        Args:
+            aggregate: The new or changed aggregate.
+            events: The events that changed it. Each raises its version by one.
+        """
         for event in events:
             aggregate.dto.version += 1
             self.saved.append(Saved(event, aggregate.id, aggregate.dto.version))
-        self._loaded[aggregate.id] = aggregate.dto
+        self._loaded_dtos[aggregate.id] = aggregate.dto
         self.dtos[aggregate.id] = deepcopy(aggregate.dto)
 
     def remove(self, aggregate: Any, events: Sequence[Event]) -> None:
+        """Delete an aggregate, and append its last events to `saved`.
+
+        Args:
+            aggregate: The aggregate to delete.
+            events: The events of the deletion.
+        """
         self.save(aggregate, events)
         del self.dtos[aggregate.id]
 
 
 @dataclass(eq=False)
 class MemoryViews(Views[Any]):
-    """Reads what was committed."""
+    """Builds views from the DTOs that a test has committed in memory."""
 
     view: type[Any]
     name: str
-    kept: Kept
+    committed: DTOsByKind
 
     def list(self, *, after: UUID | None = None, limit: int = 100, **equal: Any) -> Sequence[Any]:
-        dtos = [
-            dto
-            for dto in sorted(self.kept[self.name].values(), key=lambda dto: str(dto.id))
-            if all(getattr(dto, name) == value for name, value in equal.items())
-            and (after is None or str(dto.id) > str(after))
-        ]
-        names = [field.name for field in fields(self.view)]
-        return [self.view(**{n: getattr(dto, n) for n in names}) for dto in dtos[:limit]]
+        dtos = sorted(self.committed[self.name].values(), key=lambda dto: str(dto.id))
+        for name, value in equal.items():
+            dtos = [dto for dto in dtos if getattr(dto, name) == value]
+        if after is not None:
+            dtos = [dto for dto in dtos if str(dto.id) > str(after)]
+        return [self._build_view(dto) for dto in dtos[:limit]]
+
+    def _build_view(self, dto: Any) -> Any:
+        values = {field.name: getattr(dto, field.name) for field in fields(self.view)}
+        return self.view(**values)

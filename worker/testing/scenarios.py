@@ -1,4 +1,4 @@
-"""Part of `worker.testing.fixtures`."""
+"""The state of a test scenario, and the object through which it runs commands and queries."""
 
 from dataclasses import dataclass, field
 from typing import Any
@@ -8,37 +8,66 @@ from domain.exceptions import DomainError
 from domain.handling import CommandHandler, QueryHandler, Repository
 from domain.messages import Command, Event
 from schemas.message import Undecodable
-from worker.component import Aggregate
+from worker.aggregate_entry import Aggregate
 from worker.composition import aggregates_of_environment
-from worker.testing.backends import Backend, settings
+from worker.testing.backends import Backend, read_test_settings
 from worker.testing.memory import MemoryRepository
 
 
 def aggregate_named(name: str) -> Aggregate:
+    """Find an entry in the `AGGREGATES` of the project under test.
+
+    Args:
+        name: The name of the aggregate.
+
+    Returns:
+        The entry.
+
+    Raises:
+        KeyError: No aggregate has that name.
+
+    Example:
+        ```python
+        @pytest.fixture
+        def kind() -> Aggregate:
+            return aggregate_named("account")
+        ```
+    """
     return {aggregate.name: aggregate for aggregate in aggregates_of_environment()}[name]
 
 
 class Facade:
-    """The facades of one kind; every command has a transaction of its own.
+    """Runs the commands and queries of one kind of aggregate in a test.
 
-    Commands of the component's other aggregates are handled too: a scenario may need some.
-    `repository`: of the transaction that is open, or was the last.
+    Attributes:
+        kind: The entry of the aggregate.
+        backend: The storage of the scenario.
+        repository: The repository of the current transaction, or of the last one.
+        commands: Collects listeners by `register`. They are added to each command's handler.
+        queries: The query handler, which sees committed changes.
     """
 
     def __init__(self, kind: Aggregate, backend: Backend) -> None:
-        self.kind, self.backend = kind, backend
+        self.kind = kind
+        self.backend = backend
         self.repository: Repository[Any] = MemoryRepository(kind.aggregate, kind.name)
-        self.commands = CommandHandler[Any](self.repository)  # has the listeners of each handler
+        self.commands = CommandHandler[Any](self.repository)
         self.queries = QueryHandler(backend.views(kind))
 
     def handle(self, command: Command) -> list[Event]:
-        for other in aggregates_of_environment():
-            if type(command) in other.handler.commands() - self.kind.handler.commands():
-                return Facade(other, self.backend).handle(command)
-        with self.backend.transaction(self.kind) as self.repository:
-            more = self.kind.dependencies
-            dependencies = more(self.backend.unit_of_work, settings()) if more else {}
-            handler = self.kind.handler(self.repository, **dependencies)
+        """Handle a command of any aggregate in its own transaction, and return its events."""
+        own_commands = self.kind.handler.commands()
+        for other_kind in aggregates_of_environment():
+            if type(command) in other_kind.handler.commands() - own_commands:
+                return Facade(other_kind, self.backend).handle(command)
+
+        with self.backend.transaction(self.kind) as repository:
+            self.repository = repository
+            dependencies = {}
+            if self.kind.dependencies:
+                settings = read_test_settings()
+                dependencies = self.kind.dependencies(self.backend.unit_of_work, settings)
+            handler = self.kind.handler(repository, **dependencies)
             for listener in self.commands._listeners:
                 handler.register(listener)
             return handler.handle(command)
@@ -46,7 +75,25 @@ class Facade:
 
 @dataclass
 class World:
-    """What one scenario has done so far with the aggregate `id` and its neighbour `other_id`."""
+    """The state of one test scenario: the commands that it has run, and their outcomes.
+
+    The fixture `world` provides it, for the aggregate that the fixture `kind` returns.
+
+    Attributes:
+        facade: Runs the commands and queries. `facade.commands.register` adds a listener.
+        id: A random id for the aggregate under test.
+        other_id: A random id for a second aggregate.
+        commands: All commands passed to `handle`, in order.
+        outcomes: The first event of each accepted command, in order.
+        error: The error of the latest refused command, or None if none was refused.
+
+    Example:
+        ```python
+        def test_a_new_account_is_empty(world: World) -> None:
+            world.handle(Create(account_id=world.id))
+            assert world.view().balance == 0
+        ```
+    """
 
     facade: Facade
     id: UUID = field(default_factory=uuid4)
@@ -56,13 +103,35 @@ class World:
     error: Exception | None = None
 
     def handle(self, command: Command) -> None:
+        """Handle a command in its own transaction, and record its outcome.
+
+        A refusal is stored in `error` and not raised. Any other exception propagates.
+
+        Args:
+            command: A command of any aggregate of the project.
+        """
         self.commands.append(command)
         try:
-            self.outcomes.append(self.facade.handle(command)[0])
+            events = self.facade.handle(command)
         except (DomainError, Undecodable) as error:
             self.error = error
+        else:
+            self.outcomes.append(events[0])
 
     def view(self, aggregate_id: UUID | None = None, of: str | None = None) -> Any:
-        """Return what readers get. `of`: the name of another kind of aggregate."""
-        facade = Facade(aggregate_named(of), self.facade.backend) if of else self.facade
+        """Read the committed state of an aggregate, as a query returns it.
+
+        Args:
+            aggregate_id: The id of the aggregate. By default, `id`.
+            of: The name of the kind of aggregate. By default, the kind under test.
+
+        Returns:
+            An instance of the aggregate's view.
+
+        Raises:
+            NotFound: The aggregate does not exist.
+        """
+        facade = self.facade
+        if of:
+            facade = Facade(aggregate_named(of), facade.backend)
         return facade.queries.get(aggregate_id or self.id)

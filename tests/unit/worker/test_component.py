@@ -1,5 +1,6 @@
 """What an entry in `worker/aggregates.py` can say, and what comes of it."""
 
+import subprocess
 from dataclasses import dataclass, replace
 from typing import Any
 from uuid import UUID, uuid4
@@ -13,6 +14,7 @@ from persistence.unit_of_work import UnitOfWork
 from tests.sample.thing import CommandHandler, Create, ThingID
 from tests.sample.things import THING
 from tests.support.component import settings
+from tests.support.project import PYTHON, ROOT
 from worker.component import Aggregate, Component
 from worker.composition import compose
 from worker.dispatch import Handlers
@@ -45,7 +47,7 @@ def test_a_handler_is_made_with_its_dependencies(sqlite):
             self.given = unit, price
 
     def dependencies(unit: UnitOfWork, settings: Settings) -> dict[str, Any]:
-        return {"unit": unit, "price": settings.team.price}
+        return {"unit": unit, "price": settings.of(Prices).price}
 
     aggregate = replace(THING, handler=Handler, dependencies=dependencies)
     with UnitOfWork(sqlite, "tests") as unit:
@@ -135,3 +137,79 @@ def test_a_process_takes_the_aggregates_of_the_module_that_is_named(monkeypatch)
     monkeypatch.setenv("AGGREGATES", "tests.support.renamed")
     names = [aggregate.name for aggregate in compose(settings()).aggregates]
     assert names == ["first"]
+
+
+@dataclass(frozen=True, kw_only=True)
+class ShopSettings(TeamSettings):
+    limit: int = 3
+
+
+def test_settings_of_returns_the_project_settings_for_their_class_or_a_base():
+    own = ShopSettings()
+    assert settings(team=own).of(ShopSettings) is own
+    assert settings(team=own).of(TeamSettings) is own
+
+
+def test_settings_of_another_class_stops_the_start_and_names_both_classes():
+    entry = replace(THING, dependencies=lambda _, given: {"limit": given.of(ShopSettings).limit})
+    with pytest.raises(SettingsError) as raised:
+        compose(settings(), [entry])
+    assert str(raised.value) == (
+        "settings.of(ShopSettings) failed: the project's settings are of the class TeamSettings."
+        " Return an instance of ShopSettings from `read_team_settings`."
+    )
+
+
+@dataclass(frozen=True)
+class VersionView:
+    id: UUID
+    version: int
+
+
+def test_queries_takes_the_class_of_a_view_or_a_name(sqlite):
+    things = component(sqlite, replace(THING, view=VersionView))
+    thing_id = uuid4()
+    with UnitOfWork(sqlite, "tests") as unit:
+        things.handlers(unit).handle(Create(thing_id=thing_id))
+        unit.commit()
+    assert things.queries(VersionView, sqlite).get(thing_id) == VersionView(thing_id, 1)
+    assert things.queries("thing", sqlite).get(thing_id) == VersionView(thing_id, 1)
+
+
+def test_queries_rejects_an_unknown_view_or_name(sqlite):
+    things = component(sqlite, THING)
+    with pytest.raises(KeyError, match="No aggregate has the view VersionView"):
+        things.queries(VersionView, sqlite)
+    with pytest.raises(KeyError, match="order"):
+        things.queries("order", sqlite)
+
+
+def test_queries_rejects_a_view_that_two_aggregates_share(sqlite):
+    entries = [replace(THING, name=name, view=VersionView) for name in ("thing", "peer")]
+    both = Component(settings(str(sqlite.url)), entries, codec=None)
+    with pytest.raises(ValueError, match="have the view VersionView: thing, peer"):
+        both.queries(VersionView, sqlite)
+
+
+TYPED_PROGRAM = """
+from typing import Any, assert_type
+from uuid import uuid4
+
+from worker import TeamSettings, compose, read_settings
+
+class ShopSettings(TeamSettings): ...
+class OrderView: ...
+
+component = compose(read_settings())
+database = component.read_database()
+assert_type(component.settings.of(ShopSettings), ShopSettings)
+assert_type(component.queries(OrderView, database).get(uuid4()), OrderView)
+assert_type(component.queries("order", database).get(uuid4()), Any)
+"""
+
+
+@pytest.mark.long
+def test_a_type_checker_knows_the_project_settings_and_the_view():
+    command = [PYTHON, "-m", "mypy", "-c", TYPED_PROGRAM]
+    result = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
+    assert result.returncode == 0, result.stdout + result.stderr

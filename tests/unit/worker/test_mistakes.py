@@ -62,23 +62,24 @@ SENTENCES = {
         " its commands."
     ),
     "An unknown kind in `others`": (
-        "The messages do not fit together: account names another kind, customer, that there is not."
+        "The messages do not fit together: account names the unknown aggregate customer"
+        " in `others`."
     ),
     "An event without the aggregate's id": (
         "The messages do not fit together: account.Deposited must have one field more than "
         "Account.Deposited, the id of its account, and has none."
     ),
     "`keys` without a comma": (
-        "AGGREGATES: keys of account must be a tuple, also for one value: keys=('account_id',)."
+        "AGGREGATES: keys of account must be a tuple, even for one value: keys=('account_id',)."
     ),
     "`listeners` without a comma": (
-        "AGGREGATES: listeners of account must be a tuple, also for one value: listeners=(uuid4,)."
+        "AGGREGATES: listeners of account must be a tuple, even for one value: listeners=(uuid4,)."
     ),
     "`events` without a comma": (
-        "AGGREGATES: events of account must be a tuple, also for one value: events=(Opened,)."
+        "AGGREGATES: events of account must be a tuple, even for one value: events=(Opened,)."
     ),
     "`AGGREGATES` without a comma": (
-        "AGGREGATES of account must be a tuple: one entry needs a comma, too."
+        "AGGREGATES of account must be a tuple. Add a comma after its entry."
     ),
     "A missing dependency": (
         "AGGREGATES: account.AccountHandler, the handler of account, needs 'customers': name it in "

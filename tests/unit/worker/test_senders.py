@@ -4,7 +4,7 @@ import pytest
 
 from tests.support.component import settings
 from worker.composition import compose
-from worker.permissions import allowed_senders, check_senders, why_not_allowed
+from worker.permissions import allowed_senders, check_rule_types, why_not_allowed
 from worker.runtime.exceptions import SettingsError
 
 RULES = allowed_senders("entity.Create=shop,office; *=admin")
@@ -51,8 +51,11 @@ def test_two_rules_for_one_type_are_refused():
 
 def test_a_rule_for_a_command_that_there_is_not_is_refused_with_those_that_there_are():
     with pytest.raises(SettingsError) as error:
-        check_senders(allowed_senders("a.C=shop"), ["a.B", "a.A"])
-    assert str(error.value) == "ALLOWED_SENDERS names a.C; a rule is for one of a.A, a.B."
+        check_rule_types(allowed_senders("a.C=shop"), ["a.B", "a.A"])
+    assert (
+        str(error.value)
+        == "ALLOWED_SENDERS names the unknown command type a.C. Use one of: a.A, a.B."
+    )
 
 
 @pytest.mark.parametrize("type", ["entity.Crate", "CancelCommand"])

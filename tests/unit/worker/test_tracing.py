@@ -28,7 +28,7 @@ TRACE, SPAN = "0af7651916cd43dd8448eb211c80319c", "b7ad6b7169203331"
 SAMPLED, UNSAMPLED = f"00-{TRACE}-{SPAN}-01", f"00-{TRACE}-{SPAN}-00"
 
 
-class World:
+class TracedComponent:
     """A consumer and a relay on one database, and what an exporter got of both."""
 
     def __init__(self, database: Database) -> None:
@@ -83,15 +83,15 @@ def parent(span: ReadableSpan) -> str | None:
 
 
 @pytest.fixture
-def world(database: Database) -> World:
-    return World(database)
+def traced(database: Database) -> TracedComponent:
+    return TracedComponent(database)
 
 
-def test_a_sampled_command_is_one_trace_from_its_sender_to_its_event(world):
-    world.consume(SAMPLED)
-    (headers,) = world.relay()
-    processed = [span for span in world.spans("process tests.commands") if parent(span)]
-    (created,), (sent,) = world.spans("create tests.events"), world.spans("send tests.events")
+def test_a_sampled_command_is_one_trace_from_its_sender_to_its_event(traced):
+    traced.consume(SAMPLED)
+    (headers,) = traced.relay()
+    processed = [span for span in traced.spans("process tests.commands") if parent(span)]
+    (created,), (sent,) = traced.spans("create tests.events"), traced.spans("send tests.events")
     assert {place(span)[0] for span in (*processed, created, sent)} == {TRACE}
     assert parent(processed[0]) == SPAN
     assert parent(created) == place(processed[0])[1]
@@ -102,9 +102,9 @@ def test_a_sampled_command_is_one_trace_from_its_sender_to_its_event(world):
     assert kinds == (SpanKind.CONSUMER, SpanKind.PRODUCER, SpanKind.CLIENT)
 
 
-def test_a_batch_has_one_span_with_a_link_to_each_sender_s(world):
-    world.consume(SAMPLED, UNSAMPLED, None)
-    (batch,) = [span for span in world.spans("process tests.commands") if not parent(span)]
+def test_a_batch_has_one_span_with_a_link_to_each_sender_s(traced):
+    traced.consume(SAMPLED, UNSAMPLED, None)
+    (batch,) = [span for span in traced.spans("process tests.commands") if not parent(span)]
     assert batch.attributes == {
         "messaging.system": "rabbitmq",
         "messaging.destination.name": "tests.commands",
@@ -115,28 +115,28 @@ def test_a_batch_has_one_span_with_a_link_to_each_sender_s(world):
     assert [f"{link.context.span_id:016x}" for link in batch.links] == [SPAN, SPAN]
 
 
-def test_a_command_that_is_not_sampled_has_no_span_and_its_event_the_sender_s_context(world):
-    world.consume(UNSAMPLED)
-    (headers,) = world.relay()
+def test_a_command_that_is_not_sampled_has_no_span_and_its_event_the_sender_s_context(traced):
+    traced.consume(UNSAMPLED)
+    (headers,) = traced.relay()
     assert headers["traceparent"] == UNSAMPLED
-    assert len(world.spans("process tests.commands")) == 1
-    assert world.spans("create tests.events") == world.spans("send tests.events") == []
+    assert len(traced.spans("process tests.commands")) == 1
+    assert traced.spans("create tests.events") == traced.spans("send tests.events") == []
 
 
-def test_a_context_that_is_none_costs_nothing_but_itself(world):
-    world.consume("00-zz-zz-01", "1", SAMPLED)
-    assert ["traceparent" in headers for headers in world.stored()] == [False, False, True]
+def test_a_context_that_is_none_costs_nothing_but_itself(traced):
+    traced.consume("00-zz-zz-01", "1", SAMPLED)
+    assert ["traceparent" in headers for headers in traced.stored()] == [False, False, True]
 
 
-def test_of_many_links_the_sampled_ones_are_kept(world):
-    world.consume(*[UNSAMPLED] * (MOST_LINKS + 5), SAMPLED)
-    (batch,) = [span for span in world.spans("process tests.commands") if not parent(span)]
+def test_of_many_links_the_sampled_ones_are_kept(traced):
+    traced.consume(*[UNSAMPLED] * (MOST_LINKS + 5), SAMPLED)
+    (batch,) = [span for span in traced.spans("process tests.commands") if not parent(span)]
     assert len(batch.links) == MOST_LINKS
     assert [bool(link.context.trace_flags.sampled) for link in batch.links][:2] == [True, False]
 
 
-def test_what_the_relay_sends_has_a_span_of_those_that_are_sampled(world):
-    world.consume(UNSAMPLED, SAMPLED, None)
-    assert len(world.relay()) == 3
-    (sent,) = world.spans("send tests.events")
+def test_what_the_relay_sends_has_a_span_of_those_that_are_sampled(traced):
+    traced.consume(UNSAMPLED, SAMPLED, None)
+    assert len(traced.relay()) == 3
+    (sent,) = traced.spans("send tests.events")
     assert sent.attributes["messaging.batch.message_count"] == 1

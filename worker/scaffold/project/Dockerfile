@@ -1,4 +1,4 @@
-# The image of shop: runs each command of `shop`, as a user without rights.
+# The image of shop. It runs any `shop` command as an unprivileged user.
 FROM python:3.13.15-bookworm AS build
 WORKDIR /shop
 COPY requirements.lock requirements-dev.lock ./
@@ -7,7 +7,7 @@ RUN pip install --no-cache-dir --require-hashes --requirement requirements-dev.l
     && pip --python /venv/bin/python install --no-cache-dir --require-hashes --requirement requirements.lock
 COPY pyproject.toml ./
 COPY shop shop
-# The commit for `shop --version`: there is no git here to ask.
+# The commit that `shop --version` prints. The build context has no git history.
 ARG COMMIT
 # A private repository needs a login: docker build --secret id=netrc,src=$HOME/.netrc
 RUN --mount=type=secret,id=netrc,target=/login/.netrc \

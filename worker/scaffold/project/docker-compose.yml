@@ -1,5 +1,5 @@
 # Runs shop with a broker and a database: docker compose up --build
-# The passwords are in .env, which is in no commit. Their letters and digits become part of URLs.
+# The passwords are in .env, which git ignores. Use only letters and digits: they become part of URLs.
 # To pin an image, add its digest: `docker buildx imagetools inspect IMAGE` prints it, for `image: IMAGE@sha256:…`.
 
 x-component: &component
@@ -12,7 +12,7 @@ x-component: &component
 services:
   broker:
     image: rabbitmq:4.3.6-management
-    hostname: broker # the data belongs to the node's name
+    hostname: broker # RabbitMQ stores its data under the node's name
     user: rabbitmq
     restart: unless-stopped
     ports:
@@ -32,7 +32,7 @@ services:
     image: postgres:17.12-trixie
     restart: unless-stopped
     environment:
-      POSTGRES_PASSWORD: ${DATABASE_OWNER_PASSWORD} # the image wants one; it is taken away at once
+      POSTGRES_PASSWORD: ${DATABASE_OWNER_PASSWORD} # required by the image; users.sql removes it
     ports:
       - 127.0.0.1:${DATABASE_PORT:-5432}:5432
     configs:
@@ -48,11 +48,11 @@ services:
   migrate:
     <<: *component
     build: .
-    command: [migrate] # the only one who may change the schema
+    command: [migrate] # the only service that may change the schema
     healthcheck: { disable: true }
     environment:
       DATABASE_URL: postgresql+psycopg://component_owner:${DATABASE_OWNER_PASSWORD:?write DATABASE_OWNER_PASSWORD=… into .env}@database:5432/component
-      AUDIT_RETENTION_DAYS: ${AUDIT_RETENTION_DAYS:-} # set it in .env; empty: for ever
+      AUDIT_RETENTION_DAYS: ${AUDIT_RETENTION_DAYS:-} # set it in .env; empty means no limit
       LOG_FORMAT: json
     depends_on:
       database: { condition: service_healthy }
@@ -61,7 +61,7 @@ services:
     <<: *component
     command: [run]
     restart: unless-stopped
-    stop_grace_period: 60s # until what was taken is applied
+    stop_grace_period: 60s # time to finish the commands that were already delivered
     environment:
       AMQP_URL: amqp://component:${BROKER_PASSWORD:?write BROKER_PASSWORD=… into .env}@broker:5672/%2F
       DATABASE_URL: postgresql+psycopg://component_worker:${DATABASE_PASSWORD:?write DATABASE_PASSWORD=… into .env}@database:5432/component
@@ -75,7 +75,7 @@ services:
 configs:
   broker:
     content: load_definitions = /etc/rabbitmq/users.json
-  broker-users: # `operator` is a person: shop send, shop watch
+  broker-users: # `operator` is the login for people who run `shop send` or `shop watch`
     content: |
       {"vhosts": [{"name": "/"}],
        "users": [

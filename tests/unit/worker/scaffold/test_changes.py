@@ -6,7 +6,8 @@ import pytest
 
 from worker.runtime.exceptions import Unusable
 from worker.scaffold.aggregate_list import Entries
-from worker.scaffold.changes import make, read, show
+from worker.scaffold.changes import apply_changes, print_changes
+from worker.scaffold.imports import read_source
 from worker.scaffold.programs import formatted
 
 
@@ -28,7 +29,7 @@ def root(tmp_path: Path) -> Path:
 
 
 def test_files_are_created_edited_and_deleted(root):
-    make(root, {"new/deep/file.py": "new", "list.py": "after", "old/gone.py": None})
+    apply_changes(root, {"new/deep/file.py": "new", "list.py": "after", "old/gone.py": None})
     assert tree(root) == {
         "new": "folder",
         "new/deep": "folder",
@@ -38,7 +39,7 @@ def test_files_are_created_edited_and_deleted(root):
 
 
 def test_a_file_that_is_edited_keeps_its_rights(root):
-    make(root, {"list.py": "after"})
+    apply_changes(root, {"list.py": "after"})
     assert (root / "list.py").stat().st_mode & 0o777 == 0o640
 
 
@@ -46,7 +47,7 @@ def test_a_file_that_is_edited_keeps_its_rights(root):
 def test_a_file_that_is_edited_keeps_its_encoding_and_its_line_ends(root, mark):
     file = root / "list.py"
     file.write_bytes(mark + b"first = 1\r\n")
-    make(root, {"list.py": read(file) + "second = 'é'\n"})
+    apply_changes(root, {"list.py": read_source(file) + "second = 'é'\n"})
     e = "é".encode("latin-1" if b"latin" in mark else "utf-8")
     assert file.read_bytes() == mark + b"first = 1\r\nsecond = '" + e + b"'\r\n"
 
@@ -61,13 +62,13 @@ def test_a_folder_may_have_any_name(tmp_path):
 def test_a_folder_goes_with_its_last_file_and_what_python_has_compiled(root):
     (root / "old" / "__pycache__").mkdir()
     (root / "old" / "__pycache__" / "gone.pyc").write_text("")
-    make(root, {"old/gone.py": None})
+    apply_changes(root, {"old/gone.py": None})
     assert not (root / "old").exists()
 
 
 def test_a_folder_in_which_something_else_is_stays(root):
     (root / "old" / "mine.txt").write_text("mine")
-    make(root, {"old/gone.py": None})
+    apply_changes(root, {"old/gone.py": None})
     assert tree(root / "old") == {"mine.txt": "mine"}
 
 
@@ -81,12 +82,12 @@ def test_where_one_change_fails_none_is_left(root):
         "blocked/file.py": "cannot be",
     }
     with pytest.raises(OSError, match="blocked"):
-        make(root, changes)
+        apply_changes(root, changes)
     assert tree(root) == before | {"blocked": "no folder"}
 
 
 def test_what_will_be_done_is_shown_a_line_each(root, capsys):
-    show(root, {"new.py": "new", "list.py": "after", "old/gone.py": None})
+    print_changes(root, {"new.py": "new", "list.py": "after", "old/gone.py": None})
     lines = capsys.readouterr().out.splitlines()
     assert [line.split() for line in lines] == [
         ["create", "new.py"],

@@ -15,7 +15,7 @@ from tests.support.project import PYTHON, ROOT
 from tests.support.secured import rights
 from worker.cli import common, scaffolding
 from worker.scaffold import new_project, requirement
-from worker.scaffold.programs import run
+from worker.scaffold.programs import run_program
 
 
 @pytest.fixture(autouse=True)
@@ -39,18 +39,18 @@ def test_a_project_has_few_files_and_each_begins_with_what_it_is(folder):
 @pytest.mark.parametrize(
     ("name", "sentence"),
     [
-        ("class", "class is a word of Python's own"),
-        ("json", "json is the name of a module that Python has already"),
-        ("domain", "domain is the name of a module that Python has already"),
-        ("worker", "worker is the name of a module that Python has already"),
-        ("pika", "pika is the name of a module that Python has already"),
-        ("jobs", "jobs is the name of a command that shells have already"),
-        ("history", "history is the name of a command that shells have already"),
-        ("build", "build is the name of a folder that tools write already"),
-        ("ddd-component", "ddd_component is the name of a package that is installed already"),
-        ("tests", "tests is the name of a module that Python has already"),
-        ("entity", "entity has the name of the sample in it"),
-        ("2shops", "'2shops' is no name"),
+        ("class", "class is a Python keyword or built-in"),
+        ("json", "json is already the name of a Python module"),
+        ("domain", "domain is already the name of a Python module"),
+        ("worker", "worker is already the name of a Python module"),
+        ("pika", "pika is already the name of a Python module"),
+        ("jobs", "jobs is already the name of a shell command"),
+        ("history", "history is already the name of a shell command"),
+        ("build", "build is already the name of a folder that build tools create"),
+        ("ddd-component", "ddd_component is already the name of an installed package"),
+        ("tests", "tests is already the name of a Python module"),
+        ("entity", "entity contains the name of the sample aggregate"),
+        ("2shops", "'2shops' is not a valid name"),
     ],
 )
 def test_a_name_that_cannot_work_is_refused_in_a_sentence(folder, name, sentence):
@@ -63,24 +63,24 @@ def test_a_name_that_cannot_work_is_refused_in_a_sentence(folder, name, sentence
 def test_a_folder_that_is_there_stays_as_it_is(folder):
     (folder / "shop").mkdir()
     told = common.sentence(worker("init", "shop").exception)
-    assert f"There is {folder / 'shop'} already" in told
+    assert f"{folder / 'shop'} already exists" in told
     assert [*(folder / "shop").iterdir()] == []
 
 
 def test_a_project_needs_the_very_commit_that_is_installed(folder, monkeypatch):
     clone, url = folder / "my clone", "git@git.test:team/ddd.git"
     clone.mkdir()
-    run(clone, "git", "init", "--quiet")
+    run_program(clone, "git", "init", "--quiet")
     commit = installed.commit(clone)
-    monkeypatch.setattr(scaffolding, "release", lambda: f"0.1.0+g{commit[:9]}.d20270131")
+    monkeypatch.setattr(requirement, "release", lambda: f"0.1.0+g{commit[:9]}.d20270131")
     told = {}
     there = SimpleNamespace(read_text=lambda _: json.dumps(told))
-    monkeypatch.setattr(scaffolding, "distribution", lambda _: there)
+    monkeypatch.setattr(requirement, "distribution", lambda _: there)
 
     def source(**given):
         told.clear()
         told.update(given)
-        return requirement.source()
+        return requirement.find_download_url()
 
     vcs = {"vcs": "git", "commit_id": "abc"}
     assert source(url="https://a.test/d", vcs_info=vcs) == "git+https://a.test/d@abc"
@@ -89,9 +89,9 @@ def test_a_project_needs_the_very_commit_that_is_installed(folder, monkeypatch):
     assert source(url="file:///home/me/d.whl", archive_info={}) is None
     assert source() is None  # it came from an index, where others may find something else
     assert source(url=clone.as_uri(), dir_info={}) is None
-    run(clone, "git", "remote", "add", "origin", url)
+    run_program(clone, "git", "remote", "add", "origin", url)
     assert source(url=clone.as_uri(), dir_info={}) is None, "others cannot get what was not pushed"
-    run(clone, "git", "update-ref", "refs/remotes/origin/main", commit)
+    run_program(clone, "git", "update-ref", "refs/remotes/origin/main", commit)
     expected = f"git+ssh://git@git.test/team/ddd.git@{commit}"
     assert source(url=clone.as_uri(), dir_info={"editable": True}) == expected
 
@@ -108,14 +108,14 @@ def test_a_project_needs_the_very_commit_that_is_installed(folder, monkeypatch):
     ],
 )
 def test_a_repository_is_named_as_pip_wants_it_and_without_secrets(monkeypatch, typed, url):
-    monkeypatch.setattr(scaffolding, "release", lambda: "0.1.0+gabc")
-    assert requirement.address(typed) == url
+    monkeypatch.setattr(requirement, "release", lambda: "0.1.0+gabc")
+    assert requirement.to_pip_url(typed) == url
 
 
 def install_from(monkeypatch: pytest.MonkeyPatch, origin: dict[str, object]) -> None:
     """Make the component look as if pip had installed it from `origin`."""
     found = SimpleNamespace(version="0.1.0+gabc", read_text=lambda _: json.dumps(origin))
-    monkeypatch.setattr(scaffolding, "distribution", lambda _: found)
+    monkeypatch.setattr(requirement, "distribution", lambda _: found)
 
 
 def dependencies_of(project: Path) -> list[str]:
@@ -141,17 +141,17 @@ def test_a_script_gets_a_project_that_pins_the_installed_version(folder, monkeyp
 
 
 @pytest.mark.parametrize(
-    ("answer", "requirement"),
+    ("answer", "expected"),
     [
         ("https://a.test/d@v1\n", "ddd-component @ git+https://a.test/d@v1"),
         ("\n", "ddd-component==0.1.0+gabc"),
     ],
 )
-def test_a_person_is_asked_for_an_unknown_repository(folder, monkeypatch, answer, requirement):
+def test_a_person_is_asked_for_an_unknown_repository(folder, monkeypatch, answer, expected):
     install_from(monkeypatch, {})
     monkeypatch.setattr(scaffolding, "_is_interactive", lambda: True)
     assert command_line.worker("init", "shop", input=answer).exit_code == 0
-    assert dependencies_of(folder / "shop")[0] == requirement
+    assert dependencies_of(folder / "shop")[0] == expected
 
 
 def test_an_aborted_question_writes_nothing(folder, monkeypatch):
@@ -170,7 +170,9 @@ def test_the_image_and_ci_install_the_required_component(folder, monkeypatch, fi
     command_line.worker("init", "shop", *options)
     project = folder / "shop"
     (grep,) = re.findall(r"\$\((grep .* pyproject\.toml)\)", (project / file).read_text())
-    assert run(project, "sh", "-c", grep).stdout.splitlines() == dependencies_of(project)[:1]
+    assert (
+        run_program(project, "sh", "-c", grep).stdout.splitlines() == dependencies_of(project)[:1]
+    )
 
 
 def test_no_file_keeps_the_name_of_the_template(folder):
@@ -199,7 +201,7 @@ def test_what_imports_a_project_has_its_name_and_its_aggregates(folder, monkeypa
     file.write_text(file.read_text().replace('NAME = "shop"', line))
     monkeypatch.setenv("PYTHONPATH", str(ROOT))
     settings = "from worker.settings import read_settings; print(read_settings().command_queue)"
-    said = run(folder / "shop", PYTHON, "-c", f"import os, shop; {settings}")
+    said = run_program(folder / "shop", PYTHON, "-c", f"import os, shop; {settings}")
     assert said.stdout == f"{queue}\n", said.stderr
 
 
@@ -217,7 +219,10 @@ def test_its_packages_are_those_that_are_tried_with_the_component():
 
     tried, (run, dev) = (
         packages(ROOT / "requirements-dev.lock"),
-        [packages(new_project.FILES / f"requirements{kind}.lock") for kind in ("", "-dev")],
+        [
+            packages(new_project.TEMPLATE_FOLDER / f"requirements{kind}.lock")
+            for kind in ("", "-dev")
+        ],
     )
     assert run < dev < tried
 
@@ -254,13 +259,13 @@ def test_its_processes_have_the_rights_of_our_own_and_no_more(folder):
 def test_its_images_are_those_of_our_own_files():
     ours, theirs = (
         yaml.safe_load((place / "docker-compose.yml").read_text())["services"]
-        for place in (ROOT, new_project.FILES)
+        for place in (ROOT, new_project.TEMPLATE_FOLDER)
     )
     for service in ("broker", "database"):
         assert theirs[service]["image"] == ours[service]["image"]
         assert theirs[service]["healthcheck"] == ours[service]["healthcheck"]
     python = [
         set(re.findall(r"^FROM python:([\d.]+)", (place / "Dockerfile").read_text(), re.MULTILINE))
-        for place in (ROOT, new_project.FILES)
+        for place in (ROOT, new_project.TEMPLATE_FOLDER)
     ]
     assert python[0] == python[1]

@@ -3,12 +3,18 @@
 import pytest
 
 from worker.runtime.exceptions import Unusable
-from worker.scaffold.names import Name, ambiguous, parse, renamed, require_own
+from worker.scaffold.names import (
+    Name,
+    check_not_reserved,
+    clashing_identifiers,
+    parse_name,
+    replace_sample_name,
+)
 
 
 @pytest.mark.parametrize("text", ["shopping-cart", "shopping_cart", "ShoppingCart", "shoppingCart"])
 def test_two_words_are_one_name_however_they_are_written(text):
-    name = parse(text)
+    name = parse_name(text)
     forms = "shopping_cart", "ShoppingCart", "shopping_carts"
     assert (name.package, name.class_name, name.table) == forms
 
@@ -24,8 +30,8 @@ def test_two_words_are_one_name_however_they_are_written(text):
     ],
 )
 def test_a_name_becomes_a_package_and_a_class(text, package, class_name):
-    name = parse(text)
-    require_own(name)
+    name = parse_name(text)
+    check_not_reserved(name)
     assert (name.package, name.class_name) == (package, class_name)
 
 
@@ -45,32 +51,32 @@ def test_a_name_becomes_a_package_and_a_class(text, package, class_name):
     ],
 )
 def test_a_table_is_named_by_the_plural(text, table):
-    assert parse(text).table == table
+    assert parse_name(text).table == table
 
 
 @pytest.mark.parametrize(
     "text", ["", " ", "2nd", "účet", "a b", "cart!", "-cart", "cart_", "a__b", "x/y", "ﬁ", "a\n"]
 )
 def test_what_is_no_word_is_refused_with_an_example(text):
-    with pytest.raises(Unusable, match="is no name: take words of ASCII letters"):
-        parse(text)
+    with pytest.raises(Unusable, match=r"is not a valid name. Use words of ASCII letters"):
+        parse_name(text)
 
 
 @pytest.mark.parametrize("text", ["class", "import", "match", "type", "None", "none", "list"])
 def test_a_word_of_python_s_own_is_refused(text):
-    with pytest.raises(Unusable, match="a word of Python's own: take another name"):
-        require_own(parse(text))
+    with pytest.raises(Unusable, match=r"a Python keyword or built-in. Choose another name"):
+        check_not_reserved(parse_name(text))
 
 
 def test_an_exception_of_python_s_own_is_refused_as_a_class():
-    with pytest.raises(Unusable, match="Warning is a word of Python's own"):
-        require_own(parse("warning"))
+    with pytest.raises(Unusable, match="Warning is a Python keyword or built-in"):
+        check_not_reserved(parse_name("warning"))
 
 
 def test_a_name_that_makes_names_too_long_for_a_database_is_refused():
-    parse("a" * 30)
-    with pytest.raises(Unusable, match="too long: take a name of at most 30"):
-        parse("a" * 31)
+    parse_name("a" * 30)
+    with pytest.raises(Unusable, match=r"too long. Use at most 30"):
+        parse_name("a" * 31)
 
 
 @pytest.mark.parametrize(
@@ -85,13 +91,16 @@ def test_a_name_that_makes_names_too_long_for_a_database_is_refused():
     ],
 )
 def test_the_name_of_the_sample_is_replaced_in_each_of_its_forms(text, expected):
-    assert renamed(text, Name("shopping_cart")) == expected
+    assert replace_sample_name(text, Name("shopping_cart")) == expected
 
 
 def test_a_name_that_holds_the_sample_s_is_put_in_once():
-    assert renamed("entity = entities", Name("entity_group")) == "entity_group = entity_groups"
+    assert (
+        replace_sample_name("entity = entities", Name("entity_group"))
+        == "entity_group = entity_groups"
+    )
 
 
 def test_an_identifier_that_would_stand_for_two_things_is_found():
-    assert ambiguous("class Entity(Event): ...", Name("event")) == {"Event"}
-    assert ambiguous("class Entity(Event): ...  # account", Name("account")) == set()
+    assert clashing_identifiers("class Entity(Event): ...", Name("event")) == {"Event"}
+    assert clashing_identifiers("class Entity(Event): ...  # account", Name("account")) == set()

@@ -7,7 +7,7 @@ import pytest
 
 from worker.scaffold import creation, sample
 from worker.scaffold.aggregate_list import Entries
-from worker.scaffold.layout import OURS, listing
+from worker.scaffold.layout import INSTALL_FOLDER, aggregates_file
 from worker.scaffold.names import Name
 
 CART = Name("shopping_cart")
@@ -16,36 +16,45 @@ CART = Name("shopping_cart")
 @pytest.mark.parametrize(
     ("package", "obstacle"),
     [
-        ("messages", "domain/messages.py is there already"),
-        ("handling", "domain/handling.py is there already"),
-        ("exceptions", "domain/exceptions.py is there already"),
-        ("codec", "schemas/codec.py is there already"),
-        ("mapping", "persistence/mapping.py is there already"),
-        ("migrations", "persistence/migrations is there already"),
-        ("retry", "there is a table retries already"),
-        ("dead_letter", "there is a table dead_letters already"),
-        ("command", "`Command` means something else in domain/entity.py"),
-        ("event", "`Event` means something else in domain/entity.py"),
-        ("created", "`Created` means something else in domain/entity.py"),
-        ("world", "`world` means something else in tests/features/test_entity.py"),
+        ("messages", "domain/messages.py already exists"),
+        ("handling", "domain/handling.py already exists"),
+        ("exceptions", "domain/exceptions.py already exists"),
+        ("codec", "schemas/codec.py already exists"),
+        ("mapping", "persistence/mapping.py already exists"),
+        ("migrations", "persistence/migrations already exists"),
+        ("retry", "the table retries already exists"),
+        ("dead_letter", "the table dead_letters already exists"),
+        ("command", "`Command` has another meaning in the template domain/entity.py"),
+        ("event", "`Event` has another meaning in the template domain/entity.py"),
+        ("created", "`Created` has another meaning in the template domain/entity.py"),
+        ("world", "`world` has another meaning in the template tests/features/test_entity.py"),
     ],
 )
 def test_a_name_that_something_else_has_is_refused(package, obstacle):
-    assert any(found.startswith(obstacle) for found in creation.obstacles(Name(package)))
+    assert any(found.startswith(obstacle) for found in creation.name_conflicts(Name(package)))
 
 
 @pytest.mark.parametrize("package", ["account", "shopping_cart", "handlers", "entity_group", "box"])
 def test_nothing_stands_in_the_way_of_a_good_name(package):
-    is_taken = package in Entries((OURS / listing()).read_text()).packages  # by a team
-    assert all(is_taken and o.endswith("already") for o in creation.obstacles(Name(package)))
+    is_taken = (
+        package in Entries((INSTALL_FOLDER / aggregates_file()).read_text()).packages
+    )  # by a team
+    assert all(is_taken and o.endswith("exists") for o in creation.name_conflicts(Name(package)))
 
 
 def test_nothing_of_the_sample_s_name_is_left_in_what_is_made():
-    for path, text in sample.drafts(CART).items():
+    for path, text in sample.render_templates(CART).items():
         assert not re.search("entit(y|ies)", path)
         assert not re.search("(?<!id)entit(y|ies)", text, re.IGNORECASE)
 
 
 def test_nothing_that_is_made_calls_itself_a_sample():
-    for text in sample.drafts(CART).values():
+    for text in sample.render_templates(CART).values():
         assert "sample" not in text.lower()
+
+
+def test_a_generated_aggregate_does_not_get_the_old_name_of_the_handler():
+    source = sample.render_templates(CART)["domain/shopping_cart.py"]
+    assert "class ShoppingCartHandler(CommandHandler[ShoppingCart]):" in source
+    assert "CommandHandler =" not in source
+    assert "#" not in source

@@ -28,7 +28,7 @@ AUTHOR = {
 }
 
 
-class Copy:
+class RepositoryCopy:
     """A copy of the repository under git, in which nothing is installed."""
 
     def __init__(self, folder: Path) -> None:
@@ -102,29 +102,29 @@ class Copy:
 
 
 @pytest.fixture(scope="module")
-def the_copy(tmp_path_factory: pytest.TempPathFactory) -> Copy:
+def the_copy(tmp_path_factory: pytest.TempPathFactory) -> RepositoryCopy:
     folder = tmp_path_factory.mktemp("copy") / "component"
     folder.mkdir()
-    copy = Copy(folder)
+    copy = RepositoryCopy(folder)
     copy.worker("new", "aggregate", "account")
     copy.git("stash", "--quiet", "--include-untracked")  # for those who need no more than that
     return copy
 
 
 @pytest.fixture
-def copy(the_copy: Copy) -> Iterator[Copy]:
+def copy(the_copy: RepositoryCopy) -> Iterator[RepositoryCopy]:
     yield the_copy
     the_copy.reset()
 
 
 @pytest.fixture
-def with_account(copy: Copy) -> Copy:
+def with_account(copy: RepositoryCopy) -> RepositoryCopy:
     """A copy in which somebody has just called `new aggregate account`."""
     copy.git("stash", "apply", "--quiet")
     return copy
 
 
-def lint(copy: Copy) -> str:
+def lint(copy: RepositoryCopy) -> str:
     """Return what `make lint` complains of."""
     if (ROOT / ".mypy_cache").is_dir():  # most is as mypy knows it from `make lint`
         shutil.copytree(ROOT / ".mypy_cache", copy.folder / ".mypy_cache", dirs_exist_ok=True)
@@ -179,7 +179,7 @@ LOOK_AROUND = (
 )
 
 
-def look_around(copy: Copy) -> str:
+def look_around(copy: RepositoryCopy) -> str:
     """Import all tests, run those that look around, as `make check` does; return the last line."""
     chosen = ("-m", "not server and not slow", "-k", " or ".join(LOOK_AROUND))
     result = copy.python("pytest", "tests", *chosen, "-q", "-p", "no:cacheprovider")
@@ -202,7 +202,7 @@ def test_an_aggregate_more_changes_no_test_of_the_machinery(with_account):
     assert re.match(r"\d{3} passed, \d+ deselected", look_around(with_account))
 
 
-def scenarios(copy: Copy, backend: str, **settings: str) -> str:
+def scenarios(copy: RepositoryCopy, backend: str, **settings: str) -> str:
     """Run the scenarios of accounts on a backend; return what pytest says at the end."""
     result = copy.python(
         "pytest",
@@ -216,9 +216,11 @@ def scenarios(copy: Copy, backend: str, **settings: str) -> str:
 @pytest.mark.parametrize("backend", ["memory", "sqlite"])
 def test_one_scenario_is_red_and_says_what_to_do(with_account, backend):
     said = scenarios(with_account, backend)
-    assert f"FAILED tests/features/test_account.py::test_its_rule[{backend}]" in said
+    assert (
+        f"FAILED tests/features/test_account.py::test_your_first_business_rule[{backend}]" in said
+    )
     assert re.search(r"\n1 failed, 5 passed, \d+ deselected", said), said
-    assert "then write the rule into domain/account.py" in said
+    assert "then implement it in domain/account.py" in said
 
 
 @pytest.mark.long
@@ -229,18 +231,18 @@ def test_one_scenario_is_red_on_postgresql(with_account, postgresql_url):
 
 def test_a_second_run_changes_nothing_and_says_so(with_account):
     assert with_account.refusal("new", "aggregate", "Account") == (
-        "Error: There is an aggregate account already; nothing was changed.\n"
+        "Error: The aggregate account already exists. Nothing was changed.\n"
     )
 
 
 def test_nothing_that_is_there_is_overwritten(copy):
     (copy.folder / "examples" / "account.py").write_text("mine")
-    assert "examples/account.py is there already" in copy.refusal("new", "aggregate", "account")
+    assert "examples/account.py already exists" in copy.refusal("new", "aggregate", "account")
 
 
 def test_where_the_sample_has_gone_nothing_can_be_made(copy):
     shutil.rmtree(copy.folder / "examples")
-    assert "there is no examples/entity.py here" in copy.refusal("new", "aggregate", "account")
+    assert "examples/entity.py is missing" in copy.refusal("new", "aggregate", "account")
 
 
 def test_new_and_remove_leave_everything_as_it_was(copy):
@@ -249,7 +251,7 @@ def test_new_and_remove_leave_everything_as_it_was(copy):
     said = copy.worker("remove", "aggregate", "account", "--yes")
     assert copy.files() == before
     assert not (copy.folder / "domain" / "account.py").exists()
-    assert "neither applied nor committed: it goes too" in said
+    assert "neither applied nor committed, so it was deleted too" in said
 
 
 @pytest.mark.long
@@ -279,7 +281,7 @@ def test_nothing_is_removed_while_rows_are_there(with_account):
     with_account.worker("migrate")
     with_account.execute("INSERT INTO accounts VALUES (?, 'x', 1)", uuid4().hex)
     sentence = with_account.refusal("remove", "aggregate", "account", "--yes")
-    assert "still has of account: rows in accounts." in sentence
+    assert "still has data of account: rows in accounts." in sentence
 
 
 @pytest.mark.parametrize("has_older_commit", [False, True])
@@ -289,7 +291,7 @@ def test_what_is_in_no_commit_is_not_removed(with_account, has_older_commit):
     with (with_account.folder / "domain" / "account.py").open("a") as file:
         file.write("# a rule\n")
     sentence = with_account.refusal("remove", "aggregate", "account", "--yes")
-    assert "domain/account.py is in no commit as it is now" in sentence
+    assert "domain/account.py has uncommitted changes" in sentence
 
 
 def test_what_others_import_is_not_removed(with_account):
@@ -317,7 +319,7 @@ def test_what_another_aggregate_names_is_not_removed(with_account):
 
 
 def test_what_is_not_there_is_not_removed(copy):
-    assert "There is no aggregate account; there are: entity." in copy.refusal(
+    assert "There is no aggregate account. The aggregates are: entity." in copy.refusal(
         "remove", "aggregate", "account"
     )
 
@@ -341,7 +343,7 @@ def test_without_git_a_person_is_warned_and_a_migration_drops_the_table(with_acc
     shutil.move(with_account.folder / ".git", with_account.folder.parent / "git")
     try:
         said = with_account.worker("remove", "aggregate", "account", "--yes")
-        assert "what is deleted cannot be brought back" in said
+        assert "deleted files cannot be restored" in said
         assert list(with_account.folder.glob("persistence/migrations/versions/*_removed.py"))
     finally:
         shutil.move(with_account.folder.parent / "git", with_account.folder / ".git")
@@ -351,7 +353,7 @@ def test_without_git_a_person_is_warned_and_a_migration_drops_the_table(with_acc
 def test_the_sample_can_go_once_there_is_another(with_account):
     copy = with_account
     said = copy.worker("remove", "aggregate", "entity", "--yes")
-    assert "yours to change" not in said
+    assert "update it yourself" not in said
     assert lint(copy) == ""
     copy.worker("migrate")
     assert "There is no account" in copy.refusal("show", str(uuid4()))

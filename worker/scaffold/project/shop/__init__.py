@@ -1,6 +1,6 @@
-"""The component shop; component.py says what it consists of."""
+"""The component shop. Its aggregates and settings are in component.py."""
 
 import os
 
-# Whatever program imports this package works with its aggregates.
+# Any program that imports this package uses this project's aggregates by default.
 os.environ.setdefault("AGGREGATES", "shop.component")

@@ -1,13 +1,14 @@
-"""The command line, as `python -m` finds it, too."""
+"""The command line of shop, also available through `python -m`."""
 
 import os
 
-from worker.__main__ import main as worker
+import worker
 
 
 def main() -> None:
+    """Run the command line with this project's aggregates."""
     os.environ["AGGREGATES"] = "shop.component"
-    worker()
+    worker.main()
 
 
 if __name__ == "__main__":

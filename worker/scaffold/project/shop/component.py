@@ -1,12 +1,11 @@
-"""What shop consists of, and the settings of its own."""
+"""The name, aggregates and settings of shop."""
 
 from pathlib import Path
 
 from environs import Env
-from worker.component import Aggregate
-from worker.team import TeamSettings
+from worker import Aggregate, TeamSettings
 
-NAME = "shop"  # names of queue and exchange begin with it
+NAME = "shop"  # the prefix of the queue and exchange names
 
 AGGREGATES: tuple[Aggregate, ...] = ()
 
@@ -14,8 +13,10 @@ MIGRATIONS = Path(__file__).parent / "persistence" / "migrations"
 
 
 def read_team_settings(env: Env) -> TeamSettings:
-    """Return what handlers reach as `settings.team`: a class of your own that extends this one.
+    """Read this project's own settings from the environment.
 
-    A wrong value, as of `env.int("LARGEST_ORDER")`, stops the start with a line that names it.
+    To add settings, return an instance of your own subclass of `TeamSettings`, with values such
+    as `env.int("LARGEST_ORDER")`. Get it back with `settings.of(YourSettings)`. An invalid value
+    stops the process at the start, with an error that names the variable.
     """
     return TeamSettings()

@@ -1,8 +1,7 @@
-"""The parts fit together: commands, schemas, handlers and tables."""
+"""Checks that the commands, schemas, handlers and tables of this project match each other."""
 
-from worker.composition import compose
-from worker.settings import read_settings
+from worker import compose, read_settings
 
 
-def test_the_parts_fit_together() -> None:
+def test_the_component_can_be_built() -> None:
     compose(read_settings())

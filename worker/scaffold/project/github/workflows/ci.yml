@@ -1,4 +1,4 @@
-# Lint and tests of each commit, in plain shell: for another CI, copy the commands.
+# Lints and tests each commit. The steps are plain shell commands, which you can copy to another CI.
 on: [push, pull_request]
 jobs:
   test:
