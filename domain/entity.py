@@ -1,4 +1,4 @@
-"""The aggregate `Entity`: its commands, stored state, events and command handler."""
+"""The aggregate `Entity`: its commands, state, events and handler."""
 
 from dataclasses import dataclass, field
 from typing import NewType

@@ -346,7 +346,7 @@ def test_a_handler_that_does_not_say_whose_commands_it_handles_is_refused():
         def fill(self, command: Fill) -> Change:
             raise NotImplementedError
 
-    with pytest.raises(SettingsError, match=r"write its class in brackets"):
+    with pytest.raises(SettingsError, match=r"Add it in brackets"):
         Aggregate(name="basket", handler=Nobodys)
 
 

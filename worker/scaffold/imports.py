@@ -13,7 +13,7 @@ _AGGREGATE_MODULE_PATTERN = re.compile(rf"(?:\w+\.)?(?:{'|'.join(AGGREGATE_LAYER
 
 
 def read_source(file: Path) -> str:
-    """Read a source file as Python does, whatever its encoding, byte order mark or line endings."""
+    """Read a source file as Python does: in its declared encoding, with normalised line endings."""
     with tokenize.open(file) as stream:
         return stream.read()
 

@@ -49,7 +49,7 @@ def formatted(root: Path, texts: Mapping[str, str]) -> dict[str, str]:
 
 
 def restorable_from_git(root: Path, paths: Sequence[str]) -> set[str] | None:
-    """Return the files at these paths whose current content is committed or staged.
+    """Return the files at these paths that git tracks, and that have no unstaged changes.
 
     Returns None if git is not installed, or if `root` is not in a repository.
     """

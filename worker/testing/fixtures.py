@@ -50,7 +50,7 @@ def world(kind: Aggregate, backend: Backend) -> World:
 
 @pytest.fixture
 def aggregates() -> str:
-    """The name of the module whose `AGGREGATES` the fixture `wire` uses. You may override it."""
+    """The name of the module that defines `AGGREGATES` for `wire`. You may override it."""
     return project.module_name()
 
 

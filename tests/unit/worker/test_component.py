@@ -1,4 +1,4 @@
-"""What an entry in `worker/aggregates.py` can say, and what comes of it."""
+"""The options of an `Aggregate`, the project's settings, and the queries of a `Component`."""
 
 import subprocess
 from dataclasses import dataclass, replace
@@ -209,7 +209,9 @@ assert_type(component.queries("order", database).get(uuid4()), Any)
 
 
 @pytest.mark.long
-def test_a_type_checker_knows_the_project_settings_and_the_view():
-    command = [PYTHON, "-m", "mypy", "-c", TYPED_PROGRAM]
+def test_a_type_checker_knows_the_project_settings_and_the_view(tmp_path):
+    program = tmp_path / "program.py"
+    program.write_text(TYPED_PROGRAM)
+    command = [PYTHON, "-m", "mypy", str(program)]
     result = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
     assert result.returncode == 0, result.stdout + result.stderr

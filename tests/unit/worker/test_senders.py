@@ -60,5 +60,5 @@ def test_a_rule_for_a_command_that_there_is_not_is_refused_with_those_that_there
 
 @pytest.mark.parametrize("type", ["entity.Crate", "CancelCommand"])
 def test_a_component_does_not_start_with_a_rule_that_guards_nothing(type):
-    with pytest.raises(SettingsError, match=f"ALLOWED_SENDERS names {type}"):
+    with pytest.raises(SettingsError, match=f"names the unknown command type {type}"):
         compose(settings(allowed_senders=allowed_senders(f"{type}=shop")))
