@@ -1,16 +1,8 @@
 """What is on the broker, and what we may do there: declared, told, or tried without harm."""
 
-import json
-import re
-from base64 import b64encode
 from collections.abc import Callable
-from functools import cache, cached_property, partial
-from http.client import HTTPException
-from ssl import create_default_context
+from functools import cache, partial
 from typing import Any, NamedTuple
-from urllib.error import HTTPError
-from urllib.parse import quote
-from urllib.request import HTTPSHandler, OpenerDirector, ProxyHandler, Request, build_opener
 
 from pika.channel import Channel
 from pika.exchange_type import ExchangeType
@@ -18,18 +10,11 @@ from pika.exchange_type import ExchangeType
 from persistence.config.project import program
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import BrokerSettings, Declaration, declarations, protecting_policy
-from worker.amqp.url import Node, first_node, parameters_of
-from worker.runtime.exceptions import BrokerUnavailable, NotAnswered, TopologyMismatch
+from worker.amqp.reply_codes import ACCESS_REFUSED, NOT_FOUND, PRECONDITION_FAILED, RESOURCE_LOCKED
+from worker.runtime.exceptions import BrokerUnavailable, TopologyMismatch
 from worker.runtime.logs import Reasons, log
 
 QUEUE_TYPE = "x-queue-type"
-ACCESS_REFUSED, NOT_FOUND, PRECONDITION_FAILED, INTERNAL_ERROR = 403, 404, 406, 541  # AMQP codes
-RESOURCE_LOCKED = 405  # an exclusive queue of another connection
-# AMQP codes that no single message causes: the connection lost, a broker that shuts down, no such
-# host, a missing right, no such exchange, locked, out of resources, too many connections.
-OUTAGES = {None, 320, 402, ACCESS_REFUSED, NOT_FOUND, RESOURCE_LOCKED, 506, 530}
-TIMEOUT = 2.0  # seconds for an answer of the management API
-_PORTS = {"amqp": ("http", 15672), "amqps": ("https", 15671)}
 DEFAULT_EXCHANGE = "amq.default"  # as permissions name it; on the wire its name is empty
 _INVALID_ARGUMENT: dict[str, dict[str, Any]] = {
     "queue": {"x-expires": "no number"},
@@ -224,41 +209,11 @@ def _may(trial: Callable[[], object]) -> bool:
     return True
 
 
-class Management:
-    """Asks the management API of one node, as the user of AMQP_URL or of MANAGEMENT_URL."""
-
-    def __init__(self, settings: BrokerSettings) -> None:
-        """Without MANAGEMENT_URL, use the usual port on the broker's host."""
-        node = self._node = first_node(settings.amqp_url)
-        scheme, port = _PORTS[node.scheme]
-        host = f"[{node.host}]" if ":" in node.host else node.host
-        url = settings.management_url or f"{scheme}://{host}:{port}"
-        login = Node(url) if "@" in url else node
-        self._credentials = b64encode(f"{login.user}:{login.password}".encode()).decode()
-        self.address = re.sub("//.*@", "//", url).rstrip("/")
-
-    def ours(self, kind: str, name: str, *more: str) -> Any:
-        """Return what the API says of our `queue` or `exchange`, or of `more` below it."""
-        return self.get(f"{kind}s", self._node.vhost, name, *more)
-
-    @cached_property
-    def _opener(self) -> OpenerDirector:
-        """Trust the authorities of the broker's connections, and the system's, for a proxy."""
-        tls = parameters_of(self._node.url).ssl_options
-        context = tls.context if tls else create_default_context()
-        context.load_default_certs()
-        # Neither a proxy of the environment nor another host, by a redirection, gets the password.
-        return build_opener(ProxyHandler({}), HTTPSHandler(context=context))
-
-    def get(self, *path: str) -> Any:
-        """Return what the API says there. Raises `NotAnswered`."""
-        place = "/".join(quote(part, safe="") for part in path)
-        request = Request(f"{self.address}/api/{place}")  # noqa: S310 - http or https: of settings
-        request.add_unredirected_header("Authorization", f"Basic {self._credentials}")
-        try:
-            with self._opener.open(request, timeout=TIMEOUT) as answer:
-                return json.load(answer)
-        except HTTPError as error:
-            raise NotAnswered(f"it says {error.code} {error.reason}", error.code) from error
-        except (OSError, HTTPException, ValueError) as error:
-            raise NotAnswered(str(getattr(error, "reason", None) or error)) from error
+from worker.amqp.reply_codes import ACCESS_REFUSED as ACCESS_REFUSED  # noqa  TEMPORARY
+from worker.amqp.reply_codes import NOT_FOUND as NOT_FOUND  # noqa  TEMPORARY
+from worker.amqp.reply_codes import PRECONDITION_FAILED as PRECONDITION_FAILED  # noqa  TEMPORARY
+from worker.amqp.reply_codes import INTERNAL_ERROR as INTERNAL_ERROR  # noqa  TEMPORARY
+from worker.amqp.reply_codes import RESOURCE_LOCKED as RESOURCE_LOCKED  # noqa  TEMPORARY
+from worker.amqp.reply_codes import OUTAGES as OUTAGES  # noqa  TEMPORARY
+from worker.amqp.management import TIMEOUT as TIMEOUT  # noqa  TEMPORARY
+from worker.amqp.management import Management as Management  # noqa  TEMPORARY

@@ -1,18 +1,17 @@
 """Messages as AMQP carries them, in both directions."""
 
 import re
-import struct
 from collections.abc import Sequence
 from datetime import UTC, datetime
 from functools import partial
 from itertools import islice
-from math import isfinite
 from typing import Any, NamedTuple
 from urllib.parse import unquote
 
-from pika import BasicProperties, DeliveryMode, data
+from pika import BasicProperties, DeliveryMode
 
 from persistence.messages.outbox import ORIGIN_HEADER, OutgoingMessage, StoredCommand
+from worker.amqp.storable import printable, scalar
 
 ATTEMPT_HEADER = "retry-attempt"  # which attempt this delivery is: 2 for the first retry
 FIRST_HEADER = "retry-first"  # `MAX_ATTEMPTS` counts from it: 1, and after a replay any number
@@ -40,14 +39,7 @@ _NAMES = (
     *("type", "content_type", "content_encoding", "message_id"),
     *("correlation_id", "reply_to", "app_id", "user_id"),
 )
-MOST = 20  # names in CORRELATION_HEADERS: they are in every event
 _properties = partial(BasicProperties, "application/json", delivery_mode=DeliveryMode.Persistent)
-_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,127}", re.ASCII)
-# Headers with a meaning of their own, and names that no field of a log can have.
-_RESERVED = re.compile(
-    r"x-.*|retry-.*|aggregate-.*|causation-id|schema-version|type|CC|BCC|traceparent|tracestate"
-    r"|new-version|self|exc_info|stack_info"
-)
 
 
 class Message(NamedTuple):
@@ -144,96 +136,10 @@ def now_text() -> str:
     return datetime.now(UTC).isoformat(timespec="milliseconds")
 
 
-def printable(value: object, max_bytes: int = 1024) -> str:
-    """Return text that UTF-8 and both databases can hold; pika returns bytes where it is none."""
-    if isinstance(value, str) and len(value) <= max_bytes and value.isascii() and "\0" not in value:
-        return value
-    try:
-        text = value.decode(errors="backslashreplace") if isinstance(value, bytes) else str(value)
-    except BaseException as error:  # nested too deeply; or its own words raise, be it `sys.exit`
-        text = f"({type(value).__name__}; its text: {type(error).__name__})"
-    encoded = text.replace("\0", "\\x00").encode(errors="backslashreplace")
-    return encoded[:max_bytes].decode(errors="ignore")
-
-
-def scalar(value: object) -> object:
-    """Return what JSON and both databases can hold: null, an integer, or text."""
-    if value is None or (isinstance(value, int) and -(2**63) <= value < 2**63):
-        return value
-    return printable(value)
-
-
-def header_names(text: str) -> tuple[str, ...]:
-    """Return the names, which commas part; raise `ValueError` with a sentence."""
-    names = tuple(dict.fromkeys(name.strip() for name in text.split(","))) if text.strip() else ()
-    if len(names) > MOST:
-        raise ValueError(f"Must be at most {MOST} names.")
-    for name in names:
-        if not _NAME.fullmatch(name):
-            raise ValueError("Must be names of headers, separated by commas: user-id,session-id.")
-        if _RESERVED.fullmatch(name):
-            raise ValueError(f"The header {name} has a meaning of its own and is never copied.")
-    return names
-
-
-def carried(headers: dict[str, Any], names: Sequence[str]) -> dict[str, Any]:
-    return {
-        name: scalar(value)
-        for name in names
-        if isinstance(value := headers.get(name), str | int) and not isinstance(value, bool)
-    }
-
-
-# pika decodes properties while it reads frames, and closes the connection if that fails: for a time
-# in milliseconds, say, or deeply nested tables. The broker would deliver such a message for ever.
-
-# This replaces a value that cannot be decoded, or is the only header if none can.
-UNREADABLE = "unreadable-headers"
-
-# From 1.5 on, the functions that call each other are private, and are told how deep they are.
-_PRIVATE = "_" if hasattr(data, "_decode_value") else ""
-_TABLE, _VALUE = f"{_PRIVATE}decode_table", f"{_PRIVATE}decode_value"
-_decode_table, _decode_value = getattr(data, _TABLE), getattr(data, _VALUE)
-_decode_properties: Any = BasicProperties.decode
-_FLOATS = {ord("f"): struct.Struct(">f"), ord("d"): struct.Struct(">d")}  # pika 1.4 cuts them
-
-
-def tolerate_bad_headers() -> None:
-    """Have pika put `UNREADABLE` in the place of what it cannot decode, and set `wire_bytes`."""
-    setattr(data, _TABLE, _tolerant_decode_table)
-    setattr(data, _VALUE, _tolerant_decode_value)
-    BasicProperties.decode = _tolerant_decode  # type: ignore[method-assign]  # pika has no hook
-
-
-def _tolerant_decode(self: BasicProperties, encoded: bytes, offset: int = 0) -> BasicProperties:
-    try:
-        _decode_properties(self, encoded, offset)
-    except Exception:  # flags or lengths that do not fit what follows
-        vars(self).update(vars(BasicProperties(headers={UNREADABLE: True})))
-    self.wire_bytes = len(encoded)  # type: ignore[attr-defined]  # pika does not know it
-    return self
-
-
-def _tolerant_decode_table(encoded: bytes, offset: int, *depth: int) -> tuple[dict[Any, Any], int]:
-    try:
-        return _decode_table(encoded, offset, *depth)  # type: ignore[no-any-return]  # pika's
-    except Exception:  # nobody can say where a value ends, so what follows is unknown too
-        (size,) = struct.unpack_from(">I", encoded, offset)
-        return {UNREADABLE: True}, offset + 4 + size
-
-
-def _tolerant_decode_value(encoded: bytes, offset: int, *depth: int) -> tuple[Any, int]:
-    """Return the value, or what stands in its place, and where it ends."""
-    if form := _FLOATS.get(encoded[offset]):
-        (number,) = form.unpack_from(encoded, offset + 1)
-        value = number if number % 1 else int(number)
-        return value if isfinite(value) else UNREADABLE, offset + 1 + form.size
-    try:
-        return _decode_value(encoded, offset, *depth)  # type: ignore[no-any-return]  # pika's
-    except Exception:  # struct.error, RecursionError, pika's own: all the same here
-        kind, start = encoded[offset : offset + 1], offset + 1
-    if kind == b"T":  # Some senders write milliseconds, which are no date, but a number.
-        return struct.unpack_from(">q", encoded, start)[0], start + 8
-    if kind not in (b"A", b"F"):
-        raise ValueError(kind)
-    return UNREADABLE, start + 4 + int(struct.unpack_from(">I", encoded, start)[0])
+from worker.amqp.storable import printable as printable  # noqa  TEMPORARY
+from worker.amqp.storable import scalar as scalar  # noqa  TEMPORARY
+from worker.amqp.correlation import MOST as MOST  # noqa  TEMPORARY
+from worker.amqp.correlation import header_names as header_names  # noqa  TEMPORARY
+from worker.amqp.correlation import carried as carried  # noqa  TEMPORARY
+from worker.amqp.pika_patches import UNREADABLE as UNREADABLE  # noqa  TEMPORARY
+from worker.amqp.pika_patches import tolerate_bad_headers as tolerate_bad_headers  # noqa  TEMPORARY

@@ -1,35 +1,22 @@
 """What a process counts, for `/metrics` and for the log, and what waits in the tables."""
 
 from bisect import bisect_left
-from collections import Counter as Counts
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
-from dataclasses import dataclass, field
+from collections.abc import Callable, Collection, Iterable, Iterator
 from functools import partial
 from itertools import accumulate, product
-from threading import Lock
-from typing import Any
 
 from prometheus_client import CollectorRegistry, Counter, Histogram, Metric
 from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, HistogramMetricFamily
 from prometheus_client.registry import Collector
 
-from persistence.engine.database import Database
-from persistence.engine.errors import PersistenceError, TooSlow
 from persistence.messages.dead_letters import UNSENDABLE
 from persistence.messages.outbox import ENDINGS
-from persistence.operations.processes import ROLES, STATES
-from persistence.operations.server import Backlog, backlog
 from worker.runtime.logs import Summary, dropped
+from worker.runtime.metric_family import PREFIX, Kind, Value, family
 
-Value = float | Mapping[Any, float]  # a number, or one a label, or a tuple of labels
 Ask = Callable[[], Value | None]
-Kind = type[GaugeMetricFamily | CounterMetricFamily]
-
-PREFIX = "component"
 UNKNOWN = "unknown"  # the type of what no schema knows: a sender can write anything there
 SENT = ("event", "reply", "retry", "snapshot")
-BACKLOG_DEADLINE = 2.0  # seconds that a question may take: who scrapes gives ten for all of them
-TIMEOUT = 1.0  # seconds to wait for the answer of somebody who asks at the same time
 
 _BATCH = (1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000)
 # A message tells in whole seconds when it was published.
@@ -97,18 +84,6 @@ class Metrics(Collector):
             yield metric
 
 
-def family(
-    name: str, about: str, value: Value, label: str = "", kind: Kind = GaugeMetricFamily
-) -> Metric:
-    """`label`: its name, or several with a space between."""
-    if not isinstance(value, Mapping):
-        return kind(f"{PREFIX}_{name}", about, value)
-    metric = kind(f"{PREFIX}_{name}", about, labels=label.split())
-    for key, number in value.items():
-        metric.add_metric(key if isinstance(key, tuple) else [key], number)
-    return metric
-
-
 class CommandAges(Collector):
     """A histogram that takes many of one age at once. One thread counts; another may look."""
 
@@ -127,50 +102,10 @@ class CommandAges(Collector):
         yield HistogramMetricFamily(f"{PREFIX}_command_age_seconds", about, buckets, self._sum)
 
 
-@dataclass(eq=False)
-class BacklogMetrics(Collector):
-    """Shows what waits while the database tells it, and whether the database does."""
-
-    _database: Database  # for this alone
-    _component: str
-    _trouble: Callable[[], str | None]  # what else is wrong with the database
-    _asking: Lock = field(default_factory=Lock)
-
-    def collect(self) -> Iterator[Metric]:
-        totals, answers = self._look()
-        usable = answers and self._trouble() is None
-        about = "1 if the database answers and takes what we write."
-        yield family("database_available", about, usable)
-        if not totals:
-            return
-        now = self._database.now().timestamp()
-        oldest = 0.0 if totals.oldest_event is None else max(0.0, now - totals.oldest_event)
-        about = "Age of the event that waits for longest; 0 where none does."
-        yield family("oldest_unsent_event_seconds", about, oldest)
-        yield family("outbox_messages", "Events and replies to be sent.", totals.outbox_messages)
-        yield family("retries_waiting", "Commands that wait, except for a date.", totals.retries)
-        yield family("waiting_commands", "Commands that wait, by reason.", totals.waiting, "reason")
-        about = "Bytes of the bodies of commands that wait, by reason."
-        yield family("waiting_bytes", about, totals.waiting_bytes, "reason")
-        yield family("dead_letters", "Dead letters, by kind.", totals.dead_letters, "kind")
-        about = "Dead letters that are in no group on hold, by kind."
-        yield family("dead_letters_alerting", about, totals.alerting, "kind")
-        about = "Processes; gone: without a good end, in the last hour."
-        counts = dict.fromkeys(product(ROLES, STATES), 0)
-        counts |= Counts((one.role, one.state) for one in totals.processes)
-        yield family("processes", about, counts, "role state")
-
-    def _look(self) -> tuple[Backlog | None, bool]:
-        """Return what waits, where that can be told, and whether the database answers."""
-        if not self._asking.acquire(timeout=TIMEOUT):
-            return None, False
-        try:
-            return backlog(self._database, self._component), True
-        except TooSlow:
-            # To count takes long behind a transaction that is open for hours, as that of a backup:
-            # what has been deleted since is still in the way. Nobody need be woken for it.
-            return None, True
-        except PersistenceError:
-            return None, False  # That is what `database_available` says.
-        finally:
-            self._asking.release()
+from worker.runtime.metric_family import Value as Value  # noqa  TEMPORARY
+from worker.runtime.metric_family import Kind as Kind  # noqa  TEMPORARY
+from worker.runtime.metric_family import PREFIX as PREFIX  # noqa  TEMPORARY
+from worker.runtime.metric_family import family as family  # noqa  TEMPORARY
+from worker.runtime.backlog_metrics import BACKLOG_DEADLINE as BACKLOG_DEADLINE  # noqa  TEMPORARY
+from worker.runtime.backlog_metrics import TIMEOUT as TIMEOUT  # noqa  TEMPORARY
+from worker.runtime.backlog_metrics import BacklogMetrics as BacklogMetrics  # noqa  TEMPORARY

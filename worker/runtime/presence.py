@@ -3,20 +3,18 @@
 import os
 import socket
 from collections import deque
-from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager, suppress
-from dataclasses import dataclass, field
+from collections.abc import Callable, Mapping
+from contextlib import suppress
 from threading import Event, Thread
 from time import monotonic
-from typing import Any, Protocol
-from uuid import UUID, uuid4
+from uuid import UUID
 
 from persistence.config.project import release
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, StorageUnavailable
-from persistence.messages.crash_counts import CrashCounts
 from persistence.operations import processes
 from persistence.operations.processes import ACTIVE, INTERVAL, LATE, Sign, Span, note_hung, say
+from worker.runtime.activity import Activity
 from worker.runtime.logs import Reasons, log
 
 LOOK = 0.5  # seconds between two looks at the main thread
@@ -24,59 +22,6 @@ SHORT = 2.0  # seconds of a state that is not worth remembering
 REMEMBERED = 100  # states that have ended, the latest
 DEADLINE = 1.0  # seconds that a sign may take
 PATIENCE = 2.0  # seconds that anybody waits for the last one
-
-
-class HeldDeliveries(Protocol):
-    """The unsettled deliveries of a subscription, as far as other threads may read them."""
-
-    @property
-    def held(self) -> int:
-        """Their number."""
-
-    @property
-    def oldest(self) -> Any:
-        """The delivery that came first, or None."""
-
-
-@dataclass
-class Activity:
-    """The current work of the main thread, which writes these fields. Other threads read them."""
-
-    process_id: UUID = field(default_factory=uuid4)  # its row in the table of processes
-    uses_token: bool = False  # whether it holds the broker's token while it is subscribed
-    intake: HeldDeliveries | None = None  # the subscription to the command queue
-    last_batch_at: float = 0.0  # by `monotonic`
-    busy: float = 0.0  # seconds spent on batches since the start
-    computed: float = 0.0  # seconds of processor time of the main thread in them
-    command: UUID | None = None  # whose handler runs at this moment
-    hanging: set[UUID] = field(default_factory=set)  # commands whose handlers hung before
-    crash_counts: CrashCounts = field(default_factory=CrashCounts)
-
-    @contextmanager
-    def subscribed(self, intake: HeldDeliveries) -> Iterator[None]:
-        """Show this subscription's deliveries to other threads while the block lasts."""
-        self.intake = intake
-        try:
-            yield
-        finally:
-            self.intake = None
-
-    def note_batch(self, seconds: float, cpu_seconds: float) -> None:
-        """Record a batch that has settled commands."""
-        self.last_batch_at = monotonic()
-        self.busy += seconds
-        self.computed += cpu_seconds
-
-    def held(self) -> int:
-        """Return the number of deliveries that are not settled."""
-        intake = self.intake  # Read once: the main thread may set it to None.
-        return 0 if intake is None else intake.held
-
-    def held_for(self) -> float:
-        """Return the seconds for which there have been deliveries and none was settled."""
-        intake = self.intake
-        oldest = None if intake is None else intake.oldest
-        return monotonic() - max(oldest.arrived, self.last_batch_at) if oldest else 0.0
 
 
 class Presence(Thread):
@@ -182,3 +127,7 @@ class Presence(Thread):
         else:
             self._error = None
             self._reasons.clear()
+
+
+from worker.runtime.activity import HeldDeliveries as HeldDeliveries  # noqa  TEMPORARY
+from worker.runtime.activity import Activity as Activity  # noqa  TEMPORARY

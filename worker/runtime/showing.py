@@ -4,12 +4,10 @@ import json
 import re
 from collections.abc import Callable, MutableMapping
 from dataclasses import fields, is_dataclass
-from datetime import UTC, date, datetime, time, timedelta
+from datetime import date, time
 from enum import Enum
 from typing import Any
 from uuid import uuid4
-
-import click
 
 from persistence.config.masking import without_secrets
 
@@ -22,7 +20,6 @@ _HARMFUL = (
 _IN_TEXT = re.compile(f"[\0-\x1f{_HARMFUL}]")
 _IN_LINES = re.compile(f"[\0-\x08\x0b-\x1f{_HARMFUL}]")  # but newline and tab
 _IN_JSON = re.compile(f"[{_HARMFUL}]")  # which has escaped C0 already, but for its own layout
-_UNITS = {"s": "seconds", "m": "minutes", "h": "hours", "d": "days"}
 
 
 def harmless(text: str) -> str:
@@ -75,19 +72,6 @@ def pretty(value: Any) -> str:
         return harmless_lines(value)
 
 
-def counted(number: int, word: str) -> str:
-    """Return a number of things, such as `1 dead letter`."""
-    return f"{number:,} {word}" if number == 1 else f"{number:,} {word}s"
-
-
-def length(seconds: float) -> str:
-    """Return the length in the largest unit of which there are two: 90 s, 3 min, 25 h, 4 days."""
-    for size, unit in ((86400, "days"), (3600, "h"), (60, "min")):
-        if abs(seconds) >= 2 * size:
-            return f"{seconds / size:.0f} {unit}"
-    return f"{seconds:.0f} s"
-
-
 def make_harmless(event: MutableMapping[str, Any]) -> MutableMapping[str, Any]:
     for name, value in event.items():
         has_lines = name in ("exception", "stacks", "traceback")
@@ -110,37 +94,9 @@ def _escape(match: re.Match[str]) -> str:
     return f"\\x{code:02x}" if code < 0x100 else f"\\u{code:04x}"
 
 
-class _Time(click.ParamType[Any]):
-    """A length, as a number and a unit; or a time in UTC, as ISO 8601 writes it."""
-
-    def __init__(self, name: str, examples: str) -> None:
-        self.name = name
-        self._examples = examples
-
-    def convert(
-        self, value: Any, parameter: click.Parameter | None, context: click.Context | None
-    ) -> timedelta | datetime:
-        number, unit = value[:-1], value[-1:]
-        if unit in _UNITS and number.isdecimal() and len(number) <= 5:
-            return timedelta(**{_UNITS[unit]: int(number)})
-        try:
-            if self is PAST and (clock := re.fullmatch(r"(\d\d?):(\d\d)", value)):
-                now = datetime.now(UTC)
-                today = datetime.combine(now, time(int(clock[1]), int(clock[2])), UTC)
-                return today - timedelta(days=today > now)
-            moment = datetime.fromisoformat("" if self is AGO else value)
-            return moment.replace(tzinfo=UTC) if moment.tzinfo is None else moment.astimezone(UTC)
-        except ValueError:
-            self.fail(f"{value!r} is not a time such as {self._examples}.", parameter, context)
-        except OverflowError:
-            self.fail(f"{value} is out of the range of times.", parameter, context)
-
-
-AGO = _Time("AGO", "90s, 30m, 1h or 7d")
-MOMENT = _Time("TIME", "90s, 30m, 1h, 7d, or 2026-12-24T18:00 in UTC")
-PAST = _Time("TIME", "90s, 30m, 1h, 7d, or 18:00 or 2026-12-24T18:00 in UTC")
-
-
-def time_before(now: datetime, when: timedelta | datetime) -> datetime:
-    """Return the time that a length before now stands for; a time stays as it is."""
-    return now - when if isinstance(when, timedelta) else when
+from worker.runtime.units import counted as counted  # noqa  TEMPORARY
+from worker.runtime.units import length as length  # noqa  TEMPORARY
+from worker.runtime.time_options import AGO as AGO  # noqa  TEMPORARY
+from worker.runtime.time_options import MOMENT as MOMENT  # noqa  TEMPORARY
+from worker.runtime.time_options import PAST as PAST  # noqa  TEMPORARY
+from worker.runtime.time_options import time_before as time_before  # noqa  TEMPORARY
