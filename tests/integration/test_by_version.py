@@ -14,7 +14,7 @@ from tests.support.waiting import wait_for
 from tools.rabbitmq import RabbitMQNode, rabbitmq_version
 from tools.servers import install_programs, server_folder
 from worker.amqp.broker import Broker
-from worker.amqp.channels import Publisher, Sending
+from worker.amqp.publisher import Publisher, Sending
 from worker.dev.processes import free_port
 
 OLD_FLAGS = "quorum_queue,implicit_default_bindings,virtual_host_metadata,user_limits"

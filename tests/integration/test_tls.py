@@ -41,7 +41,7 @@ def test_a_broker_with_the_right_certificate_is_used(servers: Servers) -> None:
 
 
 def test_a_broker_that_cannot_prove_who_it_is_is_not_used(servers: Servers) -> None:
-    unknown = "of an authority that we do not know: name the authority's file"
+    unknown = "from an unknown authority: name the authority's file"
     assert unknown in broker_says(servers.amqps("somebody", ca=servers.other_ca))
     assert unknown in broker_says(servers.amqps("somebody", ca=None))
     assert "for another host" in broker_says(servers.amqps("somebody", host="127.0.0.1"))
@@ -53,13 +53,13 @@ def test_a_broker_says_what_it_misses_in_us(servers: Servers) -> None:
         url = servers.amqps("somebody", **files)
         wait_for(lambda: words in broker_says(url), words)
 
-    says("it wants a certificate of ours", certificate=None)
+    says("requires a client certificate", certificate=None)
     says("does not accept our certificate", certificate=servers.foreign)
 
 
 def test_a_port_without_tls_is_named_as_such(servers: Servers) -> None:
     url = re.sub(r":\d+/", f":{servers.broker.port}/", servers.amqps("somebody"))
-    assert "no TLS is spoken there" in broker_says(url)
+    assert "this port does not use TLS" in broker_says(url)
 
 
 def test_a_database_with_the_right_certificate_is_used(servers: Servers) -> None:

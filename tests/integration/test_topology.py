@@ -142,7 +142,7 @@ def test_a_queue_that_there_is_no_room_for_is_not_taken_for_another_s(
 
 
 def test_a_connection_with_too_few_channels_is_an_outage(ours: Settings) -> None:
-    with pytest.raises(BrokerUnavailable, match="may have 1 channels: too few"):
+    with pytest.raises(BrokerUnavailable, match="too few channels: channel_max is 1"):
         declare_as(ours, f"{ours.amqp_url}?channel_max=1")
 
 

@@ -63,4 +63,4 @@ def test_a_collector_that_is_away_holds_nothing_up(system: System) -> None:
 @pytest.mark.parametrize("command", ["run", "consume", "relay"])
 def test_an_exporter_that_there_is_not_is_refused(command: str) -> None:
     said = fails(command, OTEL_TRACES_EXPORTER="zipkin")
-    assert "OTEL_TRACES_EXPORTER: no package here has zipkin." in said
+    assert "OTEL_TRACES_EXPORTER: no installed package provides zipkin." in said

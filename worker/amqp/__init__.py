@@ -1,1 +1,1 @@
-"""RabbitMQ, as pika speaks with it: the only room that knows pika."""
+"""Access to RabbitMQ. This is the only package that imports pika."""

@@ -1,4 +1,4 @@
-"""One connection to the broker, served by the one thread that owns it."""
+"""A connection to RabbitMQ, whose I/O loop is polled by the one thread that owns it."""
 
 import socket
 from collections.abc import Callable, Iterator
@@ -11,21 +11,22 @@ from pika.channel import Channel
 from pika.exceptions import NoFreeChannels
 
 from worker.amqp.connection import Connection
-from worker.amqp.url import CONNECT_TIMEOUT, parameters, reachable, unavailable
+from worker.amqp.connection_errors import translate_pika_error
+from worker.amqp.url import CONNECT_TIMEOUT_SECONDS, build_connection_parameters, reachable
 from worker.runtime.exceptions import BrokerUnavailable
 
-# Seconds for an answer on a connection beside another, whose work waits meanwhile.
-GUEST_TIMEOUT = 2.0
-TURN = 0.5  # seconds between two signs of life while an answer is waited for
-GOODBYE = 5.0  # seconds that the broker has to say it
-UNREAD = 2**22  # bytes of the socket that are looked at, at most
+# Short, because the work of the primary connection waits meanwhile.
+SECONDARY_REPLY_TIMEOUT_SECONDS = 2.0
+REPLY_POLL_SECONDS = 0.5
+CLOSE_TIMEOUT_SECONDS = 5.0
+MAX_SOCKET_PEEK_BYTES = 2**22
 
 
 class Broker(AbstractContextManager["Broker"]):
-    """An open connection. Call `step` at least every few seconds, to keep it alive.
+    """An open connection to RabbitMQ. Call `poll` every few seconds to keep it alive.
 
-    Every method raises `BrokerUnavailable` once the connection or one of its channels is lost. Then
-    open a new one: delivery tags and confirms of a lost connection mean nothing.
+    Once the connection or one of its channels is lost, every method raises `BrokerUnavailable`.
+    Open a new connection then: the old one's delivery tags and confirms are no longer valid.
     """
 
     def __init__(
@@ -35,44 +36,53 @@ class Broker(AbstractContextManager["Broker"]):
         heartbeat: int,
         *,
         beside: "Broker | None" = None,
-        alive: Callable[[], None] = lambda: None,  # who waits for a person is ended by a signal
+        alive: Callable[[], None] = lambda: None,
     ) -> None:
-        """Connect. `url` may name several nodes; RabbitMQ's management pages show the `name`.
+        """Connect to the broker.
 
-        `beside`: another connection to the same node, whose `step` serves this one too. Then this
-        does not wait: `is_open` tells when the connection can be used, `lost` that it has failed.
-        `alive` is called repeatedly while we wait for an answer. What it raises ends the wait.
+        Args:
+            url: The AMQP URL, or the comma-separated URLs of a cluster's nodes.
+            name: The connection name that RabbitMQ's management UI shows.
+            heartbeat: The AMQP heartbeat in seconds.
+            beside: A primary connection to the same node, whose I/O loop serves this one too. The
+                constructor then returns without waiting: check `is_open` and `error` later.
+            alive: Called repeatedly during every wait for the broker. It may raise to end the
+                wait. Interactive commands need none, because a signal terminates them.
         """
         self.lost: BrokerUnavailable | None = None
-        self._alive: Callable[[], None] = beside._alive if beside else alive
-        self._is_guest = beside is not None
-        self._timeout = GUEST_TIMEOUT if beside else 2 * CONNECT_TIMEOUT
-        # The file with the URL may be wrong, or the loop may get no descriptor or loopback device.
+        self._while_waiting: Callable[[], None] = alive
+        self._reply_timeout_seconds = 2 * CONNECT_TIMEOUT_SECONDS
+        # All connections on this I/O loop. Each is removed when it closes.
+        self._loop_connections: list[Connection] = []
+        self._is_secondary = beside is not None
+        if beside is not None:
+            self._while_waiting = beside._while_waiting
+            self._reply_timeout_seconds = SECONDARY_REPLY_TIMEOUT_SECONDS
+            self._loop_connections = beside._loop_connections
         try:
             self.node = reachable(url)
             self._connection = Connection(
-                parameters(self.node, name, heartbeat),
-                on_open_error_callback=self._on_closed,
-                on_close_callback=self._on_closed,
+                build_connection_parameters(self.node, name, heartbeat),
+                on_open_error_callback=self._on_connection_closed,
+                on_close_callback=self._on_connection_closed,
                 custom_ioloop=beside and beside._loop,
             )
         except (ValueError, OSError) as error:
+            # The URL's file is invalid, or the I/O loop has no file descriptor or loopback device.
             raise BrokerUnavailable(str(error)) from error
         self._loop: IOLoop = self._connection.ioloop
-        # All connections that this loop serves; each leaves when it is closed.
-        self._served: list[Connection] = beside._served if beside else []
-        self._served.append(self._connection)
+        self._loop_connections.append(self._connection)
         if beside is None:
             self._loop.activate_poller()
             with self.unless_ready():
-                self._await(lambda: self.is_open, "the connection")
+                self._poll_until(lambda: self.is_open, "the connection")
 
     def __exit__(self, *error: object) -> None:
         self.close()
 
     @contextmanager
     def unless_ready(self) -> Iterator[None]:
-        """Close the connection when the block, which makes it ready for use, fails."""
+        """Close the connection if the block raises an exception."""
         try:
             yield
         except BaseException:
@@ -81,158 +91,162 @@ class Broker(AbstractContextManager["Broker"]):
 
     @property
     def user(self) -> str | None:
-        """Return the user that we log in as. The broker accepts no other one in `user_id`."""
+        """The login name. The broker accepts no other value in a message's `user_id`."""
         return getattr(self._connection.params.credentials, "username", None)
 
     @property
     def is_open(self) -> bool:
+        """Whether the connection is established and not closing."""
         return bool(self._connection.is_open)
 
     @property
     def version(self) -> str:
+        """The RabbitMQ version of the connected node, or `unknown`."""
         return str((self._connection.server_properties or {}).get("version", "unknown"))
 
     @property
     def blocked(self) -> bool:
-        """Tell whether the broker has blocked one of the connections that we serve."""
-        return any(connection.blocked for connection in list(self._served))
+        """Whether the broker blocks publishing on any connection of this I/O loop."""
+        return any(connection.blocked for connection in list(self._loop_connections))
 
     @property
     def heard(self) -> float:
-        """Return when data last came from the broker, by `monotonic`."""
-        return self._connection.heard
+        """The monotonic time at which data last arrived from the broker."""
+        return self._connection.last_received_at
 
     def unread(self, consumer_tag: str) -> int:
-        """Return how many deliveries have arrived unread; 0 with TLS. Any thread may ask."""
+        """Count the deliveries that wait in the socket's buffer. Thread-safe; always 0 with TLS."""
         transport: Any = self._connection._transport
-        with suppress(AttributeError, OSError, ValueError):  # it is closed, empty, or encrypted
-            arrived: bytes = transport._sock.recv(UNREAD, socket.MSG_PEEK | socket.MSG_DONTWAIT)
-            return arrived.count(consumer_tag.encode())  # each delivery names its consumer
+        with suppress(AttributeError, OSError, ValueError):  # It is closed, empty or encrypted.
+            flags = socket.MSG_PEEK | socket.MSG_DONTWAIT
+            buffered: bytes = transport._sock.recv(MAX_SOCKET_PEEK_BYTES, flags)
+            return buffered.count(consumer_tag.encode())  # Each delivery contains the tag.
         return 0
 
     def step(self, timeout: float = 0.0) -> None:
-        """Serve the connection until something happened, at most `timeout` seconds."""
+        """Send buffered frames and process incoming ones, waiting up to `timeout` seconds."""
         if not self.lost:
-            self._turn(timeout)
+            self._run_loop_once(timeout)
         if self.lost:
             raise self.lost
 
-    def _turn(self, timeout: float) -> None:
-        for connection in self._served:
+    def _run_loop_once(self, timeout: float) -> None:
+        """Run one iteration of pika's I/O loop, without raising if the connection is lost."""
+        for connection in self._loop_connections:
             connection.flush()
-        timer = self._loop.call_later(timeout, lambda: None)
+        timer = self._loop.call_later(timeout, lambda: None)  # Limits how long `poll` blocks.
         self._loop.poll()
         self._loop.process_timeouts()
         self._loop.remove_timeout(timer)
 
     def flush(self) -> None:
-        """Hand over what was published, without waiting for the next `step`."""
+        """Pass buffered frames to the transport now, instead of at the next poll."""
         self._connection.flush()
 
     def watch(self, fileno: int, on_readable: Callable[[], None]) -> None:
-        """From now on, also end a `step` when this descriptor is readable, and call back."""
+        """Add a file descriptor to the I/O loop. When it is readable, call back and end a poll."""
         self._loop.add_handler(fileno, lambda *_: on_readable(), IOLoop.READ)
 
     def unwatch(self, fileno: int) -> None:
-        """Undo `watch`. The descriptor must still be open."""
+        """Remove a file descriptor from the I/O loop. It must still be open."""
         self._loop.remove_handler(fileno)
 
     def channel(self, on_close: Callable[[BrokerUnavailable], None] | None = None) -> Channel:
-        """Open a channel. Without `on_close`, its end takes the whole connection with it."""
+        """Open a channel and wait for it. Without `on_close`, its closing fails the connection."""
         opened: list[Channel] = []
         channel = self.open_channel(opened.append, on_close or self.lose)
-        self._await(lambda: opened, "a channel")
+        self._poll_until(lambda: opened, "a channel")
         return channel
 
     def open_channel(
         self, on_open: Callable[[Channel], None], on_close: Callable[[BrokerUnavailable], None]
     ) -> Channel:
-        """Begin to open a channel. `on_close` is called when it, or the connection, ends."""
+        """Start opening a channel. `on_close` is called when it, or the connection, closes."""
         try:
             channel = self._connection.channel(on_open_callback=on_open)
         except NoFreeChannels as error:
-            most = self._connection.params.channel_max
-            raise BrokerUnavailable(f"a connection may have {most} channels: too few") from error
-        channel.add_on_close_callback(lambda _, reason: on_close(unavailable(reason)))
+            limit = self._connection.params.channel_max
+            raise BrokerUnavailable(f"too few channels: channel_max is {limit}") from error
+        channel.add_on_close_callback(lambda _, reason: on_close(translate_pika_error(reason)))
         return channel
 
     def call(self, method: Callable[..., Any], **arguments: Any) -> Any:
-        answers: list[Any] = []
-        method(**arguments, callback=answers.append)
-        self._await(lambda: answers, method.__name__)
-        return answers[0].method
+        """Call an asynchronous method of a pika channel, and wait for the broker's reply."""
+        replies: list[Any] = []
+        method(**arguments, callback=replies.append)
+        self._poll_until(lambda: replies, method.__name__)
+        return replies[0].method
 
     def attempt(
         self, method: str, *, before: Callable[[Channel], None] | None = None, **arguments: Any
     ) -> Any:
-        """Call a method of a new channel, and return the answer's method.
+        """Call the named method on a temporary channel, and return the broker's reply.
 
-        If the broker refuses, only this channel is lost. Raises `BrokerUnavailable` then, with the
-        broker's `code`. `before` is called with the channel first.
+        If the broker refuses, this raises `BrokerUnavailable` with the reply code, and the
+        connection remains usable. `before` is called with the channel ahead of the method.
         """
-        done: list[Any] = []
-        refused: list[BrokerUnavailable] = []
-        channel = self.channel(refused.append)
+        replies: list[Any] = []
+        errors: list[BrokerUnavailable] = []
+        channel = self.channel(on_close=errors.append)
         if before:
             before(channel)
-        getattr(channel, method)(**arguments, callback=done.append)
-        self._await(lambda: done or refused, method)
-        if refused:
-            raise refused[0]
+        getattr(channel, method)(**arguments, callback=replies.append)
+        self._poll_until(lambda: replies or errors, method)
+        if errors:
+            raise errors[0]
         channel.close()
-        return done[0].method
+        return replies[0].method
 
     def lose(self, error: BrokerUnavailable) -> None:
-        """Give this connection up: from the next `step` on, everything raises the error."""
+        """Mark the connection as failed. Every later poll raises the first such error."""
         self.lost = self.lost or error
 
     def close(self) -> None:
-        """Send what is buffered, and close the connection, unless it is lost already."""
+        """Send buffered frames, and close the connection with AMQP's closing handshake."""
         if self._connection.is_open:
             self._connection.close()
         elif not (self._connection.is_closing or self._connection.is_closed):
-            # pika cannot end a connection that it is only opening. So we end it when it is open;
-            # the owner of the loop waits a moment for that.
+            # pika cannot close a connection that is still opening, so close it once it is open.
             self._connection.add_on_open_callback(lambda connection: connection.close())
-        if self._is_guest:
-            return  # who owns the loop waits for the goodbyes of all whom it serves
+        if not self._is_secondary:
+            self._shut_down_loop()
+
+    def _shut_down_loop(self) -> None:
+        """Wait for all connections on the I/O loop to close, drop the rest, and close the loop."""
         try:
-            deadline = monotonic() + GOODBYE
-            while self._served and monotonic() < deadline:
-                self._turn(TURN)
-                self._alive()
+            deadline = monotonic() + CLOSE_TIMEOUT_SECONDS
+            while self._loop_connections and monotonic() < deadline:
+                self._run_loop_once(REPLY_POLL_SECONDS)
+                self._while_waiting()
         finally:
-            for connection in list(self._served):  # whose goodbye was not answered
-                connection._terminate_stream(BrokerUnavailable("no goodbye"))
-            self._turn(0)
+            for connection in list(self._loop_connections):
+                connection._terminate_stream(BrokerUnavailable("the close was not confirmed"))
+            self._run_loop_once(0)
             self._loop.deactivate_poller()
             self._loop.close()
 
     def break_off(self) -> None:
-        """Send what is buffered, and drop the connection without a goodbye.
+        """Send buffered frames, and drop the connection without the closing handshake.
 
-        RabbitMQ then takes back what we hold before it activates the next consumer. After a goodbye
-        it does so the other way round, and later commands would overtake ours.
+        RabbitMQ then requeues the unacknowledged messages before it activates the next consumer.
+        After a clean close it does the reverse, and later commands would overtake them.
         """
         with suppress(BrokerUnavailable):
             self.step()
         if self._connection.is_open:
-            self._connection._terminate_stream(BrokerUnavailable("we have left"))
-            self._turn(0)
+            self._connection._terminate_stream(BrokerUnavailable("dropped by this process"))
+            self._run_loop_once(0)
 
-    def _await(self, condition: Callable[[], object], what: str) -> None:
-        deadline = monotonic() + self._timeout
+    def _poll_until(self, condition: Callable[[], object], description: str) -> None:
+        """Poll until the condition is true. Raises `BrokerUnavailable` if that takes too long."""
+        deadline = monotonic() + self._reply_timeout_seconds
         while not condition():
             if monotonic() > deadline:
-                raise BrokerUnavailable(f"the broker does not answer: no {what}")
-            self._alive()
-            self.step(TURN)
+                raise BrokerUnavailable(f"the broker does not answer: waited for {description}")
+            self._while_waiting()
+            self.step(REPLY_POLL_SECONDS)
 
-    def _on_closed(self, connection: Connection, reason: object) -> None:
-        if connection in self._served:
-            self._served.remove(connection)
-        self.lose(unavailable(reason))
-
-
-from worker.amqp.connection import CHUNK as CHUNK  # noqa  TEMPORARY
-from worker.amqp.connection import Connection as Connection  # noqa  TEMPORARY
+    def _on_connection_closed(self, connection: Connection, reason: object) -> None:
+        if connection in self._loop_connections:
+            self._loop_connections.remove(connection)
+        self.lose(translate_pika_error(reason))

@@ -1,3 +1,5 @@
+"""A faster pika connection, which splits incoming frames itself and batches outgoing ones."""
+
 import struct
 from collections.abc import Sequence
 from time import monotonic
@@ -10,80 +12,109 @@ from pika.spec import FRAME_BODY, FRAME_HEADER, FRAME_METHOD, Basic
 
 from worker.runtime.exceptions import Unsendable
 
-CHUNK = 65536  # bytes handed to the socket at a time, or taken from it
-# A frame has its kind, its channel and its size, then its content, then one byte.
-_AROUND = 8
-_METHOD, _HEADER, _BODY = map(struct.Struct, (">BH4xI", ">BHI4xQ", ">BHI"))
+SOCKET_CHUNK_BYTES = 65536  # for one read from the socket, or one write to it
+
+# An AMQP frame has a type (1 byte), a channel (2), a payload size (4), the payload and an end byte.
+_FRAME_OVERHEAD_BYTES = 8
+_METHOD_FRAME_PREFIX = struct.Struct(">BH4xI")  # type, channel, method id
+_HEADER_FRAME_PREFIX = struct.Struct(">BHI4xQ")  # type, channel, payload size, body size
+_BODY_FRAME_PREFIX = struct.Struct(">BHI")  # type, channel, payload size
 
 
 class Connection(SelectConnection):
-    """Sends and reads much at a time: pika alone makes a system call of each frame."""
+    """A pika connection that reads and writes in large chunks, instead of frame by frame.
+
+    Attributes:
+        blocked: Whether the broker blocks publishing, because of a memory or disk alarm.
+        last_received_at: The monotonic time at which data last arrived.
+    """
 
     def __init__(self, *arguments: Any, **options: Any) -> None:
-        self._unsent: list[bytes] = []
-        self._part = b""  # of a frame whose rest has not arrived yet
+        self._unsent_frames: list[bytes] = []
+        self._incomplete_frame = b""
         self.blocked = False
-        self.heard = monotonic()
+        self.last_received_at = monotonic()
         super().__init__(*arguments, **options)
         self.add_on_connection_blocked_callback(lambda *_: setattr(self, "blocked", True))
         self.add_on_connection_unblocked_callback(lambda *_: setattr(self, "blocked", False))
 
     def _proto_connection_made(self, transport: Any) -> None:
-        transport._MAX_RECV_BYTES = CHUNK  # pika's 4096 make a system call of each few messages
+        # With pika's 4096 bytes, every few messages would cost a system call.
+        transport._MAX_RECV_BYTES = SOCKET_CHUNK_BYTES
         super()._proto_connection_made(transport)
 
     def _on_data_available(self, data_in: bytes) -> None:
-        """Pass whole deliveries to their channels, and any other frame to pika, one at a time."""
-        self.heard = monotonic()
-        data, start, self._part = self._part + data_in, 0, b""
-        while start < len(data) and self.is_open and not self._frame_buffer:
-            end = start + _AROUND + int.from_bytes(data[start + 3 : start + 7])
-            if end > len(data):
-                self._part = data[start:]
+        """Split received bytes into frames. Dispatch whole deliveries; leave the rest to pika."""
+        self.last_received_at = monotonic()
+        data = self._incomplete_frame + data_in
+        self._incomplete_frame = b""
+        frame_start = 0
+        while frame_start < len(data) and self.is_open and not self._frame_buffer:
+            payload_size = int.from_bytes(data[frame_start + 3 : frame_start + 7])
+            frame_end = frame_start + _FRAME_OVERHEAD_BYTES + payload_size
+            if frame_end > len(data):
+                self._incomplete_frame = data[frame_start:]
                 return
-            behind = self._deliver(data, start, end)
-            if behind is None:
-                super()._on_data_available(data[start:end])
-            start = behind or end
-        if start < len(data):
-            super()._on_data_available(data[start:])
+            delivery_end = self._dispatch_whole_delivery(data, frame_start, frame_end)
+            if delivery_end is None:
+                super()._on_data_available(data[frame_start:frame_end])
+                frame_start = frame_end
+            else:
+                frame_start = delivery_end
+        if frame_start < len(data):
+            super()._on_data_available(data[frame_start:])
 
-    def _deliver(self, data: bytes, start: int, header: int) -> int | None:
-        """Take a whole delivery, faster than pika does frame by frame; return where it ends."""
+    def _dispatch_whole_delivery(self, data: bytes, start: int, header_start: int) -> int | None:
+        """Decode a delivery's method, header and body frames in one step, and pass it on.
+
+        Returns the offset after the delivery. Returns None, and does nothing, unless the data at
+        `start` is a complete delivery with exactly one body frame.
+        """
         try:
-            kind, channel, method_id = _METHOD.unpack_from(data, start)
-            *of_header, header_size, body_size = _HEADER.unpack_from(data, header)
-            body = header + _AROUND + header_size
-            of_body, end = _BODY.unpack_from(data, body), body + _AROUND + body_size
-        except struct.error:  # the rest comes later
+            method_type, channel, method_id = _METHOD_FRAME_PREFIX.unpack_from(data, start)
+            header_prefix = _HEADER_FRAME_PREFIX.unpack_from(data, header_start)
+            header_type, header_channel, header_size, body_size = header_prefix
+            body_start = header_start + _FRAME_OVERHEAD_BYTES + header_size
+            body_prefix = _BODY_FRAME_PREFIX.unpack_from(data, body_start)
+        except struct.error:  # The remaining frames have not arrived yet.
             return None
-        expected = FRAME_METHOD, Basic.Deliver.INDEX, FRAME_HEADER, channel, FRAME_BODY, channel
-        if (kind, method_id, *of_header, *of_body) != (*expected, body_size):
+        end = body_start + _FRAME_OVERHEAD_BYTES + body_size
+        is_simple_delivery = (
+            method_type == FRAME_METHOD
+            and method_id == Basic.Deliver.INDEX
+            and header_type == FRAME_HEADER
+            and header_channel == channel
+            and body_prefix == (FRAME_BODY, channel, body_size)
+        )
+        if not is_simple_delivery or end > len(data) or channel not in self._channels:
             return None
-        if end > len(data) or channel not in self._channels:
-            return None
-        method, properties = Basic.Deliver(), BasicProperties()
-        method.decode(data[start + _METHOD.size : header - 1])
-        properties.decode(data[header + _HEADER.size : body - 1])
-        self.bytes_received += end - start  # by which pika knows that the broker lives
-        frames = Method(channel, method), Header(channel, body_size, properties)
-        self._channels[channel]._on_deliver(*frames, data[body + _BODY.size : end - 1])
+        method = Basic.Deliver()
+        method.decode(data[start + _METHOD_FRAME_PREFIX.size : header_start - 1])
+        properties = BasicProperties()
+        properties.decode(data[header_start + _HEADER_FRAME_PREFIX.size : body_start - 1])
+        body = data[body_start + _BODY_FRAME_PREFIX.size : end - 1]
+        self.bytes_received += end - start  # pika's heartbeat check reads this.
+        self._channels[channel]._on_deliver(
+            Method(channel, method), Header(channel, body_size, properties), body
+        )
         return int(end)
 
     def _adapter_emit_data(self, data: bytes) -> None:
-        self._unsent.append(data)
+        """Buffer an outgoing frame until the next `flush`."""
+        self._unsent_frames.append(data)
 
     def _output_marshaled_frames(self, marshaled_frames: Sequence[bytes]) -> None:
-        """Refuse frames for which the broker would end the connection, before any is sent."""
-        most = self.params.frame_max
+        """Buffer a message's frames, or none if one is so large that the broker would hang up."""
+        max_bytes = self.params.frame_max
         for frame in marshaled_frames:
-            if len(frame) > most:
-                raise Unsendable(f"A frame of {len(frame)} bytes, where {most} are agreed on.")
+            if len(frame) > max_bytes:
+                raise Unsendable(f"A frame of {len(frame)} bytes exceeds the limit of {max_bytes}.")
         super()._output_marshaled_frames(marshaled_frames)
 
     def flush(self) -> None:
-        if self._unsent and not self.is_closed:
-            data = b"".join(self._unsent)
-            self._unsent.clear()
-            for start in range(0, len(data), CHUNK):
-                super()._adapter_emit_data(data[start : start + CHUNK])
+        """Pass all buffered frames to the socket's transport."""
+        if self._unsent_frames and not self.is_closed:
+            data = b"".join(self._unsent_frames)
+            self._unsent_frames.clear()
+            for start in range(0, len(data), SOCKET_CHUNK_BYTES):
+                super()._adapter_emit_data(data[start : start + SOCKET_CHUNK_BYTES])

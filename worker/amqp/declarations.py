@@ -1,4 +1,4 @@
-"""What must exist on the broker: the two queues and the event exchange, as we declare them."""
+"""Defines the component's two queues and its event exchange, and exports them for other tools."""
 
 import json
 import re
@@ -10,30 +10,32 @@ from worker.amqp.url import first_node
 
 MAX_NAME_BYTES = 255
 DELIVERY_LIMIT = 20
-# Without an argument, RabbitMQ 4 gives up after 20 deliveries; for RabbitMQ 3, -1 means no
-# deliveries at all. A number that is never reached means the same to both.
+# RabbitMQ 4 drops a message after 20 deliveries by default, and -1 disables that. But RabbitMQ 3
+# reads -1 as "no deliveries at all". A limit that is never reached works on both.
 NO_DELIVERY_LIMIT = 2**31 - 1
 
 
 @dataclass(frozen=True, kw_only=True)
 class BrokerSettings:
+    """The settings that describe the broker and the component's queues and exchange."""
+
     amqp_url: str = field(repr=False)
     management_url: str | None = field(default=None, repr=False)
     command_queue: str
     event_exchange: str
     declare: bool = True
-    single_active_consumer: bool | None = None  # True: by the queue's argument, too
+    single_active_consumer: bool | None = None  # True also sets the queue's own argument
 
     @property
     def keeps_order(self) -> bool:
-        """Tell whether one consumer is active at a time, so that commands keep their order."""
+        """Whether only one consumer is active at a time, so that commands keep their order."""
         return self.single_active_consumer is not False
 
 
 class Declaration(NamedTuple):
-    """A queue or an exchange: how we declare it today, and how earlier releases did."""
+    """The name and arguments of a queue or exchange, and the arguments of earlier releases."""
 
-    kind: str
+    kind: str  # `queue` or `exchange`
     name: str
     arguments: dict[str, Any]
     earlier: Sequence[dict[str, Any]] = ()
@@ -43,25 +45,31 @@ class Declaration(NamedTuple):
 
 
 def dead_letter_queue(settings: BrokerSettings) -> str:
-    """Return the queue for commands that killed every consumer that took them."""
+    """Return the name of the queue that receives commands which exceed the delivery limit."""
     return f"{settings.command_queue}.dead"
 
 
 def token_queues(settings: BrokerSettings) -> list[str]:
-    """Return the names that the active consumer's token may have: the usual one, and two spares."""
+    """Return the three possible names of the exclusive queue that marks the active consumer."""
     return [f"{settings.command_queue}.lock{number}" for number in (1, 2, 3)]
 
 
 def is_too_long(name: str) -> bool:
+    """Return whether a queue or exchange name exceeds AMQP's limit of 255 bytes."""
     return len(name.encode(errors="surrogateescape")) > MAX_NAME_BYTES
 
 
 def declarations(settings: BrokerSettings) -> list[Declaration]:
+    """Return the declarations of the event exchange, dead-letter queue and command queue."""
     quorum: dict[str, Any] = {"x-queue-type": "quorum"}
-    # A policy may limit the dead-letter queue. What finds no room there then waits in the command
-    # queue, instead of pushing older messages out.
-    last_resort = {**quorum, "x-delivery-limit": NO_DELIVERY_LIMIT, "x-overflow": "reject-publish"}
-    arguments = {
+    # A policy may limit the dead-letter queue. When it is full, further messages then stay in the
+    # command queue, instead of displacing older ones.
+    dead_letter_arguments = {
+        **quorum,
+        "x-delivery-limit": NO_DELIVERY_LIMIT,
+        "x-overflow": "reject-publish",
+    }
+    command_arguments = {
         **quorum,
         "x-delivery-limit": DELIVERY_LIMIT,
         "x-dead-letter-exchange": "",
@@ -71,17 +79,18 @@ def declarations(settings: BrokerSettings) -> list[Declaration]:
         "x-overflow": "reject-publish",
     }
     if settings.single_active_consumer:
-        arguments["x-single-active-consumer"] = True
-    before = [quorum, {**quorum, "x-delivery-limit": -1}]  # on RabbitMQ 3, and on 4
+        command_arguments["x-single-active-consumer"] = True
+    # Earlier releases used the first on RabbitMQ 3, and the second on RabbitMQ 4.
+    legacy_arguments = [quorum, {**quorum, "x-delivery-limit": -1}]
     return [
         Declaration("exchange", settings.event_exchange, {}),
-        Declaration("queue", dead_letter_queue(settings), last_resort, before),
-        Declaration("queue", settings.command_queue, arguments),
+        Declaration("queue", dead_letter_queue(settings), dead_letter_arguments, legacy_arguments),
+        Declaration("queue", settings.command_queue, command_arguments),
     ]
 
 
 def protecting_policy(queue: str, amqp_url: str) -> str:
-    """Return the command that sets a policy for a queue of an earlier release: it drops nothing."""
+    """Return the `rabbitmqctl` command that keeps an old release's queue from losing messages."""
     pattern = "^" + queue.replace(".", r"\.") + "$"
     definition = f'{{"overflow":"reject-publish","delivery-limit":{NO_DELIVERY_LIMIT}}}'
     return (
@@ -91,34 +100,34 @@ def protecting_policy(queue: str, amqp_url: str) -> str:
 
 
 def definitions(wanted: Sequence[Declaration], vhost: str) -> str:
-    """Return the JSON that `rabbitmqctl import_definitions` takes."""
+    """Render the queues and the exchange as JSON for `rabbitmqctl import_definitions`."""
     result: dict[str, Any] = {"queues": [], "exchanges": []}
     for declaration in wanted:
-        common = {"name": declaration.name, "vhost": vhost, "durable": True, "auto_delete": False}
+        entry = {"name": declaration.name, "vhost": vhost, "durable": True, "auto_delete": False}
         if declaration.kind == "exchange":
-            common |= {"type": "fanout", "internal": False}
-        result[f"{declaration.kind}s"].append({**common, "arguments": declaration.arguments})
+            entry |= {"type": "fanout", "internal": False}
+        result[f"{declaration.kind}s"].append({**entry, "arguments": declaration.arguments})
     return json.dumps(result, indent=2) + "\n"
 
 
 def topology_operator(wanted: Sequence[Declaration], vhost: str) -> str:
-    """Return the YAML that the RabbitMQ Topology Operator of Kubernetes takes."""
+    """Render the queues and the exchange as YAML for RabbitMQ's Kubernetes Topology Operator."""
     documents = []
     for declaration in wanted:
         arguments = dict(declaration.arguments)
-        type_ = arguments.pop("x-queue-type", "fanout")
-        spec: dict[str, Any] = {"name": declaration.name, "vhost": vhost, "type": type_}
+        object_type = arguments.pop("x-queue-type", "fanout")
+        spec: dict[str, Any] = {"name": declaration.name, "vhost": vhost, "type": object_type}
         spec |= {"durable": True, "autoDelete": False}
         if arguments:
             spec["arguments"] = arguments
-        name = re.sub(r"[^a-z0-9.-]+", "-", declaration.name.lower()).strip("-.")
+        resource_name = re.sub(r"[^a-z0-9.-]+", "-", declaration.name.lower()).strip("-.")
         lines = [
             "apiVersion: rabbitmq.com/v1beta1",
             f"kind: {declaration.kind.capitalize()}",
             "metadata:",
-            f"  name: {json.dumps(name)}",
+            f"  name: {json.dumps(resource_name)}",
             "spec:",
-            *(f"  {key}: {json.dumps(value)}" for key, value in spec.items()),  # JSON is YAML, too
+            *(f"  {key}: {json.dumps(value)}" for key, value in spec.items()),  # JSON is valid YAML
             "  rabbitmqClusterReference:",
             "    name: rabbitmq  # of your RabbitmqCluster",
         ]

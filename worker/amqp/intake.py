@@ -1,7 +1,8 @@
+"""Consumes a queue, and buffers its deliveries until they are processed and acknowledged."""
+
 from bisect import bisect_left
 from collections import deque
 from collections.abc import Sequence
-from dataclasses import dataclass
 from time import monotonic, sleep
 from typing import Any, NamedTuple
 
@@ -12,88 +13,107 @@ from worker.amqp.broker import Broker
 from worker.amqp.wire import Message, received
 from worker.runtime.exceptions import BrokerUnavailable
 
-BATCH_BYTES = 8 * 2**20  # of messages taken at a time, so that a batch meets its deadlines
-FEW = 2  # returns to the queue after which a message may be poison; the queue's limit is 20
+BATCH_BYTES = 8 * 2**20  # A larger batch might miss its deadlines.
+# A message that was requeued this often may be crashing its consumers. The queue's limit is 20.
+SUSPECTED_POISON_REDELIVERIES = 2
 
 
 class Delivery(NamedTuple):
-    """A message with the tag that acknowledges it, on the channel that brought it."""
+    """A received message, with the delivery tag that acknowledges it on its channel."""
 
     tag: int
-    maybe_poison: bool
+    maybe_poison: bool  # whether it was redelivered so often that it may be crashing consumers
     message: Message
-    arrived: float = 0.0  # by `monotonic`
+    arrived: float = 0.0  # monotonic time
 
 
-@dataclass(eq=False)
 class Intake:
-    """Consumes one queue. Every method raises `BrokerUnavailable` when the connection is lost.
+    """A subscription to one queue, with a buffer of its unacknowledged deliveries.
 
-    It takes `prefetch` messages from the start. A queue puts returned messages behind those that
-    were returned before: a consumer that takes only some of them, and dies, changes the order.
+    Every method raises `BrokerUnavailable` when the connection is lost.
 
-    A message may be poison when it has returned to the queue twice: it may end its consumers.
+    Attributes:
+        unacknowledged_bytes: The approximate memory that the unacknowledged messages occupy.
     """
 
-    _broker: Broker
-    queue: str
-    _prefetch: int
-    _kept: Sequence[str] = ()  # headers of a message that has too many
+    def __init__(
+        self, broker: Broker, queue: str, prefetch: int, priority_headers: Sequence[str] = ()
+    ) -> None:
+        """Subscribe, and wait until the broker has accepted the subscription.
 
-    def __post_init__(self) -> None:
+        The full prefetch applies from the start. RabbitMQ puts requeued messages behind those that
+        were requeued earlier, so a consumer that takes only some and dies would change the order.
+
+        Args:
+            broker: An open connection.
+            queue: The name of the queue.
+            prefetch: The maximum number of unacknowledged deliveries.
+            priority_headers: The headers to keep first, if a message has too many.
+        """
+        self.queue = queue
+        self.bytes = 0
+        self._broker = broker
+        self._priority_headers = priority_headers
         self._is_stopped = False
-        self._unsettled: dict[int, Delivery] = {}  # what was delivered, by tag, in their order
-        self._channel: Channel = self._broker.channel()
-        cancelled = BrokerUnavailable(f"the broker cancelled our consumer of {self.queue}")
-        self._channel.add_on_cancel_callback(lambda _: self._broker.lose(cancelled))
-        self._waiting: deque[Delivery] = deque()
-        self.bytes = 0  # of all that was delivered and is not settled
-        self._broker.call(self._channel.basic_qos, prefetch_count=self._prefetch)
-        # We wait for the broker's answer: without it we would believe that we consume, although
-        # the broker may have refused.
-        self._tag: str | None = self._broker.call(
-            self._channel.basic_consume, queue=self.queue, on_message_callback=self._on_message
-        ).consumer_tag
+        self._unacknowledged: dict[int, Delivery] = {}  # by tag, in the order of arrival
+        self._not_yet_taken: deque[Delivery] = deque()
+        self._channel: Channel = broker.channel()
+        cancelled = BrokerUnavailable(f"the broker cancelled our consumer of {queue}")
+        self._channel.add_on_cancel_callback(lambda _: broker.lose(cancelled))
+        broker.call(self._channel.basic_qos, prefetch_count=prefetch)
+        # Wait for the reply, because the broker may refuse the subscription.
+        reply = broker.call(
+            self._channel.basic_consume, queue=queue, on_message_callback=self._on_message
+        )
+        self._consumer_tag: str | None = reply.consumer_tag
 
     def __len__(self) -> int:
-        return len(self._waiting)
+        """Return the number of buffered deliveries that `take` has not returned yet."""
+        return len(self._not_yet_taken)
 
     @property
     def held(self) -> int:
-        """Return how many deliveries are not settled, read or not; another thread may ask."""
-        tag = self._tag
-        return len(self._unsettled) + (self._broker.unread(tag) if tag else 0)
+        """The number of unacknowledged deliveries, including unread ones. Thread-safe."""
+        consumer_tag = self._consumer_tag  # Read once: the main thread may set it to None.
+        count = len(self._unacknowledged)
+        if consumer_tag:
+            count += self._broker.unread(consumer_tag)
+        return count
 
     @property
     def oldest(self) -> Delivery | None:
-        """Return what was delivered first and is not settled; another thread may ask."""
-        return next(iter([*self._unsettled.values()]), None)
+        """The oldest unacknowledged delivery, or None. Thread-safe."""
+        deliveries = [*self._unacknowledged.values()]  # The main thread may change the dictionary.
+        return deliveries[0] if deliveries else None
 
-    def take(self, most: int) -> list[Delivery]:
-        """Take the next deliveries, at least one, at most so many and `BATCH_BYTES`."""
+    def take(self, max_count: int) -> list[Delivery]:
+        """Remove the next deliveries from the buffer, up to `max_count` and a batch's size limit.
+
+        The first delivery is returned even if it alone exceeds the size limit.
+        """
         taken: list[Delivery] = []
-        room = BATCH_BYTES
-        while self._waiting and len(taken) < most:
-            room -= self._waiting[0].message.size
-            if taken and room < 0:
+        remaining_bytes = BATCH_BYTES
+        while self._not_yet_taken and len(taken) < max_count:
+            remaining_bytes -= self._not_yet_taken[0].message.size
+            if taken and remaining_bytes < 0:
                 break
-            taken.append(self._waiting.popleft())
+            taken.append(self._not_yet_taken.popleft())
         return taken
 
     def acknowledge(self, tags: Sequence[int]) -> None:
-        """Acknowledge these deliveries, with one frame if nothing before them is unsettled."""
+        """Acknowledge deliveries. Those older than every remaining one share a single frame."""
         tags = sorted(tags)
         for tag in tags:
-            self.bytes -= self._unsettled.pop(tag).message.size
-        first = next(iter(self._unsettled), tags[-1] + 1)
-        together = bisect_left(tags, first)
-        if together:
-            self._channel.basic_ack(tags[together - 1], multiple=True)
-        for tag in tags[together:]:
+            self.bytes -= self._unacknowledged.pop(tag).message.size
+        oldest_remaining_tag = next(iter(self._unacknowledged), tags[-1] + 1)
+        older_count = bisect_left(tags, oldest_remaining_tag)
+        if older_count:
+            self._channel.basic_ack(tags[older_count - 1], multiple=True)
+        for tag in tags[older_count:]:
             self._channel.basic_ack(tag, multiple=False)
 
     def wait(self, seconds: float) -> None:
-        """Serve the connection until something comes; but read little where much waits already."""
+        """Wait for deliveries. If a full batch is in memory already, read only once and sleep."""
         if self.bytes < BATCH_BYTES:
             self._broker.step(seconds)
         else:
@@ -101,20 +121,20 @@ class Intake:
             sleep(seconds)
 
     def stop(self, *, cancel: bool = True) -> None:
-        """Take no more deliveries; earlier ones may still be settled.
+        """Ignore further deliveries. Earlier ones can still be acknowledged.
 
-        If we `cancel`, others take later messages at once. Otherwise those return to their place in
-        the queue when the connection is dropped.
+        With `cancel`, other consumers get the following messages at once. Without it, those return
+        to their position in the queue when the connection is dropped.
         """
         self._is_stopped = True
-        if cancel and self._tag is not None:
-            self._broker.call(self._channel.basic_cancel, consumer_tag=self._tag)
-            self._tag = None
+        if cancel and self._consumer_tag is not None:
+            self._broker.call(self._channel.basic_cancel, consumer_tag=self._consumer_tag)
+            self._consumer_tag = None
 
     def finish(self) -> None:
-        """Wait until the queue has received our acknowledgements."""
-        # A quorum queue may lose the last ones if the channel closes right after them (RabbitMQ
-        # 3.10 does). Its answer comes after them.
+        """Wait until the queue has received all acknowledgements."""
+        # A quorum queue may lose the last ones if the channel closes right after them, as in
+        # RabbitMQ 3.10. The queue answers this request only after it has received them.
         self._broker.call(self._channel.queue_declare, queue=self.queue, passive=True)
 
     def _on_message(
@@ -122,14 +142,16 @@ class Intake:
     ) -> None:
         if self._is_stopped:
             return
-        message = received(properties, body, self._kept)
-        # A quorum queue counts the deliveries of a message. One that also counts how often it was
-        # acquired counts only deliveries that failed. Without a count, every message that is
-        # delivered again may be poison.
-        none = 0 if "x-acquired-count" in message.headers else None
-        count = message.headers.get("x-delivery-count", none)
-        maybe_poison = method.redelivered and not (isinstance(count, int) and count < FEW)
+        message = received(properties, body, self._priority_headers)
+        maybe_poison = False
+        if method.redelivered:
+            # A quorum queue counts redeliveries in `x-delivery-count`. Versions that also send
+            # `x-acquired-count` count only failed deliveries there, so a missing header means 0.
+            # Without any count, every redelivered message is suspect.
+            default_count = 0 if "x-acquired-count" in message.headers else None
+            count = message.headers.get("x-delivery-count", default_count)
+            maybe_poison = not isinstance(count, int) or count >= SUSPECTED_POISON_REDELIVERIES
         self.bytes += message.size
         delivery = Delivery(method.delivery_tag, maybe_poison, message, monotonic())
-        self._unsettled[delivery.tag] = delivery
-        self._waiting.append(delivery)
+        self._unacknowledged[delivery.tag] = delivery
+        self._not_yet_taken.append(delivery)

@@ -1,16 +1,30 @@
+"""Receives messages without acknowledgements, for tools that only display them."""
+
 from collections.abc import Callable
+
+from pika import BasicProperties
+from pika.channel import Channel
 
 from worker.amqp.broker import Broker
 from worker.amqp.wire import Message, received
 
 
-def tail(broker: Broker, exchange: str, hear: Callable[[Message], None]) -> None:
-    """Have `hear` called with every message from now on, while somebody steps the broker."""
+def tail(broker: Broker, exchange: str, on_message: Callable[[Message], None]) -> None:
+    """Bind a temporary queue to the exchange, and call back for each message during polls."""
     channel = broker.channel()
     queue = broker.call(channel.queue_declare, queue="", exclusive=True).queue
     broker.call(channel.queue_bind, queue=queue, exchange=exchange)
-    channel.basic_consume(queue, _hearing(hear), auto_ack=True)
+    consume_without_acks(channel, queue, on_message)
 
 
-def _hearing(hear: Callable[[Message], None]) -> Callable[..., None]:
-    return lambda _, __, properties, body: hear(received(properties, body))
+def consume_without_acks(
+    channel: Channel, queue: str, on_message: Callable[[Message], None]
+) -> None:
+    """Consume a queue in automatic acknowledgement mode, passing each message to the callback."""
+
+    def on_delivery(
+        _channel: Channel, _method: object, properties: BasicProperties, body: bytes
+    ) -> None:
+        on_message(received(properties, body))
+
+    channel.basic_consume(queue, on_delivery, auto_ack=True)

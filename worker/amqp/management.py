@@ -1,3 +1,5 @@
+"""A read-only client for RabbitMQ's HTTP management API."""
+
 import json
 import re
 from base64 import b64encode
@@ -13,45 +15,54 @@ from worker.amqp.declarations import BrokerSettings
 from worker.amqp.url import Node, first_node, parameters_of
 from worker.runtime.exceptions import NotAnswered
 
-TIMEOUT = 2.0  # seconds for an answer of the management API
-_PORTS = {"amqp": ("http", 15672), "amqps": ("https", 15671)}
+REQUEST_TIMEOUT_SECONDS = 2.0
+_HTTP_SCHEME_AND_PORT_BY_AMQP_SCHEME = {"amqp": ("http", 15672), "amqps": ("https", 15671)}
 
 
 class Management:
-    """Asks the management API of one node, as the user of AMQP_URL or of MANAGEMENT_URL."""
+    """Reads from the management API of one RabbitMQ node.
+
+    Attributes:
+        address: The API's base URL, without credentials.
+    """
 
     def __init__(self, settings: BrokerSettings) -> None:
-        """Without MANAGEMENT_URL, use the usual port on the broker's host."""
-        node = self._node = first_node(settings.amqp_url)
-        scheme, port = _PORTS[node.scheme]
+        """Use `MANAGEMENT_URL`, or else the default management port on the broker's host.
+
+        The credentials come from `MANAGEMENT_URL` if it has any, otherwise from `AMQP_URL`.
+        """
+        node = first_node(settings.amqp_url)
+        scheme, port = _HTTP_SCHEME_AND_PORT_BY_AMQP_SCHEME[node.scheme]
         host = f"[{node.host}]" if ":" in node.host else node.host
         url = settings.management_url or f"{scheme}://{host}:{port}"
         login = Node(url) if "@" in url else node
-        self._credentials = b64encode(f"{login.user}:{login.password}".encode()).decode()
+        self._node = node
+        self._basic_auth_token = b64encode(f"{login.user}:{login.password}".encode()).decode()
         self.address = re.sub("//.*@", "//", url).rstrip("/")
 
-    def ours(self, kind: str, name: str, *more: str) -> Any:
-        """Return what the API says of our `queue` or `exchange`, or of `more` below it."""
-        return self.get(f"{kind}s", self._node.vhost, name, *more)
-
-    @cached_property
-    def _opener(self) -> OpenerDirector:
-        """Trust the authorities of the broker's connections, and the system's, for a proxy."""
-        tls = parameters_of(self._node.url).ssl_options
-        context = tls.context if tls else create_default_context()
-        context.load_default_certs()
-        # Neither a proxy of the environment nor another host, by a redirection, gets the password.
-        return build_opener(ProxyHandler({}), HTTPSHandler(context=context))
+    def ours(self, kind: str, name: str, *subpath: str) -> Any:
+        """Fetch a `queue` or an `exchange` of the component's virtual host, or a path below it."""
+        return self.get(f"{kind}s", self._node.vhost, name, *subpath)
 
     def get(self, *path: str) -> Any:
-        """Return what the API says there. Raises `NotAnswered`."""
-        place = "/".join(quote(part, safe="") for part in path)
-        request = Request(f"{self.address}/api/{place}")  # noqa: S310 - http or https: of settings
-        request.add_unredirected_header("Authorization", f"Basic {self._credentials}")
+        """Fetch the JSON at a path below `/api/`. Raises `ManagementApiError` on any failure."""
+        quoted_path = "/".join(quote(segment, safe="") for segment in path)
+        request = Request(f"{self.address}/api/{quoted_path}")  # noqa: S310 - always HTTP or HTTPS
+        # Unredirected, so that a redirect cannot send the password to another host.
+        request.add_unredirected_header("Authorization", f"Basic {self._basic_auth_token}")
         try:
-            with self._opener.open(request, timeout=TIMEOUT) as answer:
-                return json.load(answer)
+            with self._url_opener.open(request, timeout=REQUEST_TIMEOUT_SECONDS) as response:
+                return json.load(response)
         except HTTPError as error:
             raise NotAnswered(f"it says {error.code} {error.reason}", error.code) from error
         except (OSError, HTTPException, ValueError) as error:
             raise NotAnswered(str(getattr(error, "reason", None) or error)) from error
+
+    @cached_property
+    def _url_opener(self) -> OpenerDirector:
+        """An HTTP client that trusts the broker's CA, and the system's CAs for a reverse proxy."""
+        tls_options = parameters_of(self._node.url).ssl_options
+        context = tls_options.context if tls_options else create_default_context()
+        context.load_default_certs()
+        # Ignore the environment's proxy settings, so that no proxy gets the password.
+        return build_opener(ProxyHandler({}), HTTPSHandler(context=context))

@@ -1,59 +1,84 @@
+"""Patches pika's decoder, so that a malformed header cannot close the connection.
+
+pika decodes properties while it reads frames, and closes the connection if that fails, as it does
+for a timestamp in milliseconds or for deeply nested tables. The broker would then redeliver the
+message forever.
+"""
+
 import struct
 from math import isfinite
 from typing import Any
 
 from pika import BasicProperties, data
 
-# pika decodes properties while it reads frames, and closes the connection if that fails: for a time
-# in milliseconds, say, or deeply nested tables. The broker would deliver such a message for ever.
+from worker.amqp.wire import UNREADABLE
 
-# This replaces a value that cannot be decoded, or is the only header if none can.
-UNREADABLE = "unreadable-headers"
+# From pika 1.5 on, the recursive decoders are private, and take the depth as a further argument.
+_DECODER_NAME_PREFIX = "_" if hasattr(data, "_decode_value") else ""
+_TABLE_DECODER_NAME = f"{_DECODER_NAME_PREFIX}decode_table"
+_VALUE_DECODER_NAME = f"{_DECODER_NAME_PREFIX}decode_value"
+_original_decode_table = getattr(data, _TABLE_DECODER_NAME)
+_original_decode_value = getattr(data, _VALUE_DECODER_NAME)
+_original_decode_properties: Any = BasicProperties.decode
 
-# From 1.5 on, the functions that call each other are private, and are told how deep they are.
-_PRIVATE = "_" if hasattr(data, "_decode_value") else ""
-_TABLE, _VALUE = f"{_PRIVATE}decode_table", f"{_PRIVATE}decode_value"
-_decode_table, _decode_value = getattr(data, _TABLE), getattr(data, _VALUE)
-_decode_properties: Any = BasicProperties.decode
-_FLOATS = {ord("f"): struct.Struct(">f"), ord("d"): struct.Struct(">d")}  # pika 1.4 cuts them
+# Floats are decoded here, because pika 1.4 truncates them to integers.
+_FLOAT_FORMAT_BY_TYPE_CODE = {ord("f"): struct.Struct(">f"), ord("d"): struct.Struct(">d")}
+_TIMESTAMP_TYPE_CODE = b"T"
+_ARRAY_AND_TABLE_TYPE_CODES = (b"A", b"F")
 
 
 def tolerate_bad_headers() -> None:
-    """Have pika put `UNREADABLE` in the place of what it cannot decode, and set `wire_bytes`."""
-    setattr(data, _TABLE, _tolerant_decode_table)
-    setattr(data, _VALUE, _tolerant_decode_value)
-    BasicProperties.decode = _tolerant_decode  # type: ignore[method-assign]  # pika has no hook
+    """Patch pika to replace undecodable headers with a marker, instead of raising an error.
+
+    Decoded properties also get the attribute `wire_bytes`, their encoded size.
+    """
+    setattr(data, _TABLE_DECODER_NAME, _tolerant_decode_table)
+    setattr(data, _VALUE_DECODER_NAME, _tolerant_decode_value)
+    BasicProperties.decode = _tolerant_decode_properties  # type: ignore[method-assign]  # no hook
 
 
-def _tolerant_decode(self: BasicProperties, encoded: bytes, offset: int = 0) -> BasicProperties:
+def _tolerant_decode_properties(
+    self: BasicProperties, encoded: bytes, offset: int = 0
+) -> BasicProperties:
+    """Decode a message's properties. If that fails, keep only a marker header."""
     try:
-        _decode_properties(self, encoded, offset)
-    except Exception:  # flags or lengths that do not fit what follows
+        _original_decode_properties(self, encoded, offset)
+    except Exception:  # The flags or the lengths do not match the data.
         vars(self).update(vars(BasicProperties(headers={UNREADABLE: True})))
-    self.wire_bytes = len(encoded)  # type: ignore[attr-defined]  # pika does not know it
+    self.wire_bytes = len(encoded)  # type: ignore[attr-defined]  # not an attribute of pika's
     return self
 
 
 def _tolerant_decode_table(encoded: bytes, offset: int, *depth: int) -> tuple[dict[Any, Any], int]:
+    """Decode an AMQP table, or substitute a marker. Also return the offset after the table."""
     try:
-        return _decode_table(encoded, offset, *depth)  # type: ignore[no-any-return]  # pika's
-    except Exception:  # nobody can say where a value ends, so what follows is unknown too
+        return _original_decode_table(encoded, offset, *depth)  # type: ignore[no-any-return]
+    except Exception:  # The end of a bad value is unknown, so the whole table is skipped.
         (size,) = struct.unpack_from(">I", encoded, offset)
         return {UNREADABLE: True}, offset + 4 + size
 
 
 def _tolerant_decode_value(encoded: bytes, offset: int, *depth: int) -> tuple[Any, int]:
-    """Return the value, or what stands in its place, and where it ends."""
-    if form := _FLOATS.get(encoded[offset]):
-        (number,) = form.unpack_from(encoded, offset + 1)
-        value = number if number % 1 else int(number)
-        return value if isfinite(value) else UNREADABLE, offset + 1 + form.size
+    """Decode an AMQP field value, or substitute a marker. Also return the offset after it."""
+    value_start = offset + 1
+    float_format = _FLOAT_FORMAT_BY_TYPE_CODE.get(encoded[offset])
+    if float_format:
+        (number,) = float_format.unpack_from(encoded, value_start)
+        value_end = value_start + float_format.size
+        if not isfinite(number):
+            return UNREADABLE, value_end
+        if number.is_integer():
+            return int(number), value_end
+        return number, value_end
     try:
-        return _decode_value(encoded, offset, *depth)  # type: ignore[no-any-return]  # pika's
-    except Exception:  # struct.error, RecursionError, pika's own: all the same here
-        kind, start = encoded[offset : offset + 1], offset + 1
-    if kind == b"T":  # Some senders write milliseconds, which are no date, but a number.
-        return struct.unpack_from(">q", encoded, start)[0], start + 8
-    if kind not in (b"A", b"F"):
-        raise ValueError(kind)
-    return UNREADABLE, start + 4 + int(struct.unpack_from(">I", encoded, start)[0])
+        return _original_decode_value(encoded, offset, *depth)  # type: ignore[no-any-return]
+    except Exception:  # `struct.error`, `RecursionError` or one of pika's exceptions
+        type_code = encoded[offset:value_start]
+    if type_code == _TIMESTAMP_TYPE_CODE:
+        # Some senders write milliseconds, which are out of range for a date. Keep the number.
+        (timestamp,) = struct.unpack_from(">q", encoded, value_start)
+        return timestamp, value_start + 8
+    if type_code not in _ARRAY_AND_TABLE_TYPE_CODES:
+        raise ValueError(type_code)
+    (size,) = struct.unpack_from(">I", encoded, value_start)
+    return UNREADABLE, value_start + 4 + size

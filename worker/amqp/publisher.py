@@ -1,3 +1,5 @@
+"""Publishes messages with publisher confirms, and tracks the broker's answer to each."""
+
 from collections.abc import Callable
 from itertools import takewhile
 from time import monotonic
@@ -9,50 +11,66 @@ from pika.exceptions import ChannelWrongStateError, ConnectionWrongStateError
 from pika.spec import Basic
 
 from worker.amqp.broker import Broker
-from worker.amqp.listening import _hearing
+from worker.amqp.listening import consume_without_acks
 from worker.amqp.wire import DIRECT_REPLY, Message
 from worker.runtime.exceptions import BrokerUnavailable, Unsendable
 
-CONFIRM_TIMEOUT = 60.0  # seconds without any answer; a blocked connection may take longer
+CONFIRM_TIMEOUT_SECONDS = 60.0  # without any answer; does not run while the connection is blocked
 
 
 class Sending:
-    """A published message, and the broker's answer. Confirmed and returned: no queue took it."""
+    """The broker's answer to one published message. All flags are false until it arrives.
+
+    Attributes:
+        place: The exchange, routing key and message id, which identify a returned message.
+        confirmed: The broker has acknowledged the message.
+        nacked: The broker has rejected the message.
+        returned: The message was routed to no queue. The broker confirms it nevertheless.
+    """
 
     __slots__ = ("confirmed", "nacked", "place", "returned")
 
     def __init__(self, exchange: str, routing_key: str, message_id: object) -> None:
-        self.place = exchange, routing_key, message_id
-        self.confirmed = self.nacked = self.returned = False
+        self.place = (exchange, routing_key, message_id)
+        self.confirmed = False
+        self.nacked = False
+        self.returned = False
 
 
 class Publisher:
-    """Publishes on a channel of its own, and notes the broker's answer in each `Sending`.
+    """Publishes on its own channel in confirm mode, and records the answer to each message.
 
-    Only `wait` waits: answers come while somebody steps the connection. `ready` tells that the
-    channel is open, `error` that it has closed.
+    Answers arrive while the connection is polled. Only `wait` blocks.
+
+    Attributes:
+        ready: Whether the channel has opened and is in confirm mode.
+        error: The reason why the channel has closed, or None.
     """
 
     def __init__(self, broker: Broker) -> None:
-        """Begin to open the channel of an open connection."""
-        self._broker = broker
+        """Start opening a channel on an open connection, without waiting for it."""
         self.ready = False
         self.error: BrokerUnavailable | None = None
-        self._last = 0
-        self._pending: dict[int, Sending] = {}  # by the broker's number, in their order
-        self._progress: object = None
-        self._deadline = 0.0
+        self._broker = broker
+        self._last_sequence_number = 0
+        self._unconfirmed: dict[int, Sending] = {}  # by sequence number, in publishing order
+        self._last_seen_progress: object = None
+        self._confirm_deadline = 0.0
         self._channel: Channel = broker.open_channel(self._on_open, self._on_close)
 
     @property
     def pending(self) -> int:
-        return len(self._pending)
+        """The number of published messages that the broker has not answered yet."""
+        return len(self._unconfirmed)
 
     def publish(
         self, exchange: str, routing_key: str, body: bytes, properties: BasicProperties
     ) -> Sending:
-        """Publish; the result will hold the answer. Raises `Unsendable`, with nothing sent."""
-        # RabbitMQ before 4.2 also returns the direct replies that it has delivered.
+        """Publish a message, and return an object that will receive the broker's answer.
+
+        Raises `Unsendable`, with nothing sent, if the message cannot be encoded.
+        """
+        # RabbitMQ before 4.2 returns a mandatory direct reply even if it has delivered it.
         mandatory = not routing_key.startswith(f"{DIRECT_REPLY}.")
         try:
             self._channel.basic_publish(exchange, routing_key, body, properties, mandatory)
@@ -60,29 +78,33 @@ class Publisher:
             raise self.error or BrokerUnavailable(str(error)) from error
         except Unsendable:
             raise
-        except Exception as error:  # pika's encoder raises whatever it meets
+        except Exception as error:  # pika's encoder has no common exception class.
             raise Unsendable(f"{type(error).__name__}: {error}") from error
-        self._last += 1
-        sending = Sending(exchange, routing_key, properties.message_id)
-        self._pending[self._last] = sending
-        return sending
+        self._last_sequence_number += 1
+        status = Sending(exchange, routing_key, properties.message_id)
+        self._unconfirmed[self._last_sequence_number] = status
+        return status
 
-    def hear_replies(self, hear: Callable[[Message], None]) -> None:
-        """Have `hear` called with replies to what goes out with `DIRECT_REPLY` as reply_to."""
-        self._channel.basic_consume(DIRECT_REPLY, _hearing(hear), auto_ack=True)
+    def hear_replies(self, on_reply: Callable[[Message], None]) -> None:
+        """Pass the replies that arrive by RabbitMQ's direct reply-to to a callback."""
+        consume_without_acks(self._channel, DIRECT_REPLY, on_reply)
 
     def is_overdue(self) -> bool:
-        """Tell whether the broker has not answered for too long. A nack is an answer, too."""
-        progress = self.ready, self._last, len(self._pending)
-        if progress != self._progress or self._broker.blocked:
-            self._progress, self._deadline = progress, monotonic() + CONFIRM_TIMEOUT
-        return monotonic() > self._deadline
+        """Return whether the confirm timeout has expired. Progress since the last call restarts it.
+
+        A nack counts as progress, too.
+        """
+        progress = (self.ready, self._last_sequence_number, len(self._unconfirmed))
+        if progress != self._last_seen_progress or self._broker.blocked:
+            self._last_seen_progress = progress
+            self._confirm_deadline = monotonic() + CONFIRM_TIMEOUT_SECONDS
+        return monotonic() > self._confirm_deadline
 
     def wait(self, condition: Callable[[], object]) -> None:
-        """Serve the connection until the condition holds. Raises `BrokerUnavailable`."""
+        """Poll the connection until the condition is true. Raises `BrokerUnavailable`."""
         while not condition():
             if self.is_overdue():
-                raise BrokerUnavailable(f"no answer within {CONFIRM_TIMEOUT:g} s")
+                raise BrokerUnavailable(f"no answer within {CONFIRM_TIMEOUT_SECONDS:g} s")
             self._broker.step(1.0)
             if self.error:
                 raise self.error
@@ -95,17 +117,25 @@ class Publisher:
         self.error = error
 
     def _on_confirm(self, frame: Any) -> None:
-        method, tag = frame.method, frame.method.delivery_tag
-        numbers = list(takewhile(lambda n: n <= tag, self._pending)) if method.multiple else [tag]
-        is_taken = isinstance(method, Basic.Ack)
-        for sending in map(self._pending.pop, numbers):
-            sending.confirmed, sending.nacked = is_taken, not is_taken
+        """Record an ack or a nack, which may cover all earlier messages too."""
+        method = frame.method
+        tag = method.delivery_tag
+        if method.multiple:
+            sequence_numbers = list(takewhile(lambda number: number <= tag, self._unconfirmed))
+        else:
+            sequence_numbers = [tag]
+        is_ack = isinstance(method, Basic.Ack)
+        for status in map(self._unconfirmed.pop, sequence_numbers):
+            status.confirmed = is_ack
+            status.nacked = not is_ack
 
     def _on_return(
         self, channel: Channel, method: Any, properties: BasicProperties, body: bytes
     ) -> None:
-        # A return has no number of ours. But it comes before the confirm of its message, and the
+        """Mark the oldest matching unconfirmed message as unroutable."""
+        # A return has no sequence number. But it arrives before its message's confirm, and the
         # broker returns messages in the order in which they were published.
-        place = method.exchange, method.routing_key, properties.message_id
-        waiting = (sending for sending in self._pending.values() if not sending.returned)
-        next(sending for sending in waiting if sending.place == place).returned = True
+        key = (method.exchange, method.routing_key, properties.message_id)
+        candidates = (status for status in self._unconfirmed.values() if not status.returned)
+        oldest_match = next(status for status in candidates if status.place == key)
+        oldest_match.returned = True

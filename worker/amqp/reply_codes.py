@@ -1,5 +1,23 @@
-ACCESS_REFUSED, NOT_FOUND, PRECONDITION_FAILED, INTERNAL_ERROR = 403, 404, 406, 541  # AMQP codes
-RESOURCE_LOCKED = 405  # an exclusive queue of another connection
-# AMQP codes that no single message causes: the connection lost, a broker that shuts down, no such
-# host, a missing right, no such exchange, locked, out of resources, too many connections.
-OUTAGES = {None, 320, 402, ACCESS_REFUSED, NOT_FOUND, RESOURCE_LOCKED, 506, 530}
+"""The AMQP reply codes with which RabbitMQ closes a channel or a connection."""
+
+CONNECTION_FORCED = 320  # The broker is shutting down, or an operator closed the connection.
+INVALID_PATH = 402  # The virtual host does not exist.
+ACCESS_REFUSED = 403
+NOT_FOUND = 404
+RESOURCE_LOCKED = 405  # The queue is exclusive to another connection.
+PRECONDITION_FAILED = 406
+RESOURCE_ERROR = 506  # The broker is out of resources.
+NOT_ALLOWED = 530  # For example, there are too many connections.
+INTERNAL_ERROR = 541
+
+# Failures that are not caused by any single message. None stands for a lost connection.
+OUTAGES = {
+    None,
+    CONNECTION_FORCED,
+    INVALID_PATH,
+    ACCESS_REFUSED,
+    NOT_FOUND,
+    RESOURCE_LOCKED,
+    RESOURCE_ERROR,
+    NOT_ALLOWED,
+}

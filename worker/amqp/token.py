@@ -1,45 +1,48 @@
-"""A token that one connection has at a time: an exclusive queue, which ends with its connection."""
+"""The active consumer's token: an exclusive queue that serves as a lock on the broker.
+
+RabbitMQ deletes the queue, and so releases the lock, when the connection of its owner ends.
+"""
 
 from enum import Enum, auto
 
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import is_too_long
-from worker.amqp.topology import (
-    ACCESS_REFUSED,
-    NOT_FOUND,
-    PRECONDITION_FAILED,
-    QUEUE_TYPE,
-    RESOURCE_LOCKED,
-)
+from worker.amqp.reply_codes import ACCESS_REFUSED, NOT_FOUND, PRECONDITION_FAILED, RESOURCE_LOCKED
 from worker.runtime.exceptions import BrokerUnavailable
-from worker.runtime.logs import log
+from worker.runtime.logger import log
 
-_ARGUMENTS = {QUEUE_TYPE: "classic", "x-max-length": 0}  # The queue stores nothing.
+_TOKEN_QUEUE_ARGUMENTS = {"x-queue-type": "classic", "x-max-length": 0}  # It stores no messages.
 
 
 class Token(Enum):
-    """The result of an attempt to get the token."""
+    """The result of trying to declare the exclusive queue that marks the active consumer."""
 
     OURS = auto()
     TAKEN = auto()
-    REFUSED = auto()  # by a missing right, or a limit on the number of queues
+    REFUSED = auto()  # for a missing permission, or a limit on the number of queues
 
 
 def claim_token(broker: Broker, queue: str) -> Token:
-    """Try to declare the token's queue. Raises `BrokerUnavailable` if the connection is lost."""
+    """Try to declare the exclusive queue that marks the active consumer.
+
+    Raises `BrokerUnavailable` if the connection is lost.
+    """
     if is_too_long(queue):
-        return _refused(queue, "the name is too long")
+        _log_token_refusal(queue, "the name is too long")
+        return Token.REFUSED
     try:
-        broker.attempt("queue_declare", queue=queue, exclusive=True, arguments=_ARGUMENTS)
+        broker.attempt(
+            "queue_declare", queue=queue, exclusive=True, arguments=_TOKEN_QUEUE_ARGUMENTS
+        )
     except BrokerUnavailable as error:
         if error.code == RESOURCE_LOCKED:
             return Token.TAKEN
         if error.code not in (ACCESS_REFUSED, NOT_FOUND, PRECONDITION_FAILED):
             raise
-        return _refused(queue, str(error))
+        _log_token_refusal(queue, str(error))
+        return Token.REFUSED
     return Token.OURS
 
 
-def _refused(queue: str, reason: str) -> Token:
+def _log_token_refusal(queue: str, reason: str) -> None:
     log.info("cannot declare the token of the active consumer", queue=queue, reason=reason)
-    return Token.REFUSED

@@ -1,7 +1,10 @@
-"""What is on the broker, and what we may do there: declared, told, or tried without harm."""
+"""Declares and inspects the component's queues and exchange, and tests the permissions on them."""
 
+from worker.amqp.reply_codes import ACCESS_REFUSED as ACCESS_REFUSED  # noqa  TEMPORARY
+from worker.amqp.reply_codes import NOT_FOUND as NOT_FOUND  # noqa  TEMPORARY
+from worker.amqp.reply_codes import PRECONDITION_FAILED as PRECONDITION_FAILED  # noqa  TEMPORARY
 from collections.abc import Callable
-from functools import cache, partial
+from functools import cache
 from typing import Any, NamedTuple
 
 from pika.channel import Channel
@@ -12,159 +15,125 @@ from worker.amqp.broker import Broker
 from worker.amqp.declarations import BrokerSettings, Declaration, declarations, protecting_policy
 from worker.amqp.reply_codes import ACCESS_REFUSED, NOT_FOUND, PRECONDITION_FAILED, RESOURCE_LOCKED
 from worker.runtime.exceptions import BrokerUnavailable, TopologyMismatch
-from worker.runtime.logs import Reasons, log
+from worker.runtime.logger import log
+from worker.runtime.outage import Reasons
 
-QUEUE_TYPE = "x-queue-type"
-DEFAULT_EXCHANGE = "amq.default"  # as permissions name it; on the wire its name is empty
-_INVALID_ARGUMENT: dict[str, dict[str, Any]] = {
+QUEUE_TYPE_ARGUMENT = "x-queue-type"
+DEFAULT_EXCHANGE = "amq.default"  # its name in permissions; on the wire, the name is empty
+
+_INVALID_ARGUMENTS_BY_KIND: dict[str, dict[str, Any]] = {
     "queue": {"x-expires": "no number"},
-    "exchange": {"alternate-exchange": 0},  # no name
+    "exchange": {"alternate-exchange": 0},  # must be a string
+}
+_MISMATCH_REMEDY_BY_KIND = {
+    "queue": "Change the settings to match the queue. Or delete it, without loss once it is empty:"
+    " let its current workers empty it and stop them, or move its messages to another queue with a"
+    " shovel.",
+    "exchange": "Delete it, and have its subscribers bind their queues again; or set"
+    " EVENT_EXCHANGE to another name.",
 }
 
 
 class Seen(NamedTuple):
-    """A queue or an exchange as it is found; None where it may not be looked at."""
+    """Whether a queue or an exchange exists on the broker, with its message and consumer counts."""
 
     declaration: Declaration
-    exists: bool | None
+    exists: bool | None  # None if the user has no permission to check
     messages: int = 0
     consumers: int = 0
 
 
-def see(broker: Broker, declaration: Declaration) -> Seen:
-    """Look whether the queue or exchange exists, and how much waits in it."""
-    try:
-        answer = attempt(broker, declaration)
-    except BrokerUnavailable as error:
-        if error.code not in (NOT_FOUND, ACCESS_REFUSED):
-            raise
-        return Seen(declaration, False if error.code == NOT_FOUND else None)
-    counts = (getattr(answer, name, 0) for name in ("message_count", "consumer_count"))
-    return Seen(declaration, True, *counts)
-
-
 class Comparison(NamedTuple):
-    is_earlier: bool | None  # as an earlier release did; None: as no release did
-    difference: str = ""  # in the broker's words
+    """How an existing queue's or exchange's arguments compare with the expected ones."""
 
-
-def compare(broker: Broker, declaration: Declaration) -> Comparison:
-    """Declare it. If it exists, that changes nothing, and is refused if the arguments differ.
-
-    Raises `BrokerUnavailable` if we may not declare it, or if the broker cannot create it.
-    """
-    differences = []
-    for number, arguments in enumerate((declaration.arguments, *declaration.earlier)):
-        difference = _difference(broker, declaration, arguments)
-        if difference is None:
-            return Comparison(number > 0)
-        differences.append(difference)
-    if see(broker, declaration).exists is False:  # a limit, say: how many queues there may be
-        raise BrokerUnavailable(differences[0], PRECONDITION_FAILED)
-    # Of several differences, the type is the one that says most.
-    alone = {name: v for name, v in declaration.arguments.items() if name == QUEUE_TYPE}
-    of_type = _difference(broker, declaration, alone) or ""
-    return Comparison(None, of_type if QUEUE_TYPE in of_type else differences[0])
-
-
-def _difference(broker: Broker, declaration: Declaration, arguments: dict[str, Any]) -> str | None:
-    try:
-        attempt(broker, declaration, arguments)
-    except BrokerUnavailable as error:
-        if error.code != PRECONDITION_FAILED:
-            raise
-        return str(error)
-    return None
-
-
-def attempt(broker: Broker, wanted: Declaration, arguments: dict[str, Any] | None = None) -> Any:
-    """Declare it; without arguments, only ask whether it exists. Return the broker's answer."""
-    options: dict[str, Any] = {wanted.kind: wanted.name, "passive": arguments is None}
-    if wanted.kind == "exchange":
-        options["exchange_type"] = ExchangeType.fanout
-    return broker.attempt(f"{wanted.kind}_declare", durable=True, arguments=arguments, **options)
-
-
-_WAYS_OUT = {
-    "queue": "Set what it was declared with. Or delete it, without loss once it is empty: let the"
-    " workers that it was declared for work it off and stop them, or move its messages to another"
-    " queue with a shovel.",
-    "exchange": "Delete it, and have its subscribers bind their queues again; or name another one,"
-    " EVENT_EXCHANGE.",
-}
+    # False: as this release declares it. True: as an earlier release did. None: as no release did.
+    is_earlier: bool | None
+    difference: str = ""  # the broker's error message
 
 
 class Topology:
-    """Declares queues and exchange, at the start and whenever a process connects again.
+    """Declares the queues and the exchange each time a process connects.
 
-    At the start it declares everything, and refuses what was declared otherwise. Later it declares
-    only what the process uses, and waits if somebody has changed that: a new start would not help.
+    The first time it declares everything, and a mismatch is fatal. On a reconnect it declares only
+    the objects that the process uses, and a mismatch counts as an outage: a restart would not help.
     """
 
-    def __init__(self, settings: BrokerSettings, used: str) -> None:
-        """`used`: what the process works with, `queue` or `exchange`."""
-        self._settings, self._used = settings, used
-        self._has_begun = False
-        self._logged = Reasons()
+    def __init__(self, settings: BrokerSettings, used_kind: str) -> None:
+        """`used_kind` is the kind of object that the process uses: `queue` or `exchange`."""
+        self._settings = settings
+        self._used_kind = used_kind
+        self._has_declared_once = False
+        self._logged_errors = Reasons()
 
     def declare(self, broker: Broker) -> None:
-        """Raises `BrokerUnavailable`, and at the start `TopologyMismatch`."""
+        """Declare the objects. Raises `BrokerUnavailable`, or at startup `TopologyMismatch`."""
+        kind = self._used_kind if self._has_declared_once else None
         try:
-            declare(broker, self._settings, self._used if self._has_begun else None)
+            declare(broker, self._settings, kind)
         except TopologyMismatch as error:
-            if not self._has_begun:
+            if not self._has_declared_once:
                 raise
-            if self._logged.is_new(str(error)):  # who waits for the broker already says no more
-                log.error("somebody has changed what we use; waiting", error=str(error))
+            if self._logged_errors.is_new(str(error)):
+                log.error(
+                    "a queue or exchange was changed on the broker; waiting", error=str(error)
+                )
             raise BrokerUnavailable(str(error)) from error
-        self._has_begun = True
-        self._logged.clear()
+        self._has_declared_once = True
+        self._logged_errors.clear()
 
 
 def declare(broker: Broker, settings: BrokerSettings, kind: str | None = None) -> None:
-    """Declare both queues and the event exchange, or find them declared.
+    """Declare both queues and the event exchange, or verify that they exist.
 
-    `kind`: only `queue`s, or the `exchange`. Raises `TopologyMismatch` if one exists with arguments
-    that were never ours, and `BrokerUnavailable` if one is missing and we may not declare it.
+    Args:
+        broker: An open connection.
+        settings: The names of the objects, and whether they may be declared.
+        kind: `queue` or `exchange`, to declare only objects of that kind.
+
+    Raises:
+        TopologyMismatch: An object exists with arguments that no release has used.
+        BrokerUnavailable: An object is missing and may not be declared.
     """
-    for wanted in declarations(settings):
-        if kind not in (None, wanted.kind):
+    for declaration in declarations(settings):
+        if kind not in (None, declaration.kind):
             continue
         if not settings.declare:
-            _find(broker, wanted, "DECLARE is false")
+            _require_existing(broker, declaration, "DECLARE is false")
             continue
         try:
-            comparison = compare(broker, wanted)
+            comparison = compare(broker, declaration)
         except BrokerUnavailable as error:
             if error.code != ACCESS_REFUSED:
                 raise
-            _find(broker, wanted, str(error))
+            _require_existing(broker, declaration, str(error))
             continue
         if comparison.is_earlier:
-            _advise(wanted.name, settings.amqp_url)
+            _warn_about_legacy_queue(declaration.name, settings.amqp_url)
         elif comparison.is_earlier is None:
-            why = f"{comparison.difference}. {_WAYS_OUT[wanted.kind]}"
-            raise TopologyMismatch(f"The {wanted} was declared otherwise: {why}")
+            remedy = _MISMATCH_REMEDY_BY_KIND[declaration.kind]
+            raise TopologyMismatch(
+                f"The {declaration} was declared otherwise: {comparison.difference}. {remedy}"
+            )
 
 
-def _find(broker: Broker, wanted: Declaration, why_not: str) -> None:
-    """Go on if somebody else has declared it."""
-    exists = see(broker, wanted).exists
+def _require_existing(broker: Broker, declaration: Declaration, why_not_declared: str) -> None:
+    """Raise `BrokerUnavailable` if a queue or exchange that cannot be declared is missing."""
+    exists = see(broker, declaration).exists
     if exists is False:
         raise BrokerUnavailable(
-            f"the {wanted} is missing, and we do not declare it: {why_not}. Let somebody who"
-            f" may run `{program()} declare`, or give our user the configure right, or"
-            f" import what `{program()} doctor --definitions` prints",
+            f"the {declaration} is missing, and the worker cannot declare it: {why_not_declared}."
+            f" Run `{program()} declare` as a user with the permission, or give this user the"
+            f" configure right, or import the output of `{program()} doctor --definitions`",
             NOT_FOUND,
         )
     if exists is None:
-        # From RabbitMQ 4.3 on, a user without any right on it may not even look whether it is
-        # there. We go on: if it is missing, its first use will fail and say so.
-        log.debug("not looked for", what=str(wanted))
+        # From RabbitMQ 4.3 on, even a passive declare needs some permission on the object. Carry
+        # on: if it is missing, its first use will fail with a clear error.
+        log.debug("no permission to check whether it exists", what=str(declaration))
 
 
-@cache  # once a process, however often it connects
-def _advise(queue: str, amqp_url: str) -> None:
+@cache  # Warn once in a process, however often it reconnects.
+def _warn_about_legacy_queue(queue: str, amqp_url: str) -> None:
     log.warning(
         "an earlier release declared this queue; it is used as it is, but messages may be dropped"
         " from it: at a limit that a policy sets, from RabbitMQ 4 on after 20 deliveries. This"
@@ -174,46 +143,119 @@ def _advise(queue: str, amqp_url: str) -> None:
     )
 
 
-# The broker checks rights before arguments. So it always refuses an invalid argument, and the
-# refusal tells whether we have the right.
+def see(broker: Broker, declaration: Declaration) -> Seen:
+    """Check with a passive declare whether a queue or exchange exists, and read its counts."""
+    try:
+        reply = _send_declare(broker, declaration, arguments=None)
+    except BrokerUnavailable as error:
+        if error.code == NOT_FOUND:
+            return Seen(declaration, exists=False)
+        if error.code == ACCESS_REFUSED:
+            return Seen(declaration, exists=None)
+        raise
+    return Seen(
+        declaration,
+        exists=True,
+        messages=getattr(reply, "message_count", 0),
+        consumers=getattr(reply, "consumer_count", 0),
+    )
+
+
+def compare(broker: Broker, declaration: Declaration) -> Comparison:
+    """Declare a queue or exchange, and report whether its arguments are current, old or unknown.
+
+    An existing object is not changed. Raises `BrokerUnavailable` if the permission to declare is
+    missing, or if the broker cannot create the object.
+    """
+    mismatch = _find_argument_mismatch(broker, declaration, declaration.arguments)
+    if mismatch is None:
+        return Comparison(False)
+    for legacy_arguments in declaration.earlier:
+        if _find_argument_mismatch(broker, declaration, legacy_arguments) is None:
+            return Comparison(True)
+    if see(broker, declaration).exists is False:
+        # The refusal had another cause, such as a limit on the number of queues.
+        raise BrokerUnavailable(mismatch, PRECONDITION_FAILED)
+    # The broker reports only one difference. Prefer the queue type, which explains the most.
+    type_only = {
+        name: value for name, value in declaration.arguments.items() if name == QUEUE_TYPE_ARGUMENT
+    }
+    type_mismatch = _find_argument_mismatch(broker, declaration, type_only)
+    if type_mismatch and QUEUE_TYPE_ARGUMENT in type_mismatch:
+        return Comparison(None, type_mismatch)
+    return Comparison(None, mismatch)
+
+
+def _find_argument_mismatch(
+    broker: Broker, declaration: Declaration, arguments: dict[str, Any]
+) -> str | None:
+    """Declare with these arguments. Return the broker's error if they do not match, else None."""
+    try:
+        _send_declare(broker, declaration, arguments)
+    except BrokerUnavailable as error:
+        if error.code != PRECONDITION_FAILED:
+            raise
+        return str(error)
+    return None
+
+
+def _send_declare(
+    broker: Broker, declaration: Declaration, arguments: dict[str, Any] | None
+) -> Any:
+    """Declare a queue or exchange, passively if `arguments` is None. Return the broker's reply."""
+    options: dict[str, Any] = {declaration.kind: declaration.name, "passive": arguments is None}
+    if declaration.kind == "exchange":
+        options["exchange_type"] = ExchangeType.fanout
+    method = f"{declaration.kind}_declare"
+    return broker.attempt(method, durable=True, arguments=arguments, **options)
 
 
 def may_configure(broker: Broker, declaration: Declaration) -> bool:
-    """Try to declare it with an invalid argument."""
-    return _may(lambda: attempt(broker, declaration, _INVALID_ARGUMENT[declaration.kind]))
+    """Test the configure permission, by declaring with an invalid argument."""
+    invalid_arguments = _INVALID_ARGUMENTS_BY_KIND[declaration.kind]
+    return _is_permitted(lambda: _send_declare(broker, declaration, invalid_arguments))
 
 
 def may_read(broker: Broker, queue: str) -> bool:
-    """Try to consume with a priority that is no number."""
-    consume = partial(broker.attempt, "basic_consume", arguments={"x-priority": "no number"})
-    return _may(lambda: consume(queue=queue, on_message_callback=lambda *_: None))  # nothing comes
+    """Test the read permission, by subscribing with an invalid priority. No message is taken."""
+
+    def subscribe() -> None:
+        broker.attempt(
+            "basic_consume",
+            queue=queue,
+            arguments={"x-priority": "no number"},
+            on_message_callback=lambda *_: None,
+        )
+
+    return _is_permitted(subscribe)
 
 
 def may_write(broker: Broker, exchange: str) -> bool:
-    """Publish in a transaction, and take it back."""
+    """Test the write permission, by publishing in a transaction that is rolled back."""
 
     def publish(channel: Channel) -> None:
         channel.tx_select()
         channel.basic_publish("" if exchange == DEFAULT_EXCHANGE else exchange, "", b"")
 
-    return _may(lambda: broker.attempt("tx_rollback", before=publish))
+    return _is_permitted(lambda: broker.attempt("tx_rollback", before=publish))
 
 
-def _may(trial: Callable[[], object]) -> bool:
+def _is_permitted(request: Callable[[], object]) -> bool:
+    """Make a request, and return False if the broker refuses it for lack of permission.
+
+    The broker checks permissions before arguments. So a request with an invalid argument has no
+    effect, and its reply code shows whether the permission exists.
+    """
     try:
-        trial()
+        request()
     except BrokerUnavailable as error:
-        if error.code not in (ACCESS_REFUSED, NOT_FOUND, RESOURCE_LOCKED, PRECONDITION_FAILED):
+        if error.code == ACCESS_REFUSED:
+            return False
+        if error.code not in (NOT_FOUND, RESOURCE_LOCKED, PRECONDITION_FAILED):
             raise
-        return error.code != ACCESS_REFUSED
     return True
 
 
-from worker.amqp.reply_codes import ACCESS_REFUSED as ACCESS_REFUSED  # noqa  TEMPORARY
-from worker.amqp.reply_codes import NOT_FOUND as NOT_FOUND  # noqa  TEMPORARY
-from worker.amqp.reply_codes import PRECONDITION_FAILED as PRECONDITION_FAILED  # noqa  TEMPORARY
 from worker.amqp.reply_codes import INTERNAL_ERROR as INTERNAL_ERROR  # noqa  TEMPORARY
-from worker.amqp.reply_codes import RESOURCE_LOCKED as RESOURCE_LOCKED  # noqa  TEMPORARY
 from worker.amqp.reply_codes import OUTAGES as OUTAGES  # noqa  TEMPORARY
-from worker.amqp.management import TIMEOUT as TIMEOUT  # noqa  TEMPORARY
 from worker.amqp.management import Management as Management  # noqa  TEMPORARY

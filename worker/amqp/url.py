@@ -1,4 +1,4 @@
-"""AMQP_URL: the nodes of one cluster, TLS as RabbitMQ's URIs say it, and why a connect fails."""
+"""Parses and validates `AMQP_URL`, which names one or more cluster nodes and their TLS files."""
 
 import re
 import socket
@@ -11,140 +11,189 @@ from urllib.parse import parse_qs, unquote, urlencode, urlsplit, urlunsplit
 import pika
 
 from persistence.config.masking import ReloadableUrl, latest
-from worker.amqp.wire import tolerate_bad_headers
+from worker.amqp.pika_patches import tolerate_bad_headers
 from worker.runtime.exceptions import BrokerUnavailable
 
-CONNECT_TIMEOUT = 10.0  # seconds for the TCP connect, and again for the AMQP handshake
-HEARTBEAT = 30  # seconds, unless the URL says ?heartbeat=
-_PORTS = {"amqp": 5672, "amqps": 5671}
-_UNESCAPED = re.compile(r"[@,;\s/]")  # in host or path: another URL, half a password, a bare /
-_TIMEOUT = 2.0  # seconds for a node to take a connection, before the next one is asked
-_LARGEST = "max_inbound_message_body_size"
+CONNECT_TIMEOUT_SECONDS = 10.0  # for the TCP connection, and again for the AMQP handshake
+NODE_PROBE_TIMEOUT_SECONDS = 2.0  # before the next node of the cluster is tried
+HEARTBEAT = 30  # unless the URL has `?heartbeat=`
+MIN_HEARTBEAT_SECONDS = 2
+MAX_HEARTBEAT_SECONDS = 600
+RABBITMQ_MAX_MESSAGE_BYTES = 512 * 2**20
+
+_DEFAULT_PORT_BY_SCHEME = {"amqp": 5672, "amqps": 5671}
+# In a host or virtual host, these indicate a second URL, part of a password, or an unescaped `/`.
+_UNESCAPED_DELIMITER = re.compile(r"[@,;\s/]")
+_PIKA_BODY_LIMIT_ATTRIBUTE = "max_inbound_message_body_size"
+
+# Query parameters of RabbitMQ's URI specification that pika does not know.
+_TLS_FILE_PARAMETERS = ("cacertfile", "certfile", "keyfile")
+_SERVER_NAME_PARAMETER = "server_name_indication"
+_FIXED_PARAMETER_VALUES = {"verify": "verify_peer", "auth_mechanism": "plain"}
+_UNSUPPORTED_PARAMETER_REASONS = {
+    "verify": "certificates are always verified (verify_peer)",
+    _SERVER_NAME_PARAMETER: "the certificate's name is always verified",
+    "auth_mechanism": "the worker logs in with user and password (plain)",
+    "connection_timeout": "the timeout is always 10 seconds",
+    "password": "the key file must not be encrypted",
+    "fail_if_no_peer_cert": "it applies only to servers",
+    "depth": "OpenSSL decides how long a chain may be",
+}
 
 
-def nodes(urls: str) -> list[str]:
-    return re.split(r",\s*(?=amqps?://)", urls)
+class ParameterError(ValueError):
+    """A URL's query parameter, or a file that it names, is invalid. The message has no secret."""
 
 
 class Node:
-    """What the URL of one node says, without percent signs."""
+    """The parts of one RabbitMQ node's URL, percent-decoded and with defaults filled in."""
 
     def __init__(self, url: str) -> None:
         parts = urlsplit(url)
-        self.url, self.scheme = url, parts.scheme
-        self.place = parts.netloc.rpartition("@")[2]  # host and port as they are written
-        self.host, self.port = parts.hostname or "", parts.port or _PORTS.get(parts.scheme, 0)
+        self.url = url
+        self.scheme = parts.scheme
+        self.place = parts.netloc.rpartition("@")[2]  # exactly as written in the URL
+        self.host = parts.hostname or ""
+        self.port = parts.port or _DEFAULT_PORT_BY_SCHEME.get(parts.scheme, 0)
         self.user = unquote(parts.username or "guest")
         self.password = unquote(parts.password or "guest")
         self.vhost = unquote(parts.path[1:]) or "/"
         self.heartbeat = int(parse_qs(parts.query).get("heartbeat", [HEARTBEAT])[0])
 
 
+def nodes(urls: str) -> list[str]:
+    """Split a comma-separated list of AMQP URLs."""
+    return re.split(r",\s*(?=amqps?://)", urls)
+
+
 def first_node(urls: str) -> Node:
+    """Parse the first URL of a comma-separated list of AMQP URLs."""
     return Node(nodes(urls)[0])
 
 
 def check_nodes(urls: str) -> None:
-    """Raise `ValueError` if a URL is wrong. The message does not show it: it has a password."""
+    """Raise `ValueError` if any AMQP URL in the list is invalid. The message omits the URL."""
     for url in nodes(urls):
         try:
-            parts = urlsplit(url)
-            valid = parts.scheme in _PORTS and parts.hostname and parts.port != 0
-            valid = valid and not _UNESCAPED.search(f"{parts.hostname}{parts.path[1:]}")
-            # Else the query may be the rest of a password, whose words would be shown.
-            if valid and ("@" in parts.netloc or "@" not in parts.query):
-                _check_parameters(parts.query)
-            parameters_of(url)
-            if valid and not 2 <= Node(url).heartbeat <= 600:
-                raise ParameterError("Its heartbeat must be 2 to 600 seconds.")
+            is_valid = _check_node_url(url)
         except ParameterError:
             raise
-        except Exception:  # pika raises whatever it meets; its words may hold the password
-            valid = False
-        if not valid:
+        except Exception:  # pika raises many types, and their messages may contain the password.
+            is_valid = False
+        if not is_valid:
             raise ValueError(
                 "Must be amqp://user:password@host:port/vhost or amqps://…, with / in vhost as %2F."
             )
 
 
-class ParameterError(ValueError):
-    """A parameter of a URL, or a file that it names, cannot be used; the message has no secret."""
+def _check_node_url(url: str) -> bool:
+    """Return whether one AMQP URL is well formed. Raises `ParameterError` for a bad parameter."""
+    parts = urlsplit(url)
+    is_well_formed = bool(
+        parts.scheme in _DEFAULT_PORT_BY_SCHEME
+        and parts.hostname
+        and parts.port != 0
+        and not _UNESCAPED_DELIMITER.search(f"{parts.hostname}{parts.path[1:]}")
+    )
+    # After an unescaped `?` in a password, an error about the query would reveal the rest of it.
+    query_may_hold_password = "@" in parts.query and "@" not in parts.netloc
+    if is_well_formed and not query_may_hold_password:
+        _check_query_parameters(parts.query)
+    parameters_of(url)
+    if is_well_formed and not MIN_HEARTBEAT_SECONDS <= Node(url).heartbeat <= MAX_HEARTBEAT_SECONDS:
+        raise ParameterError(
+            f"Its heartbeat must be {MIN_HEARTBEAT_SECONDS} to {MAX_HEARTBEAT_SECONDS} seconds."
+        )
+    return is_well_formed
 
 
-def _check_parameters(query: str) -> None:
-    """Raise `ParameterError` if neither pika nor we support a parameter or its value."""
+def _check_query_parameters(query: str) -> None:
+    """Raise `ParameterError` for a parameter or value that neither pika nor the worker supports."""
     for name, values in parse_qs(query).items():
-        names_server = name == _SERVER and values != ["disable"]
-        if name in _FILES or (name, *values) in _ALWAYS or names_server:
+        is_server_name = name == _SERVER_NAME_PARAMETER and values != ["disable"]
+        has_fixed_value = values == [_FIXED_PARAMETER_VALUES.get(name)]
+        if name in _TLS_FILE_PARAMETERS or has_fixed_value or is_server_name:
             continue
-        if name in _OF_RABBITMQ:
-            raise ParameterError(f"Its parameter {name} cannot be obeyed: {_OF_RABBITMQ[name]}.")
+        if name in _UNSUPPORTED_PARAMETER_REASONS:
+            reason = _UNSUPPORTED_PARAMETER_REASONS[name]
+            raise ParameterError(f"Its parameter {name} is not supported: {reason}.")
         try:
             pika.URLParameters(f"amqp://h/?{urlencode({name: values}, doseq=True)}")
-        except Exception as error:  # pika raises whatever it meets
+        except Exception as error:  # pika has no common exception class for this.
             raise ParameterError(f"Its parameter {name!r} cannot be used.") from error
 
 
 def reachable(urls: str) -> str:
-    """Return the URL of a random node that takes connections; of any if none does.
+    """Return the URL of a random node that accepts TCP connections, or of any node if none does.
 
-    If the `urls` are in a file, it is read again, now and for each later connection to this node.
+    If the URLs come from a file, it is read again now, and for each later connection to this node.
     Raises `ValueError` if the file cannot be used.
     """
     candidates = [Node(url) for url in nodes(latest(urls))]
     shuffle(candidates)
-    place = candidates[0].place
+    chosen = candidates[0]
     if len(candidates) > 1:
         for node in candidates:
-            with suppress(OSError), socket.create_connection((node.host, node.port), _TIMEOUT):
-                place = node.place
+            address = (node.host, node.port)
+            with suppress(OSError), socket.create_connection(address, NODE_PROBE_TIMEOUT_SECONDS):
+                chosen = node
                 break
 
-    def again() -> str:
-        """Return the URL of the same node, or of another where it is not named any more."""
-        now = nodes(latest(urls))
-        return next((url for url in now if Node(url).place == place), now[0])
+    def reload_node_url() -> str:
+        """Return the chosen node's current URL, or the first URL if that node was removed."""
+        current_urls = nodes(latest(urls))
+        same_node = (url for url in current_urls if Node(url).place == chosen.place)
+        return next(same_node, current_urls[0])
 
-    return ReloadableUrl.read_by(again)
+    return ReloadableUrl.read_by(reload_node_url)
 
 
-# Parameters of RabbitMQ's URIs that pika does not know.
-_FILES = ("cacertfile", "certfile", "keyfile")
-_SERVER = "server_name_indication"
-_ALWAYS = ("verify", "verify_peer"), ("auth_mechanism", "plain")
-_OF_RABBITMQ = {
-    "verify": "certificates are always verified (verify_peer)",
-    _SERVER: "the certificate's name is always verified",
-    "auth_mechanism": "we log in with user and password (plain)",
-    "connection_timeout": "a connect may take 10 seconds",
-    "password": "the key's file must have none",
-    "fail_if_no_peer_cert": "it is for servers",
-    "depth": "OpenSSL decides how long a chain may be",
-}
+def build_connection_parameters(url: str, name: str, heartbeat: int) -> pika.URLParameters:
+    """Build pika's parameters for a named connection of the worker, and patch pika's decoder."""
+    tolerate_bad_headers()
+    try:
+        parameters = parameters_of(url)
+    except ParameterError as error:  # A certificate may be missing only while it is renewed.
+        raise BrokerUnavailable(str(error).rstrip(".")) from error
+    parameters.heartbeat = heartbeat
+    parameters.blocked_connection_timeout = None  # Wait out a memory or disk alarm.
+    parameters.socket_timeout = CONNECT_TIMEOUT_SECONDS
+    parameters.stack_timeout = CONNECT_TIMEOUT_SECONDS
+    if hasattr(parameters, _PIKA_BODY_LIMIT_ATTRIBUTE):
+        # From pika 1.5 on, a message above this limit closes the connection.
+        setattr(parameters, _PIKA_BODY_LIMIT_ATTRIBUTE, RABBITMQ_MAX_MESSAGE_BYTES)
+    parameters.client_properties = {"connection_name": name}
+    return parameters
 
 
 def parameters_of(url: str) -> pika.URLParameters:
-    """Return pika's parameters for a node; raise `ValueError` if a file cannot be used.
+    """Convert one node's URL to pika's parameters. Raises `ValueError` for an unusable TLS file.
 
-    The broker's certificate is always verified: by the system's authorities, or by those that
-    `cacertfile` holds; for the host of the URL, or for the name in `server_name_indication`.
+    The broker's certificate is always verified, against the system's authorities or those in
+    `cacertfile`. It must be issued for the URL's host, or for `server_name_indication`.
     """
     parts = urlsplit(url)
     query = parse_qs(parts.query)
-    files = {name: query.pop(name)[-1] for name in (*_FILES, _SERVER) if name in query}
-    for name, _ in _ALWAYS:
+    tls_names = (*_TLS_FILE_PARAMETERS, _SERVER_NAME_PARAMETER)
+    tls = {name: query.pop(name)[-1] for name in tls_names if name in query}
+    for name in _FIXED_PARAMETER_VALUES:
         query.pop(name, None)
-    result = pika.URLParameters(urlunsplit(parts._replace(query=urlencode(query, doseq=True))))
-    if not files:
-        return result
+    url_for_pika = urlunsplit(parts._replace(query=urlencode(query, doseq=True)))
+    parameters = pika.URLParameters(url_for_pika)
+    if not tls:
+        return parameters
     if parts.scheme != "amqps":
-        names = " and ".join(files)
+        names = " and ".join(tls)
         raise ParameterError(f"{names} are for TLS: the URL must begin with amqps://.")
-    result.ssl_options = pika.SSLOptions(_context(*map(files.get, _FILES)), files.get(_SERVER))
-    return result
+    context = _create_tls_context(tls.get("cacertfile"), tls.get("certfile"), tls.get("keyfile"))
+    parameters.ssl_options = pika.SSLOptions(context, tls.get(_SERVER_NAME_PARAMETER))
+    return parameters
 
 
-def _context(cacertfile: str | None, certfile: str | None, keyfile: str | None) -> ssl.SSLContext:
+def _create_tls_context(
+    cacertfile: str | None, certfile: str | None, keyfile: str | None
+) -> ssl.SSLContext:
+    """Load the CA and client certificates. Raises `ParameterError` if a file cannot be used."""
     if (certfile is None) != (keyfile is None):
         raise ParameterError("certfile and keyfile go together: name both, or none.")
     for path in filter(None, (cacertfile, certfile, keyfile)):
@@ -158,31 +207,16 @@ def _context(cacertfile: str | None, certfile: str | None, keyfile: str | None) 
         raise ParameterError(f"There is no certificate in PEM form in {cacertfile}.") from error
     if certfile is not None:
         try:
-            context.load_cert_chain(certfile, keyfile, _no_password)
+            context.load_cert_chain(certfile, keyfile, password=_reject_encrypted_key)
         except ssl.SSLError as error:
-            what = "are no certificate and its key, both in PEM form"
-            raise ParameterError(f"{certfile} and {keyfile} {what}.") from error
+            raise ParameterError(
+                f"{certfile} and {keyfile} must be a certificate and its key, both in PEM form."
+            ) from error
     return context
 
 
-def _no_password() -> str:
-    """Answer for the terminal, at which OpenSSL would ask and wait."""
-    raise ParameterError("The key is encrypted: write it without a password, readable by us alone.")
-
-
-def parameters(url: str, name: str, heartbeat: int) -> pika.URLParameters:
-    tolerate_bad_headers()
-    try:
-        result = parameters_of(url)
-    except ParameterError as error:  # certificates that are being renewed may be back in a moment
-        raise BrokerUnavailable(str(error).rstrip(".")) from error
-    result.heartbeat = heartbeat
-    result.blocked_connection_timeout = None  # an alarm is not a lost connection: wait
-    result.socket_timeout = result.stack_timeout = CONNECT_TIMEOUT
-    if hasattr(result, _LARGEST):  # from 1.5 on, a larger message ends the connection
-        setattr(result, _LARGEST, 512 * 2**20)  # RabbitMQ allows no more
-    result.client_properties = {"connection_name": name}
-    return result
-
-
-from worker.amqp.connection_errors import unavailable as unavailable  # noqa  TEMPORARY
+def _reject_encrypted_key() -> str:
+    """Raise an error when OpenSSL needs a password, so that it does not prompt on the terminal."""
+    raise ParameterError(
+        "The key is encrypted: store it without a password, readable only by the worker."
+    )

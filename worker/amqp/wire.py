@@ -1,5 +1,6 @@
-"""Messages as AMQP carries them, in both directions."""
+"""Converts between pika's message properties and the worker's messages, and names the headers."""
 
+from worker.amqp.storable import printable as printable  # noqa  TEMPORARY
 import re
 from collections.abc import Sequence
 from datetime import UTC, datetime
@@ -11,39 +12,67 @@ from urllib.parse import unquote
 from pika import BasicProperties, DeliveryMode
 
 from persistence.messages.outbox import ORIGIN_HEADER, OutgoingMessage, StoredCommand
-from worker.amqp.storable import printable, scalar
+from worker.amqp.storable import printable, to_storable_scalar
 
-ATTEMPT_HEADER = "retry-attempt"  # which attempt this delivery is: 2 for the first retry
-FIRST_HEADER = "retry-first"  # `MAX_ATTEMPTS` counts from it: 1, and after a replay any number
-HISTORY_HEADER = "retry-history"  # when the earlier attempts were made, separated by spaces
+ATTEMPT_HEADER = "retry-attempt"  # the number of this attempt: 2 for the first retry
+FIRST_HEADER = "retry-first"  # the attempt that `MAX_ATTEMPTS` counts from: 1, more after a replay
+HISTORY_HEADER = "retry-history"  # the times of the earlier attempts, separated by spaces
 VERSION_HEADER = "schema-version"
 CAUSATION_HEADER = "causation-id"  # the id of the command that caused an event
-EXPECTED_HEADER = "expected-version"  # that the aggregate must have for the command to be applied
-NEW_HEADER = "new-version"  # of an outcome: the aggregate's after the command
-DIRECT_REPLY = "amq.rabbitmq.reply-to"  # as reply_to: must be who waits for replies on the channel
-MAX_HEADERS = 50  # of a sender's headers that we keep, besides those that mean something to us
-SMALL_HEADERS = 1024  # bytes of properties on the wire up to which the headers stay as they came
-GROWTH = 10  # bytes in memory, about, for a byte of properties on the wire
+EXPECTED_HEADER = "expected-version"  # the aggregate version that a command requires
+NEW_HEADER = "new-version"  # in an outcome: the aggregate version after the command
+# Replaces a header value that cannot be decoded. If no header can, it is the only header's name.
+UNREADABLE = "unreadable-headers"
+# RabbitMQ's pseudo-queue for direct replies. The sender must consume it on the publishing channel.
+DIRECT_REPLY = "amq.rabbitmq.reply-to"
 
-# Kept however many headers there are.
-_MEANINGFUL = (
-    *(ATTEMPT_HEADER, FIRST_HEADER, HISTORY_HEADER, ORIGIN_HEADER, VERSION_HEADER),
-    *(CAUSATION_HEADER, EXPECTED_HEADER, "deliver-at", "x-delay", "traceparent", "tracestate"),
-    *("x-delivery-count", "x-acquired-count", "x-death"),
+MAX_HEADERS = 50  # kept of a sender's headers, in addition to those that the worker uses
+MAX_UNTRIMMED_PROPERTIES_BYTES = 1024  # Headers of larger properties are trimmed on arrival.
+MEMORY_BYTES_PER_PROPERTY_BYTE = 10  # an estimate of how much decoding enlarges properties
+MAX_PROPERTY_BYTES = 255
+MAX_HEADER_NAME_BYTES = 128
+MAX_TABLES_PER_HEADER = 3
+MAX_FIELDS_PER_TABLE = 10
+
+_ALWAYS_KEPT_HEADERS = (
+    ATTEMPT_HEADER,
+    FIRST_HEADER,
+    HISTORY_HEADER,
+    ORIGIN_HEADER,
+    VERSION_HEADER,
+    CAUSATION_HEADER,
+    EXPECTED_HEADER,
+    "deliver-at",
+    "x-delay",
+    "traceparent",
+    "tracestate",
+    "x-delivery-count",
+    "x-acquired-count",
+    "x-death",
 )
-# In the place of a type, from brokers that turn another protocol's messages into ours.
-_NO_TYPE = (None, "", "amqp-1.0", "binary")
-# What AMQP 1.0 and STOMP put before a queue's name, percent-encoded; RabbitMQ hands it on so.
-_ADDRESS = re.compile(r"/queues/|(/amq)?/queue/")
-_NAMES = (
-    *("type", "content_type", "content_encoding", "message_id"),
-    *("correlation_id", "reply_to", "app_id", "user_id"),
+# In the same order as the fields of `Message`.
+_TEXT_PROPERTY_NAMES = (
+    "type",
+    "content_type",
+    "content_encoding",
+    "message_id",
+    "correlation_id",
+    "reply_to",
+    "app_id",
+    "user_id",
 )
-_properties = partial(BasicProperties, "application/json", delivery_mode=DeliveryMode.Persistent)
+# The broker sets such a type when it converts a message from another protocol.
+_PLACEHOLDER_TYPES = (None, "", "amqp-1.0", "binary")
+# AMQP 1.0 and STOMP put this before a percent-encoded queue name, and RabbitMQ passes it on.
+_QUEUE_ADDRESS_PREFIX = re.compile(r"/queues/|(/amq)?/queue/")
+
+_persistent_json_properties = partial(
+    BasicProperties, "application/json", delivery_mode=DeliveryMode.Persistent
+)
 
 
 class Message(NamedTuple):
-    """A command message as its sender published it; absent properties are None."""
+    """A received AMQP message: its body, properties and headers. Absent properties are None."""
 
     body: bytes
     type: str | None
@@ -55,66 +84,94 @@ class Message(NamedTuple):
     app_id: str | None
     user_id: str | None
     headers: dict[str, Any]
-    size: int  # bytes that all of it takes in memory, about
+    size: int  # the approximate bytes of the whole message in memory
     timestamp: int | None = None  # seconds since 1970
-    is_stored: bool = False  # only then the headers retry-... are certainly ours
+    is_stored: bool = False  # read from the database; only then are `retry-*` headers trusted
 
-    def stored(self, **headers: object) -> StoredCommand:
-        """Return what it takes to apply the command again, with these headers of ours."""
-        properties = {name: value for name in _NAMES if (value := getattr(self, name)) is not None}
-        kept = {
-            name: scalar(value)
-            for name, value in _kept(self.headers).items()
-            if not name.startswith("x-")  # the broker's own
+    def stored(self, **extra_headers: object) -> StoredCommand:
+        """Convert the command to the form in which the database keeps it for a later attempt."""
+        properties = {
+            name: value
+            for name in _TEXT_PROPERTY_NAMES
+            if (value := getattr(self, name)) is not None
+        }
+        headers = {
+            name: to_storable_scalar(value)
+            for name, value in _limit_header_count(self.headers).items()
+            if not name.startswith("x-")  # These belong to the broker.
             and (self.is_stored or not name.startswith("retry-"))
         }
-        return StoredCommand(self.body, {**properties, "headers": {**kept, **headers}})
+        return StoredCommand(self.body, {**properties, "headers": {**headers, **extra_headers}})
 
 
 def received(
-    properties: BasicProperties, body: bytes, kept: Sequence[str] = (), *, is_stored: bool = False
+    properties: BasicProperties,
+    body: bytes,
+    priority_headers: Sequence[str] = (),
+    *,
+    is_stored: bool = False,
 ) -> Message:
-    """Return the message; of too many headers those named in `kept` are among the first."""
-    values = vars(properties)
-    texts = {n: None if (v := values[n]) is None else printable(v, 255) for n in _NAMES}
+    """Build a `Message` from pika's properties and a body, trimming oversized headers.
+
+    If there are too many headers, those named in `priority_headers` are kept first.
+    """
+    raw = vars(properties)
+    texts = {
+        name: None if raw[name] is None else printable(raw[name], MAX_PROPERTY_BYTES)
+        for name in _TEXT_PROPERTY_NAMES
+    }
     headers = properties.headers or {}
-    size = values.get("wire_bytes", 0)  # of all properties; 0 if they did not come from the broker
-    if texts["type"] in _NO_TYPE and isinstance(named := headers.get("type"), str) and named:
-        texts["type"] = printable(named, 255)
-    if (address := texts["reply_to"]) and (before := _ADDRESS.match(address)):
-        texts["reply_to"] = printable(unquote(address[before.end() :]), 255)
-    if size > SMALL_HEADERS or len(headers) > MAX_HEADERS:
-        headers = _kept({n: headers[n] for n in kept if n in headers} | headers)
-        headers = {name: _scalars(value) for name, value in headers.items()}
-    size = len(body) + GROWTH * size
+    if texts["type"] in _PLACEHOLDER_TYPES:
+        type_header = headers.get("type")
+        if isinstance(type_header, str) and type_header:
+            texts["type"] = printable(type_header, MAX_PROPERTY_BYTES)
+    reply_to = texts["reply_to"]
+    if reply_to and (prefix := _QUEUE_ADDRESS_PREFIX.match(reply_to)):
+        texts["reply_to"] = printable(unquote(reply_to[prefix.end() :]), MAX_PROPERTY_BYTES)
+    properties_bytes = raw.get("wire_bytes", 0)  # Set only if they came from the broker.
+    if properties_bytes > MAX_UNTRIMMED_PROPERTIES_BYTES or len(headers) > MAX_HEADERS:
+        preferred = {name: headers[name] for name in priority_headers if name in headers}
+        headers = _limit_header_count(preferred | headers)
+        headers = {name: _limit_header_value(value) for name, value in headers.items()}
+    size = len(body) + MEMORY_BYTES_PER_PROPERTY_BYTE * properties_bytes
     return Message._make((body, *texts.values(), headers, size, properties.timestamp, is_stored))
 
 
 def from_store(command: StoredCommand) -> Message:
-    stored = command.properties if isinstance(command.properties, dict) else {}
-    headers = stored["headers"] if isinstance(stored.get("headers"), dict) else {}
-    texts = {name: stored.get(name) for name in _NAMES}
+    """Rebuild a `Message` from a command in the database, ignoring malformed properties."""
+    properties = command.properties if isinstance(command.properties, dict) else {}
+    headers = properties.get("headers")
+    if not isinstance(headers, dict):
+        headers = {}
+    texts = {name: properties.get(name) for name in _TEXT_PROPERTY_NAMES}
     return received(BasicProperties(headers=headers, **texts), command.body, is_stored=True)
 
 
-def _kept(headers: dict[str, Any]) -> dict[str, Any]:
+def _limit_header_count(headers: dict[str, Any]) -> dict[str, Any]:
+    """Keep the first `MAX_HEADERS` headers, and all headers that the worker uses."""
     first = dict(islice(headers.items(), MAX_HEADERS))
-    meant = {name: headers[name] for name in _MEANINGFUL if name in headers}
-    return {printable(name, 128): value for name, value in (first | meant).items()}
+    required = {name: headers[name] for name in _ALWAYS_KEPT_HEADERS if name in headers}
+    return {
+        printable(name, MAX_HEADER_NAME_BYTES): value for name, value in (first | required).items()
+    }
 
 
-def _scalars(value: object) -> object:
-    """Return a scalar; of a list of tables, as the broker tells deaths, the first few tables."""
-    if not (isinstance(value, list) and all(isinstance(entry, dict) for entry in value)):
-        return scalar(value)
+def _limit_header_value(value: object) -> object:
+    """Reduce a header value to a scalar. A list of tables, such as `x-death`, is only shortened."""
+    if not (isinstance(value, list) and all(isinstance(table, dict) for table in value)):
+        return to_storable_scalar(value)
     return [
-        {printable(name, 128): scalar(inner) for name, inner in islice(entry.items(), 10)}
-        for entry in value[:3]
+        {
+            printable(name, MAX_HEADER_NAME_BYTES): to_storable_scalar(field)
+            for name, field in islice(table.items(), MAX_FIELDS_PER_TABLE)
+        }
+        for table in value[:MAX_TABLES_PER_HEADER]
     ]
 
 
 def properties_of_message(message: OutgoingMessage, app_id: str) -> BasicProperties:
-    return _properties(
+    """Build the AMQP properties for publishing a message from the outbox."""
+    return _persistent_json_properties(
         type=message.type,
         message_id=message.message_id,
         correlation_id=message.correlation_id,
@@ -127,19 +184,17 @@ def properties_of_message(message: OutgoingMessage, app_id: str) -> BasicPropert
 def properties_of_new_command(
     type: str, command_id: str, version: int, reply_to: str | None, user_id: str | None = None
 ) -> BasicProperties:
-    """`user_id`: who logged in; the broker refuses any other."""
-    who: dict[str, Any] = {"reply_to": reply_to, "user_id": user_id}
-    return _properties(type=type, message_id=command_id, headers={VERSION_HEADER: version}, **who)
+    """Build the AMQP properties for sending a command. `user_id` must be the broker login."""
+    sender: dict[str, Any] = {"reply_to": reply_to, "user_id": user_id}
+    return _persistent_json_properties(
+        type=type, message_id=command_id, headers={VERSION_HEADER: version}, **sender
+    )
 
 
 def now_text() -> str:
+    """Return the current UTC time in ISO 8601, with milliseconds."""
     return datetime.now(UTC).isoformat(timespec="milliseconds")
 
 
-from worker.amqp.storable import printable as printable  # noqa  TEMPORARY
-from worker.amqp.storable import scalar as scalar  # noqa  TEMPORARY
-from worker.amqp.correlation import MOST as MOST  # noqa  TEMPORARY
-from worker.amqp.correlation import header_names as header_names  # noqa  TEMPORARY
 from worker.amqp.correlation import carried as carried  # noqa  TEMPORARY
-from worker.amqp.pika_patches import UNREADABLE as UNREADABLE  # noqa  TEMPORARY
-from worker.amqp.pika_patches import tolerate_bad_headers as tolerate_bad_headers  # noqa  TEMPORARY
+from worker.amqp.correlation import header_names as header_names  # noqa  TEMPORARY

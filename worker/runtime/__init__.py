@@ -1,1 +1,1 @@
-"""What every process needs to live: to stop, to wait, to tell how it is."""
+"""Infrastructure of every worker process: signals, logs, health, metrics and supervision."""

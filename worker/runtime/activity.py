@@ -1,3 +1,5 @@
+"""Shares the main thread's current work with the threads that monitor it."""
+
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
@@ -9,34 +11,34 @@ from persistence.messages.crash_counts import CrashCounts
 
 
 class HeldDeliveries(Protocol):
-    """The unsettled deliveries of a subscription, as far as other threads may read them."""
+    """A view of a queue subscription's unacknowledged deliveries that other threads may read."""
 
     @property
     def held(self) -> int:
-        """Their number."""
+        """The number of unacknowledged deliveries."""
 
     @property
     def oldest(self) -> Any:
-        """The delivery that came first, or None."""
+        """The oldest unacknowledged delivery, or None."""
 
 
 @dataclass
 class Activity:
     """The current work of the main thread, which writes these fields. Other threads read them."""
 
-    process_id: UUID = field(default_factory=uuid4)  # its row in the table of processes
+    process_id: UUID = field(default_factory=uuid4)  # the key in the table `processes`
     uses_token: bool = False  # whether it holds the broker's token while it is subscribed
     intake: HeldDeliveries | None = None  # the subscription to the command queue
-    last_batch_at: float = 0.0  # by `monotonic`
-    busy: float = 0.0  # seconds spent on batches since the start
-    computed: float = 0.0  # seconds of processor time of the main thread in them
-    command: UUID | None = None  # whose handler runs at this moment
+    last_batch_at: float = 0.0  # monotonic time
+    busy: float = 0.0  # wall-clock time spent on batches since the start
+    computed: float = 0.0  # the main thread's CPU time in those batches
+    command: UUID | None = None  # the command whose handler is running
     hanging: set[UUID] = field(default_factory=set)  # commands whose handlers hung before
     crash_counts: CrashCounts = field(default_factory=CrashCounts)
 
     @contextmanager
     def subscribed(self, intake: HeldDeliveries) -> Iterator[None]:
-        """Show this subscription's deliveries to other threads while the block lasts."""
+        """Expose this subscription's deliveries to other threads for the duration of the block."""
         self.intake = intake
         try:
             yield
@@ -44,18 +46,21 @@ class Activity:
             self.intake = None
 
     def note_batch(self, seconds: float, cpu_seconds: float) -> None:
-        """Record a batch that has settled commands."""
+        """Record the wall-clock time and the CPU time of a finished batch."""
         self.last_batch_at = monotonic()
         self.busy += seconds
         self.computed += cpu_seconds
 
     def held(self) -> int:
-        """Return the number of deliveries that are not settled."""
+        """Return the number of unacknowledged deliveries."""
         intake = self.intake  # Read once: the main thread may set it to None.
         return 0 if intake is None else intake.held
 
     def held_for(self) -> float:
-        """Return the seconds for which there have been deliveries and none was settled."""
+        """Return the seconds for which deliveries have been waiting without any batch finishing."""
         intake = self.intake
         oldest = None if intake is None else intake.oldest
-        return monotonic() - max(oldest.arrived, self.last_batch_at) if oldest else 0.0
+        if not oldest:
+            return 0.0
+        waiting_since: float = max(oldest.arrived, self.last_batch_at)
+        return monotonic() - waiting_since

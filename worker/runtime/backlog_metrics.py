@@ -1,6 +1,7 @@
-from collections import Counter as Counts
+"""Prometheus metrics from the database: unsent messages, waiting commands and dead letters."""
+
+from collections import Counter
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, field
 from itertools import product
 from threading import Lock
 
@@ -11,56 +12,93 @@ from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, TooSlow
 from persistence.operations.processes import ROLES, STATES
 from persistence.operations.server import Backlog, backlog
-from worker.runtime.metric_family import family
+from worker.runtime.metric_family import build_metric_family
 
-BACKLOG_DEADLINE = 2.0  # seconds that a question may take: who scrapes gives ten for all of them
-TIMEOUT = 1.0  # seconds to wait for the answer of somebody who asks at the same time
+BACKLOG_DEADLINE = 2.0  # for each query; Prometheus allows ten seconds for the whole scrape
+CONCURRENT_SCRAPE_WAIT_SECONDS = 1.0
 
 
-@dataclass(eq=False)
 class BacklogMetrics(Collector):
-    """Shows what waits while the database tells it, and whether the database does."""
+    """Queries the database at each scrape, and exports the backlog and the database's health."""
 
-    _database: Database  # for this alone
-    _component: str
-    _trouble: Callable[[], str | None]  # what else is wrong with the database
-    _asking: Lock = field(default_factory=Lock)
+    def __init__(
+        self, database: Database, component: str, check_database: Callable[[], str | None]
+    ) -> None:
+        """Create the collector.
+
+        Args:
+            database: A database handle that is used only for these queries.
+            component: The name of the component.
+            check_database: Returns a description of any other database problem, or None.
+        """
+        self._database = database
+        self._component = component
+        self._check_database = check_database
+        self._query_lock = Lock()
 
     def collect(self) -> Iterator[Metric]:
-        totals, answers = self._look()
-        usable = answers and self._trouble() is None
-        about = "1 if the database answers and takes what we write."
-        yield family("database_available", about, usable)
-        if not totals:
-            return
-        now = self._database.now().timestamp()
-        oldest = 0.0 if totals.oldest_event is None else max(0.0, now - totals.oldest_event)
-        about = "Age of the event that waits for longest; 0 where none does."
-        yield family("oldest_unsent_event_seconds", about, oldest)
-        yield family("outbox_messages", "Events and replies to be sent.", totals.outbox_messages)
-        yield family("retries_waiting", "Commands that wait, except for a date.", totals.retries)
-        yield family("waiting_commands", "Commands that wait, by reason.", totals.waiting, "reason")
-        about = "Bytes of the bodies of commands that wait, by reason."
-        yield family("waiting_bytes", about, totals.waiting_bytes, "reason")
-        yield family("dead_letters", "Dead letters, by kind.", totals.dead_letters, "kind")
-        about = "Dead letters that are in no group on hold, by kind."
-        yield family("dead_letters_alerting", about, totals.alerting, "kind")
-        about = "Processes; gone: without a good end, in the last hour."
-        counts = dict.fromkeys(product(ROLES, STATES), 0)
-        counts |= Counts((one.role, one.state) for one in totals.processes)
-        yield family("processes", about, counts, "role state")
+        totals, is_reachable = self._query_backlog()
+        is_usable = is_reachable and self._check_database() is None
+        yield build_metric_family(
+            "database_available", "1 if the database answers and accepts writes.", is_usable
+        )
+        if totals:
+            yield from self._build_backlog_gauges(totals)
 
-    def _look(self) -> tuple[Backlog | None, bool]:
-        """Return what waits, where that can be told, and whether the database answers."""
-        if not self._asking.acquire(timeout=TIMEOUT):
+    def _build_backlog_gauges(self, totals: Backlog) -> Iterator[Metric]:
+        oldest_event_seconds = 0.0
+        now = self._database.now().timestamp()
+        if totals.oldest_event is not None:
+            oldest_event_seconds = max(0.0, now - totals.oldest_event)
+        yield build_metric_family(
+            "oldest_unsent_event_seconds",
+            "Age of the oldest unsent event; 0 if there is none.",
+            oldest_event_seconds,
+        )
+        yield build_metric_family(
+            "outbox_messages", "Events and replies to be sent.", totals.outbox_messages
+        )
+        yield build_metric_family(
+            "retries_waiting", "Commands that wait, except for a date.", totals.retries
+        )
+        yield build_metric_family(
+            "waiting_commands", "Commands that wait, by reason.", totals.waiting, "reason"
+        )
+        yield build_metric_family(
+            "waiting_bytes",
+            "Bytes of the bodies of commands that wait, by reason.",
+            totals.waiting_bytes,
+            "reason",
+        )
+        yield build_metric_family(
+            "dead_letters", "Dead letters, by kind.", totals.dead_letters, "kind"
+        )
+        yield build_metric_family(
+            "dead_letters_alerting",
+            "Dead letters that are in no group on hold, by kind.",
+            totals.alerting,
+            "kind",
+        )
+        process_counts = dict.fromkeys(product(ROLES, STATES), 0)
+        process_counts |= Counter((process.role, process.state) for process in totals.processes)
+        yield build_metric_family(
+            "processes",
+            "Processes by role and state; gone: ended without a clean stop in the last hour.",
+            process_counts,
+            "role state",
+        )
+
+    def _query_backlog(self) -> tuple[Backlog | None, bool]:
+        """Return the backlog, or None if it cannot be read, and whether the database responds."""
+        if not self._query_lock.acquire(timeout=CONCURRENT_SCRAPE_WAIT_SECONDS):
             return None, False
         try:
             return backlog(self._database, self._component), True
         except TooSlow:
-            # To count takes long behind a transaction that is open for hours, as that of a backup:
-            # what has been deleted since is still in the way. Nobody need be woken for it.
+            # Counting is slow while a long transaction, such as a backup, keeps deleted rows from
+            # being vacuumed. That must not trigger an alert.
             return None, True
         except PersistenceError:
-            return None, False  # That is what `database_available` says.
+            return None, False
         finally:
-            self._asking.release()
+            self._query_lock.release()

@@ -1,58 +1,78 @@
+"""Exponential backoff, and a loop that retries an operation until an outage is over."""
+
 from collections.abc import Callable
 from random import uniform
 from typing import TypeVar
 
-from worker.runtime.logs import Outage
+from worker.runtime.outage import Outage
 
 T = TypeVar("T")
-Errors = type[Exception] | tuple[type[Exception], ...]  # as `except` takes them
+ExceptionTypes = type[Exception] | tuple[type[Exception], ...]
 
 
 class Backoff:
-    """The pauses between tries of one thing: each twice as long as the last, up to the longest."""
+    """Computes the delays between retries. Each is twice the previous one, up to a maximum."""
 
-    def __init__(self, shortest: float, longest: float, jitter: float = 0.0) -> None:
-        """In seconds. `jitter`: at most so many more, at random: two shall not wait in step."""
-        self._shortest, self._longest, self._jitter = shortest, longest, jitter
-        self._next = shortest
+    def __init__(
+        self, initial_seconds: float, max_seconds: float, jitter_seconds: float = 0.0
+    ) -> None:
+        """Up to `jitter_seconds` are added at random, so that processes do not retry in step."""
+        self._initial_seconds = initial_seconds
+        self._max_seconds = max_seconds
+        self._jitter_seconds = jitter_seconds
+        self._next_delay_seconds = initial_seconds
 
     def next_pause(self) -> float:
-        pause, self._next = self._next, min(2 * self._next, self._longest)
-        return pause + uniform(0, self._jitter)  # noqa: S311 - no secret
+        """Return the seconds to wait before the next retry, and double the delay after that."""
+        delay = self._next_delay_seconds
+        self._next_delay_seconds = min(2 * delay, self._max_seconds)
+        return delay + uniform(0, self._jitter_seconds)  # noqa: S311 - not used for security
 
     def reset(self) -> None:
-        self._next = self._shortest
+        """Go back to the initial delay."""
+        self._next_delay_seconds = self._initial_seconds
 
 
 class Patience(Backoff):
-    """Repeats work, with backoff and jitter and without limit, until an outage is over."""
+    """Retries an operation, with backoff and without limit, until an outage is over."""
 
-    def __init__(self, outage: Outage, errors: Errors, pause: Callable[[float], None]) -> None:
-        """`outage` records the failures. `pause` waits between two tries; its errors end them."""
-        super().__init__(0.1, 5.0, jitter=0.2)
+    def __init__(
+        self, outage: Outage, retry_on: ExceptionTypes, sleep: Callable[[float], None]
+    ) -> None:
+        """Create the retry loop.
+
+        Args:
+            outage: Records and logs the failures.
+            retry_on: The exceptions that indicate an outage.
+            sleep: Waits between attempts. An exception from it ends the retries.
+        """
+        super().__init__(initial_seconds=0.1, max_seconds=5.0, jitter_seconds=0.2)
         self._outage = outage
-        self._errors = errors
-        self._wait = pause
+        self._retry_on = retry_on
+        self._sleep = sleep
 
-    def __call__(self, work: Callable[[], T]) -> T:
+    def __call__(self, operation: Callable[[], T]) -> T:
+        """Call the operation until it succeeds, and return its result."""
         while True:
             try:
-                result = work()
-            except self._errors as error:
+                result = operation()
+            except self._retry_on as error:
                 self.lost(error)
-                self._wait(self.next_pause())
+                self._sleep(self.next_pause())
             else:
                 self.back()
                 return result
 
     @property
     def seconds(self) -> float:
-        """The length of the current outage; 0 if there is none."""
+        """The duration of the current outage, or 0 if there is none."""
         return self._outage.seconds
 
     def lost(self, error: Exception) -> None:
+        """Record a failed attempt. The first one starts the outage."""
         self._outage.lost(error)
 
     def back(self) -> None:
+        """Record a successful attempt, which ends the outage and resets the backoff."""
         self._outage.back()
         self.reset()

@@ -1,16 +1,20 @@
-"""What keeps the worker from its work, in its own words."""
+"""The exceptions of the worker."""
 
 
 class UserError(Exception):
-    """What a person can mend; the message is a whole sentence that says how."""
+    """An error that the user can fix. The message is a full sentence that says how."""
 
 
 class SettingsError(UserError):
-    """An environment variable has a value we cannot work with; the message names it."""
+    """An environment variable has an invalid value. The message names the variable."""
 
 
 class BrokerUnavailable(Exception):
-    """The broker cannot be reached, or has closed the connection or a channel (`code`: AMQP's)."""
+    """The broker cannot be reached, or has closed the connection or a channel.
+
+    Attributes:
+        code: The AMQP reply code, if the broker sent one.
+    """
 
     def __init__(self, reason: str, code: int | None = None) -> None:
         super().__init__(reason)
@@ -18,40 +22,40 @@ class BrokerUnavailable(Exception):
 
 
 class NotAnswered(BrokerUnavailable):
-    """The broker's management API has not answered (`code`: HTTP's, where it has refused)."""
+    """A request to RabbitMQ's management API failed. `code` is the HTTP status, if there is one."""
 
 
 class Unsendable(Exception):
-    """AMQP cannot carry the message, or the broker ends the channel for it; the text says why."""
+    """A message cannot be encoded for AMQP, or makes the broker close the channel."""
 
 
 class QueueMissing(UserError):
-    """There is no queue for the commands that somebody sends; the message says what to look at."""
+    """A command cannot be sent, because the command queue does not exist."""
 
 
 class TopologyMismatch(UserError):
-    """A queue or exchange of our name exists with other arguments: waiting will not mend that."""
+    """A queue or exchange already exists with other arguments. Retrying does not help."""
 
 
 class NotReplayable(UserError):
-    """The dead letter cannot be sent again; the message says why."""
+    """A dead letter cannot be replayed. The message gives the reason."""
 
 
 class Missing(UserError):
-    """What somebody names is not there (any more); the message says what."""
+    """An item that the user asked for, such as a dead letter, does not exist."""
 
 
 class Unusable(UserError):
-    """What somebody has given cannot be used; the message says why."""
+    """The user's input is invalid. The message gives the reason."""
 
 
 class Quit(Exception):
-    """Code of the team's tried to end the process (`sys.exit`, a cancelled task): a bug of one."""
+    """Wraps a `SystemExit` or a task cancellation from project code, to treat it as a failure."""
 
     def __init__(self, error: BaseException) -> None:
-        super().__init__(type(error).__name__)  # its own words may raise, too
+        super().__init__(type(error).__name__)  # Not `str(error)`, which may raise too.
         self.__cause__ = error
 
 
 class Stopped(Exception):
-    """A stop was asked for while waiting for something else."""
+    """A wait was interrupted, because the process was asked to stop."""

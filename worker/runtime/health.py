@@ -1,4 +1,4 @@
-"""What a process says of itself, and the port where it does: `/livez`, `/readyz`, `/metrics`."""
+"""Tracks whether a process is live and ready, and the reasons if it is not."""
 
 from contextlib import suppress
 from threading import Lock
@@ -11,145 +11,192 @@ from persistence.engine.errors import Conflict, DatabaseBehind, PersistenceError
 from persistence.operations.processes import ACTIVE, NO_BROKER, WAITING_TO_TAKE_OVER
 from persistence.schema.migrating import check_schema
 from persistence.unit_of_work import require_write
-from worker.runtime.logs import Outage
+from worker.runtime.activity import Activity
 from worker.runtime.metrics import Metrics
-from worker.runtime.presence import Activity
+from worker.runtime.outage import Outage
 
-# Heartbeats. The broker looks twice in each, and sends one if it has sent nothing since then.
-SILENT = 1.1
-STUCK = 4.0  # seconds without a turn of the main loop that others should know of
+# RabbitMQ checks twice in each heartbeat interval, and sends a heartbeat if it has sent nothing
+# since the last check. So a healthy connection is silent for one interval at most.
+MAX_BROKER_SILENCE_IN_HEARTBEATS = 1.1
+STUCK_AFTER_SECONDS = 4.0  # A main loop that is blocked for longer is reported as stuck.
+NO_PROGRESS_AFTER_SECONDS = 2 * STUCK_AFTER_SECONDS
+DATABASE_CHECK_LOCK_TIMEOUT_SECONDS = 1.0
 
 
-class Connection(Protocol):
-    """The connection to the broker, as far as one may look at it from another thread."""
+class BrokerConnectionState(Protocol):
+    """The properties of a broker connection that are safe to read from another thread."""
 
     @property
-    def is_open(self) -> bool: ...
+    def is_open(self) -> bool:
+        """Whether the connection is open."""
+
     @property
-    def blocked(self) -> bool: ...
+    def blocked(self) -> bool:
+        """Whether the broker blocks publishing, because of a memory or disk alarm."""
+
     @property
-    def heard(self) -> float: ...
+    def heard(self) -> float:
+        """The monotonic time at which data last arrived from the broker."""
 
 
 class Health:
-    """The state of the main thread, which it sets itself, and which other threads read."""
+    """The liveness and readiness of a process. The main thread updates it; other threads read it.
+
+    Attributes:
+        trouble: A further reason why the process is not ready, set by the consumer or relay.
+        serving: Whether the process is consuming, relaying or standing by.
+        ticked: The monotonic time at which the main loop last reported that it runs.
+        broker_outage: Records the main thread's failures to reach the broker.
+    """
 
     def __init__(
         self, database: Database, heartbeat: float, metrics: Metrics | None = None
     ) -> None:
-        """`database`: for those who ask alone. `heartbeat`: seconds the main loop may be silent."""
+        """Create the state of a process that is not connected yet.
+
+        Args:
+            database: A database handle that is used only for health checks.
+            heartbeat: The AMQP heartbeat in seconds. A main loop blocked for longer is not live.
+            metrics: The process's metrics, which get gauges for the broker connection.
+        """
         self.metrics = metrics or Metrics()
-        about = "1 while there is a connection to the broker."
-        self.metrics.ask_gauge("broker_connected", about, self._connected)
+        self.metrics.ask_gauge(
+            "broker_connected",
+            "1 while there is a connection to the broker.",
+            self._read_connected_gauge,
+        )
         self.metrics.ask_gauge(
             "broker_blocked",
-            "1 while the broker takes nothing that we publish.",
+            "1 while the broker blocks publishing.",
             lambda: bool(self._broker and self._broker.blocked),
         )
-        self.trouble: str | None = None  # what else keeps us from being ready
+        self.trouble: str | None = None
         self.serving = False
         self.ticked = monotonic()
-        self._stands_by = False  # because another works
         self.activity = Activity()
-        self.broker_outage = Outage("the broker")  # The main thread records its failures here.
-        self._broker: Connection | None = None
+        self.broker_outage = Outage("the broker")
+        self._is_standby = False
+        self._broker: BrokerConnectionState | None = None
         self._database = database
-        self._heartbeat = heartbeat
-        self._asking = Lock()
-        self._outage = Outage("the database", "is not usable", "is usable again")
+        self._heartbeat_seconds = heartbeat
+        self._database_check_lock = Lock()
+        self._database_outage = Outage("the database", "is not usable", "is usable again")
 
     def tick(self) -> None:
+        """Record that the main loop is running, and log the summary if it is due."""
         self.ticked = monotonic()
         self.metrics.summary.tell_in_time()
 
-    def working(self, working: bool) -> None:
-        """Say whether the broker has us: consuming, or relaying, or standing by for the relay."""
+    def working(self, is_serving: bool) -> None:
+        """Record whether the process is connected to the broker and consuming or relaying."""
         self.tick()
-        self.serving = working
-        self._stands_by = False
+        self.serving = is_serving
+        self._is_standby = False
 
     def standing_by(self, *, connected: bool = False) -> None:
-        """Say that another process works. We need no broker, unless we stay `connected`."""
+        """Record that another process is the active one.
+
+        A standby is ready without a broker connection. Pass `connected` if it keeps one.
+        """
         self.working(True)
-        self._stands_by = True
+        self._is_standby = True
         if not connected:
             self._broker = None
 
-    def connected(self, broker: Connection) -> None:
+    def connected(self, broker: BrokerConnectionState) -> None:
+        """Record a new broker connection, and count it if it replaces an earlier one."""
         if self._broker:
             self.metrics.reconnects.inc()
         self._broker = broker
 
     @property
     def has_broker(self) -> bool:
-        return self.serving and not self._stands_by and not self.why_not_live()
+        """Whether this is the active consumer or relay, and its main loop is running."""
+        return self.serving and not self._is_standby and not self.why_not_live()
 
     def states(self) -> dict[str, float]:
-        """Return what the process is now, each with the seconds that it is known to have lasted."""
-        states = {ACTIVE: 0.0} if self.serving and not self._stands_by else {}
-        if self.serving and (silent := monotonic() - self.ticked) > STUCK:
-            command = self.activity.command
-            where = f"in command {command}" if command else "(probably at a lock)"
-            states[f"stuck {where}"] = silent
+        """Return the process's current states, each with the seconds it is known to have lasted."""
+        states = {}
+        if self.serving and not self._is_standby:
+            states[ACTIVE] = 0.0
+        blocked_seconds = monotonic() - self.ticked
+        if self.serving and blocked_seconds > STUCK_AFTER_SECONDS:
+            command_id = self.activity.command
+            where = f"in command {command_id}" if command_id else "(probably at a lock)"
+            states[f"stuck {where}"] = blocked_seconds
         elif self.trouble and self.trouble.startswith(WAITING_TO_TAKE_OVER):
             states[WAITING_TO_TAKE_OVER] = 0.0
-        elif self.trouble:  # without the words of a server
-            states[f"held up ({self.trouble.partition(': ')[0]})"] = 0.0
-        elif (seconds := self.activity.held_for()) > 2 * STUCK:
-            states["holding messages without settling any"] = seconds
-        elif not self.serving and (seconds := self.broker_outage.seconds):
-            states[NO_BROKER] = seconds
+        elif self.trouble:
+            without_server_message = self.trouble.partition(": ")[0]
+            states[f"held up ({without_server_message})"] = 0.0
+        elif (idle_seconds := self.activity.held_for()) > NO_PROGRESS_AFTER_SECONDS:
+            states["holding messages without settling any"] = idle_seconds
+        elif not self.serving and (outage_seconds := self.broker_outage.seconds):
+            states[NO_BROKER] = outage_seconds
         return states
 
     def why_not_live(self) -> str | None:
-        silent = monotonic() - self.ticked
-        return f"the main loop is silent for {silent:.0f} s" if silent > self._heartbeat else None
+        """Return the reason why the liveness check fails, or None if the main loop is running."""
+        blocked_seconds = monotonic() - self.ticked
+        if blocked_seconds > self._heartbeat_seconds:
+            return f"the main loop is silent for {blocked_seconds:.0f} s"
+        return None
 
     def why_not_ready(self) -> str | None:
-        """Return the reasons, one a line; None if the broker has us and the database is usable."""
-        database_trouble = self.database_trouble()
-        reasons: list[str | None] = []
-        # Without the database we do not try the broker, so nothing is known of it.
-        if not self.serving and (self.broker_outage.seconds or not database_trouble):
-            reasons.append("the broker does not have us")
-        elif self.serving and (broker := self._broker):
-            # What came while the main loop was busy, it reads when it turns again.
-            if (silent := self.ticked - broker.heard) > SILENT * self._heartbeat:
-                reasons.append(f"the broker is silent for {silent:.0f} s")
-            elif broker.blocked:
-                reasons.append("the broker blocks our connection: it is short of memory or disk")
-        reasons += [self.trouble, database_trouble, self.why_not_live()]
-        return "\n".join(" ".join(reason.splitlines()) for reason in reasons if reason) or None
+        """Return the reasons why the readiness check fails, one on each line, or None if ready."""
+        database_problem = self.database_trouble()
+        broker_problem = None
+        if self.serving:
+            broker_problem = self._check_broker_connection()
+        elif self.broker_outage.seconds or not database_problem:
+            # The process connects only once the database works. Until then, the broker's state is
+            # unknown.
+            broker_problem = "not connected to the broker"
+        reasons = [broker_problem, self.trouble, database_problem, self.why_not_live()]
+        lines = [" ".join(reason.splitlines()) for reason in reasons if reason]
+        return "\n".join(lines) or None
 
-    def _connected(self) -> float | None:
-        if self._stands_by and self._broker is None:
+    def _check_broker_connection(self) -> str | None:
+        """Return a description of the problem if the broker connection is silent or blocked."""
+        broker = self._broker
+        if not broker:
+            return None
+        # Measured up to the last tick, because a busy main loop has not read the newest data yet.
+        silent_seconds = self.ticked - broker.heard
+        if silent_seconds > MAX_BROKER_SILENCE_IN_HEARTBEATS * self._heartbeat_seconds:
+            return f"the broker is silent for {silent_seconds:.0f} s"
+        if broker.blocked:
+            return "the broker blocks our connection: it is short of memory or disk"
+        return None
+
+    def _read_connected_gauge(self) -> float | None:
+        """Return 1 if connected to the broker, else 0; None for a standby that needs no broker."""
+        if self._is_standby and self._broker is None:
             return None
         return float(self._broker is not None and self._broker.is_open)
 
     def database_trouble(self) -> str | None:
-        """Return why a write would not work now, or why the schema does not fit."""
-        # One asks at a time, and none waits long for its turn: who waits takes others' room.
-        if not self._asking.acquire(timeout=1.0):
+        """Check the schema and try a write. Return a description of the problem, or None."""
+        # One check runs at a time. Others give up soon, as each occupies a slot of the HTTP server.
+        if not self._database_check_lock.acquire(timeout=DATABASE_CHECK_LOCK_TIMEOUT_SECONDS):
             return "the database has not answered for more than a second"
         try:
             check_schema(self._database)
-            with suppress(Conflict):  # others are writing: what they lock the main loop knows
+            with suppress(Conflict):  # Others are writing. The main loop reports locks that matter.
                 require_write(self._database)
         except PersistenceError as error:
-            self._database.dispose()  # what is wrong may be with this session alone
-            self._outage.lost(error)
-            is_behind = isinstance(error, DatabaseBehind)
-            until = f" until `{program()} migrate` has run" if is_behind else ""
-            return f"the database is not usable{until}: {error}"
+            self._database.dispose()  # The problem may be limited to this session.
+            self._database_outage.lost(error)
+            if isinstance(error, DatabaseBehind):
+                return f"the database is not usable until `{program()} migrate` has run: {error}"
+            return f"the database is not usable: {error}"
         else:
-            self._outage.back()
+            self._database_outage.back()
             return None
         finally:
-            self._asking.release()
+            self._database_check_lock.release()
 
 
-from worker.runtime.health_server import MOST as MOST  # noqa  TEMPORARY
-from worker.runtime.health_server import for_strangers as for_strangers  # noqa  TEMPORARY
 from worker.runtime.health_server import HealthServer as HealthServer  # noqa  TEMPORARY
 from worker.runtime.health_server import listen as listen  # noqa  TEMPORARY
 from worker.runtime.health_server import serve as serve  # noqa  TEMPORARY

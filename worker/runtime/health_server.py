@@ -1,4 +1,4 @@
-from __future__ import annotations
+"""The HTTP server for `/livez`, `/readyz` and `/metrics`."""
 
 import socket
 import sys
@@ -12,76 +12,86 @@ from typing import TYPE_CHECKING, Any
 
 from prometheus_client import CONTENT_TYPE_LATEST, REGISTRY, generate_latest
 
-from worker.runtime.logs import log
+from worker.runtime.logger import log
 
 if TYPE_CHECKING:
     from worker.runtime.health import Health
 
-MOST = 32  # connections that may still say what they want, the latest
-
-
-def for_strangers(reasons: str | None) -> str | None:
-    """Leave out what follows a colon: the words of a server, which may name hosts and users."""
-    return reasons and "\n".join(reason.partition(": ")[0] for reason in reasons.splitlines())
+MAX_OPEN_CONNECTIONS = 32
+ACCEPT_RETRY_SECONDS = 0.1
 
 
 class HealthServer(ThreadingHTTPServer):
-    """Keeps room for a probe: of too many open connections, it ends the oldest."""
+    """Serves health checks and metrics. Closes the oldest connections, so probes always get in."""
 
-    def __init__(self, health: Health, host: str, port: int) -> None:
+    def __init__(self, health: "Health", host: str, port: int) -> None:
         self.socket = listen(host, port)
-        BaseServer.__init__(self, self.socket.getsockname(), _Handler)
+        BaseServer.__init__(self, self.socket.getsockname(), _HealthRequestHandler)
         self.health = health
-        # Limits the answers that may wait for the database. `/livez` needs none, and no room.
-        self.room = BoundedSemaphore(MOST // 2)
-        self._latest: deque[socket.socket] = deque()  # the oldest first
+        # Limits the requests that may wait for the database. `/livez` needs no slot.
+        self.database_request_slots = BoundedSemaphore(MAX_OPEN_CONNECTIONS // 2)
+        self._recent_connections: deque[socket.socket] = deque()  # oldest first
 
     def get_request(self) -> tuple[socket.socket, Any]:
+        """Accept a connection, and stop reading from the oldest one if there are too many."""
         try:
-            request, address = super().get_request()
+            connection, address = super().get_request()
         except OSError:
-            sleep(0.1)  # no descriptor is left, say: asking again at once would spin
+            sleep(ACCEPT_RETRY_SECONDS)  # Avoid a busy loop, as when no file descriptor is left.
             raise
-        self._latest.append(request)
-        if len(self._latest) > MOST:
-            with suppress(OSError):  # it has gone by itself
-                # A thread that still waits for the request ends; one that answers can go on.
-                self._latest.popleft().shutdown(socket.SHUT_RD)
-        return request, address
+        self._recent_connections.append(connection)
+        if len(self._recent_connections) > MAX_OPEN_CONNECTIONS:
+            oldest = self._recent_connections.popleft()
+            with suppress(OSError):  # It may be closed already.
+                # This ends a thread that waits for the request, but not one that is responding.
+                oldest.shutdown(socket.SHUT_RD)
+        return connection, address
 
     def handle_error(self, request: Any, client_address: Any) -> None:
-        if not isinstance(sys.exception(), OSError):  # the other side has gone, or was sent away
+        """Log a failed request, unless the cause is only a closed connection."""
+        if not isinstance(sys.exception(), OSError):
             log.error("a request to the health port failed", exc_info=True)
 
 
-class _Handler(BaseHTTPRequestHandler):
+class _HealthRequestHandler(BaseHTTPRequestHandler):
+    """Answers one request for `/livez`, `/readyz` or `/metrics`."""
+
     server: HealthServer
-    timeout = 5.0  # seconds that one may say nothing, or not listen
+    timeout = 5.0  # seconds for each read from the client and each write to it
     server_version = "worker"
     sys_version = ""
 
     def do_GET(self) -> None:
-        health, path = self.server.health, self.path.partition("?")[0]
+        health = self.server.health
+        path = self.path.partition("?")[0]
         if path == "/livez":
-            return self._answer(health.why_not_live())
-        if not self.server.room.acquire(blocking=False):
-            return self._answer("too many ask at once")
+            self._send_check_result(health.why_not_live())
+            return
+        if not self.server.database_request_slots.acquire(blocking=False):
+            self._send_check_result("too many concurrent requests")
+            return
         try:
             if path == "/readyz":
-                return self._answer(for_strangers(health.why_not_ready()))
-            if path != "/metrics":
-                return self._send(404, b"there are /livez, /readyz and /metrics\n")
-            registries = health.metrics.registry, REGISTRY  # a team's own are in the second
-            return self._send(200, b"".join(map(generate_latest, registries)), CONTENT_TYPE_LATEST)
+                self._send_check_result(strip_server_messages(health.why_not_ready()))
+            elif path == "/metrics":
+                # A project's own metrics are in Prometheus's default registry.
+                body = generate_latest(health.metrics.registry) + generate_latest(REGISTRY)
+                self._send_body(200, body, CONTENT_TYPE_LATEST)
+            else:
+                self._send_body(404, b"not found; use /livez, /readyz or /metrics\n")
         finally:
-            self.server.room.release()
+            self.server.database_request_slots.release()
 
-    do_HEAD = do_GET  # noqa: N815 - http.server wants this name
+    do_HEAD = do_GET  # noqa: N815 - http.server requires this name
 
-    def _answer(self, problem: str | None) -> None:
-        self._send(503 if problem else 200, f"{problem or 'ok'}\n".encode())
+    def _send_check_result(self, problem: str | None) -> None:
+        """Respond with 503 and the problem, or with 200 if there is none."""
+        if problem:
+            self._send_body(503, f"{problem}\n".encode())
+        else:
+            self._send_body(200, b"ok\n")
 
-    def _send(self, status: int, body: bytes, content_type: str = "text/plain") -> None:
+    def _send_body(self, status: int, body: bytes, content_type: str = "text/plain") -> None:
         self.send_response(status)
         self.send_header("Content-Type", content_type)
         self.send_header("Content-Length", str(len(body)))
@@ -90,18 +100,26 @@ class _Handler(BaseHTTPRequestHandler):
             self.wfile.write(body)
 
     def log_message(self, format: str, *args: object) -> None:
-        """Probes come every few seconds; they are not worth a line."""
+        """Suppress the access log, because probes arrive every few seconds."""
+
+
+def strip_server_messages(reasons: str | None) -> str | None:
+    """Cut each line at its colon. The server's message after it may reveal hosts and users."""
+    if not reasons:
+        return reasons
+    return "\n".join(reason.partition(": ")[0] for reason in reasons.splitlines())
 
 
 def listen(host: str, port: int) -> socket.socket:
-    """Open the port, for IPv4 and IPv6 where that is possible. Raises `OSError` if it is taken."""
+    """Open a listening socket, dual-stack if possible. Raises `OSError` if the port is in use."""
     family = socket.AF_INET6 if ":" in host else socket.AF_INET
-    both = family == socket.AF_INET6 and socket.has_dualstack_ipv6()
-    return socket.create_server((host.strip("[]"), port), family=family, dualstack_ipv6=both)
+    is_dual_stack = family == socket.AF_INET6 and socket.has_dualstack_ipv6()
+    address = (host.strip("[]"), port)
+    return socket.create_server(address, family=family, dualstack_ipv6=is_dual_stack)
 
 
-def serve(health: Health, host: str, port: int) -> HealthServer:
-    """Answer in the background until the process ends. Raises `OSError` if the port is taken."""
+def serve(health: "Health", host: str, port: int) -> HealthServer:
+    """Start the health server in a daemon thread. Raises `OSError` if the port is in use."""
     server = HealthServer(health, host, port)
     Thread(target=server.serve_forever, name="health", daemon=True).start()
     return server

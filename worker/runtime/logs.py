@@ -1,8 +1,6 @@
-"""Structured logs on standard error: readable on a terminal, JSON elsewhere.
+"""Configures structured logging to standard error, as JSON or as text for a terminal."""
 
-Neither they nor what is printed make anybody wait: what cannot be written is dropped, and counted.
-"""
-
+from worker.runtime.logger import log as log  # noqa  TEMPORARY
 import logging
 import sys
 import threading
@@ -15,72 +13,79 @@ from structlog.dev import ConsoleRenderer, plain_traceback
 from structlog.typing import EventDict, Processor
 
 from worker.runtime.logger import log
-from worker.runtime.showing import make_harmless
+from worker.runtime.showing import sanitize_log_event
 
 
-class _FromLibraries(logging.Handler):
-    """Turns a record of the standard library's logging into a line like ours."""
+class _StructlogForwarder(logging.Handler):
+    """Forwards the records of the standard `logging` module to structlog."""
 
     def emit(self, record: logging.LogRecord) -> None:
         try:
-            level = min(record.levelno // 10 * 10, logging.CRITICAL)  # theirs may be in between
+            # structlog knows only the standard levels, so round custom levels down.
+            level = min(record.levelno // 10 * 10, logging.CRITICAL)
             log.log(level, record.getMessage(), logger=record.name, exc_info=record.exc_info)
         except Exception:
             self.handleError(record)
 
 
 def configure_logs(level: str, format: str, process: str | None = None) -> None:
-    """Set up structlog, and the libraries' warnings. `process`: who speaks, where several write."""
-    render: Processor = structlog.processors.JSONRenderer(default=str)
+    """Set up structlog, and send library logs, warnings and uncaught exceptions through it.
+
+    Args:
+        level: The lowest level that is logged.
+        format: `console` for readable text. Any other value selects JSON.
+        process: A name to add to each line, for processes that share one log.
+    """
+    renderer: Processor = structlog.processors.JSONRenderer(default=str)
     if format == "console":
-        render = ConsoleRenderer(colors=sys.stderr.isatty(), exception_formatter=plain_traceback)
+        renderer = ConsoleRenderer(colors=sys.stderr.isatty(), exception_formatter=plain_traceback)
     structlog.configure(
         processors=[
             structlog.contextvars.merge_contextvars,
             structlog.processors.add_log_level,
             structlog.processors.TimeStamper(fmt="iso", utc=True),
             structlog.processors.format_exc_info,
-            partial(_write, render, process),
+            partial(_write_log_line, renderer, process),
         ],
         wrapper_class=structlog.make_filtering_bound_logger(level),
-        logger_factory=structlog.ReturnLoggerFactory(),  # `_write` has written the line
+        logger_factory=structlog.ReturnLoggerFactory(),  # The last processor writes the line.
         cache_logger_on_first_use=True,
     )
-    logging.basicConfig(handlers=[_FromLibraries()], level=logging.WARNING, force=True)
+    logging.basicConfig(handlers=[_StructlogForwarder()], level=logging.WARNING, force=True)
     logging.captureWarnings(True)
-    # pika reports every lost connection with a traceback; we say it in one line of our own.
+    # pika logs a traceback for every lost connection. The worker reports that in one line.
     logging.getLogger("pika").setLevel(logging.CRITICAL)
-    sys.excepthook = lambda _kind, error, _trace: _log_unexpected(error)
-    threading.excepthook = lambda arguments: _log_unexpected(arguments.exc_value)
+    sys.excepthook = lambda _type, error, _traceback: _log_uncaught_exception(error)
+    threading.excepthook = lambda arguments: _log_uncaught_exception(arguments.exc_value)
 
 
-def _write(render: Processor, process: str | None, logger: Any, name: str, event: EventDict) -> str:
-    """Write to what is standard error now. Without a lock: a signal's handler may log, too."""
-    if process:  # a context variable would be unknown to other threads
+def _write_log_line(
+    renderer: Processor, process: str | None, logger: Any, method_name: str, event: EventDict
+) -> str:
+    """Render a log event and write it to the current `sys.stderr`.
+
+    This takes no lock, because a signal handler may log too.
+    """
+    if process:  # Not a context variable, which other threads would not see.
         event["process"] = process
-    if isinstance(render, ConsoleRenderer) and (traceback := event.pop("traceback", None)):
-        event["exception"] = traceback  # a handler's is shown as one of ours would be
+    if isinstance(renderer, ConsoleRenderer):
+        traceback = event.pop("traceback", None)
+        if traceback:  # Show a command handler's traceback like any other.
+            event["exception"] = traceback
     try:
-        line = str(render(logger, name, make_harmless(event)))
-    except Exception as error:  # no line of the log is worth a command
-        line = f"a line of the log cannot be shown: {event.get('event')!r} ({error!r})"
-    with suppress(Exception):  # a handler may have closed it, or put anything in its place
+        line = str(renderer(logger, method_name, sanitize_log_event(event)))
+    except Exception as error:  # A logging error must not fail a command.
+        line = f"cannot render a log line: {event.get('event')!r} ({error!r})"
+    with suppress(Exception):  # A command handler may have closed or replaced the stream.
         sys.stderr.write(f"{line}\n")
     return line
 
 
-def _log_unexpected(error: BaseException | None) -> None:
-    log.error("an error that nobody expected", error=repr(error), exc_info=error)
+def _log_uncaught_exception(error: BaseException | None) -> None:
+    log.error("uncaught exception", error=repr(error), exc_info=error)
 
 
-from worker.runtime.logger import log as log  # noqa  TEMPORARY
-from worker.runtime.outage import Reasons as Reasons  # noqa  TEMPORARY
 from worker.runtime.outage import Outage as Outage  # noqa  TEMPORARY
-from worker.runtime.summary import Summary as Summary  # noqa  TEMPORARY
-from worker.runtime.output import ROOM as ROOM  # noqa  TEMPORARY
-from worker.runtime.output import Lossy as Lossy  # noqa  TEMPORARY
-from worker.runtime.output import take_over as take_over  # noqa  TEMPORARY
-from worker.runtime.output import drain as drain  # noqa  TEMPORARY
+from worker.runtime.outage import Reasons as Reasons  # noqa  TEMPORARY
 from worker.runtime.output import leave as leave  # noqa  TEMPORARY
-from worker.runtime.output import dropped as dropped  # noqa  TEMPORARY
-from worker.runtime.output import unblocked as unblocked  # noqa  TEMPORARY
+from worker.runtime.output import take_over as take_over  # noqa  TEMPORARY

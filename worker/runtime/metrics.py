@@ -1,9 +1,10 @@
-"""What a process counts, for `/metrics` and for the log, and what waits in the tables."""
+"""The Prometheus metrics of one process."""
 
 from bisect import bisect_left
 from collections.abc import Callable, Collection, Iterable, Iterator
 from functools import partial
 from itertools import accumulate, product
+from typing import NamedTuple
 
 from prometheus_client import CollectorRegistry, Counter, Histogram, Metric
 from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, HistogramMetricFamily
@@ -11,101 +12,165 @@ from prometheus_client.registry import Collector
 
 from persistence.messages.dead_letters import UNSENDABLE
 from persistence.messages.outbox import ENDINGS
-from worker.runtime.logs import Summary, dropped
-from worker.runtime.metric_family import PREFIX, Kind, Value, family
+from worker.runtime.metric_family import (
+    METRIC_PREFIX,
+    MetricFamilyType,
+    MetricValue,
+    build_metric_family,
+)
+from worker.runtime.output import count_dropped_lines
+from worker.runtime.summary import Summary
 
-Ask = Callable[[], Value | None]
-UNKNOWN = "unknown"  # the type of what no schema knows: a sender can write anything there
-SENT = ("event", "reply", "retry", "snapshot")
+MetricReader = Callable[[], MetricValue | None]
 
-_BATCH = (1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000)
-# A message tells in whole seconds when it was published.
-_AGES = (1, 2, 5, 10, 20, 30, 60, 120, 300, 900, 3600, 14_400, 86_400)
+# Senders can write any type, so all unknown ones share a label. That bounds the number of series.
+UNKNOWN_COMMAND_TYPE = "unknown"
+OUTGOING_MESSAGE_KINDS = ("event", "reply", "retry", "snapshot")
+
+_BATCH_SIZE_BUCKETS = (1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000)
+# None is below one second, which is the resolution of AMQP timestamps.
+_AGE_BUCKETS_SECONDS = (1, 2, 5, 10, 20, 30, 60, 120, 300, 900, 3600, 14_400, 86_400)
+
+
+class _CallbackMetric(NamedTuple):
+    """A metric whose value is read from a callback at each scrape."""
+
+    family_type: MetricFamilyType
+    name: str
+    description: str
+    read_value: MetricReader
+    label_names: str
 
 
 class Metrics(Collector):
-    """One set a process, with its component's name. Every label is there from the start, at 0."""
+    """All Prometheus metrics of one process, labelled with the component's name.
+
+    Every known combination of labels is exported from the start, with the value 0.
+    """
 
     def __init__(self, component: str = "component", types: Collection[str] = ()) -> None:
-        """`types`: of the commands that there are."""
-        self._unlabelled = CollectorRegistry()  # `collect` adds the label of the component
+        """`types` are the command types that the component knows."""
+        self._inner_registry = CollectorRegistry()  # `collect` adds the component label to these.
         self.registry = CollectorRegistry()
         self.registry.register(self)
         self.summary = Summary()
-        self._labels = {"component": component}
-        self._asked: list[tuple[Kind, str, str, Ask, str]] = []
-        self._types = frozenset(types)
-        counter = self._counter
-        histogram = partial(Histogram, namespace=PREFIX, registry=self._unlabelled)
-        about = "Commands settled, by type and ending."
-        self._commands = counter("commands", about, type=[*types, UNKNOWN], ending=ENDINGS)
-        about = "Commands by type, version and sender."
-        self.senders = counter("commands_by_sender", about, type=(), version=(), sender=())
-        self.batches = histogram("batch_seconds", "Time from a batch taken to its ack.")
-        about = "Commands settled by a batch."
-        self.batch_commands = histogram("batch_commands", about, buckets=_BATCH)
-        self.ages = CommandAges()
-        self.add(self.ages)
-        self.published = counter("published", "Messages confirmed by the broker.", kind=SENT)
-        self.returned = counter("returned", "Messages that no queue wanted.", kind=SENT)
-        self.unsendable = counter("unsendable", f"Messages set aside as {UNSENDABLE}.", kind=SENT)
-        self.reconnects = counter("broker_reconnects", "Connections to the broker after the first.")
-        self.ask_counter("log_lines_dropped", "Lines that could not be written.", dropped)
+        self._common_labels = {"component": component}
+        self._callback_metrics: list[_CallbackMetric] = []
+        self._command_types = frozenset(types)
+        counter = self._create_counter
+        histogram = partial(Histogram, namespace=METRIC_PREFIX, registry=self._inner_registry)
 
-    def _counter(self, name: str, about: str, **labels: Iterable[str]) -> Counter:
-        """Return a counter that begins with 0 for each combination of what its labels may be."""
-        counter = Counter(name, about, list(labels), namespace=PREFIX, registry=self._unlabelled)
-        for values in product(*labels.values()) if labels else ():
-            counter.labels(*values)
+        self._commands_counter = counter(
+            "commands",
+            "Commands settled, by type and ending.",
+            type=[*types, UNKNOWN_COMMAND_TYPE],
+            ending=ENDINGS,
+        )
+        self.senders = counter(
+            "commands_by_sender",
+            "Commands by type, version and sender.",
+            type=(),
+            version=(),
+            sender=(),
+        )
+        self.batches = histogram(
+            "batch_seconds", "Time from the start of a batch to its acknowledgement."
+        )
+        self.batch_commands = histogram(
+            "batch_commands", "Commands settled by a batch.", buckets=_BATCH_SIZE_BUCKETS
+        )
+        self.ages = CommandAgeHistogram()
+        self.add(self.ages)
+        self.published = counter(
+            "published", "Messages confirmed by the broker.", kind=OUTGOING_MESSAGE_KINDS
+        )
+        self.returned = counter(
+            "returned", "Messages that were routed to no queue.", kind=OUTGOING_MESSAGE_KINDS
+        )
+        self.unsendable = counter(
+            "unsendable", f"Messages set aside as {UNSENDABLE}.", kind=OUTGOING_MESSAGE_KINDS
+        )
+        self.reconnects = counter("broker_reconnects", "Connections to the broker after the first.")
+        self.ask_counter(
+            "log_lines_dropped", "Lines that could not be written.", count_dropped_lines
+        )
+
+    def _create_counter(self, name: str, description: str, **labels: Iterable[str]) -> Counter:
+        """Create a counter that starts at 0 for each combination of the given label values."""
+        counter = Counter(
+            name, description, list(labels), namespace=METRIC_PREFIX, registry=self._inner_registry
+        )
+        if labels:
+            for label_values in product(*labels.values()):
+                counter.labels(*label_values)
         return counter
 
-    def settled(self, type: str | None, ending: str, count: int) -> None:
-        """Count commands that ended so; a type that nobody knows is no label of its own."""
-        self._commands.labels(type if type in self._types else UNKNOWN, ending).inc(count)
+    def settled(self, command_type: str | None, result: str, count: int) -> None:
+        """Count commands of one type that ended with one result."""
+        if command_type not in self._command_types:
+            command_type = UNKNOWN_COMMAND_TYPE
+        self._commands_counter.labels(command_type, result).inc(count)
 
-    def ask_gauge(self, name: str, about: str, ask: Ask, label: str = "") -> None:
-        """Show what `ask` returns when somebody looks; where that is None, nothing."""
-        self._asked.append((GaugeMetricFamily, name, about, ask, label))
+    def ask_gauge(
+        self, name: str, description: str, read_value: MetricReader, label: str = ""
+    ) -> None:
+        """Add a gauge that calls `read_value` at each scrape. It is omitted if that gives None."""
+        metric = _CallbackMetric(GaugeMetricFamily, name, description, read_value, label)
+        self._callback_metrics.append(metric)
 
-    def ask_counter(self, name: str, about: str, ask: Ask, label: str = "") -> None:
-        """Show what somebody else counts, as `ask_gauge` does."""
-        self._asked.append((CounterMetricFamily, name, about, ask, label))
+    def ask_counter(
+        self, name: str, description: str, read_value: MetricReader, label: str = ""
+    ) -> None:
+        """Add a counter that calls `read_value` at each scrape, for a count kept elsewhere."""
+        metric = _CallbackMetric(CounterMetricFamily, name, description, read_value, label)
+        self._callback_metrics.append(metric)
 
     def add(self, collector: Collector) -> None:
-        self._unlabelled.register(collector)
+        """Export another collector's metrics too, with the component label."""
+        self._inner_registry.register(collector)
 
     def collect(self) -> Iterator[Metric]:
-        metrics = [*self._unlabelled.collect()]
-        for kind, name, about, ask, label in [*self._asked]:
-            if (value := ask()) is not None:
-                metrics.append(family(name, about, value, label, kind))
+        """Yield all metrics for a scrape, with the component label added to each sample."""
+        metrics = list(self._inner_registry.collect())
+        # Iterate over a copy, because the main thread may add a metric meanwhile.
+        for family_type, name, description, read_value, label_names in list(self._callback_metrics):
+            value = read_value()
+            if value is not None:
+                metric = build_metric_family(name, description, value, label_names, family_type)
+                metrics.append(metric)
         for metric in metrics:
-            metric.samples = [s._replace(labels=self._labels | s.labels) for s in metric.samples]
+            metric.samples = [
+                sample._replace(labels=self._common_labels | sample.labels)
+                for sample in metric.samples
+            ]
             yield metric
 
 
-class CommandAges(Collector):
-    """A histogram that takes many of one age at once. One thread counts; another may look."""
+class CommandAgeHistogram(Collector):
+    """A histogram of the time from publishing a command to committing it.
+
+    Unlike Prometheus's own, it records many equal values in one call. Only one thread may record.
+    """
 
     def __init__(self) -> None:
-        self._counts = [0] * (len(_AGES) + 1)
-        self._sum = 0.0
+        self._bucket_counts = [0] * (len(_AGE_BUCKETS_SECONDS) + 1)
+        self._total_seconds = 0.0
 
-    def observe(self, value: float, count: int) -> None:
-        self._counts[bisect_left(_AGES, value)] += count
-        self._sum += value * count
+    def observe(self, age_seconds: float, count: int) -> None:
+        """Record `count` commands of the same age."""
+        self._bucket_counts[bisect_left(_AGE_BUCKETS_SECONDS, age_seconds)] += count
+        self._total_seconds += age_seconds * count
 
     def collect(self) -> Iterator[Metric]:
-        bounds = [*(str(float(bound)) for bound in _AGES), "+Inf"]
-        buckets = list(zip(bounds, map(float, accumulate(self._counts)), strict=True))
-        about = "Time from a command's publishing to its commit."
-        yield HistogramMetricFamily(f"{PREFIX}_command_age_seconds", about, buckets, self._sum)
+        upper_bounds = [str(float(bound)) for bound in _AGE_BUCKETS_SECONDS] + ["+Inf"]
+        cumulative_counts = map(float, accumulate(self._bucket_counts))
+        yield HistogramMetricFamily(
+            f"{METRIC_PREFIX}_command_age_seconds",
+            "Time from a command's publishing to its commit.",
+            list(zip(upper_bounds, cumulative_counts, strict=True)),
+            self._total_seconds,
+        )
 
 
-from worker.runtime.metric_family import Value as Value  # noqa  TEMPORARY
-from worker.runtime.metric_family import Kind as Kind  # noqa  TEMPORARY
-from worker.runtime.metric_family import PREFIX as PREFIX  # noqa  TEMPORARY
-from worker.runtime.metric_family import family as family  # noqa  TEMPORARY
 from worker.runtime.backlog_metrics import BACKLOG_DEADLINE as BACKLOG_DEADLINE  # noqa  TEMPORARY
-from worker.runtime.backlog_metrics import TIMEOUT as TIMEOUT  # noqa  TEMPORARY
 from worker.runtime.backlog_metrics import BacklogMetrics as BacklogMetrics  # noqa  TEMPORARY

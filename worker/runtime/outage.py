@@ -1,3 +1,5 @@
+"""Logs the start and the end of an outage, without repeating the same error."""
+
 import re
 from time import monotonic
 
@@ -5,36 +7,48 @@ from worker.runtime.logger import log
 
 
 class Reasons(set[str]):
-    """What was told of one trouble: each reason is worth a line, and no reason is worth two."""
+    """The error messages that were already logged, kept so that each is logged only once."""
 
     def is_new(self, reason: str) -> bool:
-        """Tell whether nobody has asked for this one yet."""
-        before = len(self)
-        self.add(re.sub(r"\d+", "", reason))  # another port, time or process is no news
-        return len(self) > before
+        """Remember an error message, and return whether it was unknown until now.
+
+        Digits are ignored: another port, time or process id does not make a new error.
+        """
+        count_before = len(self)
+        self.add(re.sub(r"\d+", "", reason))
+        return len(self) > count_before
 
 
 class Outage:
-    """Says that something is away, each new reason once, and that it is back."""
+    """Tracks whether a service is down. Logs each distinct error once, and then the recovery."""
 
-    def __init__(self, what: str, gone: str = "is away", back: str = "is back") -> None:
-        self._what, self._gone, self._back = what, gone, back
-        self._reasons = Reasons()
-        self._since = 0.0
+    def __init__(
+        self, service: str, down_text: str = "is away", recovered_text: str = "is back"
+    ) -> None:
+        """Log events consist of `service` and one of the texts, as in `the broker is away`."""
+        self._service = service
+        self._down_text = down_text
+        self._recovered_text = recovered_text
+        self._logged_errors = Reasons()
+        self._started_at = 0.0
 
     @property
     def seconds(self) -> float:
-        """Return how long it has been away; 0 while it is there."""
-        return monotonic() - self._since if self._reasons else 0.0
+        """The duration of the current outage, or 0 if the service is up."""
+        return monotonic() - self._started_at if self._logged_errors else 0.0
 
     def lost(self, error: Exception) -> None:
-        still = "still " if self._reasons else ""
-        if not still:
-            self._since = monotonic()
-        if self._reasons.is_new(str(error)):
-            log.warning(f"{self._what} {still}{self._gone}", error=str(error))
+        """Record a failure. The first one starts the outage."""
+        if self._logged_errors:
+            event = f"{self._service} still {self._down_text}"
+        else:
+            event = f"{self._service} {self._down_text}"
+            self._started_at = monotonic()
+        if self._logged_errors.is_new(str(error)):
+            log.warning(event, error=str(error))
 
     def back(self) -> None:
-        if self._reasons:
-            log.info(f"{self._what} {self._back}", seconds=round(self.seconds, 1))
-            self._reasons.clear()
+        """Record a success, which ends the outage if there is one."""
+        if self._logged_errors:
+            log.info(f"{self._service} {self._recovered_text}", seconds=round(self.seconds, 1))
+            self._logged_errors.clear()

@@ -1,3 +1,10 @@
+"""Makes standard output and standard error non-blocking, so a slow reader cannot stop a process.
+
+The streams themselves are replaced, because a queue for log records would not cover a `print` in a
+command handler, or a library that writes to `sys.stderr`. Lines that cannot be written are dropped
+and counted.
+"""
+
 import atexit
 import io
 import os
@@ -12,94 +19,131 @@ from typing import Any, NoReturn, TextIO
 
 from worker.runtime.logger import log
 
-ROOM = 4 * 2**20  # bytes that may wait for a slow reader
-_lossy: list["Lossy"] = []  # whatever a handler puts into the place of standard output and error
+MAX_BUFFERED_BYTES = 4 * 2**20  # for each stream
+FLUSH_TIMEOUT_SECONDS = 1.0
+FLUSH_POLL_SECONDS = 0.005
+STDIN_FD = 0
+STDOUT_FD = 1
+STDERR_FD = 2
+
+# Kept here, because a command handler may replace `sys.stdout` and `sys.stderr`.
+_background_writers: list["BackgroundWriter"] = []
 
 
-class Lossy(io.FileIO):
-    """Takes each line at once. A thread writes it, or drops it and counts it if that fails."""
+class BackgroundWriter(io.FileIO):
+    """A file whose `write` never blocks: it buffers the data, and a thread writes it.
+
+    Data is dropped if the buffer is full, or if the operating system reports an error.
+    """
 
     def __init__(self, fd: int) -> None:
         super().__init__(fd, "w", closefd=False)
+        self.buffered_bytes = 0
+        self.dropped_lines = 0
         self._fd = fd
-        self._lines: SimpleQueue[bytes] = SimpleQueue()
-        self._lock = threading.RLock()  # reentrant, for a signal that comes while a line is taken
-        self.waiting = 0  # bytes
-        self.dropped = 0  # lines
-        threading.Thread(target=self._write_for_ever, name=f"output {fd}", daemon=True).start()
+        self._chunks: SimpleQueue[bytes] = SimpleQueue()
+        self._lock = threading.RLock()  # Reentrant: a signal handler may log during `write`.
+        threading.Thread(target=self._write_forever, name=f"output {fd}", daemon=True).start()
 
     def write(self, data: Any, /) -> int:
-        line = bytes(data)
+        """Buffer the data, or drop it if the buffer is full. Always reports success."""
+        chunk = bytes(data)
         with self._lock:
-            if self.waiting + len(line) > ROOM:
-                self.dropped += line.count(b"\n")
+            if self.buffered_bytes + len(chunk) > MAX_BUFFERED_BYTES:
+                self.dropped_lines += chunk.count(b"\n")
             else:
-                self.waiting += len(line)
-                self._lines.put(line)
-        return len(line)
+                self.buffered_bytes += len(chunk)
+                self._chunks.put(chunk)
+        return len(chunk)
 
-    def _write_for_ever(self) -> None:
-        reported = 0
+    def _write_forever(self) -> None:
+        """Write the buffered chunks. Log the number of dropped lines once the reader catches up."""
+        reported_drops = 0
         while True:
-            line = self._lines.get()
-            left = memoryview(line)
-            with suppress(OSError):
-                while left:
-                    try:
-                        left = left[os.write(self._fd, left) :]
-                    except BlockingIOError:  # somebody who shares the descriptor made it so
-                        select([], [self._fd], [])
-            lost = line.count(b"\n") if left else 0
+            chunk = self._chunks.get()
+            lost_lines = 0
+            try:
+                self._write_blocking(chunk)
+            except OSError:
+                lost_lines = chunk.count(b"\n")
             with self._lock:
-                self.waiting -= len(line)
-                self.dropped += lost
-            if not lost and self.dropped > reported and self.waiting < ROOM // 2:
-                lines, reported = self.dropped - reported, self.dropped
-                log.warning("lines that could not be written were dropped", lines=lines)
+                self.buffered_bytes -= len(chunk)
+                self.dropped_lines += lost_lines
+            has_caught_up = not lost_lines and self.buffered_bytes < MAX_BUFFERED_BYTES // 2
+            new_drops = self.dropped_lines - reported_drops
+            if has_caught_up and new_drops:
+                reported_drops += new_drops
+                log.warning("lines that could not be written were dropped", lines=new_drops)
+
+    def _write_blocking(self, chunk: bytes) -> None:
+        """Write the whole chunk to the file descriptor, however long that takes."""
+        remaining = memoryview(chunk)
+        while remaining:
+            try:
+                written = os.write(self._fd, remaining)
+            except BlockingIOError:  # A process that shares the descriptor made it non-blocking.
+                select([], [self._fd], [])
+            else:
+                remaining = remaining[written:]
 
 
 def take_over(*, output: bool) -> None:
-    """Make standard error lossy, and standard output too where it is no more than a log."""
-    for fd in range(3):
+    """Replace standard error, and optionally standard output, with a stream that never blocks.
+
+    Replace standard output only if it serves as a log. A result that the user asked for must not
+    be dropped.
+    """
+    _fill_closed_standard_descriptors()
+    sys.stderr = _open_background_stream(STDERR_FD, sys.stderr)
+    if output:
+        sys.stdout = _open_background_stream(STDOUT_FD, sys.stdout)
+    atexit.register(flush_output)
+
+
+def _fill_closed_standard_descriptors() -> None:
+    """Open the null device on closed standard descriptors, so that no socket gets their numbers."""
+    for fd in (STDIN_FD, STDOUT_FD, STDERR_FD):
         try:
             os.fstat(fd)
-        except OSError:  # it is closed: before a connection takes its place, something else does
-            os.open(os.devnull, os.O_RDONLY)  # written to, it fails: what is lost is counted
-    sys.stderr = _stream(2, sys.stderr)
-    if output:
-        sys.stdout = _stream(1, sys.stdout)
-    atexit.register(drain)
+        except OSError:
+            os.open(os.devnull, os.O_RDONLY)  # Read-only: writes fail, and count as dropped.
 
 
-def drain() -> None:
-    """Wait a moment for what was written to be gone."""
-    until = monotonic() + 1.0
-    while any(stream.waiting for stream in _lossy) and monotonic() < until:
-        sleep(0.005)
+def _open_background_stream(fd: int, original: TextIO | None) -> io.TextIOWrapper:
+    """Return a non-blocking text stream on the descriptor, with the original stream's encoding."""
+    writer = BackgroundWriter(fd)
+    _background_writers.append(writer)
+    encoding = getattr(original, "encoding", None) or "utf-8"
+    return io.TextIOWrapper(writer, encoding, errors="backslashreplace", write_through=True)
+
+
+def flush_output() -> None:
+    """Wait until the buffered output is written, for one second at most."""
+    deadline = monotonic() + FLUSH_TIMEOUT_SECONDS
+    while any(writer.buffered_bytes for writer in _background_writers) and monotonic() < deadline:
+        sleep(FLUSH_POLL_SECONDS)
 
 
 def leave(code: int) -> NoReturn:
-    """End the process at once, but for its last words."""
-    drain()
+    """Flush the buffered output, and exit without waiting for threads or running exit handlers."""
+    flush_output()
     os._exit(code)
 
 
-def dropped() -> int:
-    return sum(stream.dropped for stream in _lossy)
+def count_dropped_lines() -> int:
+    """Return the number of output lines that this process could not write."""
+    return sum(writer.dropped_lines for writer in _background_writers)
 
 
-def unblocked() -> int:
-    """Return a descriptor of standard error on which a full pipe blocks nobody, where possible."""
-    mode = os.fstat(2).st_mode
+def open_nonblocking_stderr() -> int:
+    """Return a file descriptor for standard error that, if possible, does not block when full."""
+    mode = os.fstat(STDERR_FD).st_mode
     if stat.S_ISFIFO(mode) or stat.S_ISCHR(mode):
-        with suppress(OSError):  # not ours to open; better to write there than nowhere
+        # Without the permission to reopen it, a blocking descriptor is better than none.
+        with suppress(OSError):
             return os.open("/dev/fd/2", os.O_WRONLY | os.O_NONBLOCK | os.O_NOCTTY)
-    if stat.S_ISSOCK(mode):  # of journald, say: it cannot be opened again, nor do strangers use it
-        os.set_blocking(2, False)
-    return 2
-
-
-def _stream(fd: int, before: TextIO | None) -> io.TextIOWrapper:
-    _lossy.append(lossy := Lossy(fd))
-    encoding = getattr(before, "encoding", None) or "utf-8"
-    return io.TextIOWrapper(lossy, encoding, errors="backslashreplace", write_through=True)
+    if stat.S_ISSOCK(mode):
+        # A socket, such as journald's, cannot be reopened. No other program shares it, so it is
+        # safe to change its mode.
+        os.set_blocking(STDERR_FD, False)
+    return STDERR_FD

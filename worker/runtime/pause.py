@@ -1,4 +1,4 @@
-from __future__ import annotations
+"""Lets the main thread wait while it keeps the broker connection alive and reacts to a stop."""
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, nullcontext
@@ -10,53 +10,54 @@ from worker.runtime.health import Health
 if TYPE_CHECKING:
     from worker.runtime.stop import StopFlag
 
-
-TICK = 1.0  # seconds that a process waits at most without a sign of life
+TICK = 1.0  # the longest wait without a liveness report and a check of the stop flag
 
 
 class Pause:
-    """Waits for a process whose one thread has everything to do."""
+    """Replaces `sleep` in the main thread: it also polls the broker and reports liveness.
 
-    def __init__(self, stop: StopFlag, health: Health) -> None:
+    Every wait may raise `StopRequested`. Without unacknowledged messages that happens as soon as
+    a stop is requested, otherwise when the time to drain is over.
+    """
+
+    def __init__(self, stop: "StopFlag", health: Health) -> None:
         self._stop = stop
         self._health = health
         self._serve: Callable[[float], None] | None = None
 
     @contextmanager
-    def serving(self, serve: Callable[[float], None], *, holds: bool = True) -> Iterator[None]:
-        """Wait by `serve` while the block lasts: it keeps a connection alive for so many seconds.
+    def serving(self, poll: Callable[[float], None], *, holds: bool = True) -> Iterator[None]:
+        """Poll a connection instead of sleeping, for all waits inside the block.
 
-        It may return early, when something has come. What it raises, whoever waits hears. `holds`:
-        whether the block needs time to drain when a stop is asked for.
+        `poll` takes a timeout in seconds, and may return early when data arrives. Its exceptions
+        reach the code that waits. By default, the block gets time to drain after a stop request.
         """
-        self._serve = serve
+        self._serve = poll
+        drain_time = self._stop.holding() if holds else nullcontext()
         try:
-            with self._stop.holding() if holds else nullcontext():
+            with drain_time:
                 yield
         finally:
             self._serve = None
 
     def __call__(self, seconds: float) -> None:
-        """Wait so long. Raises what `moment` raises."""
-        until = monotonic() + seconds
-        while (left := until - monotonic()) > 0:
-            self.moment(left)
+        """Wait for the full number of seconds, even if data arrives meanwhile."""
+        deadline = monotonic() + seconds
+        while (remaining := deadline - monotonic()) > 0:
+            self.moment(remaining)
 
-    def moment(self, most: float) -> None:
-        """Wait until something comes on the connection, at most so many seconds.
-
-        Raises `Stopped`: without a connection as soon as a stop is asked for, as nothing is held
-        then; with one when the time to drain is over.
-        """
+    def moment(self, timeout_seconds: float) -> None:
+        """Wait until data arrives or the timeout expires, but for one second at most."""
         self.look()
-        (self._serve or sleep)(max(0.0, min(most, TICK)))
+        wait = self._serve or sleep
+        wait(max(0.0, min(timeout_seconds, TICK)))
 
     def between(self) -> None:
-        """Look and serve, if that was a while ago: between two steps of work that may be slow."""
+        """Poll the connection if a second has passed. Call this between slow steps of work."""
         if monotonic() - self._health.ticked > TICK:
             self.moment(0)
 
     def look(self) -> None:
-        """Say that we are alive; raise what `moment` does where it is time to."""
+        """Report that the main loop is alive, and raise `StopRequested` if it is time to stop."""
         self._health.tick()
         self._stop.check()

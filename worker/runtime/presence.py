@@ -1,5 +1,6 @@
-"""What a process does now, and a thread that says so in the database, where all can read it."""
+"""Writes the status of this process to the table `processes`, for operators and the doctor."""
 
+from worker.runtime.activity import Activity as Activity  # noqa  TEMPORARY
 import os
 import socket
 from collections import deque
@@ -7,6 +8,7 @@ from collections.abc import Callable, Mapping
 from contextlib import suppress
 from threading import Event, Thread
 from time import monotonic
+from typing import NamedTuple
 from uuid import UUID
 
 from persistence.config.project import release
@@ -15,17 +17,37 @@ from persistence.engine.errors import PersistenceError, StorageUnavailable
 from persistence.operations import processes
 from persistence.operations.processes import ACTIVE, INTERVAL, LATE, Sign, Span, note_hung, say
 from worker.runtime.activity import Activity
-from worker.runtime.logs import Reasons, log
+from worker.runtime.logger import log
+from worker.runtime.outage import Reasons
 
-LOOK = 0.5  # seconds between two looks at the main thread
-SHORT = 2.0  # seconds of a state that is not worth remembering
-REMEMBERED = 100  # states that have ended, the latest
-DEADLINE = 1.0  # seconds that a sign may take
-PATIENCE = 2.0  # seconds that anybody waits for the last one
+STATE_POLL_SECONDS = 0.5
+MIN_RECORDED_STATE_SECONDS = 2.0  # Shorter states are left out of the history.
+MAX_PAST_STATES = 100
+DEADLINE = 1.0  # for writing one status report
+FINAL_WRITE_WAIT_SECONDS = 2.0  # how long an exiting process waits for the database
+
+
+class _PastState(NamedTuple):
+    """A state that the process was in, with its start and end in monotonic time."""
+
+    name: str
+    started_at: float
+    ended_at: float
+
+
+class _LoadSample(NamedTuple):
+    """The total time spent on batches up to one moment. Two samples give the load between them."""
+
+    taken_at: float
+    busy_seconds: float
+    cpu_seconds: float
 
 
 class Presence(Thread):
-    """Says every few seconds what the process does. The main thread never waits for it."""
+    """A thread that writes the process's status to the database every few seconds.
+
+    The main loop never waits for it.
+    """
 
     def __init__(
         self,
@@ -34,100 +56,135 @@ class Presence(Thread):
         role: str,
         name: str,
         activity: Activity,
-        states: Callable[[], Mapping[str, float]],
+        read_states: Callable[[], Mapping[str, float]],
     ) -> None:
-        """`database`: for this alone, with one connection. `states`: as `Health.states`."""
+        """Create the thread, without starting it.
+
+        Args:
+            database: A database handle with one connection, used only by this object.
+            component: The name of the component.
+            role: The kind of process, consumer or relay.
+            name: The name of the process in the log.
+            activity: The main thread's current work.
+            read_states: Returns the current states, each with the seconds that it has lasted.
+        """
         super().__init__(name="presence", daemon=True)
         self._database = database
         self._component = component
         self._activity = activity
-        self._states = states
-        self._began: dict[str, float] = {}  # each state of now, by `monotonic`
-        self._ended: deque[tuple[str, float, float]] = deque(maxlen=REMEMBERED)
-        self._error: PersistenceError | None = None  # of the last attempt to say something
-        self._who = activity.process_id, role, name, socket.gethostname(), os.getpid()
-        self._before = monotonic(), 0.0, 0.0
-        self._reasons = Reasons()
-        self._over = Event()
+        self._read_states = read_states
+        self._process_identity = activity.process_id, role, name, socket.gethostname(), os.getpid()
+        self._state_start_times: dict[str, float] = {}  # of the current states, in monotonic time
+        self._past_states: deque[_PastState] = deque(maxlen=MAX_PAST_STATES)
+        self._last_write_error: PersistenceError | None = None
+        self._last_load_sample = _LoadSample(monotonic(), 0.0, 0.0)
+        self._logged_errors = Reasons()
+        self._stop_requested = Event()
 
     def run(self) -> None:
-        version, due_at = release(), 0.0
-        self._said_at = monotonic()
-        while not self._over.is_set():
-            if self._follow(self._states()) or monotonic() >= due_at:
-                due_at = monotonic() + INTERVAL - LOOK / 2
-                self._ask(lambda: self._say(version))
-            self._over.wait(min(LOOK, INTERVAL))
-        self._follow({})
-        self._ask(lambda: self._say(version))
+        """Report the status at each interval, at each change of state, and once more on stop."""
+        version = release()
+        next_report_at = 0.0
+        self._last_report_at = monotonic()
+        while not self._stop_requested.is_set():
+            states = self._read_states()
+            has_changed = states.keys() != self._state_start_times.keys()
+            self._update_state_history(states)
+            if has_changed or monotonic() >= next_report_at:
+                next_report_at = monotonic() + INTERVAL - STATE_POLL_SECONDS / 2
+                self._try_write(lambda: self._write_status(version))
+            self._stop_requested.wait(min(STATE_POLL_SECONDS, INTERVAL))
+        self._update_state_history({})
+        self._try_write(lambda: self._write_status(version))
 
     def leave(self) -> None:
-        self._over.set()
-        self.join(PATIENCE)
+        """Stop the thread, and wait briefly for its final status report."""
+        self._stop_requested.set()
+        self.join(FINAL_WRITE_WAIT_SECONDS)
 
     def note_hung_command(self, command: UUID) -> None:
-        """Record the command whose handler hangs, before the process is ended."""
-        self._note(lambda: note_hung(self._database, self._component, self._who[0], command))
+        """Record the command whose handler hangs, before the process is terminated."""
+        process_id = self._activity.process_id
+        self._write_before_exit(
+            lambda: note_hung(self._database, self._component, process_id, command)
+        )
 
     def lower_crash_counts(self) -> None:
         """Undo the crash counts of the running batch: an interrupted drain is not a crash."""
-        self._note(lambda: self._activity.crash_counts.lower_counts(self._database))
+        self._write_before_exit(lambda: self._activity.crash_counts.lower_counts(self._database))
 
-    def _note(self, question: Callable[[], None]) -> None:
-        # The database may not answer, and then whoever ends the process shall do so all the same.
-        note = Thread(target=self._ask, args=[question], daemon=True)
-        with suppress(RuntimeError):  # there is no room for a thread
-            note.start()
-            note.join(PATIENCE)
+    def _write_before_exit(self, write: Callable[[], None]) -> None:
+        """Run a write in a new thread, so that an unresponsive database cannot prevent the exit."""
+        thread = Thread(target=self._try_write, args=[write], daemon=True)
+        with suppress(RuntimeError):  # The system cannot start another thread.
+            thread.start()
+            thread.join(FINAL_WRITE_WAIT_SECONDS)
 
-    def _follow(self, states: Mapping[str, float]) -> bool:
-        """Note which states have begun and which have ended; tell whether any has."""
-        now, before = monotonic(), self._began
-        self._began = {what: before.get(what, now - seconds) for what, seconds in states.items()}
-        for what, began in before.items():
-            if what not in states and now - began > SHORT:
-                self._ended.append((what, began, now))
-        return before.keys() != states.keys()
+    def _update_state_history(self, states: Mapping[str, float]) -> None:
+        """Record the start times of new states, and move ended states to the history."""
+        now = monotonic()
+        previous = self._state_start_times
+        self._state_start_times = {
+            state: previous.get(state, now - seconds) for state, seconds in states.items()
+        }
+        for state, started_at in previous.items():
+            if state not in states and now - started_at > MIN_RECORDED_STATE_SECONDS:
+                self._past_states.append(_PastState(state, started_at, now))
 
-    def _say(self, version: str) -> None:
-        now = monotonic(), self._activity.busy, self._activity.computed
-        passed, busy, computed = (b - a for a, b in zip(self._before, now, strict=True))
-        self._before, at = now, now[0]
-        # A gap between two signs can only be told afterwards. A lock is no reason to tell it.
-        is_away = isinstance(self._error, StorageUnavailable)
-        is_gap = at - self._said_at > LATE and (is_away or self._error is None)
-        why = processes.NO_DATABASE if is_away else processes.FROZEN
-        gaps = [(why, self._said_at, at)] if is_gap else []
-        spans = [Span(what, at - began, at - end) for what, began, end in (*self._ended, *gaps)]
-        spans += [Span(what, at - began) for what, began in self._began.items()]
-        is_troubled = bool(self._began.keys() - {ACTIVE})
-        sign = Sign(
-            *self._who,
+    def _write_status(self, version: str) -> None:
+        """Write the process's states and its load since the previous report to the database."""
+        now = monotonic()
+        previous = self._last_load_sample
+        sample = _LoadSample(now, self._activity.busy, self._activity.computed)
+        self._last_load_sample = sample
+        busy_seconds = sample.busy_seconds - previous.busy_seconds
+        cpu_seconds = sample.cpu_seconds - previous.cpu_seconds
+
+        gaps = self._find_reporting_gaps(now)
+        spans = [
+            Span(state.name, now - state.started_at, now - state.ended_at)
+            for state in (*self._past_states, *gaps)
+        ]
+        spans += [Span(state, now - start) for state, start in self._state_start_times.items()]
+        has_problem = bool(self._state_start_times.keys() - {ACTIVE})
+        status = Sign(
+            *self._process_identity,
             version,
-            is_active=ACTIVE in self._began,
+            is_active=ACTIVE in self._state_start_times,
             held=self._activity.held(),
-            busy=min(1.0, busy / passed),
-            waiting=max(0.0, 1 - computed / busy) if busy else 0.0,
+            busy=min(1.0, busy_seconds / (now - previous.taken_at)),
+            waiting=max(0.0, 1 - cpu_seconds / busy_seconds) if busy_seconds else 0.0,
             spans=spans,
-            command=self._activity.command if is_troubled else None,
-            has_stopped=self._over.is_set(),
+            command=self._activity.command if has_problem else None,
+            has_stopped=self._stop_requested.is_set(),
             uses_token=self._activity.uses_token,
         )
-        say(self._database, self._component, sign)
-        self._ended += gaps
-        self._said_at = at
+        say(self._database, self._component, status)
+        self._past_states += gaps
+        self._last_report_at = now
 
-    def _ask(self, question: Callable[[], None]) -> None:
+    def _find_reporting_gaps(self, now: float) -> list[_PastState]:
+        """Return the time since the last report as a past state, if this report is late.
+
+        A database outage or a frozen process can only be reported afterwards.
+        """
+        if now - self._last_report_at <= LATE:
+            return []
+        if isinstance(self._last_write_error, StorageUnavailable):
+            return [_PastState(processes.NO_DATABASE, self._last_report_at, now)]
+        if self._last_write_error is None:
+            return [_PastState(processes.FROZEN, self._last_report_at, now)]
+        return []  # Other errors, such as a locked table, say nothing about this process.
+
+    def _try_write(self, write: Callable[[], None]) -> None:
+        """Run a database write, and log its error instead of raising it."""
         try:
-            question()
+            write()
         except PersistenceError as error:
-            self._error = error
-            if self._reasons.is_new(str(error)):  # the main thread says louder what is in its way
-                log.debug("others cannot see what this process does", error=str(error))
+            self._last_write_error = error
+            if self._logged_errors.is_new(str(error)):
+                # Only at debug level: the main thread warns about errors that affect its work.
+                log.debug("cannot write the status of this process", error=str(error))
         else:
-            self._error = None
-            self._reasons.clear()
-
-
-from worker.runtime.activity import HeldDeliveries as HeldDeliveries  # noqa  TEMPORARY
-from worker.runtime.activity import Activity as Activity  # noqa  TEMPORARY
+            self._last_write_error = None
+            self._logged_errors.clear()

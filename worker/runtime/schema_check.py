@@ -1,12 +1,17 @@
+"""Checks at startup that the database and its schema are fit for this release."""
+
 from persistence.engine.database import Database, check_database
 from persistence.schema.history import check_tables
 from persistence.schema.migrating import check_schema
 from persistence.schema.number_check import check_number_columns
-from worker.runtime.logs import log
+from worker.runtime.logger import log
 
 
 def require_schema(database: Database) -> None:
-    """Raise `Unsuitable` if we cannot work here. For the start, as it takes a second session."""
+    """Raise an error if the database's configuration or schema does not fit this release.
+
+    Call this only at startup, because it needs a second database session.
+    """
     check_database(database)
     if check_schema(database):
         check_tables(database)

@@ -1,4 +1,4 @@
-"""How others' text is shown to people: it neither steers a terminal nor tells secrets."""
+"""Makes untrusted text safe to display, by escaping control characters and masking secrets."""
 
 import json
 import re
@@ -11,32 +11,74 @@ from uuid import uuid4
 
 from persistence.config.masking import without_secrets
 
-# What a terminal obeys or what hides or reorders other text: C0, DEL and C1 controls, line and
-# paragraph separators, bidirectional and invisible marks, tags, what is no character at all.
-_HARMFUL = (
+# Characters that control a terminal, or hide or reorder text: DEL and C1 controls, line and
+# paragraph separators, bidirectional and invisible marks, tags, surrogates and noncharacters.
+# The patterns below add the C0 controls.
+_UNSAFE_CHARACTER_RANGES = (
     "\x7f-\x9f\xad\u061c\u180e\u200b\u200e\u200f\u2028-\u202e\u2060-\u206f\ud800-\udfff\ufeff"
     "\ufff9-\ufffb\ufffe\uffff\U000e0000-\U000e007f"
 )
-_IN_TEXT = re.compile(f"[\0-\x1f{_HARMFUL}]")
-_IN_LINES = re.compile(f"[\0-\x08\x0b-\x1f{_HARMFUL}]")  # but newline and tab
-_IN_JSON = re.compile(f"[{_HARMFUL}]")  # which has escaped C0 already, but for its own layout
+_UNSAFE_IN_SINGLE_LINE = re.compile(f"[\0-\x1f{_UNSAFE_CHARACTER_RANGES}]")
+_UNSAFE_IN_MULTILINE = re.compile(f"[\0-\x08\x0b-\x1f{_UNSAFE_CHARACTER_RANGES}]")
+# `json.dumps` has escaped the C0 controls already, except for the newlines of its indentation.
+_UNSAFE_IN_JSON = re.compile(f"[{_UNSAFE_CHARACTER_RANGES}]")
+_MULTILINE_LOG_FIELDS = ("exception", "stacks", "traceback")
 
 
 def harmless(text: str) -> str:
-    """Return the text in one line, with escapes for whatever is no plain character."""
-    return _IN_TEXT.sub(_escape, text)
+    """Escape all control and invisible characters, so that the text is one printable line."""
+    return _UNSAFE_IN_SINGLE_LINE.sub(_escape_character, text)
 
 
 def harmless_lines(text: str) -> str:
-    """Return the text, whose line breaks and tabs are its layout, with escapes for the rest."""
-    return _IN_LINES.sub(_escape, text)
+    """Escape control and invisible characters, but keep newlines and tabs."""
+    return _UNSAFE_IN_MULTILINE.sub(_escape_character, text)
 
 
-def as_on_the_wire(value: Any) -> Any:
-    """Return what JSON can say of a value of the domain: the same as messages have."""
+def _escape_character(match: re.Match[str]) -> str:
+    code_point = ord(match.group())
+    return f"\\x{code_point:02x}" if code_point < 0x100 else f"\\u{code_point:04x}"
+
+
+def shown(value: Any) -> str:
+    """Format a value as one printable line with secrets masked. None becomes `-`."""
+    return "-" if value is None else harmless(without_secrets(str(value)))
+
+
+def json_text(content: Any, indent: int | None = None) -> str:
+    """Serialize a value to JSON, including domain values that `json.dumps` rejects.
+
+    An enum becomes its value, a date or time an ISO 8601 string, a set a sorted array, and a
+    dataclass an object. Any other value without a JSON form, such as a `UUID` or a `Decimal`,
+    becomes its `str()`. Control and invisible characters are escaped, so the result is safe to
+    print. Other non-ASCII characters are kept. Secrets are not masked.
+
+    Args:
+        content: The value to serialize, such as a view that a query handler returned.
+        indent: The number of spaces for each level of nesting. By default the result is one line.
+
+    Returns:
+        The JSON document.
+
+    Raises:
+        TypeError: A dictionary key is not a string, a number, a boolean or None.
+        ValueError: The value contains a circular reference.
+
+    Example:
+        >>> from datetime import date
+        >>> from decimal import Decimal
+        >>> json_text({"due": date(2030, 1, 31), "total": Decimal("9.90")})
+        '{"due": "2030-01-31", "total": "9.90"}'
+    """
+    text = json.dumps(content, ensure_ascii=False, indent=indent, default=to_json_value)
+    return _UNSAFE_IN_JSON.sub(lambda match: json.dumps(match.group())[1:-1], text)
+
+
+def to_json_value(value: Any) -> Any:
+    """Convert a value that `json.dumps` rejects to the form that it has in message bodies."""
     if isinstance(value, Enum):
         return value.value
-    if isinstance(value, date | time):  # a datetime is a date
+    if isinstance(value, date | time):  # This includes `datetime`.
         return value.isoformat()
     if isinstance(value, set | frozenset):
         # Imported here, because it imports marshmallow, which would slow down `--help`.
@@ -48,50 +90,43 @@ def as_on_the_wire(value: Any) -> Any:
     return str(value)
 
 
-def json_text(content: Any, indent: int | None = None) -> str:
-    """Return JSON with escapes for whatever is no plain character; what has no JSON is text."""
-    text = json.dumps(content, ensure_ascii=False, indent=indent, default=as_on_the_wire)
-    return _IN_JSON.sub(lambda match: json.dumps(match.group())[1:-1], text)
-
-
-def shown(value: Any) -> str:
-    """Return the value in one line, harmless and without secrets."""
-    return "-" if value is None else harmless(without_secrets(str(value)))
-
-
 def pretty(value: Any) -> str:
-    """Return JSON in its layout; a text that is no JSON stays as it is."""
+    """Format a value or a JSON string as indented JSON. Other strings are only escaped."""
     if not isinstance(value, str):
         return json_text(value, indent=2)
-    mark = uuid4().hex
-    keep: Any = mark.__add__  # numbers stay as they were written: a float may be another one
+    # Parsing a number as a float could change its digits. So numbers pass through as strings with
+    # a unique marker, and lose the marker and the quotes at the end.
+    marker = uuid4().hex
+
+    def mark(number: str) -> str:
+        return marker + number
+
     try:
-        content = json.loads(value, parse_float=keep, parse_int=keep, parse_constant=keep)
-        return re.sub(f'"{mark}([^"]*)"', r"\1", json_text(content, indent=2))
+        content = json.loads(value, parse_float=mark, parse_int=mark, parse_constant=mark)
+        return re.sub(f'"{marker}([^"]*)"', r"\1", json_text(content, indent=2))
     except (ValueError, RecursionError):
         return harmless_lines(value)
 
 
-def make_harmless(event: MutableMapping[str, Any]) -> MutableMapping[str, Any]:
+def sanitize_log_event(event: MutableMapping[str, Any]) -> MutableMapping[str, Any]:
+    """Mask secrets and escape control characters in all fields of a log event, in place."""
     for name, value in event.items():
-        has_lines = name in ("exception", "stacks", "traceback")
-        event[name] = _shown(value, harmless_lines if has_lines else harmless)
+        escape = harmless_lines if name in _MULTILINE_LOG_FIELDS else harmless
+        event[name] = _sanitize_recursively(value, escape)
     return event
 
 
-def _shown(value: Any, show: Callable[[str], str]) -> Any:
+def _sanitize_recursively(value: Any, escape: Callable[[str], str]) -> Any:
     if value is None or isinstance(value, int | float):
         return value
     if isinstance(value, dict):
-        return {_shown(k, show): _shown(v, show) for k, v in value.items()}
+        return {
+            _sanitize_recursively(key, escape): _sanitize_recursively(item, escape)
+            for key, item in value.items()
+        }
     if isinstance(value, list | tuple | set):
-        return [_shown(item, show) for item in value]
-    return show(without_secrets(str(value)))
-
-
-def _escape(match: re.Match[str]) -> str:
-    code = ord(match.group())
-    return f"\\x{code:02x}" if code < 0x100 else f"\\u{code:04x}"
+        return [_sanitize_recursively(item, escape) for item in value]
+    return escape(without_secrets(str(value)))
 
 
 from worker.runtime.units import counted as counted  # noqa  TEMPORARY

@@ -1,16 +1,19 @@
+"""Shows the stack traces of all threads, to find out where a process hangs or has crashed."""
+
 import faulthandler
 import signal
 import sys
 import threading
 import traceback
 
-from worker.runtime.logs import unblocked
+from worker.runtime.output import open_nonblocking_stderr
 
 
-def stacks() -> str:
-    """Return where every thread is, the main thread first."""
+def format_thread_stacks() -> str:
+    """Return the stack traces of all threads but the calling one, the main thread first."""
     frames = sys._current_frames()
-    threads = sorted(threading.enumerate(), key=lambda t: t is not threading.main_thread())
+    main_thread = threading.main_thread()
+    threads = sorted(threading.enumerate(), key=lambda thread: thread is not main_thread)
     return "\n".join(
         f"{thread.name}:\n{''.join(traceback.format_stack(frames[thread.ident]))}"
         for thread in threads
@@ -19,8 +22,8 @@ def stacks() -> str:
 
 
 def show_stacks_on_signals() -> None:
-    """Let a crash, SIGQUIT (which ends us) and SIGUSR1 (which does not) show where we are."""
-    output = unblocked()
-    faulthandler.enable(file=output)
-    faulthandler.register(signal.SIGUSR1, file=output)
-    faulthandler.register(signal.SIGQUIT, file=output, chain=True)
+    """Write all stack traces to standard error on a crash, SIGQUIT (which exits) and SIGUSR1."""
+    stderr_fd = open_nonblocking_stderr()
+    faulthandler.enable(file=stderr_fd)
+    faulthandler.register(signal.SIGUSR1, file=stderr_fd)
+    faulthandler.register(signal.SIGQUIT, file=stderr_fd, chain=True)

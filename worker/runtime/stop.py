@@ -1,4 +1,4 @@
-"""How a process learns that it should stop, and waits for what is away until then."""
+"""Handles requests to stop the process, and the time limit for draining its deliveries."""
 
 import ctypes
 import os
@@ -10,100 +10,113 @@ from contextlib import contextmanager
 from time import monotonic
 
 from worker.runtime.exceptions import Stopped
-from worker.runtime.logs import leave
+from worker.runtime.output import leave
 
-GRACE = 1.0  # seconds after the drain, to let go in good order
-PR_SET_PDEATHSIG = 1  # Linux, prctl(2): the signal to get when the parent ends
-
-
-def _end_with_parent() -> None:
-    if sys.platform == "linux":
-        ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
-
-
-def _be_an_ordinary_child() -> None:
-    """Let a signal end what a handler forks, as its `multiprocessing.Pool` expects."""
-    for number in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP):
-        if signal.getsignal(number) is not signal.SIG_IGN:  # as `nohup` sets it
-            signal.signal(number, signal.SIG_DFL)
-    _end_with_parent()  # it has our port and our connections, too
+SHUTDOWN_GRACE_SECONDS = 1.0  # for closing connections after the drain
+PR_SET_PDEATHSIG = 1  # Linux prctl(2): sets the signal that a process gets when its parent dies
 
 
 class StopFlag:
-    """Set by a signal that asks for an end, or by the death of the process that supervises us."""
+    """Becomes true when a stop signal arrives, or when the supervising process dies.
+
+    Attributes:
+        holds: Whether the process may have unacknowledged messages, and so needs time to drain.
+    """
 
     def __init__(self, drain_timeout: float, supervisor: int | None = None) -> None:
-        """`supervisor`: the process id of our parent, where we shall not outlive it."""
-        self._drain_timeout = drain_timeout
-        self._supervisor = supervisor
-        self._since: float | None = None
+        """Create a flag that is not set.
+
+        Args:
+            drain_timeout: The seconds allowed for finishing delivered messages after a stop.
+            supervisor: The id of the parent process, if this process must not outlive it.
+        """
         self.holds = False
-        self._let_go = 0.0
-        self._interrupted = False
+        self._drain_timeout_seconds = drain_timeout
+        self._supervisor_pid = supervisor
+        self._stop_requested_at: float | None = None
+        self._messages_released_at = 0.0
+        self._got_sigint = False
 
     def install(self, at_once: Callable[[], None] = lambda: None) -> None:
-        """Begin to listen to signals; the second Ctrl-C calls `at_once` and ends the process."""
-        self._at_once = at_once
-        # Who stops a group of processes may tell each of them twice: that is no second wish.
+        """Install the signal handlers. A second Ctrl-C runs the callback and exits immediately."""
+        self._before_forced_exit = at_once
+        # A second SIGTERM forces nothing: tools that stop a process group may send it twice.
         signal.signal(signal.SIGTERM, self.set)
-        signal.signal(signal.SIGINT, self._on_interrupt)
-        if signal.getsignal(signal.SIGHUP) is not signal.SIG_IGN:  # as `nohup` sets it
+        signal.signal(signal.SIGINT, self._on_sigint)
+        if signal.getsignal(signal.SIGHUP) is not signal.SIG_IGN:  # `nohup` ignores it.
             signal.signal(signal.SIGHUP, self.set)
-        if self._supervisor is not None:
-            _end_with_parent()
-        os.register_at_fork(after_in_child=_be_an_ordinary_child)
+        if self._supervisor_pid is not None:
+            _request_kill_on_parent_death()
+        os.register_at_fork(after_in_child=_reset_signals_after_fork)
 
     def set(self, *_: object) -> None:
-        if self._since is None:
-            self._since = monotonic()
+        """Request a stop. Further calls do not extend the time to drain."""
+        if self._stop_requested_at is None:
+            self._stop_requested_at = monotonic()
 
     def __bool__(self) -> bool:
-        if self._supervisor is not None and os.getppid() != self._supervisor:
+        if self._supervisor_pid is not None and os.getppid() != self._supervisor_pid:
             self.set()
-        return self._since is not None
+        return self._stop_requested_at is not None
 
     @contextmanager
     def holding(self) -> Iterator[None]:
-        """Give the block the time to drain. Outside of it nothing is held, and a stop is an end."""
+        """Allow the block the drain timeout after a stop. Outside it, a stop applies at once."""
         self.holds = True
         try:
             yield
         finally:
-            self._let_go = monotonic()
+            self._messages_released_at = monotonic()
             self.holds = False
 
     @property
     def overdue(self) -> bool:
-        return self._over(GRACE)
+        """Whether the process should have exited by now: drain time and grace period are over."""
+        return self._is_past_drain_deadline(SHUTDOWN_GRACE_SECONDS)
 
     def check(self) -> None:
-        """Raise `Stopped` when the time to drain is over."""
-        if self._over(0):
+        """Raise `StopRequested` if a stop was requested and the time to drain is over."""
+        if self._is_past_drain_deadline(0):
             raise Stopped
 
-    def _over(self, grace: float) -> bool:
-        if not self or self._since is None:
+    def _is_past_drain_deadline(self, grace_seconds: float) -> bool:
+        if not self or self._stop_requested_at is None:
             return False
-        end = self._since + self._drain_timeout if self.holds else max(self._since, self._let_go)
-        return monotonic() >= end + grace
+        if self.holds:
+            deadline = self._stop_requested_at + self._drain_timeout_seconds
+        else:
+            deadline = max(self._stop_requested_at, self._messages_released_at)
+        return monotonic() >= deadline + grace_seconds
 
-    def _on_interrupt(self, number: int, _frame: object) -> None:
-        if self._interrupted:
-            self._at_once()
-            leave(128 + number)
-        self._interrupted = True
+    def _on_sigint(self, signal_number: int, _frame: object) -> None:
+        if self._got_sigint:
+            self._before_forced_exit()
+            leave(128 + signal_number)
+        self._got_sigint = True
         self.set()
 
 
+def _request_kill_on_parent_death() -> None:
+    """Ask the kernel to kill this process when its parent dies. Works only on Linux."""
+    if sys.platform == "linux":
+        ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
+
+
+def _reset_signals_after_fork() -> None:
+    """Restore the default signal handlers in a forked child, as `multiprocessing.Pool` expects."""
+    for signal_number in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP):
+        if signal.getsignal(signal_number) is not signal.SIG_IGN:  # `nohup` ignores SIGHUP.
+            signal.signal(signal_number, signal.SIG_DFL)
+    _request_kill_on_parent_death()  # The child has inherited the health port and the connections.
+
+
 def leave_threads() -> None:
-    """End now where Python would wait for a thread that a handler has started, perhaps for ever."""
-    others = set(threading.enumerate()) - {threading.main_thread()}
-    if not all(thread.daemon for thread in others):
+    """Exit immediately if a non-daemon thread is running, which Python might wait for forever."""
+    other_threads = set(threading.enumerate()) - {threading.main_thread()}
+    if not all(thread.daemon for thread in other_threads):
         leave(0)
 
 
-from worker.runtime.backoff import T as T  # noqa  TEMPORARY
-from worker.runtime.backoff import Errors as Errors  # noqa  TEMPORARY
 from worker.runtime.backoff import Backoff as Backoff  # noqa  TEMPORARY
 from worker.runtime.backoff import Patience as Patience  # noqa  TEMPORARY
 from worker.runtime.pause import TICK as TICK  # noqa  TEMPORARY

@@ -1,29 +1,43 @@
+"""The `summary` log line, which reports a process's throughput once a minute."""
+
 from collections import Counter
 from collections.abc import Mapping
 from time import monotonic
 
 from worker.runtime.logger import log
 
+SUMMARY_INTERVAL_SECONDS = 60
+
 
 class Summary(Counter[str]):
-    """Counts by kind, and says it a minute after the first that was counted, and at the end."""
+    """Counts processed messages by kind, and logs the totals a minute after the first message."""
 
-    _since = _busy = 0.0
+    _period_started_at = 0.0
+    _busy_seconds = 0.0
 
     def add(self, counts: Mapping[str, int], seconds: float) -> None:
+        """Add a batch's message counts, and the seconds that the batch took."""
         if not self:
-            self._since = monotonic() - seconds
+            self._period_started_at = monotonic() - seconds
         self.update({kind: count for kind, count in counts.items() if count})
-        self._busy += seconds
+        self._busy_seconds += seconds
 
     def tell_in_time(self) -> None:
-        if self and monotonic() - self._since >= 60:
+        """Log the summary if its period has lasted a minute."""
+        if self and monotonic() - self._period_started_at >= SUMMARY_INTERVAL_SECONDS:
             self.tell()
 
     def tell(self) -> None:
+        """Log the summary, unless it is empty, and reset the counts."""
         if self:
-            seconds = monotonic() - self._since
-            busy, rate = round(self._busy, 1), round(self.total() / max(seconds, 0.001), 1)
-            log.info("summary", **self, seconds=round(seconds, 1), busy=busy, per_second=rate)
+            seconds = monotonic() - self._period_started_at
+            per_second = self.total() / max(seconds, 0.001)
+            log.info(
+                "summary",
+                **self,
+                seconds=round(seconds, 1),
+                busy=round(self._busy_seconds, 1),
+                per_second=round(per_second, 1),
+            )
         self.clear()
-        self._busy = 0.0
+        self._busy_seconds = 0.0

@@ -1,3 +1,5 @@
+"""Runs the child processes of `worker run`: restarts dead ones and kills frozen ones."""
+
 import os
 import signal
 import subprocess
@@ -8,87 +10,103 @@ from dataclasses import dataclass
 from math import inf
 from time import monotonic, sleep
 
-from worker.runtime.logs import log
-from worker.runtime.stop import Backoff, StopFlag
+from worker.runtime.backoff import Backoff
+from worker.runtime.logger import log
+from worker.runtime.stop import StopFlag
 
-ASLEEP = 3.0  # seconds between two looks that tell of a machine or a process that stood still
-SHORT_LIFE = 10.0  # seconds: a child that dies younger is started again later and later
-# A command that ends whoever takes it does so up to its delivery limit, and others wait behind it.
-LONGEST_PAUSE = 5.0
-LOOK = 0.2  # seconds between two looks at the children
-AT_THE_END = 5.0  # seconds after the time to drain, to end by themselves
+POLL_INTERVAL_SECONDS = 0.2
+# A longer gap between two polls means that the supervisor or the machine was suspended.
+SUSPENSION_THRESHOLD_SECONDS = 3.0
+STABLE_UPTIME_SECONDS = 10.0  # A child that dies sooner is restarted with a growing delay.
+MIN_RESTART_DELAY_SECONDS = 0.5
+# Kept short: a poison message crashes its consumer repeatedly, and other commands wait behind it.
+MAX_RESTART_DELAY_SECONDS = 5.0
+EXIT_GRACE_SECONDS = 5.0  # between the end of the drain timeout and SIGKILL
+PIPE_CAPACITY_BYTES = 65536
 
 
 @dataclass(eq=False)
 class Child:
-    """One process of ours, started again when it dies, and ended when it is frozen."""
+    """A supervised worker process, which is restarted when it dies and killed when it freezes.
+
+    The child's watchdog thread writes to a pipe every second, to show that it is not frozen.
+    """
 
     name: str
     arguments: Sequence[str]
-    environment: dict[str, str]  # besides our own
-    limit: float  # seconds without a pulse of it after which it will never do anything again
+    environment: dict[str, str]  # added to the supervisor's environment
+    limit: float  # how long the child may go without writing to the pipe
 
     def __post_init__(self) -> None:
         self._process: subprocess.Popen[bytes] | None = None
-        self._pulse, self._end_of_child = os.pipe()
-        os.set_blocking(self._pulse, False)
-        self._backoff = Backoff(0.5, LONGEST_PAUSE)
-        self._start_at = 0.0
+        self._liveness_read_fd, self._liveness_write_fd = os.pipe()
+        os.set_blocking(self._liveness_read_fd, False)
+        self._restart_backoff = Backoff(MIN_RESTART_DELAY_SECONDS, MAX_RESTART_DELAY_SECONDS)
+        self._next_start_at = 0.0
 
     def keep_running(self) -> None:
-        """Start the process if it is not running and it is time to; end it if it is frozen."""
+        """Start the process if it is due, kill it if it is frozen, or schedule its restart."""
         process = self._process
         if process is None:
-            if monotonic() >= self._start_at:
-                self._start()
+            if monotonic() >= self._next_start_at:
+                self._start_process()
         elif process.poll() is None:
-            self._listen(process)
+            self._kill_if_frozen(process)
         else:
-            if monotonic() - self._started_at >= SHORT_LIFE:
-                self._backoff.reset()
-            self._start_at = monotonic() + self._backoff.next_pause()
+            if monotonic() - self._started_at >= STABLE_UPTIME_SECONDS:
+                self._restart_backoff.reset()
+            self._schedule_restart()
             self._process = None
             log.error("child died", child=self.name, pid=process.pid, code=process.returncode)
 
-    def _start(self) -> None:
-        with suppress(BlockingIOError):
-            os.read(self._pulse, 65536)  # what the last process has left, all that a pipe holds
-        options = ["--named", self.name, "--pulse", str(self._end_of_child)]
+    def _schedule_restart(self) -> None:
+        self._next_start_at = monotonic() + self._restart_backoff.next_pause()
+
+    def _start_process(self) -> None:
+        with suppress(BlockingIOError):  # Discard the bytes that the previous process wrote.
+            os.read(self._liveness_read_fd, PIPE_CAPACITY_BYTES)
+        options = ["--named", self.name, "--pulse", str(self._liveness_write_fd)]
         try:
-            # A group of its own: the terminal's Ctrl-C reaches it through us, once.
             self._process = subprocess.Popen(
                 [sys.executable, "-m", "worker", *self.arguments, *options],
                 env=os.environ | self.environment,
-                process_group=0,
-                pass_fds=[self._end_of_child],
+                process_group=0,  # So that Ctrl-C reaches the child only through the supervisor.
+                pass_fds=[self._liveness_write_fd],
             )
-        except OSError as error:  # there may be room for a process, or memory, in a moment
-            self._start_at = monotonic() + self._backoff.next_pause()
+        except OSError as error:  # A shortage of memory or of process ids may be temporary.
+            self._schedule_restart()
             log.error("child cannot be started", child=self.name, error=str(error))
-        self._started_at = self._looked = monotonic()
-        self._heard = inf  # it says nothing until it is there
+        self._started_at = monotonic()
+        self._last_check_at = self._started_at
+        self._last_seen_alive_at = inf  # The timeout does not apply while the child starts up.
 
-    def _listen(self, process: "subprocess.Popen[bytes]") -> None:
+    def _kill_if_frozen(self, process: "subprocess.Popen[bytes]") -> None:
         now = monotonic()
         with suppress(BlockingIOError):
-            os.read(self._pulse, 65536)
-            self._heard = now
-        if now - self._looked > ASLEEP:
-            self._heard = max(self._heard, now)  # who stopped us may have stopped it, too
-        self._looked = now
-        if (silent := now - self._heard) > self.limit:
-            log.error("child is frozen", child=self.name, pid=process.pid, silent=round(silent, 1))
-            process.send_signal(signal.SIGUSR1)  # where it can, it shows where it is
-            sleep(LOOK)
-            process.kill()
-            self._heard = inf
+            os.read(self._liveness_read_fd, PIPE_CAPACITY_BYTES)
+            self._last_seen_alive_at = now
+        if now - self._last_check_at > SUSPENSION_THRESHOLD_SECONDS:
+            # The child may have been suspended together with the supervisor.
+            self._last_seen_alive_at = max(self._last_seen_alive_at, now)
+        self._last_check_at = now
+        silent_seconds = now - self._last_seen_alive_at
+        if silent_seconds <= self.limit:
+            return
+        log.error(
+            "child is frozen", child=self.name, pid=process.pid, silent=round(silent_seconds, 1)
+        )
+        process.send_signal(signal.SIGUSR1)  # It writes its stack traces, if it still can.
+        sleep(POLL_INTERVAL_SECONDS)
+        process.kill()
+        self._last_seen_alive_at = inf
 
-    def send(self, number: int) -> None:
+    def send(self, signal_number: int) -> None:
+        """Send a signal to the process, if it is running."""
         if self._process is not None:
-            self._process.send_signal(number)
+            self._process.send_signal(signal_number)
 
     def wait(self, timeout: float) -> int | None:
-        """Return the exit code; after `timeout` seconds, kill the process."""
+        """Wait for the process and return its exit code. Kill it after `timeout` seconds."""
         if self._process is None:
             return None
         try:
@@ -99,19 +117,20 @@ class Child:
 
 
 def supervise(children: Sequence[Child], stop: StopFlag, drain_timeout: float) -> int:
-    """Keep the children running until the stop flag is set; return the worst exit code."""
+    """Keep the child processes running until a stop is requested. Return the highest exit code."""
     while not stop:
         for child in children:
             child.keep_running()
-        sleep(LOOK)
+        sleep(POLL_INTERVAL_SECONDS)
     for child in children:
         child.send(signal.SIGTERM)
-    by = monotonic() + drain_timeout + AT_THE_END
-    codes = [child.wait(max(0.0, by - monotonic())) for child in children]
-    # A child that was only just starting knows no better than to die of the signal.
+    deadline = monotonic() + drain_timeout + EXIT_GRACE_SECONDS
+    codes = [child.wait(max(0.0, deadline - monotonic())) for child in children]
+    # A child that had no signal handlers yet dies of the SIGTERM, which is not a failure.
     return max((abs(code) for code in codes if code not in (None, -signal.SIGTERM)), default=0)
 
 
 def kill_all(children: Sequence[Child]) -> None:
+    """Send SIGKILL to every child process."""
     for child in children:
         child.send(signal.SIGKILL)

@@ -1,43 +1,72 @@
+"""Parses the durations and times that users enter on the command line and in the console."""
+
 import re
 from datetime import UTC, datetime, time, timedelta
 from typing import Any
 
 import click
 
-_UNITS = {"s": "seconds", "m": "minutes", "h": "hours", "d": "days"}
+_DURATION_UNITS = {"s": "seconds", "m": "minutes", "h": "hours", "d": "days"}
+_MAX_DURATION_DIGITS = 5
 
 
-class _Time(click.ParamType[Any]):
-    """A length, as a number and a unit; or a time in UTC, as ISO 8601 writes it."""
+class _DurationType(click.ParamType[Any]):
+    """A Click parameter type for a duration, such as `30m`."""
 
-    def __init__(self, name: str, examples: str) -> None:
-        self.name = name
-        self._examples = examples
+    name = "AGO"
+    examples = "90s, 30m, 1h or 7d"
 
     def convert(
         self, value: Any, parameter: click.Parameter | None, context: click.Context | None
     ) -> timedelta | datetime:
-        number, unit = value[:-1], value[-1:]
-        if unit in _UNITS and number.isdecimal() and len(number) <= 5:
-            return timedelta(**{_UNITS[unit]: int(number)})
+        number = value[:-1]
+        unit = value[-1:]
+        if unit in _DURATION_UNITS and number.isdecimal() and len(number) <= _MAX_DURATION_DIGITS:
+            return timedelta(**{_DURATION_UNITS[unit]: int(number)})
         try:
-            if self is PAST and (clock := re.fullmatch(r"(\d\d?):(\d\d)", value)):
-                now = datetime.now(UTC)
-                today = datetime.combine(now, time(int(clock[1]), int(clock[2])), UTC)
-                return today - timedelta(days=today > now)
-            moment = datetime.fromisoformat("" if self is AGO else value)
-            return moment.replace(tzinfo=UTC) if moment.tzinfo is None else moment.astimezone(UTC)
+            return self._parse_time(value)
         except ValueError:
-            self.fail(f"{value!r} is not a time such as {self._examples}.", parameter, context)
+            self.fail(f"{value!r} is not a time such as {self.examples}.", parameter, context)
         except OverflowError:
             self.fail(f"{value} is out of the range of times.", parameter, context)
 
+    def _parse_time(self, text: str) -> datetime:
+        """Parse text that is not a duration. Raises `ValueError` unless a subclass accepts it."""
+        raise ValueError(text)
 
-AGO = _Time("AGO", "90s, 30m, 1h or 7d")
-MOMENT = _Time("TIME", "90s, 30m, 1h, 7d, or 2026-12-24T18:00 in UTC")
-PAST = _Time("TIME", "90s, 30m, 1h, 7d, or 18:00 or 2026-12-24T18:00 in UTC")
+
+class _DurationOrTimeType(_DurationType):
+    """A Click parameter type for a duration or an ISO 8601 time, which is in UTC by default."""
+
+    name = "TIME"
+    examples = "90s, 30m, 1h, 7d, or 2026-12-24T18:00 in UTC"
+
+    def _parse_time(self, text: str) -> datetime:
+        parsed = datetime.fromisoformat(text)
+        if parsed.tzinfo is None:
+            return parsed.replace(tzinfo=UTC)
+        return parsed.astimezone(UTC)
+
+
+class _PastTimeType(_DurationOrTimeType):
+    """A Click parameter type that also takes a time of day, meaning its latest past occurrence."""
+
+    examples = "90s, 30m, 1h, 7d, or 18:00 or 2026-12-24T18:00 in UTC"
+
+    def _parse_time(self, text: str) -> datetime:
+        match = re.fullmatch(r"(\d\d?):(\d\d)", text)
+        if not match:
+            return super()._parse_time(text)
+        now = datetime.now(UTC)
+        today = datetime.combine(now, time(int(match[1]), int(match[2])), UTC)
+        return today - timedelta(days=1) if today > now else today
+
+
+AGO = _DurationType()
+MOMENT = _DurationOrTimeType()
+PAST = _PastTimeType()
 
 
 def time_before(now: datetime, when: timedelta | datetime) -> datetime:
-    """Return the time that a length before now stands for; a time stays as it is."""
+    """Convert a duration to the time that long before `now`. Return a time unchanged."""
     return now - when if isinstance(when, timedelta) else when

@@ -1,7 +1,7 @@
-"""Traces, by OpenTelemetry's API. They go where its own variables say, if the SDK is installed.
+"""Creates OpenTelemetry spans, and exports them as the `OTEL_*` environment variables specify.
 
-What its messaging conventions call things stands here alone: they are still in development, and
-this is version 1.45, the part on messaging and RabbitMQ.
+The names follow version 1.45 of the semantic conventions for messaging and RabbitMQ. Those are not
+stable yet, so no other module uses them.
 """
 
 import os
@@ -21,91 +21,127 @@ from worker.runtime.exceptions import SettingsError
 if TYPE_CHECKING:
     from opentelemetry.sdk.trace import TracerProvider
 
-SCHEMA = "https://opentelemetry.io/schemas/1.45.0"
+SEMANTIC_CONVENTIONS_URL = "https://opentelemetry.io/schemas/1.45.0"
 DEFAULT_EXCHANGE = "amq.default"
-_KINDS = {"process": SpanKind.CONSUMER, "create": SpanKind.PRODUCER, "send": SpanKind.CLIENT}
-_COUNT, _ID = "messaging.batch.message_count", "messaging.message.id"
-_PLACE = "messaging.destination.name"
-MOST_LINKS = 128  # of a span; an SDK drops what is more
-_ODD = frozenset("13579bdf")
-# A span tells only the class of an error: its words may hold what a sender wrote.
-_QUIET = {"record_exception": False, "set_status_on_exception": False}
-_W3C = TraceContextTextMapPropagator()
-LAST_WORDS = 1.0  # seconds at the end for what was not sent yet: a collector may be away
-_EXPORTER, _PROTOCOL = "OTEL_TRACES_EXPORTER", "OTEL_EXPORTER_OTLP_PROTOCOL"
-_OTLP = {"http/protobuf": "otlp_proto_http", "grpc": "otlp_proto_grpc"}
+MOST_LINKS = 128  # The SDK drops any further links of a span.
+FINAL_EXPORT_TIMEOUT_SECONDS = 1.0  # An unreachable collector must not delay the exit.
+
+_SPAN_KIND_BY_OPERATION = {
+    "process": SpanKind.CONSUMER,
+    "create": SpanKind.PRODUCER,
+    "send": SpanKind.CLIENT,
+}
+_MESSAGE_COUNT_ATTRIBUTE = "messaging.batch.message_count"
+_MESSAGE_ID_ATTRIBUTE = "messaging.message.id"
+_DESTINATION_ATTRIBUTE = "messaging.destination.name"
+_ODD_HEX_DIGITS = frozenset("13579bdf")
+_W3C_PROPAGATOR = TraceContextTextMapPropagator()
+_EXPORTER_VARIABLE = "OTEL_TRACES_EXPORTER"
+_PROTOCOL_VARIABLE = "OTEL_EXPORTER_OTLP_PROTOCOL"
+_TRACES_PROTOCOL_VARIABLE = "OTEL_EXPORTER_OTLP_TRACES_PROTOCOL"
+_OTLP_EXPORTER_BY_PROTOCOL = {"http/protobuf": "otlp_proto_http", "grpc": "otlp_proto_grpc"}
 
 Headers = Mapping[str, Any]
-Attributes = Mapping[str, str | int]
+SpanAttributes = Mapping[str, str | int]
 
 
 class Tracing:
-    """Spans of one process; of commands and events only where the sender's context is sampled."""
+    """Creates the spans of one process. A message gets its own only if its trace is sampled."""
 
     def __init__(self, provider: "TracerProvider | None" = None) -> None:
+        """Without a provider, tracing is disabled."""
         self.is_on = provider is not None
-        self._in_command = False
+        self._is_in_command_span = False
         self._provider = provider
-        self._tracer = (provider or NoOpTracerProvider()).get_tracer("ddd-component", None, SCHEMA)
+        tracer_provider = provider or NoOpTracerProvider()
+        self._tracer = tracer_provider.get_tracer("ddd-component", None, SEMANTIC_CONVENTIONS_URL)
 
     def finish(self) -> None:
+        """Export the remaining spans, waiting for one second at most."""
         if self._provider:
-            last = Thread(target=self._provider.force_flush, name="last spans", daemon=True)
-            last.start()
-            last.join(LAST_WORDS)
+            thread = Thread(target=self._provider.force_flush, name="last spans", daemon=True)
+            thread.start()
+            thread.join(FINAL_EXPORT_TIMEOUT_SECONDS)
 
     def batch(self, queue: str, headers: Iterable[Headers]) -> AbstractContextManager[None]:
-        """Make a span of a batch of commands that came from this queue, and link their contexts."""
+        """Open a span for a batch of commands, linked to the traces of their senders."""
         if not self.is_on:
             return nullcontext()
         headers = list(headers)
-        about = {_COUNT: len(headers)}
-        return self._span("process", queue, about, context=Context(), links=_links(headers))
+        attributes = {_MESSAGE_COUNT_ATTRIBUTE: len(headers)}
+        links = _build_span_links(headers)
+        return self._open_span("process", queue, attributes, Context(), links)
 
     @contextmanager
     def command(self, queue: str, headers: Headers, message_id: str | None) -> Iterator[None]:
-        """Make a span of one command of a batch, if it is sampled."""
+        """Open a span for one command of a batch, if its sender's trace is sampled."""
         if not self.is_on or not _is_sampled(headers):
             yield
             return
-        about = {_ID: message_id} if message_id else {}
-        links = [Link(trace.get_current_span().get_span_context())]
-        with self._span("process", queue, about, context=_context(headers), links=links):
-            self._in_command = True
+        attributes = {_MESSAGE_ID_ATTRIBUTE: message_id} if message_id else {}
+        batch_link = Link(trace.get_current_span().get_span_context())
+        parent = _extract_trace_context(headers)
+        with self._open_span("process", queue, attributes, parent, [batch_link]):
+            self._is_in_command_span = True
             try:
                 yield
             finally:
-                self._in_command = False
+                self._is_in_command_span = False
 
-    def created(self, exchange: str, key: str, message_id: str) -> dict[str, str]:
-        """Make a span of a message that is stored; return its context, as headers."""
+    def created(self, exchange: str, routing_key: str, message_id: str) -> dict[str, str]:
+        """Record a span for a new outgoing message, and return the trace headers to send with it.
+
+        The result is empty unless the current command is sampled.
+        """
         headers: dict[str, str] = {}
-        if self._in_command:
-            about = {_PLACE: f"{exchange}:{key}", _ID: message_id}
-            with self._span("create", exchange, about):
-                _W3C.inject(headers)
+        if self._is_in_command_span:
+            attributes = {
+                _DESTINATION_ATTRIBUTE: f"{exchange}:{routing_key}",
+                _MESSAGE_ID_ATTRIBUTE: message_id,
+            }
+            with self._open_span("create", exchange, attributes):
+                _W3C_PROPAGATOR.inject(headers)
         return headers
 
-    def sending(self, place: str, headers: Iterable[Headers]) -> AbstractContextManager[None]:
-        """Make a span of messages that are sent there, if some of them are sampled."""
-        if not self.is_on or not (sampled := list(filter(_is_sampled, headers))):
+    def sending(self, destination: str, headers: Iterable[Headers]) -> AbstractContextManager[None]:
+        """Open a span for publishing a group of messages, if any of them is sampled."""
+        if not self.is_on:
             return nullcontext()
-        about, parent = {_COUNT: len(sampled)}, _context(sampled[0])
-        return self._span("send", place, about, context=parent, links=_links(sampled))
+        sampled = list(filter(_is_sampled, headers))
+        if not sampled:
+            return nullcontext()
+        attributes = {_MESSAGE_COUNT_ATTRIBUTE: len(sampled)}
+        parent = _extract_trace_context(sampled[0])
+        return self._open_span("send", destination, attributes, parent, _build_span_links(sampled))
 
     @contextmanager
-    def _span(self, operation: str, place: str, about: Attributes, **origin: Any) -> Iterator[None]:
-        """`about`: more attributes. `origin`: the `context` of its parent, and its `links`."""
+    def _open_span(
+        self,
+        operation: str,
+        destination: str,
+        extra_attributes: SpanAttributes,
+        parent: Context | None = None,
+        links: list[Link] | None = None,
+    ) -> Iterator[None]:
+        """Run the block in a new messaging span, by default a child of the current span."""
         attributes = {
             "messaging.system": "rabbitmq",
-            _PLACE: place,
+            _DESTINATION_ATTRIBUTE: destination,
             "messaging.operation.name": operation,
             "messaging.operation.type": operation,
-            **about,
+            **extra_attributes,
         }
-        name, kind = f"{operation} {place}", _KINDS[operation]
-        span = self._tracer.start_span(name, kind=kind, attributes=attributes, **origin)
-        with trace.use_span(span, end_on_exit=True, **_QUIET):
+        span = self._tracer.start_span(
+            f"{operation} {destination}",
+            context=parent,
+            kind=_SPAN_KIND_BY_OPERATION[operation],
+            attributes=attributes,
+            links=links or (),
+        )
+        # Record only the class of an exception, because its message may contain a sender's data.
+        with trace.use_span(
+            span, end_on_exit=True, record_exception=False, set_status_on_exception=False
+        ):
             try:
                 yield
             except Exception as error:
@@ -113,64 +149,79 @@ class Tracing:
                 raise
 
 
-def _context(headers: Headers) -> Context:
-    texts = {name: headers.get(name) for name in ("traceparent", "tracestate")}
-    return _W3C.extract({name: v for name, v in texts.items() if isinstance(v, str)}, Context())
+def _extract_trace_context(headers: Headers) -> Context:
+    """Read the W3C trace context from a message's headers, ignoring values that are not text."""
+    values = {name: headers.get(name) for name in ("traceparent", "tracestate")}
+    texts = {name: value for name, value in values.items() if isinstance(value, str)}
+    return _W3C_PROPAGATOR.extract(texts, Context())
+
+
+def _extract_span_context(headers: Headers) -> SpanContext:
+    return trace.get_current_span(_extract_trace_context(headers)).get_span_context()
 
 
 def _is_sampled(headers: Headers) -> bool:
-    """Tell whether the sender is traced: the last bit of its context says so."""
-    parent = headers.get("traceparent")
-    return isinstance(parent, str) and parent[-1:] in _ODD and _span_context(headers).is_valid
+    """Return whether the `traceparent` header is valid and has the sampled flag, its last bit."""
+    traceparent = headers.get("traceparent")
+    return (
+        isinstance(traceparent, str)
+        and traceparent[-1:] in _ODD_HEX_DIGITS
+        and _extract_span_context(headers).is_valid
+    )
 
 
-def _span_context(headers: Headers) -> SpanContext:
-    return trace.get_current_span(_context(headers)).get_span_context()
-
-
-def _links(headers: Iterable[Headers]) -> list[Link]:
-    """Return links to as many as a span may have, the sampled ones first."""
-    traced = [one for one in headers if "traceparent" in one]
+def _build_span_links(message_headers: Iterable[Headers]) -> list[Link]:
+    """Return links to the messages' traces, sampled ones first, up to the limit for one span."""
+    traced = [headers for headers in message_headers if "traceparent" in headers]
     traced.sort(key=_is_sampled, reverse=True)
-    contexts = map(_span_context, traced[:MOST_LINKS])
+    contexts = map(_extract_span_context, traced[:MOST_LINKS])
     return [Link(context) for context in contexts if context.is_valid]
 
 
 def tracing_of(component: str) -> Tracing:
-    """Return traces as the variables say; raise `SettingsError` where these cannot be had."""
-    wanted = [name.strip() for name in os.environ.get(_EXPORTER, "").split(",")]
-    names = [name for name in wanted if name.lower() not in ("", "none")]
-    if not names:
+    """Set up tracing from the `OTEL_*` variables. Raises `SettingsError` if they cannot be used."""
+    listed_names = [name.strip() for name in os.environ.get(_EXPORTER_VARIABLE, "").split(",")]
+    exporter_names = [name for name in listed_names if name.lower() not in ("", "none")]
+    if not exporter_names:
         return Tracing()
     try:
         from opentelemetry.sdk.resources import OTELResourceDetector, Resource  # noqa: PLC0415
         from opentelemetry.sdk.trace import TracerProvider  # noqa: PLC0415
         from opentelemetry.sdk.trace.export import BatchSpanProcessor  # noqa: PLC0415
     except ModuleNotFoundError as error:
-        missing = "the SDK is missing; install the extra tracing"
-        raise SettingsError(f"{_EXPORTER}: {missing}.") from error
-    # The SDK prefers what it is given to what the variables say, so these are merged once more.
+        problem = "the SDK is missing; install the extra tracing"
+        raise SettingsError(f"{_EXPORTER_VARIABLE}: {problem}.") from error
+    # The SDK prefers arguments to environment variables. Merge those again, so that they win.
     resource = Resource.create({"service.name": component}).merge(OTELResourceDetector().detect())
-    exporters = [_exporter(name) for name in names]
+    exporter_classes = [_load_exporter_class(name) for name in exporter_names]
     try:
         provider = TracerProvider(resource=resource, shutdown_on_exit=False)
-        for exporter in exporters:
-            provider.add_span_processor(BatchSpanProcessor(exporter()))
-    except Exception as error:  # of any package, about variables of its own
-        raise SettingsError(f"A variable of OpenTelemetry's is refused: {error}") from error
+        for exporter_class in exporter_classes:
+            provider.add_span_processor(BatchSpanProcessor(exporter_class()))
+    except Exception as error:  # Each exporter has its own variables and its own exceptions.
+        raise SettingsError(f"An OpenTelemetry variable is invalid: {error}") from error
     return Tracing(provider)
 
 
-def _exporter(name: str) -> Any:
-    """Return the class that an installed package has under this name, as the SDK finds it."""
-    missing = f"no package here has {name}"
+def _load_exporter_class(name: str) -> Any:
+    """Load a span exporter class from the entry points of installed packages, as the SDK does."""
+    problem = f"no installed package provides {name}"
     if name == "otlp":
-        protocol = os.environ.get("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL") or os.environ.get(_PROTOCOL)
-        protocol = protocol or "http/protobuf"
-        if protocol not in _OTLP:
-            raise SettingsError(f"{_PROTOCOL}: must be {' or '.join(_OTLP)}.")
-        name = _OTLP[protocol]
-        missing = f"otlp needs a package; install opentelemetry-exporter-{name.replace('_', '-')}"
+        name = _select_otlp_exporter()
+        problem = f"otlp needs a package; install opentelemetry-exporter-{name.replace('_', '-')}"
     for entry_point in entry_points(group="opentelemetry_traces_exporter", name=name):
         return entry_point.load()
-    raise SettingsError(f"{_EXPORTER}: {missing}.")
+    raise SettingsError(f"{_EXPORTER_VARIABLE}: {problem}.")
+
+
+def _select_otlp_exporter() -> str:
+    """Return the name of the OTLP exporter for the protocol that the environment specifies."""
+    protocol = (
+        os.environ.get(_TRACES_PROTOCOL_VARIABLE)
+        or os.environ.get(_PROTOCOL_VARIABLE)
+        or "http/protobuf"
+    )
+    if protocol not in _OTLP_EXPORTER_BY_PROTOCOL:
+        choices = " or ".join(_OTLP_EXPORTER_BY_PROTOCOL)
+        raise SettingsError(f"{_PROTOCOL_VARIABLE}: must be {choices}.")
+    return _OTLP_EXPORTER_BY_PROTOCOL[protocol]

@@ -1,11 +1,16 @@
-def counted(number: int, word: str) -> str:
-    """Return a number of things, such as `1 dead letter`."""
-    return f"{number:,} {word}" if number == 1 else f"{number:,} {word}s"
+"""Formats counts and durations for people to read."""
+
+_SECONDS_PER_UNIT = {"days": 86400, "h": 3600, "min": 60}
+
+
+def counted(number: int, noun: str) -> str:
+    """Format a number with a singular or plural noun: `1 dead letter`, `2,000 dead letters`."""
+    return f"{number:,} {noun}" if number == 1 else f"{number:,} {noun}s"
 
 
 def length(seconds: float) -> str:
-    """Return the length in the largest unit of which there are two: 90 s, 3 min, 25 h, 4 days."""
-    for size, unit in ((86400, "days"), (3600, "h"), (60, "min")):
-        if abs(seconds) >= 2 * size:
-            return f"{seconds / size:.0f} {unit}"
+    """Format a duration in the largest unit that fits twice: `90 s`, `3 min`, `25 h`, `4 days`."""
+    for unit, unit_seconds in _SECONDS_PER_UNIT.items():
+        if abs(seconds) >= 2 * unit_seconds:
+            return f"{seconds / unit_seconds:.0f} {unit}"
     return f"{seconds:.0f} s"

@@ -1,4 +1,4 @@
-"""Ends a process that hangs, so that the broker gives to others what it holds; starts it again."""
+"""Terminates a process that hangs, so that the broker redelivers its messages to another one."""
 
 import ctypes
 import faulthandler
@@ -10,101 +10,117 @@ from dataclasses import dataclass
 from time import monotonic, sleep
 
 from worker.runtime.health import Health
-from worker.runtime.logs import leave, log, unblocked
+from worker.runtime.logger import log
+from worker.runtime.output import leave, open_nonblocking_stderr
 from worker.runtime.presence import Presence
-from worker.runtime.stack_dumps import stacks
+from worker.runtime.stack_dumps import format_thread_stacks
 from worker.runtime.stop import StopFlag
 
-HUNG = 70  # the exit code: an internal error, as sysexits.h has it
-INTERVAL = 1.0  # seconds between two looks
-ASLEEP = 3.0  # seconds between two looks that tell of a machine or a process that stood still
-OUTSIDE = 300.0  # seconds of silence while the broker does not have us: connecting may be slow
-AGAIN = 10.0  # seconds of silence while a command is applied that has hung before
-LEEWAY = 5.0  # seconds later, what the thread should have ended is ended without it
-AT_ONCE = 2 * (os.cpu_count() or 1)  # seconds of work that all processors do in two of the clock
+HUNG = 70  # EX_SOFTWARE in sysexits.h
+CHECK_INTERVAL_SECONDS = 1.0
+# A longer gap between two checks means that the process or the machine was suspended.
+SUSPENSION_THRESHOLD_SECONDS = 3.0
+DISCONNECTED_HANG_TIMEOUT_SECONDS = 300.0  # Connecting may be slow.
+REPEATED_HANG_TIMEOUT_SECONDS = 10.0  # for a command whose handler has hung before
+# The CPU timer and the supervisor wait this much longer than the watchdog thread, its fallbacks.
+LEEWAY = 5.0
+# The CPU time that all cores together can use in two seconds.
+MULTICORE_MARGIN_CPU_SECONDS = 2 * (os.cpu_count() or 1)
 
 
 def patience(heartbeat: int) -> float:
-    """Return the seconds that a main loop may be silent.
+    """Return the seconds after which a blocked main loop counts as hung, for an AMQP heartbeat.
 
-    RabbitMQ drops who is silent for one and a half to three heartbeats. We end before that: else
-    the next consumer would find our locks on what it gets. On a busy machine little may take some
-    seconds.
+    RabbitMQ drops a silent connection after 1.5 to 3 heartbeats. The process must exit before
+    that, or the next consumer would find the rows of its commands still locked. The minimum allows
+    for a busy machine, where even a small step may take seconds.
     """
     return max(1.5 * heartbeat, 8.0)
 
 
 @dataclass(eq=False)
 class Watchdog:
-    """A thread that ends the process when its main loop hangs, or when its drain takes too long."""
+    """A thread that terminates the process if its main loop hangs or its drain takes too long."""
 
     health: Health
     stop: StopFlag
     presence: Presence
-    limit: float
-    # The pipe by which our supervisor hears that a thread runs. If none does, it alone can end us.
+    limit: float  # how long the main loop may be blocked
+    # A pipe to the supervisor, which kills this process if the thread stops writing to it.
     pulse: int | None = None
 
     def __post_init__(self) -> None:
-        self._looked = self._awake_since = monotonic()
+        self._last_check_at = monotonic()
+        self._resumed_at = self._last_check_at
         if self.pulse is not None:
             os.set_blocking(self.pulse, False)
 
     def start(self) -> None:
-        # The timer ends us where no thread gets a turn: a C function that keeps the interpreter.
-        # Process 1 of a container is not ended by a signal, unless its handler is the end itself.
+        """Start the thread, and prepare the CPU timer that exits if the thread cannot run."""
+        # No thread runs while a C function holds the GIL, so the timer's SIGPROF must end the
+        # process. Its handler is `_exit`, because PID 1 of a container ignores the default action.
         libc = ctypes.CDLL(None)
         libc.signal(signal.SIGPROF, ctypes.cast(libc._exit, ctypes.c_void_p))
-        faulthandler.register(signal.SIGPROF, file=unblocked(), chain=True)
-        threading.Thread(target=self._look_for_ever, name="watchdog", daemon=True).start()
+        faulthandler.register(signal.SIGPROF, file=open_nonblocking_stderr(), chain=True)
+        threading.Thread(target=self._check_forever, name="watchdog", daemon=True).start()
 
-    def _look_for_ever(self) -> None:
+    def _check_forever(self) -> None:
         while True:
-            # Begin the timer anew. It counts what processors do for us: stopped, we are spared.
-            signal.setitimer(signal.ITIMER_PROF, self.limit + LEEWAY + AT_ONCE)
+            # Restart the timer. It counts CPU time, so it does not expire in a suspended process.
+            cpu_seconds = self.limit + LEEWAY + MULTICORE_MARGIN_CPU_SECONDS
+            signal.setitimer(signal.ITIMER_PROF, cpu_seconds)
             self.look()
-            sleep(INTERVAL)
+            sleep(CHECK_INTERVAL_SECONDS)
 
     def look(self) -> None:
-        """Tell the supervisor that this thread runs. End the process if it is time to."""
-        if self.pulse is not None:
-            with suppress(OSError):  # it has no room where nobody listens
-                os.write(self.pulse, b".")
+        """Signal liveness to the supervisor, and exit if the process hangs or is late to stop."""
+        self._notify_supervisor()
         now = monotonic()
-        if now - self._looked > ASLEEP:
-            self._awake_since = now  # we stood still with all the others: they begin anew
-        self._looked = now
-        activity = self.health.activity
+        if now - self._last_check_at > SUSPENSION_THRESHOLD_SECONDS:
+            self._resumed_at = now  # The main thread was suspended too, which is not a hang.
+        self._last_check_at = now
         if self.stop:
-            if self.stop.overdue:
-                if self.stop.holds:
-                    log.warning("stopped in the middle of something; it goes back to the queue")
-                self.presence.lower_crash_counts()
-                leave(0)
+            self._exit_if_stop_is_overdue()
+        else:
+            self._exit_if_main_loop_hangs(now)
+
+    def _notify_supervisor(self) -> None:
+        if self.pulse is not None:
+            with suppress(OSError):  # The pipe is full or closed if the supervisor does not read.
+                os.write(self.pulse, b".")
+
+    def _exit_if_stop_is_overdue(self) -> None:
+        if not self.stop.overdue:
             return
-        command = activity.command
-        limit = self.limit if self.health.serving else OUTSIDE
-        if command in activity.hanging:
-            limit = min(AGAIN, self.limit)
-        silent = now - max(self.health.ticked, self._awake_since)
-        if silent > limit:
-            log.error(
-                "the main loop hangs: this process ends",
-                command=command and str(command),
-                silent=round(silent),
-                stacks=stacks(),
-            )
-            if command:
-                self.presence.note_hung_command(command)
-            leave(HUNG)
+        if self.stop.holds:
+            log.warning("stopped in the middle of something; it goes back to the queue")
+        self.presence.lower_crash_counts()
+        leave(0)
+
+    def _exit_if_main_loop_hangs(self, now: float) -> None:
+        activity = self.health.activity
+        command_id = activity.command
+        if command_id in activity.hanging:
+            timeout_seconds = min(REPEATED_HANG_TIMEOUT_SECONDS, self.limit)
+        elif self.health.serving:
+            timeout_seconds = self.limit
+        else:
+            timeout_seconds = DISCONNECTED_HANG_TIMEOUT_SECONDS
+        blocked_seconds = now - max(self.health.ticked, self._resumed_at)
+        if blocked_seconds <= timeout_seconds:
+            return
+        log.error(
+            "the main loop hangs: this process ends",
+            command=command_id and str(command_id),
+            silent=round(blocked_seconds),
+            stacks=format_thread_stacks(),
+        )
+        if command_id:
+            self.presence.note_hung_command(command_id)
+        leave(HUNG)
 
 
-from worker.runtime.supervisor import SHORT_LIFE as SHORT_LIFE  # noqa  TEMPORARY
-from worker.runtime.supervisor import LONGEST_PAUSE as LONGEST_PAUSE  # noqa  TEMPORARY
-from worker.runtime.supervisor import LOOK as LOOK  # noqa  TEMPORARY
-from worker.runtime.supervisor import AT_THE_END as AT_THE_END  # noqa  TEMPORARY
 from worker.runtime.supervisor import Child as Child  # noqa  TEMPORARY
-from worker.runtime.supervisor import supervise as supervise  # noqa  TEMPORARY
 from worker.runtime.supervisor import kill_all as kill_all  # noqa  TEMPORARY
-from worker.runtime.stack_dumps import stacks as stacks  # noqa  TEMPORARY
+from worker.runtime.supervisor import supervise as supervise  # noqa  TEMPORARY
 from worker.runtime.stack_dumps import show_stacks_on_signals as show_stacks_on_signals  # noqa  TEMPORARY

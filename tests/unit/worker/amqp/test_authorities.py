@@ -18,7 +18,7 @@ from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption,
 from tests.support.certificates import Authority
 from tests.support.component import settings
 from worker.amqp.broker import Broker
-from worker.amqp.topology import Management
+from worker.amqp.management import Management
 from worker.runtime.exceptions import BrokerUnavailable, NotAnswered
 
 
@@ -110,6 +110,6 @@ def test_what_is_wrong_with_a_certificate_is_told_in_openssl_s_words(tmp_path, s
         with pytest.raises(BrokerUnavailable) as error:
             Broker(url, "test", 30)
     said = str(error.value)
-    assert said.startswith("its certificate, or its authority's, is not as it must be: ")
+    assert said.startswith("the broker's certificate, or its authority's, is invalid: ")
     assert "ritical" in said or "Key" in said
     assert "name the authority's file" not in said

@@ -26,14 +26,14 @@ def test_where_no_descriptor_is_left_the_broker_cannot_be_used(monkeypatch):
 
 def test_the_largest_message_that_rabbitmq_allows_does_not_cost_the_connection():
     largest = 512 * 2**20
-    given = url_module.parameters("amqp://127.0.0.1:1/", "name", 30)
+    given = url_module.build_connection_parameters("amqp://127.0.0.1:1/", "name", 30)
     assert getattr(given, "max_inbound_message_body_size", largest) == largest  # from pika 1.5 on
 
 
 @pytest.mark.server
 def test_who_has_a_connection_beside_it_does_not_wait_long_for_that_one(amqp_url, monkeypatch):
     # A connection alone would wait for longer than a test may take.
-    monkeypatch.setattr(broker_module, "CONNECT_TIMEOUT", 3600.0)
+    monkeypatch.setattr(broker_module, "CONNECT_TIMEOUT_SECONDS", 3600.0)
     port = URLParameters(amqp_url).port
     signs: list[None] = []
 
@@ -65,7 +65,7 @@ def test_who_has_a_connection_beside_it_does_not_wait_long_for_that_one(amqp_url
 
 @pytest.mark.server
 def test_a_broker_that_answers_no_goodbye_is_let_go_of(amqp_url, monkeypatch):
-    monkeypatch.setattr(broker_module, "GOODBYE", 0.1)
+    monkeypatch.setattr(broker_module, "CLOSE_TIMEOUT_SECONDS", 0.1)
     port = URLParameters(amqp_url).port
     with closing(Proxy(port)) as proxy:
         broker = Broker(amqp_url.replace(str(port), str(proxy.port)), "name", 60)
@@ -75,7 +75,7 @@ def test_a_broker_that_answers_no_goodbye_is_let_go_of(amqp_url, monkeypatch):
 
 
 def test_who_takes_connections_and_says_nothing_does_not_answer(monkeypatch):
-    monkeypatch.setattr(url_module, "CONNECT_TIMEOUT", 0.1)
+    monkeypatch.setattr(url_module, "CONNECT_TIMEOUT_SECONDS", 0.1)
     with socket.create_server(("127.0.0.1", 0)) as mute:
         url = f"amqp://127.0.0.1:{mute.getsockname()[1]}/%2F"
         with pytest.raises(BrokerUnavailable, match=r"^it does not answer$"):

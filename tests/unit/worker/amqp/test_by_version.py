@@ -3,9 +3,9 @@
 import pytest
 from pika import BasicProperties
 
-from tests.unit.worker.amqp.test_intake import World
-from tests.unit.worker.amqp.test_publisher import FakeBroker
-from worker.amqp.channels import FEW, Publisher
+from tests.support.fake_channels import FakeBroker, IntakeHarness
+from worker.amqp.intake import SUSPECTED_POISON_REDELIVERIES
+from worker.amqp.publisher import Publisher
 from worker.amqp.wire import MAX_HEADERS, received
 
 
@@ -13,15 +13,15 @@ from worker.amqp.wire import MAX_HEADERS, received
     ("headers", "maybe_poison"),
     [
         ({"x-acquired-count": 9}, False),  # 4.3: given back by hand, so often you like
-        ({"x-acquired-count": 9, "x-delivery-count": FEW - 1}, False),
-        ({"x-acquired-count": 9, "x-delivery-count": FEW}, True),
+        ({"x-acquired-count": 9, "x-delivery-count": SUSPECTED_POISON_REDELIVERIES - 1}, False),
+        ({"x-acquired-count": 9, "x-delivery-count": SUSPECTED_POISON_REDELIVERIES}, True),
         ({}, True),  # a classic queue: nothing is counted
     ],
 )
 def test_only_failed_deliveries_are_a_sign_of_poison(headers, maybe_poison):
-    world = World()
-    world.deliver(1, redelivered=True, **headers)
-    (delivery,) = world.intake.take(1)
+    harness = IntakeHarness()
+    harness.deliver(1, redelivered=True, **headers)
+    (delivery,) = harness.intake.take(1)
     assert delivery.maybe_poison is maybe_poison
 
 

@@ -9,8 +9,8 @@ from pika.channel import Channel
 from pika.frame import Body, Header, Heartbeat, Method
 from pika.spec import Basic
 
-from worker.amqp.broker import Connection
-from worker.amqp.wire import tolerate_bad_headers
+from worker.amqp.connection import Connection
+from worker.amqp.pika_patches import tolerate_bad_headers
 
 LOOKS_LIKE_A_FRAME = Method(1, Basic.Deliver("tag", 99, False, "", "q")).marshal()
 BODIES = [b"{}", b"", LOOKS_LIKE_A_FRAME, b"x" * 700, b"\xce"]

@@ -2,7 +2,8 @@
 
 import pytest
 
-from worker.amqp.wire import MOST, NEW_HEADER, carried, header_names
+from worker.amqp.correlation import MAX_CORRELATION_HEADERS, carried, header_names
+from worker.amqp.wire import NEW_HEADER
 
 
 def test_text_and_integers_are_carried():
@@ -53,4 +54,4 @@ def test_a_sender_cannot_have_its_own_new_version_copied_to_events():
 
 def test_there_are_not_more_than_fit_into_every_event():
     with pytest.raises(ValueError, match="at most"):
-        header_names(",".join(f"h{i}" for i in range(MOST + 1)))
+        header_names(",".join(f"h{i}" for i in range(MAX_CORRELATION_HEADERS + 1)))

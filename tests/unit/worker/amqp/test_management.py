@@ -9,7 +9,7 @@ from threading import Thread
 import pytest
 
 from tests.support.component import settings
-from worker.amqp.topology import Management
+from worker.amqp.management import Management
 from worker.dev.processes import free_port
 from worker.doctor.topology import reachable
 from worker.runtime.exceptions import NotAnswered

@@ -3,72 +3,15 @@
 import gc
 import struct
 from collections.abc import Callable
-from types import SimpleNamespace
-from typing import Any
 
 import pytest
 from pika import BasicProperties
 from pika.exceptions import ChannelWrongStateError, ShortStringTooLong
-from pika.spec import Basic
 
-from worker.amqp import channels as module
-from worker.amqp.channels import Publisher, Sending
+from tests.support.fake_channels import FakeBroker
+from worker.amqp import publisher as module
+from worker.amqp.publisher import Publisher, Sending
 from worker.runtime.exceptions import BrokerUnavailable, Unsendable
-
-
-class FakeChannel:
-    def __init__(self) -> None:
-        self.published: list[tuple[str, str, bytes, bool]] = []
-        self.error: Exception | None = None
-
-    def add_on_return_callback(self, callback: Callable[..., None]) -> None:
-        self.on_return = callback
-
-    def confirm_delivery(self, ack_nack_callback: Callable[[Any], None], callback: Any) -> None:
-        self.on_confirm = ack_nack_callback
-        callback(None)
-
-    def basic_publish(
-        self, exchange: str, key: str, body: bytes, properties: BasicProperties, mandatory: bool
-    ) -> None:
-        if self.error:
-            raise self.error
-        self.published.append((exchange, key, body, mandatory))
-
-
-class FakeBroker:
-    """Does one thing of a script at every step."""
-
-    def __init__(self) -> None:
-        self.fake_channel = FakeChannel()
-        self.blocked = False
-        self.opens = True
-        self.script: list[Callable[[], None]] = []
-        self.steps = 0
-
-    def open_channel(self, on_open: Callable[..., None], on_close: Any) -> FakeChannel:
-        self.on_close = on_close
-        self.open = lambda: on_open(self.fake_channel)
-        if self.opens:
-            self.open()
-        return self.fake_channel
-
-    def step(self, timeout: float) -> None:
-        self.steps += 1
-        if not self.script:
-            raise BrokerUnavailable("the test says no more")
-        self.script.pop(0)()
-
-    def ack(self, tag: int, multiple: bool = False) -> None:
-        self.fake_channel.on_confirm(SimpleNamespace(method=Basic.Ack(tag, multiple)))
-
-    def nack(self, tag: int, multiple: bool = False) -> None:
-        self.fake_channel.on_confirm(SimpleNamespace(method=Basic.Nack(tag, multiple)))
-
-    def give_back(self, exchange: str, key: str, message_id: str | None) -> None:
-        method = Basic.Return(exchange=exchange, routing_key=key)
-        properties = BasicProperties(message_id=message_id)
-        self.fake_channel.on_return(self.fake_channel, method, properties, b"")
 
 
 @pytest.fixture
@@ -278,4 +221,4 @@ def test_what_is_settled_is_kept_no_longer(broker, publisher):
     sent = publish(publisher, "a")
     broker.give_back("events", "key", "a")
     broker.ack(1)
-    assert [known for known in gc.get_referrers(sent) if known is publisher._pending] == []
+    assert [known for known in gc.get_referrers(sent) if known is publisher._unconfirmed] == []

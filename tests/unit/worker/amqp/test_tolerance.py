@@ -8,7 +8,8 @@ from hypothesis import strategies as st
 from pika import BasicProperties, data
 
 from tests.support.messages import CREATE, create, read
-from worker.amqp.wire import UNREADABLE, Message, received, tolerate_bad_headers
+from worker.amqp.pika_patches import tolerate_bad_headers
+from worker.amqp.wire import UNREADABLE, Message, received
 
 
 @pytest.fixture

@@ -15,7 +15,13 @@ from cryptography.hazmat.primitives.serialization import (
 
 from persistence.config.masking import ReloadableUrl, latest
 from tests.support.certificates import Authority
-from worker.amqp.url import ParameterError, nodes, parameters, parameters_of, reachable
+from worker.amqp.url import (
+    ParameterError,
+    build_connection_parameters,
+    nodes,
+    parameters_of,
+    reachable,
+)
 from worker.runtime.exceptions import BrokerUnavailable
 
 
@@ -150,4 +156,4 @@ def test_without_tls_such_files_are_refused(folder: Path) -> None:
 
 def test_a_file_that_is_gone_later_is_an_outage(folder: Path) -> None:
     with pytest.raises(BrokerUnavailable, match="cannot be read"):
-        parameters(f"amqps://h/?cacertfile={folder}/no.pem", "test", 30)
+        build_connection_parameters(f"amqps://h/?cacertfile={folder}/no.pem", "test", 30)

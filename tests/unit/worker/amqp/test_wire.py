@@ -11,16 +11,16 @@ from pika import BasicProperties, data
 
 from persistence.messages.outbox import OutgoingMessage, StoredCommand
 from tests.support.messages import message
+from worker.amqp.pika_patches import tolerate_bad_headers
+from worker.amqp.storable import printable
 from worker.amqp.wire import (
     MAX_HEADERS,
     Message,
     from_store,
     now_text,
-    printable,
     properties_of_message,
     properties_of_new_command,
     received,
-    tolerate_bad_headers,
 )
 
 EVERYTHING = {

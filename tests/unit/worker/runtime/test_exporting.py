@@ -55,7 +55,10 @@ def test_without_an_exporter_there_is_no_tracer(monkeypatch, value):
 @pytest.mark.parametrize(
     ("variables", "said"),
     [
-        ({"OTEL_TRACES_EXPORTER": "zipkin"}, "OTEL_TRACES_EXPORTER: no package here has zipkin."),
+        (
+            {"OTEL_TRACES_EXPORTER": "zipkin"},
+            "OTEL_TRACES_EXPORTER: no installed package provides zipkin.",
+        ),
         (
             {"OTEL_TRACES_EXPORTER": "otlp", "OTEL_EXPORTER_OTLP_PROTOCOL": "grpc"},
             "OTEL_TRACES_EXPORTER: otlp needs a package;"
@@ -67,7 +70,7 @@ def test_without_an_exporter_there_is_no_tracer(monkeypatch, value):
         ),
         (
             {"OTEL_TRACES_EXPORTER": "otlp", "OTEL_BSP_MAX_EXPORT_BATCH_SIZE": "9999"},
-            "A variable of OpenTelemetry's is refused: max_export_batch_size must be less than or"
+            "An OpenTelemetry variable is invalid: max_export_batch_size must be less than or"
             " equal to max_queue_size.",
         ),
     ],

@@ -15,15 +15,17 @@ from structlog.testing import capture_logs
 from persistence.engine.database import Database
 from tests.support.health import get
 from tests.support.waiting import wait_for
-from worker.runtime import health as module
-from worker.runtime.health import Health, HealthServer
+from worker.runtime import health as health_module
+from worker.runtime import health_server as module
+from worker.runtime.health import Health
+from worker.runtime.health_server import HealthServer
 
 NOW = 1000.0  # the monotonic clock of `Health` stands still at this value
 
 
 @pytest.fixture
 def health(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> Health:
-    monkeypatch.setattr(module, "monotonic", lambda: NOW)
+    monkeypatch.setattr(health_module, "monotonic", lambda: NOW)
     health = Health(sqlite, 30)
     health.working(True)
     return health
@@ -77,7 +79,7 @@ def test_all_reasons_are_told_one_a_line(health, sqlite, monkeypatch):
     with sqlite.engine.begin() as connection:
         connection.exec_driver_sql("DROP TABLE alembic_version")
     reasons = str(health.why_not_ready()).splitlines()
-    assert reasons[:2] == ["the broker does not have us", "the last event waits for 70 s"]
+    assert reasons[:2] == ["not connected to the broker", "the last event waits for 70 s"]
     assert "migrate" in reasons[2]
     assert reasons[3] == "the main loop is silent for 31 s"
 
@@ -194,19 +196,24 @@ def test_an_ipv6_address_works(health, host):
 
 
 def test_a_probe_gets_through_while_others_say_half_a_line(server, monkeypatch):
-    monkeypatch.setattr(module._Handler, "timeout", 300)
+    monkeypatch.setattr(module._HealthRequestHandler, "timeout", 300)
     before = descriptors()
     with ExitStack() as stack:
         for _ in range(200):
             half = stack.enter_context(connect(server))
             half.sendall(b"GET /li")
         assert b" 200 " in said(server, b"GET /livez HTTP/1.1\r\n\r\n")  # the 201st
-        wait_for(lambda: descriptors() <= before + 200 + module.MOST, "an end of all but the last")
+        wait_for(
+            lambda: descriptors() <= before + 200 + module.MAX_OPEN_CONNECTIONS,
+            "an end of all but the last",
+        )
     wait_for(lambda: descriptors() <= before, "the descriptors back")
 
 
 def test_who_says_nothing_is_sent_away(server, monkeypatch):
-    monkeypatch.setattr(module._Handler, "timeout", module._Handler.timeout / 25)
+    monkeypatch.setattr(
+        module._HealthRequestHandler, "timeout", module._HealthRequestHandler.timeout / 25
+    )
     assert said(server, b"GET /li") == b""
 
 
@@ -223,7 +230,7 @@ def test_a_probe_of_life_gets_through_while_many_wait_for_the_database(server, h
         asking = [stack.enter_context(connect(server)) for _ in range(60)]
         for one in asking:
             one.sendall(b"GET /readyz HTTP/1.0\r\n\r\n")
-        wait_for(lambda: len(waiting) == module.MOST // 2, "those who wait")
+        wait_for(lambda: len(waiting) == module.MAX_OPEN_CONNECTIONS // 2, "those who wait")
         assert b" 200 " in said(server, b"GET /livez HTTP/1.1\r\n\r\n")
         assert b" 503 " in said(server, b"GET /readyz HTTP/1.1\r\n\r\n")
     ready = b"GET /readyz HTTP/1.1\r\n\r\n"

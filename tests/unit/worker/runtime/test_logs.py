@@ -12,15 +12,15 @@ from structlog.testing import capture_logs
 
 from tests.support import warm
 from tests.support.project import PYTHON, ROOT, environment
-from worker.runtime import logs as module
-from worker.runtime.logs import Summary
+from worker.runtime import summary as module
+from worker.runtime.summary import Summary
 
 START = """
 import os, sys, warnings, logging, threading
-from worker.runtime import logs
+from worker.runtime import output
 from worker.runtime.logs import configure_logs
 import structlog
-logs.take_over(output=True)
+output.take_over(output=True)
 configure_logs("info", "json")
 log = structlog.get_logger()
 """
@@ -61,9 +61,9 @@ for number in range(20):
     print("printed")
 warnings.warn("beware", stacklevel=1)
 sys.stderr.write("raw\\n")
-logs.drain()
+output.flush_output()
 with open(sys.argv[1] if sys.argv[1:] else os.environ["MARK"], "w") as mark:
-    mark.write(str(logs.dropped()))
+    mark.write(str(output.count_dropped_lines()))
 """
 
 
@@ -123,7 +123,7 @@ def test_a_pipe_that_nobody_reads_stops_nobody(tmp_path: Path) -> None:
 def test_stacks_that_nobody_reads_stop_nobody() -> None:
     script = """
 import signal
-from worker.runtime.watchdog import show_stacks_on_signals
+from worker.runtime.stack_dumps import show_stacks_on_signals
 show_stacks_on_signals()
 for _ in range(1_000):
     signal.raise_signal(signal.SIGUSR1)
@@ -144,7 +144,7 @@ def test_a_handler_that_takes_standard_error_away_ends_nobody(misdeed: str) -> N
 def test_when_lines_can_be_written_again_the_log_says_how_many_were_lost() -> None:
     reader, writer = os.pipe()
     script = """
-logs.ROOM = 100_000
+output.MAX_BUFFERED_BYTES = 100_000
 for number in range(5_000):
     log.info("x" * 100, number=number)
 print("go", flush=True)

@@ -13,8 +13,9 @@ from persistence.messages.outbox import ENDINGS
 from persistence.operations.processes import processes, say
 from persistence.operations.server import Backlog
 from tests.support.processes import SIGN
-from worker.runtime import metrics as module
-from worker.runtime.metrics import BacklogMetrics, Metrics
+from worker.runtime import backlog_metrics as module
+from worker.runtime.backlog_metrics import BacklogMetrics
+from worker.runtime.metrics import Metrics
 
 
 def shown(metrics: Metrics) -> set[str]:
@@ -92,7 +93,7 @@ def test_many_of_one_age_are_counted_at_once():
     assert 'component_command_age_seconds_sum{component="shop"} 2.000003e+06' in lines
 
 
-class World:
+class BacklogHarness:
     def __init__(self, database: Database, monkeypatch: pytest.MonkeyPatch) -> None:
         self.found: Backlog | Exception = Backlog(
             *(7, None, 3, {"crash": 2}, {"crash": 1}, []),
@@ -119,12 +120,12 @@ class World:
 
 
 @pytest.fixture
-def world(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> World:
-    return World(sqlite, monkeypatch)
+def harness(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> BacklogHarness:
+    return BacklogHarness(sqlite, monkeypatch)
 
 
-def test_what_waits_is_shown(world):
-    assert world.shown() == {
+def test_what_waits_is_shown(harness):
+    assert harness.shown() == {
         "oldest_unsent_event_seconds": 0,
         "outbox_messages": 7,
         "retries_waiting": 3,
@@ -136,11 +137,11 @@ def test_what_waits_is_shown(world):
     }
 
 
-def test_processes_are_counted_by_what_they_do(world):
+def test_processes_are_counted_by_what_they_do(harness):
     for number, changes in enumerate([{"is_active": True}, {}, {}, {"role": "relay"}]):
-        say(world.database, "tests", replace(SIGN, id=UUID(int=number), **changes))
-    world.found = world.found._replace(processes=processes(world.database, "tests"))
-    counts = {name: n for name, n in world.shown().items() if name.startswith("processes/")}
+        say(harness.database, "tests", replace(SIGN, id=UUID(int=number), **changes))
+    harness.found = harness.found._replace(processes=processes(harness.database, "tests"))
+    counts = {name: n for name, n in harness.shown().items() if name.startswith("processes/")}
     assert counts == {
         "processes/consumer/active": 1,
         "processes/consumer/standby": 2,
@@ -148,38 +149,38 @@ def test_processes_are_counted_by_what_they_do(world):
     }
 
 
-def test_the_age_of_an_event_is_counted_by_the_database_s_clock(world):
-    world.found = Backlog(7, int(world.database.now().timestamp()) - 60, 3, {}, {}, [], {}, {})
-    assert 60 <= world.shown()["oldest_unsent_event_seconds"] < 90
+def test_the_age_of_an_event_is_counted_by_the_database_s_clock(harness):
+    harness.found = Backlog(7, int(harness.database.now().timestamp()) - 60, 3, {}, {}, [], {}, {})
+    assert 60 <= harness.shown()["oldest_unsent_event_seconds"] < 90
 
 
-def test_an_event_from_the_future_is_not_negative(world):
-    world.found = Backlog(7, int(world.database.now().timestamp()) + 60, 3, {}, {}, [], {}, {})
-    assert world.shown()["oldest_unsent_event_seconds"] == 0
+def test_an_event_from_the_future_is_not_negative(harness):
+    harness.found = Backlog(7, int(harness.database.now().timestamp()) + 60, 3, {}, {}, [], {}, {})
+    assert harness.shown()["oldest_unsent_event_seconds"] == 0
 
 
-def test_what_an_absent_database_would_tell_is_not_shown(world):
-    world.found = StorageUnavailable("gone")
-    assert world.shown() == {"database_available": 0}
+def test_what_an_absent_database_would_tell_is_not_shown(harness):
+    harness.found = StorageUnavailable("gone")
+    assert harness.shown() == {"database_available": 0}
 
 
-def test_a_database_that_counts_for_too_long_is_there(world):
-    world.found = TooSlow("canceling statement due to statement timeout")
-    assert world.shown() == {"database_available": 1}
-    world.trouble = "the database is not usable: read-only"
-    assert world.shown() == {"database_available": 0}
+def test_a_database_that_counts_for_too_long_is_there(harness):
+    harness.found = TooSlow("canceling statement due to statement timeout")
+    assert harness.shown() == {"database_available": 1}
+    harness.trouble = "the database is not usable: read-only"
+    assert harness.shown() == {"database_available": 0}
 
 
-def test_a_database_that_takes_no_writes_is_not_available(world):
-    world.trouble = "the database is not usable: read-only"
-    assert world.shown()["database_available"] == 0
+def test_a_database_that_takes_no_writes_is_not_available(harness):
+    harness.trouble = "the database is not usable: read-only"
+    assert harness.shown()["database_available"] == 0
 
 
-def test_who_asks_while_another_waits_for_the_answer_does_not_wait_for_long(world, monkeypatch):
-    monkeypatch.setattr(module, "TIMEOUT", 0.01)
-    with world.metrics._asking:
+def test_who_asks_while_another_waits_for_the_answer_does_not_wait_for_long(harness, monkeypatch):
+    monkeypatch.setattr(module, "CONCURRENT_SCRAPE_WAIT_SECONDS", 0.01)
+    with harness.metrics._query_lock:
         seen: list[dict[str, float]] = []
-        other = Thread(target=lambda: seen.append(world.shown()))
+        other = Thread(target=lambda: seen.append(harness.shown()))
         other.start()
         other.join(10)
     assert seen == [{"database_available": 0}]

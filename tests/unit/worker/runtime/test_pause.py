@@ -4,16 +4,19 @@ import pytest
 from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
-from worker.runtime import stop as module
+from worker.runtime import pause as module
+from worker.runtime import stop as stop_module
+from worker.runtime.backoff import Patience
 from worker.runtime.exceptions import BrokerUnavailable, Stopped
 from worker.runtime.health import Health
-from worker.runtime.logs import Outage
-from worker.runtime.stop import TICK, Patience, Pause, StopFlag
+from worker.runtime.outage import Outage
+from worker.runtime.pause import TICK, Pause
+from worker.runtime.stop import StopFlag
 
 DRAIN = 5.0
 
 
-class World:
+class PauseHarness:
     def __init__(self, database: Database, monkeypatch: pytest.MonkeyPatch) -> None:
         self.now = 1000.0
         self.waits: list[float] = []
@@ -21,6 +24,7 @@ class World:
         self.ticks = 0
         self.early = False
         monkeypatch.setattr(module, "monotonic", lambda: self.now)
+        monkeypatch.setattr(stop_module, "monotonic", lambda: self.now)
         monkeypatch.setattr(module, "sleep", self.sleep)
         self.health = health = Health(database, 30)
         health.ticked = self.now
@@ -42,81 +46,81 @@ class World:
 
 
 @pytest.fixture
-def world(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> World:
-    return World(sqlite, monkeypatch)
+def harness(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> PauseHarness:
+    return PauseHarness(sqlite, monkeypatch)
 
 
-def test_it_waits_as_long_as_it_is_asked_to(world):
-    world.pause(2.5)
-    assert world.now == 1002.5
+def test_it_waits_as_long_as_it_is_asked_to(harness):
+    harness.pause(2.5)
+    assert harness.now == 1002.5
 
 
-def test_no_wait_is_longer_than_a_second_without_a_sign_of_life(world):
-    world.pause(2.5)
-    assert (max(world.waits), world.ticks) == (TICK, 3)
+def test_no_wait_is_longer_than_a_second_without_a_sign_of_life(harness):
+    harness.pause(2.5)
+    assert (max(harness.waits), harness.ticks) == (TICK, 3)
 
 
-def test_between_slow_steps_it_serves_the_connection_without_waiting(world):
-    with world.pause.serving(world.serve):
+def test_between_slow_steps_it_serves_the_connection_without_waiting(harness):
+    with harness.pause.serving(harness.serve):
         for _ in range(25):
-            world.now += TICK / 10
-            world.pause.between()
-    assert (world.served, world.ticks) == ([0, 0], 2)
+            harness.now += TICK / 10
+            harness.pause.between()
+    assert (harness.served, harness.ticks) == ([0, 0], 2)
 
 
-def test_it_waits_by_serving_the_connection(world):
-    with world.pause.serving(world.serve):
-        world.pause(2.5)
-    assert (world.served, world.waits) == ([1.0, 1.0, 0.5], [])
+def test_it_waits_by_serving_the_connection(harness):
+    with harness.pause.serving(harness.serve):
+        harness.pause(2.5)
+    assert (harness.served, harness.waits) == ([1.0, 1.0, 0.5], [])
 
 
-def test_after_the_connection_it_only_waits(world):
-    with world.pause.serving(world.serve):
+def test_after_the_connection_it_only_waits(harness):
+    with harness.pause.serving(harness.serve):
         pass
-    world.pause(1)
-    assert (world.served, world.waits) == ([], [1.0])
+    harness.pause(1)
+    assert (harness.served, harness.waits) == ([], [1.0])
 
 
-def test_a_moment_ends_when_something_has_come(world):
-    world.early = True
-    with world.pause.serving(world.serve):
-        world.pause.moment(5)
-    assert world.now == pytest.approx(1000.1)
+def test_a_moment_ends_when_something_has_come(harness):
+    harness.early = True
+    with harness.pause.serving(harness.serve):
+        harness.pause.moment(5)
+    assert harness.now == pytest.approx(1000.1)
 
 
-def test_a_whole_pause_does_not(world):
-    world.early = True
-    with world.pause.serving(world.serve):
-        world.pause(1)
-    assert world.now >= 1001
+def test_a_whole_pause_does_not(harness):
+    harness.early = True
+    with harness.pause.serving(harness.serve):
+        harness.pause(1)
+    assert harness.now >= 1001
 
 
-def test_what_is_overdue_is_a_moment_of_nothing(world):
-    with world.pause.serving(world.serve):
-        world.pause.moment(-3)
-    assert world.served == [0.0]
+def test_what_is_overdue_is_a_moment_of_nothing(harness):
+    with harness.pause.serving(harness.serve):
+        harness.pause.moment(-3)
+    assert harness.served == [0.0]
 
 
-def test_without_a_connection_a_stop_ends_it_at_once(world):
-    world.stop.set()
+def test_without_a_connection_a_stop_ends_it_at_once(harness):
+    harness.stop.set()
     with pytest.raises(Stopped):
-        world.pause(1)
-    assert world.waits == []
+        harness.pause(1)
+    assert harness.waits == []
 
 
-def test_with_a_connection_it_goes_on_until_the_time_to_drain_is_over(world):
-    world.stop.set()
-    with world.pause.serving(world.serve), pytest.raises(Stopped):
-        world.pause(60)
-    assert DRAIN <= world.now - 1000 <= DRAIN + 2 * TICK
+def test_with_a_connection_it_goes_on_until_the_time_to_drain_is_over(harness):
+    harness.stop.set()
+    with harness.pause.serving(harness.serve), pytest.raises(Stopped):
+        harness.pause(60)
+    assert DRAIN <= harness.now - 1000 <= DRAIN + 2 * TICK
 
 
-def test_whoever_waits_hears_that_the_connection_is_lost(world):
+def test_whoever_waits_hears_that_the_connection_is_lost(harness):
     def lose(seconds: float) -> None:
         raise BrokerUnavailable("reset by peer")
 
-    with pytest.raises(BrokerUnavailable), world.pause.serving(lose):
-        world.pause(1)
+    with pytest.raises(BrokerUnavailable), harness.pause.serving(lose):
+        harness.pause(1)
 
 
 class Away(Exception):

@@ -17,7 +17,8 @@ from persistence.engine.errors import Conflict, StorageUnavailable
 from persistence.operations.processes import Process, hung_commands, processes
 from tests.support.waiting import wait_for
 from worker.runtime import presence as module
-from worker.runtime.presence import Activity, Presence
+from worker.runtime.activity import Activity
+from worker.runtime.presence import Presence
 
 COMMAND = UUID(int=7)
 
@@ -129,14 +130,14 @@ def test_a_database_that_does_not_answer_holds_up_nobody(database, begin, monkey
     with locked(database), capture_logs() as logs:
         wait_for(lambda: logs, "a reason")
         presence.note_hung_command(COMMAND)  # must return while the table is still locked
-        wait_for(lambda: presence._reasons, "a reason")
+        wait_for(lambda: presence._logged_errors, "a reason")
     assert {log["log_level"] for log in logs} == {"debug"}
-    wait_for(lambda: not presence._reasons, "an answer")
+    wait_for(lambda: not presence._logged_errors, "an answer")
 
 
 def test_who_ends_a_process_does_not_wait_for_long(database, activity, monkeypatch):
     presence = Presence(database, "tests", "consumer", "consume-1", activity, dict)
-    monkeypatch.setattr(module, "PATIENCE", 0.01)
+    monkeypatch.setattr(module, "FINAL_WRITE_WAIT_SECONDS", 0.01)
     answer, asked, answered = Event(), Event(), Event()
 
     def note(*_: object) -> None:
@@ -161,6 +162,6 @@ def test_a_reason_is_told_once(database, begin, monkeypatch):
     with capture_logs() as logs:
         begin()
         wait_for(lambda: len(asked) > 3, "more than one attempt")
-    assert [log["event"] for log in logs] == ["others cannot see what this process does"]
+    assert [log["event"] for log in logs] == ["cannot write the status of this process"]
     with database.engine.begin() as connection:
         connection.execute(text("ALTER TABLE elsewhere RENAME TO processes"))

@@ -6,7 +6,8 @@ from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
 from tests.support.postgresql import connect
-from worker.runtime.health import Health, for_strangers
+from worker.runtime.health import Health
+from worker.runtime.health_server import strip_server_messages
 
 
 @pytest.fixture
@@ -57,7 +58,7 @@ def test_strangers_hear_that_the_database_is_not_usable_and_the_log_why(health, 
     with database.engine.begin() as connection:
         connection.execute(text("DROP TABLE inbox"))
     with capture_logs() as logs:
-        told = [for_strangers(health.why_not_ready()) for _ in range(3)]
+        told = [strip_server_messages(health.why_not_ready()) for _ in range(3)]
     assert told == ["the database is not usable"] * 3
     (log,) = logs
     assert log["event"] == "the database is not usable"

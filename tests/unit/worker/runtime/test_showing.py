@@ -25,13 +25,7 @@ from worker.amqp.wire import received
 from worker.cli import cli, common, showing
 from worker.consumer.batch import BatchProcessor
 from worker.runtime.logs import configure_logs
-from worker.runtime.showing import (
-    harmless,
-    harmless_lines,
-    json_text,
-    make_harmless,
-    pretty,
-)
+from worker.runtime.showing import harmless, harmless_lines, json_text, pretty, sanitize_log_event
 
 
 class Status(Enum):
@@ -109,7 +103,7 @@ def test_passwords_in_urls_are_masked(text, shown):
 
 
 def test_a_line_of_the_log_tells_no_secrets_and_forges_no_other():
-    line = make_harmless(
+    line = sanitize_log_event(
         {
             "event": "x\n2026 [info] forged",
             "error": ValueError("amqp://u:secret@h\x1b[2J"),

@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 from structlog.testing import capture_logs
 
-from worker.runtime import watchdog as module
-from worker.runtime.watchdog import Child, supervise
+from worker.runtime import supervisor as module
+from worker.runtime.supervisor import Child, supervise
 
 
 class FakeProcess:
@@ -44,7 +44,7 @@ class FakeProcess:
         return self.returncode
 
 
-class World:
+class SupervisorHarness:
     def __init__(self, monkeypatch: pytest.MonkeyPatch) -> None:
         self.now = 1000.0
         self.started: list[FakeProcess] = []
@@ -78,64 +78,64 @@ class World:
 
 
 @pytest.fixture
-def world(monkeypatch: pytest.MonkeyPatch) -> Iterator[World]:
-    world = World(monkeypatch)
-    yield world
-    for process in world.started:
+def harness(monkeypatch: pytest.MonkeyPatch) -> Iterator[SupervisorHarness]:
+    harness = SupervisorHarness(monkeypatch)
+    yield harness
+    for process in harness.started:
         os.close(process.pulse)
 
 
 @pytest.fixture
-def child(world: World) -> Child:
+def child(harness: SupervisorHarness) -> Child:
     child = Child("consume-1", ["consume"], {"HTTP_PORT": "1234"}, limit=20)
     child.keep_running()
     return child
 
 
-def test_a_child_is_a_process_of_the_worker(world, child):
-    assert world.started[0].arguments[1:4] == ["-m", "worker", "consume"]
+def test_a_child_is_a_process_of_the_worker(harness, child):
+    assert harness.started[0].arguments[1:4] == ["-m", "worker", "consume"]
 
 
-def test_a_child_is_told_the_name_by_which_it_speaks(world, child):
-    arguments = world.started[0].arguments
+def test_a_child_is_told_the_name_by_which_it_speaks(harness, child):
+    arguments = harness.started[0].arguments
     assert arguments[arguments.index("--named") + 1] == "consume-1"
 
 
-def test_a_child_gets_settings_of_its_own(world, child):
-    assert world.started[0].options["env"]["HTTP_PORT"] == "1234"
+def test_a_child_gets_settings_of_its_own(harness, child):
+    assert harness.started[0].options["env"]["HTTP_PORT"] == "1234"
 
 
-def test_a_child_that_runs_is_not_started_twice(world, child):
+def test_a_child_that_runs_is_not_started_twice(harness, child):
     child.keep_running()
-    assert len(world.started) == 1
+    assert len(harness.started) == 1
 
 
-def test_a_child_that_dies_is_started_again(world, child):
-    world.die_after(child, 1)
-    assert len(world.started) == 2
+def test_a_child_that_dies_is_started_again(harness, child):
+    harness.die_after(child, 1)
+    assert len(harness.started) == 2
 
 
-def test_a_child_that_keeps_dying_is_started_later_and_later(world, child):
-    pauses = [world.die_after(child, 1) for _ in range(5)]
+def test_a_child_that_keeps_dying_is_started_later_and_later(harness, child):
+    pauses = [harness.die_after(child, 1) for _ in range(5)]
     assert pauses == pytest.approx([0.5, 1, 2, 4, 5], abs=0.05)
 
 
-def test_a_command_that_ends_whoever_takes_it_is_given_up_within_two_minutes(world, child):
+def test_a_command_that_ends_whoever_takes_it_is_given_up_within_two_minutes(harness, child):
     deliveries = 21  # up to the queue's delivery limit; all other commands wait behind it
-    assert sum(world.die_after(child, 1) + 1 for _ in range(deliveries)) < 120
+    assert sum(harness.die_after(child, 1) + 1 for _ in range(deliveries)) < 120
 
 
-def test_a_child_that_lived_long_is_started_again_soon(world, child):
+def test_a_child_that_lived_long_is_started_again_soon(harness, child):
     for _ in range(5):
-        world.die_after(child, 1)
-    assert world.die_after(child, 3600) == pytest.approx(0.5, abs=0.05)
+        harness.die_after(child, 1)
+    assert harness.die_after(child, 3600) == pytest.approx(0.5, abs=0.05)
 
 
 def descriptors() -> int:
     return len(list(Path("/proc/self/fd").iterdir()))
 
 
-def test_where_there_is_no_room_for_a_process_it_is_started_later(world, monkeypatch):
+def test_where_there_is_no_room_for_a_process_it_is_started_later(harness, monkeypatch):
     full = [BlockingIOError(11, "Resource temporarily unavailable")] * 3
     start = module.subprocess.Popen
 
@@ -149,66 +149,66 @@ def test_where_there_is_no_room_for_a_process_it_is_started_later(world, monkeyp
     with capture_logs() as logs:
         child.keep_running()
         assert descriptors() == before
-        world.pass_time(child, 8)
+        harness.pass_time(child, 8)
     assert [line["event"] for line in logs] == ["child cannot be started"] * 3
-    assert len(world.started) == 1
+    assert len(harness.started) == 1
     child.wait(0)
 
 
-def test_children_are_told_to_stop_and_the_worst_code_is_returned(world, child):
+def test_children_are_told_to_stop_and_the_worst_code_is_returned(harness, child):
     other = Child("relay", ["relay"], {}, limit=20)
     other.keep_running()
-    world.started[1].returncode = -9
+    harness.started[1].returncode = -9
     assert supervise([child, other], stop=True, drain_timeout=1) == 9
-    assert world.started[0].signals == [signal.SIGTERM]
+    assert harness.started[0].signals == [signal.SIGTERM]
 
 
 def test_children_that_stop_well_make_a_good_end(child):
     assert supervise([child], stop=True, drain_timeout=1) == 0
 
 
-def test_a_child_that_never_ran_needs_no_end(world):
+def test_a_child_that_never_ran_needs_no_end(harness):
     assert supervise([Child("relay", ["relay"], {}, limit=20)], stop=True, drain_timeout=1) == 0
-    assert world.started == []
+    assert harness.started == []
 
 
-def test_a_child_whose_pulse_stops_shows_its_stacks_and_is_killed(world, child):
-    world.pass_time(child, 5, beating=True)
+def test_a_child_whose_pulse_stops_shows_its_stacks_and_is_killed(harness, child):
+    harness.pass_time(child, 5, beating=True)
     with capture_logs() as logs:
-        world.pass_time(child, 21)
-    assert world.started[0].signals == [signal.SIGUSR1, signal.SIGKILL]
+        harness.pass_time(child, 21)
+    assert harness.started[0].signals == [signal.SIGUSR1, signal.SIGKILL]
     assert [(log["event"], log["log_level"]) for log in logs] == [("child is frozen", "error")]
 
 
-def test_a_child_that_was_killed_is_started_again(world, child):
-    world.pass_time(child, 5, beating=True)
-    world.pass_time(child, 24)
-    assert len(world.started) == 2
+def test_a_child_that_was_killed_is_started_again(harness, child):
+    harness.pass_time(child, 5, beating=True)
+    harness.pass_time(child, 24)
+    assert len(harness.started) == 2
 
 
-def test_a_child_whose_pulse_goes_on_is_left_alone(world, child):
-    world.pass_time(child, 300, beating=True)
-    assert world.started[0].signals == []
+def test_a_child_whose_pulse_goes_on_is_left_alone(harness, child):
+    harness.pass_time(child, 300, beating=True)
+    assert harness.started[0].signals == []
 
 
-def test_a_child_that_has_not_begun_may_take_its_time(world, child):
-    world.pass_time(child, 300)
-    assert world.started[0].signals == []
+def test_a_child_that_has_not_begun_may_take_its_time(harness, child):
+    harness.pass_time(child, 300)
+    assert harness.started[0].signals == []
 
 
-def test_a_supervisor_that_stood_still_hears_what_was_said_meanwhile(world, child):
-    world.pass_time(child, 5, beating=True)
-    world.started[0].beat()
-    world.now += 3600
+def test_a_supervisor_that_stood_still_hears_what_was_said_meanwhile(harness, child):
+    harness.pass_time(child, 5, beating=True)
+    harness.started[0].beat()
+    harness.now += 3600
     child.keep_running()
-    world.pass_time(child, 19)
-    assert world.started[0].signals == []
+    harness.pass_time(child, 19)
+    assert harness.started[0].signals == []
 
 
-def test_a_supervisor_that_stood_still_with_its_children_gives_them_time(world, child):
-    world.pass_time(child, 5, beating=True)
-    world.now += 3600
+def test_a_supervisor_that_stood_still_with_its_children_gives_them_time(harness, child):
+    harness.pass_time(child, 5, beating=True)
+    harness.now += 3600
     child.keep_running()
-    assert world.started[0].signals == []
-    world.pass_time(child, 21)
-    assert world.started[0].signals == [signal.SIGUSR1, signal.SIGKILL]
+    assert harness.started[0].signals == []
+    harness.pass_time(child, 21)
+    assert harness.started[0].signals == [signal.SIGUSR1, signal.SIGKILL]

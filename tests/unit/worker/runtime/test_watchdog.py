@@ -12,21 +12,24 @@ from uuid import UUID
 import pytest
 from structlog.testing import capture_logs
 
+from tests.support import warm
 from tests.support.component import settings
 from tests.support.pipes import fill
-from tests.unit.worker.runtime.test_stop import ran
+from tests.support.project import environment
 from worker.runtime import stop as stop_module
 from worker.runtime import watchdog as module
-from worker.runtime.presence import Activity, Presence
+from worker.runtime.activity import Activity
+from worker.runtime.presence import Presence
+from worker.runtime.stack_dumps import format_thread_stacks
 from worker.runtime.stop import StopFlag
-from worker.runtime.watchdog import HUNG, Watchdog, patience, stacks
+from worker.runtime.watchdog import HUNG, Watchdog, patience
 
 
 class Left(BaseException):
     pass
 
 
-class World:
+class WatchdogHarness:
     """A clock of the test's own, and a main loop that ticks when the test says so."""
 
     def __init__(self, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -49,33 +52,33 @@ class World:
 
 
 @pytest.fixture
-def world(monkeypatch: pytest.MonkeyPatch) -> World:
-    return World(monkeypatch)
+def harness(monkeypatch: pytest.MonkeyPatch) -> WatchdogHarness:
+    return WatchdogHarness(monkeypatch)
 
 
-def test_a_loop_that_is_silent_for_long_ends_the_process(world):
-    world.pass_time(60)
+def test_a_loop_that_is_silent_for_long_ends_the_process(harness):
+    harness.pass_time(60)
     with pytest.raises(Left, match=str(HUNG)):
-        world.pass_time(1)
+        harness.pass_time(1)
 
 
-def test_the_log_says_that_it_hung(world):
+def test_the_log_says_that_it_hung(harness):
     with capture_logs() as logs, pytest.raises(Left):
-        world.pass_time(61)
+        harness.pass_time(61)
     assert [(log["log_level"], log["silent"]) for log in logs] == [("error", 61)]
 
 
-def test_the_command_that_hangs_is_recorded(world):
-    world.health.activity.command = UUID(int=7)
+def test_the_command_that_hangs_is_recorded(harness):
+    harness.health.activity.command = UUID(int=7)
     with pytest.raises(Left, match=str(HUNG)):
-        world.pass_time(61)
-    world.presence.note_hung_command.assert_called_once_with(UUID(int=7))
+        harness.pass_time(61)
+    harness.presence.note_hung_command.assert_called_once_with(UUID(int=7))
 
 
-def test_a_loop_that_turns_is_left_alone(world):
+def test_a_loop_that_turns_is_left_alone(harness):
     for _ in range(5):
-        world.pass_time(60)
-        world.health.ticked = world.now
+        harness.pass_time(60)
+        harness.health.ticked = harness.now
 
 
 def test_who_hangs_has_ended_when_the_broker_gives_its_commands_to_others():
@@ -83,36 +86,36 @@ def test_who_hangs_has_ended_when_the_broker_gives_its_commands_to_others():
     assert patience(settings().heartbeat) <= 1.5 * settings().heartbeat
 
 
-def test_whom_the_broker_does_not_have_gets_more_time(world):
-    world.health.serving = False
-    world.pass_time(300)
+def test_whom_the_broker_does_not_have_gets_more_time(harness):
+    harness.health.serving = False
+    harness.pass_time(300)
     with pytest.raises(Left, match=str(HUNG)):
-        world.pass_time(1)
+        harness.pass_time(1)
 
 
-def test_a_process_that_stood_still_begins_anew(world):
-    world.now += 3600
-    world.pass_time(60)
+def test_a_process_that_stood_still_begins_anew(harness):
+    harness.now += 3600
+    harness.pass_time(60)
     with pytest.raises(Left):
-        world.pass_time(2)
+        harness.pass_time(2)
 
 
-def test_a_drain_may_take_its_time_and_no_more(world):
-    world.pass_time(59)
-    with world.stop.holding():
-        world.stop.set()
-        world.pass_time(30)
+def test_a_drain_may_take_its_time_and_no_more(harness):
+    harness.pass_time(59)
+    with harness.stop.holding():
+        harness.stop.set()
+        harness.pass_time(30)
         with capture_logs() as logs, pytest.raises(Left, match="0"):
-            world.pass_time(1)
+            harness.pass_time(1)
     assert "goes back to the queue" in logs[0]["event"]
-    world.presence.lower_crash_counts.assert_called_once_with()
+    harness.presence.lower_crash_counts.assert_called_once_with()
 
 
-def test_who_is_stuck_and_holds_nothing_ends_a_moment_after_the_stop(world):
-    world.health.serving = False
-    world.stop.set()
+def test_who_is_stuck_and_holds_nothing_ends_a_moment_after_the_stop(harness):
+    harness.health.serving = False
+    harness.stop.set()
     with capture_logs() as logs, pytest.raises(Left, match="0"):
-        world.pass_time(1)
+        harness.pass_time(1)
     assert logs == []
 
 
@@ -123,17 +126,17 @@ def pipe() -> Iterator[tuple[int, int]]:
     os.close(writer)
 
 
-def test_a_supervisor_hears_the_pulse(world, pipe):
+def test_a_supervisor_hears_the_pulse(harness, pipe):
     reader, writer = pipe
-    watchdog = Watchdog(world.health, world.stop, world.presence, 60, pulse=writer)
+    watchdog = Watchdog(harness.health, harness.stop, harness.presence, 60, pulse=writer)
     watchdog.look()
     assert os.read(reader, 10) == b"."
     os.close(reader)
 
 
-def test_a_pulse_that_nobody_hears_harms_nobody(world, pipe):
+def test_a_pulse_that_nobody_hears_harms_nobody(harness, pipe):
     reader, writer = pipe
-    watchdog = Watchdog(world.health, world.stop, world.presence, 60, pulse=writer)
+    watchdog = Watchdog(harness.health, harness.stop, harness.presence, 60, pulse=writer)
     fill(writer)
     watchdog.look()
     os.close(reader)
@@ -164,15 +167,17 @@ print("never")
 
 
 def test_a_process_whose_loop_hangs_is_ended_with_its_stacks():
-    result = ran(PROCESS.format(work="os.read(os.pipe()[0], 1)"))
+    result = warm.script(PROCESS.format(work="os.read(os.pipe()[0], 1)"), environment())
     assert result.returncode == HUNG
     assert "in where_it_hangs" in result.stdout
     assert "never" not in result.stdout
 
 
 def test_a_process_in_which_no_thread_gets_a_turn_is_ended_with_its_stacks():
-    soon = "from worker.runtime import watchdog; watchdog.LEEWAY = watchdog.AT_ONCE = 0\n"
-    result = ran(soon + PROCESS.format(work="re.match('(a|a)*$', 'a' * 100 + 'b')"))
+    soon = "from worker.runtime import watchdog; watchdog.LEEWAY = watchdog.MULTICORE_MARGIN_CPU_SECONDS = 0\n"
+    result = warm.script(
+        soon + PROCESS.format(work="re.match('(a|a)*$', 'a' * 100 + 'b')"), environment()
+    )
     assert result.returncode == signal.SIGPROF
     assert "in where_it_hangs" in result.stderr
     assert "never" not in result.stdout
@@ -180,7 +185,7 @@ def test_a_process_in_which_no_thread_gets_a_turn_is_ended_with_its_stacks():
 
 def test_a_process_that_is_stuck_ends_well_after_the_time_to_drain():
     work = "os.kill(os.getpid(), signal.SIGTERM); os.read(os.pipe()[0], 1)"
-    result = ran(PROCESS.format(work=work))
+    result = warm.script(PROCESS.format(work=work), environment())
     assert result.returncode == 0
     assert "it goes back to the queue" in result.stdout
 
@@ -189,7 +194,7 @@ def test_stacks_begin_with_the_main_thread(monkeypatch):
     threads = threading.enumerate()
     monkeypatch.setattr(threading, "enumerate", lambda: [thread, *threads])
     shown: list[str] = []
-    thread = threading.Thread(target=lambda: shown.append(stacks()))
+    thread = threading.Thread(target=lambda: shown.append(format_thread_stacks()))
     other = threading.Event()
     threads.insert(0, threading.Thread(target=other.wait, name="other"))
     threads[0].start()
