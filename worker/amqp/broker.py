@@ -23,7 +23,7 @@ MAX_SOCKET_PEEK_BYTES = 2**22
 
 
 class Broker(AbstractContextManager["Broker"]):
-    """An open connection to RabbitMQ. Call `poll` every few seconds to keep it alive.
+    """An open connection to RabbitMQ. Call `step` every few seconds to keep it alive.
 
     Once the connection or one of its channels is lost, every method raises `BrokerUnavailable`.
     Open a new connection then: the old one's delivery tags and confirms are no longer valid.
@@ -45,7 +45,7 @@ class Broker(AbstractContextManager["Broker"]):
             name: The connection name that RabbitMQ's management UI shows.
             heartbeat: The AMQP heartbeat in seconds.
             beside: A primary connection to the same node, whose I/O loop serves this one too. The
-                constructor then returns without waiting: check `is_open` and `error` later.
+                constructor then returns without waiting: check `is_open` and `lost` later.
             alive: Called repeatedly during every wait for the broker. It may raise to end the
                 wait. Interactive commands need none, because a signal terminates them.
         """

@@ -13,7 +13,7 @@ from pika.exchange_type import ExchangeType
 from persistence.config.project import program
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import BrokerSettings, Declaration, declarations, protecting_policy
-from worker.amqp.reply_codes import ACCESS_REFUSED, NOT_FOUND, PRECONDITION_FAILED, RESOURCE_LOCKED
+from worker.amqp.reply_codes import ACCESS_REFUSED, NOT_FOUND, PRECONDITION_FAILED, RESOURCE_LOCKED  # noqa: F811
 from worker.runtime.exceptions import BrokerUnavailable, TopologyMismatch
 from worker.runtime.logger import log
 from worker.runtime.outage import Reasons

@@ -12,7 +12,7 @@ from urllib.parse import unquote
 from pika import BasicProperties, DeliveryMode
 
 from persistence.messages.outbox import ORIGIN_HEADER, OutgoingMessage, StoredCommand
-from worker.amqp.storable import printable, to_storable_scalar
+from worker.amqp.storable import printable, to_storable_scalar  # noqa: F811
 
 ATTEMPT_HEADER = "retry-attempt"  # the number of this attempt: 2 for the first retry
 FIRST_HEADER = "retry-first"  # the attempt that `MAX_ATTEMPTS` counts from: 1, more after a replay

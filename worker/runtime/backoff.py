@@ -49,7 +49,7 @@ class Patience(Backoff):
         super().__init__(initial_seconds=0.1, max_seconds=5.0, jitter_seconds=0.2)
         self._outage = outage
         self._retry_on = retry_on
-        self._sleep = sleep
+        self._wait = sleep
 
     def __call__(self, operation: Callable[[], T]) -> T:
         """Call the operation until it succeeds, and return its result."""
@@ -58,7 +58,7 @@ class Patience(Backoff):
                 result = operation()
             except self._retry_on as error:
                 self.lost(error)
-                self._sleep(self.next_pause())
+                self._wait(self.next_pause())
             else:
                 self.back()
                 return result

@@ -12,7 +12,7 @@ import structlog
 from structlog.dev import ConsoleRenderer, plain_traceback
 from structlog.typing import EventDict, Processor
 
-from worker.runtime.logger import log
+from worker.runtime.logger import log  # noqa: F811
 from worker.runtime.showing import sanitize_log_event
 
 

@@ -31,7 +31,7 @@ _background_writers: list["BackgroundWriter"] = []
 
 
 class BackgroundWriter(io.FileIO):
-    """A file whose `write` never blocks: it buffers the data, and a thread writes it.
+    """A file that never blocks its writer: it buffers the data for a background thread.
 
     Data is dropped if the buffer is full, or if the operating system reports an error.
     """

@@ -22,7 +22,7 @@ CHECK_INTERVAL_SECONDS = 1.0
 SUSPENSION_THRESHOLD_SECONDS = 3.0
 DISCONNECTED_HANG_TIMEOUT_SECONDS = 300.0  # Connecting may be slow.
 REPEATED_HANG_TIMEOUT_SECONDS = 10.0  # for a command whose handler has hung before
-# The CPU timer and the supervisor wait this much longer than the watchdog thread, its fallbacks.
+# The fallbacks, a CPU timer and the supervisor, wait this much longer than the watchdog thread.
 LEEWAY = 5.0
 # The CPU time that all cores together can use in two seconds.
 MULTICORE_MARGIN_CPU_SECONDS = 2 * (os.cpu_count() or 1)

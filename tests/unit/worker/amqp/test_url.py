@@ -135,7 +135,7 @@ def test_a_file_without_a_certificate_is_named(folder: Path) -> None:
 
 def test_a_key_of_another_certificate_is_told(folder: Path) -> None:
     mixed = f"certfile={folder}/ours.pem&keyfile={folder}/theirs.key"
-    assert "no certificate and its key" in said(f"amqps://h/?{mixed}")
+    assert "must be a certificate and its key" in said(f"amqps://h/?{mixed}")
 
 
 def test_a_certificate_wants_its_key(folder: Path) -> None:

@@ -213,7 +213,7 @@ def test_lost_lines_are_in_the_metrics() -> None:
     script = """
 from prometheus_client import generate_latest
 from worker.runtime.metrics import Metrics
-sys.stderr.buffer.dropped = 7
+sys.stderr.buffer.dropped_lines = 7
 shown = b'component_log_lines_dropped_total{component="component"} 7.0'
 assert shown in generate_latest(Metrics().registry)
 """
@@ -230,7 +230,7 @@ log.info("second")
     process = start(script, stderr=subprocess.PIPE)
     _, errors = process.communicate(timeout=30)
     first, second = errors.splitlines()
-    assert b"cannot be shown: 'first'" in first
+    assert b"cannot render a log line: 'first'" in first
     assert json.loads(second)["event"] == "second"
 
 

@@ -262,4 +262,4 @@ def test_signals_are_answered_before_anything_is_imported_that_takes_long(monkey
         sys.meta_path.insert(0, Look())
         runpy.run_module("worker", run_name="__main__")
     """)
-    assert (done.stdout, done.stderr) == ("_end False\n", "")
+    assert (done.stdout, done.stderr) == ("_exit_on_signal False\n", "")

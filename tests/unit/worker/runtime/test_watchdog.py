@@ -174,7 +174,11 @@ def test_a_process_whose_loop_hangs_is_ended_with_its_stacks():
 
 
 def test_a_process_in_which_no_thread_gets_a_turn_is_ended_with_its_stacks():
-    soon = "from worker.runtime import watchdog; watchdog.LEEWAY = watchdog.MULTICORE_MARGIN_CPU_SECONDS = 0\n"
+    soon = (
+        "from worker.runtime import watchdog\n"
+        "watchdog.LEEWAY = 0\n"
+        "watchdog.MULTICORE_MARGIN_CPU_SECONDS = 0\n"
+    )
     result = warm.script(
         soon + PROCESS.format(work="re.match('(a|a)*$', 'a' * 100 + 'b')"), environment()
     )
