@@ -87,6 +87,6 @@ def test_a_database_says_what_it_misses_in_us(servers: Servers) -> None:
 def test_certificates_that_have_expired_are_not_accepted(servers: Servers) -> None:
     broker, database = servers.amqps("somebody"), servers.postgresql("somebody")
     with servers.expired():
-        wait_for(lambda: "its certificate has expired" in broker_says(broker), "the broker's")
+        wait_for(lambda: "broker's certificate has expired" in broker_says(broker), "the broker's")
         wait_for(lambda: "may have expired" in database_says(database), "the database's")
     wait_for(lambda: not broker_says(broker) and not database_says(database), "good ones")
