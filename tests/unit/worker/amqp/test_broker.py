@@ -50,7 +50,7 @@ def test_who_has_a_connection_beside_it_does_not_wait_long_for_that_one(amqp_url
         wait_for(is_open, "the connection beside")
         proxy.silent()
         signs.clear()
-        with pytest.raises(BrokerUnavailable, match="no a channel"):
+        with pytest.raises(BrokerUnavailable, match="waited for a channel"):
             guest.channel()
         assert len(signs) > 1, "who waits would be taken for hung"
         assert main.channel().is_open
