@@ -20,8 +20,10 @@ from tests.unit.worker.console.test_actions import waits
 from tests.unit.worker.operations.test_operation import World
 from tools.chromium import chromium
 from tools.node import node_modules
-from worker.console.state import HOUR, AppState, Sample
-from worker.console.visitors import ALL, Token
+from worker.console.roles import ALL
+from worker.console.sampling import HOUR, Sample
+from worker.console.state import AppState
+from worker.console.tokens import Token
 
 expect.set_options(timeout=20_000)  # other tests may keep the machine busy
 pytestmark = pytest.mark.server  # a browser is no server, but has to be had in the same way

@@ -19,7 +19,6 @@ from tests.support.proxy import Proxy
 from tests.support.system import System, running_system
 from tests.support.traffic import Traffic, start_consumers
 from tests.support.waiting import wait_for
-from worker.console import state
 from worker.dev.processes import free_port
 
 HTML = {"accept": "text/html"}
@@ -68,7 +67,7 @@ class Night:
 
 @pytest.fixture
 def make_night(ward: Hospital, tmp_path: Path, monkeypatch) -> Iterator[Callable[..., Night]]:
-    monkeypatch.setattr(state, "PAUSE", 0.5)
+    monkeypatch.setattr("worker.console.sampling.PAUSE", 0.5)
     with ExitStack() as stack:
 
         def make(url: str, seen_at: str = "", amqp_url: str = "") -> Night:

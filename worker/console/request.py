@@ -3,10 +3,8 @@
 import re
 from collections.abc import Callable, Sequence
 from dataclasses import replace
-from datetime import UTC, datetime
 from functools import cached_property
 from typing import Any, TypeVar
-from urllib.parse import parse_qsl
 
 import click
 from jinja2.filters import make_attrgetter
@@ -16,19 +14,18 @@ from starlette.responses import RedirectResponse, Response
 from starlette.types import Receive, Scope
 
 from persistence.config.masking import without_secrets
-from persistence.config.project import program
-from persistence.messages.dead_letters import own_frame
 from persistence.operations import audit
 from persistence.operations.groups import Group
-from schemas.codec import parse
+from worker.console.errors import Refusal, wrong_field
+from worker.console.fields import _form_fields, _json_fields
+from worker.console.roles import ALL, BODIES
 from worker.console.state import AppState
-from worker.console.visitors import ALL, BODIES, Refusal, Token
-from worker.contract.page import templates_of
-from worker.doctor.report import Finding
-from worker.doctor.work import at_work, holders
+from worker.console.templating import TEMPLATES, with_prefix
+from worker.console.tokens import Token
+from worker.doctor.findings import Finding
 from worker.operations.actions import Actions, record_if_reachable
 from worker.runtime.logs import log
-from worker.runtime.showing import counted, harmless_lines, json_text, length, pretty, shown
+from worker.runtime.showing import json_text
 
 JSON = "application/json"
 LARGEST = 2 * 2**20  # bytes of a request
@@ -39,10 +36,6 @@ TYPED = 100  # letters or commands above which the number is typed
 NUMBER = click.IntRange(0, 2**63 - 1)  # databases count so far
 
 T = TypeVar("T")
-
-
-def wrong_field(name: str, sentence: str, status: int = 422) -> Refusal:
-    return Refusal(status, f"{name}: {sentence}", {name: [sentence]})
 
 
 class ConsoleRequest(Request):
@@ -212,56 +205,3 @@ class ConsoleRequest(Request):
         if self.wants_json:
             return Response(json_text(content, indent=2), media_type=JSON)
         return RedirectResponse(place, 303)
-
-
-def _form_fields(body: bytes, most: int) -> list[tuple[str, str]]:
-    try:
-        return parse_qsl(body.decode(), keep_blank_values=True, max_num_fields=most)
-    except ValueError as error:
-        raise Refusal(422, "The form cannot be read.") from error
-
-
-def _json_fields(body: bytes, most: int) -> list[tuple[str, str]]:
-    pairs: list[tuple[str, str]] = []
-    for name, value in parse(body).items():
-        for one in value if isinstance(value, list) else [value]:
-            if len(pairs) == most:
-                raise Refusal(422, f"That has more than {most:,} fields.")
-            # As a form would send it: what is off or nothing is empty there.
-            text = "" if one is None or one is False else one
-            pairs.append((name, text if isinstance(text, str) else json_text(text)))
-    return pairs
-
-
-def with_prefix(path: str, page: str) -> str:
-    """Let the links of a page, which begin at the root, begin at a path."""
-    links = r'( (?:href|src|action|formaction)=")/'
-    return re.sub(links, rf"\g<1>{path}/", page) if path else page
-
-
-def split_at_own_line(traceback: str) -> list[str]:
-    """Return what stands before the last line of the author's code, that line, and the rest."""
-    frame = own_frame(traceback)
-    line = "\n".join(traceback[frame.start() :].split("\n", 2)[:2]) if frame else ""
-    parts = traceback.rpartition(line) if line else (traceback, "", "")
-    return [harmless_lines(without_secrets(part)) for part in parts]
-
-
-def moment(time: datetime) -> str:
-    return time.astimezone(UTC).strftime("%Y-%m-%d %H:%M:%S")
-
-
-def ago(time: datetime) -> str:
-    return f"{length(max(0.0, (datetime.now(UTC) - time).total_seconds()))} ago"
-
-
-def ahead(time: datetime) -> str:
-    seconds = (time - datetime.now(UTC)).total_seconds()
-    date = f", on {time.astimezone(UTC):%Y-%m-%d}" if seconds > 86400 else ""
-    return f"in {length(seconds)}{date}" if seconds >= 1 else "now"
-
-
-_SHARED_FILTERS = at_work, counted, holders, json_text, pretty, shown
-TEMPLATES = templates_of("worker.console", ago, ahead, moment, split_at_own_line, *_SHARED_FILTERS)
-TEMPLATES.filters["span"] = length  # by this name, Jinja has a filter of its own
-TEMPLATES.globals["program"] = program

@@ -1,6 +1,5 @@
 """The database: whether we can work with it, and whether it keeps what it is given."""
 
-from collections import defaultdict
 from datetime import UTC, datetime
 from sqlite3 import sqlite_version
 
@@ -12,16 +11,13 @@ from persistence.operations import server
 from persistence.schema.history import check_tables, is_no_file, revisions
 from persistence.schema.migrating import check_schema
 from persistence.schema.number_check import check_number_columns
-from persistence.schema.privileges import Grant, find_wrong_privileges
 from persistence.unit_of_work import require_write
 from worker.doctor import failover
-from worker.doctor.report import DATABASE, Finding, Findings, Queue
+from worker.doctor.findings import DATABASE, Finding, Findings
+from worker.doctor.queue_status import Queue
 from worker.runtime.showing import length
 
 APART = 5.0  # seconds that two clocks may differ
-USED, FULL = 0.5, 0.9  # shares of a sequence
-MANY = 100_000  # dead rows that are worth a word
-FEW, SWOLLEN = 10_000, 2**30  # rows of a table, for which so many bytes are too many
 
 
 def place(database: Database) -> str:
@@ -118,62 +114,4 @@ def examine_reading(database: Database) -> Findings:
         yield DATABASE.ok(f"The query side can read {place(database)}.")
 
 
-def examine_privileges(database: Database) -> Findings:
-    """Check which roles can change the audit and the schema version; PostgreSQL only."""
-    wrong = find_wrong_privileges(database)
-    remedy = f"Run `{program()} migrate` as the owner of the tables."
-    if wrong.excess:
-        problem = "Too many privileges on the audit or the schema version"
-        yield DATABASE.wrong(f"{problem}: {_describe_grants(wrong.excess, 'has')}.", remedy)
-    if wrong.missing:
-        problem = "Missing privileges to redact and delete audit entries"
-        yield DATABASE.wrong(f"{problem}: {_describe_grants(wrong.missing, 'lacks')}.", remedy)
-    if not wrong.excess and not wrong.missing:
-        yield DATABASE.ok("No role has been granted too many privileges on the audit.")
-
-
-def _describe_grants(grants: list[Grant], verb: str) -> str:
-    """Return a list such as `ann has DELETE, UPDATE on audit; bob has DELETE on audit`."""
-    privileges: dict[tuple[str, str], list[str]] = defaultdict(list)
-    for grant in grants:
-        privileges[grant.role, grant.target].append(grant.privilege)
-    return "; ".join(
-        f"{role} {verb} {', '.join(names)} on {target}"
-        for (role, target), names in privileges.items()
-    )
-
-
-def examine_upkeep(database: Database) -> Findings:
-    """Look at what gets worse with time; PostgreSQL only."""
-    yield from [
-        (DATABASE.wrong if share > FULL else DATABASE.warning)(
-            f"{share:.0%} of the numbers of {sequence} have been given out.",
-            f"Make its column a bigint, and ALTER SEQUENCE {sequence} AS bigint.",
-        )
-        for sequence, share in database.read(server.SEQUENCES)
-        if share > USED
-    ] or [DATABASE.ok("The sequences have numbers enough.")]
-    yield from [
-        DATABASE.wrong(
-            f"{sequence} is at {last:,}, and its table has numbers up to {largest:,}: events may"
-            " go out of order.",
-            f"Stop the workers, SELECT setval('{sequence}', {largest}), and start them.",
-        )
-        for sequence, last, largest in server.behind(database)
-    ] or [DATABASE.ok("No sequence is behind its table.")]
-    yield from [
-        DATABASE.warning(
-            f"The table {row.table} has {row.dead:,} dead rows beside {row.live:,} live ones, and"
-            f" {row.size / 2**20:,.0f} MiB.",
-            f"See what holds vacuum back, then VACUUM {row.table}; FULL frees disk, and locks it.",
-        )
-        for row in server.rows(database)
-        if row.dead > max(MANY, row.live) or (row.size > SWOLLEN and row.live < FEW)
-    ] or [DATABASE.ok("No table of ours is swollen with dead rows.")]
-    yield from [
-        DATABASE.warning(
-            f"{who} has had a transaction open for {length(seconds)}, which keeps dead rows.",
-            "End it: SELECT pg_terminate_backend(its number), or ROLLBACK PREPARED.",
-        )
-        for who, seconds in server.long_transactions(database)
-    ] or [DATABASE.ok("No long transaction keeps dead rows.")]
+from worker.doctor.privileges import examine_privileges as examine_privileges  # noqa  TEMPORARY

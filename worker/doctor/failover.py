@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from persistence.config.hosts import may_connect_to_standby
 from persistence.engine.database import Database
 from persistence.operations.replication import Replication, read_replication
-from worker.doctor.report import DATABASE, Finding, Findings
+from worker.doctor.findings import DATABASE, Finding, Findings
 
 
 def examine(database: Database) -> Findings:

@@ -1,83 +1,14 @@
 """What is found, each in a sentence with the way out, and all of it together."""
 
-from collections.abc import Iterable, Iterator
-from typing import Any, NamedTuple
+from collections.abc import Iterable
 
 from persistence.engine.errors import PersistenceError
 from worker.amqp.declarations import Declaration
+from worker.doctor.findings import OK, STATES, SUBJECTS, UNKNOWN, WARNING, WRONG, Finding, Subject
+from worker.doctor.queue_status import Queue
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.runtime.logs import log
 from worker.runtime.showing import counted
-
-OK, WARNING, WRONG, UNKNOWN = "ok", "warning", "wrong", "unknown"
-STATES = WRONG, UNKNOWN, WARNING, OK  # the worst first
-
-
-class Finding(NamedTuple):
-    """`wrong` breaks a promise or will; `warning` is for people to know; `unknown` was not seen.
-
-    `outline`: the sentence without the words of senders, if it has any. `page`: of the console,
-    where one sees more. `weight`: how many commands it hits now.
-    """
-
-    subject: str
-    state: str
-    sentence: str
-    way_out: str = ""
-    outline: str = ""
-    page: str = ""
-    weight: int = 0
-
-    @property
-    def key(self) -> object:
-        """What stays the same as long as it is found again, whatever its numbers are by then."""
-        return self.subject, self.state, self.page or self.way_out
-
-    def told(self, *, bodies: bool = True) -> dict[str, str]:
-        """Return it as programs and pages get it; `bodies`: with the words of senders."""
-        texts = self._asdict()
-        outline, _ = texts.pop("outline"), texts.pop("weight")
-        return texts if bodies or not outline else texts | {"sentence": outline}
-
-
-Findings = Iterator[Finding]
-
-
-class Subject(str):
-    """What is looked at; it makes the findings about itself."""
-
-    def ok(self, sentence: str) -> Finding:
-        return Finding(self, OK, sentence)
-
-    def warning(self, sentence: str, way_out: str, **more: Any) -> Finding:
-        return Finding(self, WARNING, sentence, way_out, **more)
-
-    def wrong(self, sentence: str, way_out: str, **more: Any) -> Finding:
-        return Finding(self, WRONG, sentence, way_out, **more)
-
-    def unknown(self, sentence: str, way_out: str) -> Finding:
-        return Finding(self, UNKNOWN, sentence, way_out)
-
-
-_NAMES = "settings", "broker", "topology", "database", "processes", "work"
-SUBJECTS = SETTINGS, BROKER, TOPOLOGY, DATABASE, PROCESSES, WORK = tuple(map(Subject, _NAMES))
-
-
-class Queue(NamedTuple):
-    """The command queue. Only the management API knows what is `held`, up to ten seconds late."""
-
-    ready: int
-    consumers: int
-    held: int | None = None
-    nodes_down: tuple[str, ...] | None = None  # among its members; None without that API
-
-    def waiting(self, known_held: int = 0) -> str:
-        """Say how many commands wait; `known_held`: as many as consumers have told of."""
-        count = self.ready + max(self.held or 0, known_held)
-        if self.consumers and not count:
-            return "how many commands wait with consumers is not known"
-        least = "at least " if self.consumers else ""
-        return f"{least}{counted(count, 'command')} wait{'s' * (count == 1)}"
 
 
 class Report:
@@ -121,3 +52,12 @@ class Report:
                 way_out = "This is a bug of ours: LOG_LEVEL=debug shows where."
             sentence = f"It could not be looked at further: {why.rstrip('.')}."
             self._findings.append(subject.unknown(sentence, way_out))
+
+
+from worker.doctor.findings import OK as OK  # noqa  TEMPORARY
+from worker.doctor.findings import SETTINGS as SETTINGS  # noqa  TEMPORARY
+from worker.doctor.findings import UNKNOWN as UNKNOWN  # noqa  TEMPORARY
+from worker.doctor.findings import WARNING as WARNING  # noqa  TEMPORARY
+from worker.doctor.findings import WRONG as WRONG  # noqa  TEMPORARY
+from worker.doctor.findings import WORK as WORK  # noqa  TEMPORARY
+from worker.doctor.findings import Finding as Finding  # noqa  TEMPORARY

@@ -4,7 +4,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import MappingError
 from schemas.message import CatalogueError
 from worker.composition import compose
-from worker.doctor.report import DATABASE, Findings
+from worker.doctor.findings import DATABASE, Findings
 from worker.runtime.exceptions import SettingsError
 from worker.settings import Settings
 from worker.verification import check_sample

@@ -23,8 +23,8 @@ from tests.support.deferring import defer
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.waiting import wait_for
 from tests.unit.worker.operations.test_operation import World
-from worker.console import letters as pages
-from worker.console.visitors import ALL, Token
+from worker.console.roles import ALL
+from worker.console.tokens import Token
 from worker.consumer.batch import BatchProcessor
 from worker.operations.letters import content
 
@@ -430,7 +430,7 @@ def test_nothing_in_json_is_as_if_nobody_had_said_it(client, database):
 
 def test_what_waits_comes_in_pages(client, database, monkeypatch):
     ids = {str(waits(database)) for _ in range(3)}
-    monkeypatch.setattr("worker.console.letters.PAGE", 2)
+    monkeypatch.setattr("worker.console.pages.waiting.PAGE", 2)
     pages = [client.get("/waiting", params={"skip": skip}).json() for skip in (0, 2)]
     assert [len(page["commands"]) for page in pages] == [2, 1]
     assert {one["id"] for page in pages for one in page["commands"]} == ids
@@ -483,7 +483,9 @@ def test_a_reader_sees_of_a_letter_what_its_page_names(database, monkeypatch):
     """A field that a later release adds is hidden until somebody decides about it."""
     letter = bury(database, wrong())
     more = {"novel": "said by a sender"}
-    monkeypatch.setattr(pages, "content", lambda letter: content(letter) | more)
+    monkeypatch.setattr(
+        "worker.console.pages.dead_letters.content", lambda letter: content(letter) | more
+    )
     with console(database, REPLAYER) as client:
         head = {"authorization": f"Bearer {REPLAYER.secret}"}
         for path in ("/letters", f"/letters/{letter}"):

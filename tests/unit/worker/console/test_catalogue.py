@@ -7,8 +7,9 @@ import pytest
 from persistence.engine.database import Database
 from tests.support.console import TestClient, console
 from tests.support.messages import CREATE
-from worker.console.server import PAGES
-from worker.console.visitors import CATALOGUE, READ, Token
+from worker.console.roles import CATALOGUE, READ
+from worker.console.routes import PAGES
+from worker.console.tokens import Token
 
 SHOP = Token("shop", frozenset({CATALOGUE}), "token-of-the-shop-0123")
 BEARER = {"authorization": f"Bearer {SHOP.secret}"}

@@ -10,7 +10,7 @@ from persistence.engine.database import Database
 from tests.support.component import component
 from tests.support.console import TestClient, console, wrong
 from tests.support.messages import CREATE, UPDATE, create, read, update
-from worker.console.visitors import Token
+from worker.console.tokens import Token
 from worker.consumer.batch import BatchProcessor
 from worker.settings import allowed_senders
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from worker.console.sending import content_of, fields_of
+from worker.console.schema_forms import content_of, fields_of
 
 SCHEMA = {
     "properties": {

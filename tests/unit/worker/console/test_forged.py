@@ -14,7 +14,8 @@ from persistence.tables import dead_letter_groups, dead_letters
 from tests.support.component import rows
 from tests.support.console import HOST, ORIGIN, PORT, TestClient, bury, console, wrong
 from tests.support.waiting import wait_for
-from worker.console.visitors import ALL, Token
+from worker.console.roles import ALL
+from worker.console.tokens import Token
 
 EVIL = "https://evil.example"
 RLO = "\u202e"  # what follows is shown from right to left

@@ -16,8 +16,9 @@ from tests.support.messages import CREATE, update
 from tests.support.project import ROOT
 from tests.unit.worker.console.test_actions import waits
 from tests.unit.worker.operations.test_operation import World
-from worker.console.server import PAGES, Page
-from worker.console.visitors import ALL, BODIES, Token
+from worker.console.roles import ALL, BODIES
+from worker.console.routes import PAGES, Page
+from worker.console.tokens import Token
 
 IDS = {"{id:int}": "1", "{id}": "x"}
 NONE = "\N{EN DASH}"

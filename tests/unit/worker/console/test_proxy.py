@@ -6,7 +6,8 @@ import pytest
 
 from persistence.engine.database import Database
 from tests.support.console import HOST, PORT, TestClient, console
-from worker.console.visitors import ALL, Token
+from worker.console.roles import ALL
+from worker.console.tokens import Token
 
 ANN = Token("ann", ALL, "token-of-ann-0123456789")
 PAGE = {"accept": "text/html"}

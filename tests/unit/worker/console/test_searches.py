@@ -15,10 +15,10 @@ from persistence.engine.database import Database
 from tests.support.component import settings
 from tests.support.console import bury, console, console_of, serving, wrong
 from tests.support.waiting import wait_for
-from worker.console.letters import BATCH, in_batches
-from worker.console.server import QUEUE, search
+from worker.console.application import QUEUE, search
+from worker.console.errors import Refusal
+from worker.console.pages.dead_letters import BATCH, in_batches
 from worker.console.state import SLOWEST
-from worker.console.visitors import Refusal
 
 
 @contextmanager

@@ -5,7 +5,10 @@ from pathlib import Path
 
 import pytest
 
-from worker.console.visitors import ALL, Users, read_console_settings, tokens_of
+from worker.console.authentication import Users
+from worker.console.roles import ALL
+from worker.console.settings import read_console_settings
+from worker.console.tokens import tokens_of
 from worker.runtime.exceptions import SettingsError
 
 LONG = "a-token-of-some-length"

@@ -18,7 +18,8 @@ from persistence.engine.database import Database
 from tests.support.component import settings
 from tests.support.console import TestClient, console, console_of, serving
 from worker.console.request import LARGEST, LOGIN
-from worker.console.visitors import ALL, Token
+from worker.console.roles import ALL
+from worker.console.tokens import Token
 
 ANN = Token("ann", ALL, "token-of-ann-0123456789")
 MANY = 2**21

@@ -16,10 +16,14 @@ from persistence.engine.database import Database
 from tests.support.component import settings
 from tests.support.console import PORT, TestClient, bury, console, console_of, serving, wrong
 from tests.support.project import ROOT
-from worker.console import visitors, watching
+from worker.console import authentication as authentication_pages
+from worker.console.authentication import Users
+from worker.console.live_events import Listener, Live
+from worker.console.pages import events as events_pages
+from worker.console.roles import ALL
 from worker.console.server import PROXIES, warn_of
-from worker.console.state import Listener, Live
-from worker.console.visitors import ALL, ConsoleSettings, Token, Users
+from worker.console.settings import ConsoleSettings
+from worker.console.tokens import Token
 
 ANN = Token("ann", ALL, "token-of-ann-0123456789")
 BOB = Token("bob", frozenset({"read"}), "token-of-bob-0123456789")
@@ -38,7 +42,7 @@ def client(sqlite: Database) -> Iterator[TestClient]:
 def wait(monkeypatch: pytest.MonkeyPatch) -> Callable[[float], None]:
     """Let time pass for the sessions."""
     now = [1000.0]
-    monkeypatch.setattr(visitors, "monotonic", lambda: now[0])
+    monkeypatch.setattr("worker.console.authentication.monotonic", lambda: now[0])
 
     def pass_by(seconds: float) -> None:
         now[0] += seconds
@@ -73,7 +77,7 @@ def test_a_cookie_is_worth_nothing_after_the_logout(client):
 
 def test_a_session_ends_by_itself(client, wait):
     login(client)
-    wait(visitors.SESSION - 1)
+    wait(authentication_pages.SESSION - 1)
     assert client.get("/letters").status_code == 200
     wait(2)
     assert client.get("/letters").status_code == 401
@@ -90,7 +94,7 @@ def test_a_session_ends_with_its_token(sqlite):
 
 
 def test_the_oldest_session_goes_where_there_are_too_many(client, monkeypatch):
-    monkeypatch.setattr(visitors, "SESSIONS", 2)
+    monkeypatch.setattr("worker.console.authentication.SESSIONS", 2)
     first = login(client)
     for _ in range(2):
         client.cookies.clear()
@@ -213,7 +217,7 @@ def test_what_events_show_follows_the_roles_as_they_are_now():
         return Token("ann", roles.pop(0))
 
     async def seen() -> int:
-        return len([news async for news in watching._follow(Live(settings()), listener, ask)])
+        return len([news async for news in events_pages._follow(Live(settings()), listener, ask)])
 
     assert asyncio.run(seen()) == 2
     assert roles == []
@@ -258,7 +262,7 @@ def test_a_file_of_tokens_that_all_may_read_is_warned_of(mode, warnings, tmp_pat
     file.write_text(f"ann read {ANN.secret}\n")
     file.chmod(mode)
     with capture_logs() as logs:
-        visitors.Users(ConsoleSettings(tokens_file=str(file)))
+        authentication_pages.Users(ConsoleSettings(tokens_file=str(file)))
     assert sum(e["log_level"] == "warning" for e in logs) == warnings
 
 
@@ -280,7 +284,7 @@ def test_the_start_warns_of_whoever_else_can_come(told, warning):
 
 @pytest.mark.parametrize("in_dev", [True, False])
 def test_only_under_dev_a_login_outlasts_the_console(monkeypatch, in_dev):
-    monkeypatch.setattr("worker.console.visitors.IN_DEV", in_dev)
+    monkeypatch.setattr("worker.console.authentication.IN_DEV", in_dev)
     session = Users(ConsoleSettings(tokens=(ANN,))).begin(ANN.secret)
     assert Users(ConsoleSettings(tokens=(ANN, BOB))).of_session(session) == (
         ANN if in_dev else None

@@ -14,8 +14,10 @@ from persistence.tables import dead_letters
 from tests.support.component import component, settings
 from tests.support.console import bury, console, console_of, serving, wrong
 from tests.support.messages import CREATE, create, message, read
-from worker.console.state import DAILY, KEPT, Listener, Sample, Samples
-from worker.console.watching import _news, path
+from worker.console.live_events import KEPT, Listener
+from worker.console.pages.events import _news
+from worker.console.plots import path
+from worker.console.sampling import DAILY, Sample, Samples
 from worker.consumer.batch import BatchProcessor
 
 

@@ -5,7 +5,8 @@ from collections.abc import Iterator
 import pytest
 
 from persistence.engine.errors import StorageUnavailable
-from worker.doctor.report import DATABASE, SETTINGS, WORK, Finding, Report
+from worker.doctor.findings import DATABASE, SETTINGS, WORK, Finding
+from worker.doctor.report import Report
 from worker.runtime.exceptions import BrokerUnavailable
 
 WELL, KNOW = WORK.ok("Well."), WORK.warning("Look.", "So.")

@@ -4,13 +4,13 @@ import pytest
 
 from schemas.message import CatalogueError
 from tests.support.component import settings
-from worker import doctor as subject
-from worker.doctor.report import OK, WARNING, WRONG
+from worker.doctor.configuration import examine_settings
+from worker.doctor.findings import OK, WARNING, WRONG
 from worker.runtime.showing import length
 
 
 def states(**changes: object) -> list[str]:
-    return [finding.state for finding in subject.examine_settings(settings(**changes))]
+    return [finding.state for finding in examine_settings(settings(**changes))]
 
 
 def test_settings_that_fit_are_well():
@@ -25,8 +25,8 @@ def test_aggregates_that_do_not_fit_are_told(monkeypatch):
     def compose(_: object) -> None:
         raise CatalogueError("two aggregates are named entity")
 
-    monkeypatch.setattr(subject, "compose", compose)
-    (finding,) = subject.examine_settings(settings())
+    monkeypatch.setattr("worker.doctor.configuration.compose", compose)
+    (finding,) = examine_settings(settings())
     assert finding.state == WRONG
     assert "two aggregates are named entity" in finding.sentence
 

@@ -7,8 +7,11 @@ import pytest
 from tests.support.component import settings
 from worker.amqp.declarations import declarations
 from worker.amqp.topology import Seen
-from worker.doctor import topology, work
-from worker.doctor.report import Finding
+from worker.doctor import broker as broker_checks
+from worker.doctor import policies as policies_checks
+from worker.doctor import queues as queues_checks
+from worker.doctor import topology
+from worker.doctor.findings import Finding
 from worker.runtime.exceptions import NotAnswered
 
 OURS = settings()
@@ -64,12 +67,12 @@ def test_any_other_answer_is_none(blind):
 
 def test_without_it_nobody_says_that_all_is_well(blind):
     seen = topology.look(None, COMMANDS, None)
-    (finding,) = work.queues(seen, OURS)
+    (finding,) = queues_checks.queues(seen, OURS)
     assert finding.state == "unknown"
 
 
 def examined(pages: Pages) -> list[Finding]:
-    return list(topology.examine_policies(pages, OURS))
+    return list(policies_checks.examine_policies(pages, OURS))
 
 
 def harmed(pages: Pages) -> list[tuple[str, str]]:
@@ -153,13 +156,13 @@ def test_a_broker_that_knows_no_priorities_is_asked_for_none():
 )
 @pytest.mark.parametrize("version", ["3.10.8", "3.11.28"])
 def test_without_the_flag_dead_letters_may_be_lost(version, pages, state):
-    (finding,) = topology.examine_flags(pages, version)
+    (finding,) = broker_checks.examine_flags(pages, version)
     assert finding.state == state
     assert FLAG in finding.sentence
 
 
 def test_later_versions_do_not_start_without_it():
-    assert not [*topology.examine_flags(Pages(state="disabled"), "3.12.0")]
+    assert not [*broker_checks.examine_flags(Pages(state="disabled"), "3.12.0")]
 
 
 @pytest.mark.parametrize(
@@ -172,4 +175,4 @@ def test_a_broker_that_cannot_dead_letter_safely_is_too_old(monkeypatch, version
     Connected.version = version
     for trial in ("may_configure", "may_read", "may_write"):
         monkeypatch.setattr(topology.topology, trial, lambda *_: True)
-    assert next(topology.examine_broker(Connected(), OURS)).state == state
+    assert next(broker_checks.examine_broker(Connected(), OURS)).state == state

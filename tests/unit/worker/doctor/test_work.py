@@ -14,15 +14,11 @@ from tests.support.component import component, settings
 from tests.support.console import bury, wrong
 from tests.support.processes import SIGN
 from worker.dev.processes import free_port
-from worker.doctor.report import Finding, Queue
-from worker.doctor.work import (
-    examine_holds,
-    examine_processes,
-    examine_readiness,
-    relay,
-    standstill,
-    strangers,
-)
+from worker.doctor.dead_letters import examine_holds
+from worker.doctor.findings import Finding
+from worker.doctor.processes import examine_processes, relay, standstill, strangers
+from worker.doctor.queue_status import Queue
+from worker.doctor.readiness import examine_readiness
 from worker.operations.actions import Actions
 from worker.runtime.health import HealthServer, serve
 from worker.settings import Settings

@@ -1,0 +1,28 @@
+"""Checks: configuration."""
+
+from persistence.engine.errors import MappingError
+from schemas.message import CatalogueError
+from worker.composition import compose
+from worker.doctor.findings import SETTINGS, Finding, Findings
+from worker.runtime.exceptions import SettingsError
+from worker.settings import Settings
+
+
+def unreadable(error: SettingsError) -> Finding:
+    return SETTINGS.wrong(f"{str(error).rstrip('.')}.", "Correct this variable.")
+
+
+def examine_settings(settings: Settings) -> Findings:
+    try:
+        component = compose(settings)
+    except SettingsError as error:
+        yield unreadable(error)
+    except (CatalogueError, MappingError) as error:
+        sentence = f"The aggregates do not fit together: {error}."
+        yield SETTINGS.wrong(sentence, "See docs/mistakes.md.")
+    else:
+        names = ", ".join(aggregate.name for aggregate in component.aggregates)
+        yield SETTINGS.ok(f"They can be read; {settings.component_name} has {names}.")
+    if settings.prefetch_count < settings.batch_size:
+        sentence = f"PREFETCH_COUNT ({settings.prefetch_count}) is below BATCH_SIZE and limits it."
+        yield SETTINGS.warning(sentence, "Set PREFETCH_COUNT to twice BATCH_SIZE.")

@@ -1,0 +1,33 @@
+"""Checks: privileges."""
+
+from collections import defaultdict
+
+from persistence.config.project import program
+from persistence.engine.database import Database
+from persistence.schema.privileges import Grant, find_wrong_privileges
+from worker.doctor.findings import DATABASE, Findings
+
+
+def examine_privileges(database: Database) -> Findings:
+    """Check which roles can change the audit and the schema version; PostgreSQL only."""
+    wrong = find_wrong_privileges(database)
+    remedy = f"Run `{program()} migrate` as the owner of the tables."
+    if wrong.excess:
+        problem = "Too many privileges on the audit or the schema version"
+        yield DATABASE.wrong(f"{problem}: {_describe_grants(wrong.excess, 'has')}.", remedy)
+    if wrong.missing:
+        problem = "Missing privileges to redact and delete audit entries"
+        yield DATABASE.wrong(f"{problem}: {_describe_grants(wrong.missing, 'lacks')}.", remedy)
+    if not wrong.excess and not wrong.missing:
+        yield DATABASE.ok("No role has been granted too many privileges on the audit.")
+
+
+def _describe_grants(grants: list[Grant], verb: str) -> str:
+    """Return a list such as `ann has DELETE, UPDATE on audit; bob has DELETE on audit`."""
+    privileges: dict[tuple[str, str], list[str]] = defaultdict(list)
+    for grant in grants:
+        privileges[grant.role, grant.target].append(grant.privilege)
+    return "; ".join(
+        f"{role} {verb} {', '.join(names)} on {target}"
+        for (role, target), names in privileges.items()
+    )
