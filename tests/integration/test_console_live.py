@@ -47,7 +47,7 @@ def test_a_page_hears_what_it_asked_for_and_nobody_listens_once_it_is_gone(
             lines = (line for line in answer.iter_lines() if line.startswith("data: "))
             heard = json.loads(next(lines)[6:])["events"]
         assert {event["body"] for event in heard} == {"thing.Created"}
-        wait_for(lambda: not state.live.thread, "nobody to listen any more")
+        wait_for(lambda: not state.event_feed.thread, "nobody to listen any more")
         for queue in (own.command_queue, f"{own.command_queue}.dead"):
             broker.call(broker.channel().queue_delete, queue=queue)
         broker.call(broker.channel().exchange_delete, exchange=own.event_exchange)
@@ -77,7 +77,7 @@ LOGIN = b"POST /login HTTP/1.1\r\nHost: HOST\r\nOrigin: http://HOST\r\nContent-L
 def test_who_never_says_all_is_sent_away(
     sqlite: Database, monkeypatch: pytest.MonkeyPatch, before: bytes, half: bytes
 ) -> None:
-    monkeypatch.setattr("worker.console.protocol.LONGEST", 0.5)
+    monkeypatch.setattr("worker.console.protocol.IDLE_TIMEOUT_SECONDS", 0.5)
     state = console_of(settings(sqlite.url.render_as_string(hide_password=False)))
     host = f"127.0.0.1:{state.console.port}".encode()
     with serving(state), socket.create_connection(("127.0.0.1", state.console.port), 30) as client:

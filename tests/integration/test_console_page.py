@@ -14,14 +14,14 @@ from persistence.operations.groups import EVERY, Groups
 from persistence.operations.letters import DeadLetterViews
 from tests.support.component import settings
 from tests.support.console import console_of, serving, wrong
+from tests.support.console_data import create_waiting_command
 from tests.support.messages import UPDATE, read
 from tests.support.waiting import wait_for
-from tests.unit.worker.console.test_actions import waits
 from tests.unit.worker.operations.test_operation import World
 from tools.chromium import chromium
 from tools.node import node_modules
-from worker.console.roles import ALL
-from worker.console.sampling import HOUR, Sample
+from worker.console.roles import ALL_ROLES
+from worker.console.sampling import POINTS_PER_PLOT, Sample
 from worker.console.state import AppState
 from worker.console.tokens import Token
 
@@ -210,7 +210,7 @@ def test_causes_are_found_replayed_corrected_and_put_on_hold(
 def test_the_address_with_a_token_logs_in_and_no_request_repeats_it(
     browser: Browser, world: World
 ) -> None:
-    token = Token("ann", ALL, "token-of-ann-0123456789")
+    token = Token("ann", ALL_ROLES, "token-of-ann-0123456789")
     url = world.database.url.render_as_string(hide_password=False)
     state = console_of(settings(url), world.component.aggregates, tokens=(token,))
     with serving(state) as address, browser.new_context(base_url=address) as context:
@@ -225,7 +225,7 @@ def test_the_address_with_a_token_logs_in_and_no_request_repeats_it(
         expect(page.locator("#events-state")).to_contain_text("broker is away")
         assert [token.secret in request for request in asked] == [True] + [False] * (len(asked) - 1)
 
-        state.users._sessions.clear()
+        state.authenticator._sessions.clear()
         expect(page.locator("#events-state")).to_contain_text("logged out")
         page.goto("/")
         expect(page.get_by_label("Token")).to_be_visible()
@@ -233,7 +233,7 @@ def test_the_address_with_a_token_logs_in_and_no_request_repeats_it(
         page.keyboard.press("Enter")
         expect(page.locator(".tiles")).to_be_visible()
         page.wait_for_load_state()
-        state.users._sessions.clear()
+        state.authenticator._sessions.clear()
         page.clock.fast_forward(PAUSE)
         expect(page.get_by_label("Token")).to_be_visible()  # nobody has reloaded
 
@@ -241,7 +241,7 @@ def test_the_address_with_a_token_logs_in_and_no_request_repeats_it(
 def test_a_note_that_is_being_typed_survives_the_end_of_the_login(
     browser: Browser, world: World
 ) -> None:
-    token = Token("ann", ALL, "token-of-ann-0123456789")
+    token = Token("ann", ALL_ROLES, "token-of-ann-0123456789")
     url = world.database.url.render_as_string(hide_password=False)
     state = console_of(settings(url), world.component.aggregates, tokens=(token,))
     (group, *_) = Groups(world.database, "tests").largest(1)
@@ -251,7 +251,7 @@ def test_a_note_that_is_being_typed_survives_the_end_of_the_login(
         page.goto(f"/?token={token.secret}")
         page.goto(f"/groups/{group.id}")
         page.get_by_label("Note").fill("asked the shop")
-        state.users._sessions.clear()
+        state.authenticator._sessions.clear()
         page.clock.fast_forward(PAUSE)
         expect(page.locator(".note")).to_contain_text("You are logged out")
         page.get_by_role("button", name="Save").click()
@@ -287,9 +287,9 @@ def test_live_events_pause_while_nobody_can_see_them(
     expect(page.locator("#events .facts").first).to_contain_text(f"{datetime.now(UTC):%Y-%m-%d}")
     expect(page.locator("#events .facts").first).to_contain_text(" UTC ")
     page.evaluate(SEEN, False)
-    wait_for(lambda: not state.live.thread, "nobody to listen any more")
+    wait_for(lambda: not state.event_feed.thread, "nobody to listen any more")
     page.evaluate(SEEN, True)
-    wait_for(lambda: state.live.thread, "somebody to listen again")
+    wait_for(lambda: state.event_feed.thread, "somebody to listen again")
 
 
 @pytest.mark.parametrize("page", [(1440, "light")], ids=["screen"], indirect=True)
@@ -394,9 +394,9 @@ def test_a_list_renews_itself_and_keeps_what_was_chosen(page: Page, world: World
 @pytest.mark.parametrize("page", [(1440, "light")], ids=["screen"], indirect=True)
 def test_a_plot_tells_the_values_under_the_pointer(page: Page, state: AppState) -> None:
     page.goto("/")
-    work = state.samples.hour[-1].work
-    seen = [Sample(datetime.now(UTC), {"applied": 31.5}, work) for _ in range(HOUR)]
-    state.samples.hour.extend(seen)
+    work = state.sampler.last_hour[-1].work
+    seen = [Sample(datetime.now(UTC), {"applied": 31.5}, work) for _ in range(POINTS_PER_PLOT)]
+    state.sampler.last_hour.extend(seen)
     page.reload()
     page.locator(".plot").first.hover()
     expect(page.locator("figcaption").first).to_contain_text("applied 31.5, rejected 0")
@@ -416,7 +416,7 @@ def test_the_first_row_is_on_the_first_screen_and_sorted_by_a_click(page: Page) 
 def test_waiting_commands_are_chosen_and_moved_and_no_key_sends_them(
     page: Page, world: World
 ) -> None:
-    waits(world.database)
+    create_waiting_command(world.database)
     page.goto("/waiting")
     page.get_by_role("checkbox").check()
     time = page.locator("form[data-choice]").get_by_label("Move to")

@@ -1,4 +1,4 @@
-"""What whoever is woken at night is told: each trouble in one line, with the way out."""
+"""The doctor's checks of a real broker: each problem is one line, with its remedy."""
 
 import json
 from collections.abc import Iterator

@@ -1,1 +1,1 @@
-"""The console: pages, and a JSON API, over the same functions as the command line's."""
+"""The web console for operators: HTML pages and a JSON API for the command line's operations."""

@@ -1,4 +1,4 @@
-"""The ASGI application."""
+"""The console's ASGI application: it calls the handlers, and turns errors into responses."""
 
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
@@ -16,18 +16,18 @@ from domain.exceptions import NotFound
 from persistence.config.masking import without_secrets
 from persistence.engine.errors import PersistenceError, StorageUnavailable, TooSlow
 from schemas.message import Undecodable
-from worker.console import guard
-from worker.console.errors import Refusal
-from worker.console.request import JSON, ConsoleRequest
+from worker.console.errors import RequestError
+from worker.console.guard import SecurityMiddleware
+from worker.console.request import JSON_MEDIA_TYPE, ConsoleRequest
 from worker.console.roles import BODIES
-from worker.console.routes import PAGES, Page
+from worker.console.routes import PAGES, ConsoleRoute
 from worker.console.state import AppState
 from worker.runtime import exceptions
 from worker.runtime.showing import json_text
 
-QUEUE = 20  # searches that go on or wait
-STATUS: dict[type[Exception], int] = {
-    ClientDisconnect: 400,  # which nobody hears
+MAX_PENDING_SEARCHES = 20  # Running or waiting for a slot.
+HTTP_STATUS_BY_EXCEPTION: dict[type[Exception], int] = {
+    ClientDisconnect: 400,  # The client never receives this response.
     NotFound: 404,
     Undecodable: 422,
     exceptions.NotReplayable: 409,
@@ -41,65 +41,89 @@ STATUS: dict[type[Exception], int] = {
 
 
 def make_app(state: AppState) -> Starlette:
+    """Build the ASGI application. It starts the sampler, and closes the state on shutdown."""
+
     @asynccontextmanager
     async def lifespan(app: Starlette) -> AsyncIterator[None]:
-        state.samples.start()
+        state.sampler.start()
         yield
         await run_in_threadpool(state.close)
 
-    static = Mount("/static", StaticFiles(packages=[("worker.console", "static")]))
-    routes = [Route(page.path, partial(_answer, page), methods=[page.method]) for page in PAGES]
+    static_files = Mount("/static", StaticFiles(packages=[("worker.console", "static")]))
+    routes = [
+        Route(route.path, partial(_handle_request, route), methods=[route.method])
+        for route in PAGES
+    ]
+    public_paths = {route.path for route in PAGES if not route.roles}
+    expected_errors = (RequestError, *HTTP_STATUS_BY_EXCEPTION)
     app = Starlette(
-        routes=[static, *routes],
-        middleware=[Middleware(guard.Guard, {page.path for page in PAGES if not page.roles})],
-        exception_handlers=dict.fromkeys((Refusal, *STATUS), _refuse),
+        routes=[static_files, *routes],
+        middleware=[Middleware(SecurityMiddleware, public_paths)],
+        exception_handlers=dict.fromkeys(expected_errors, _respond_with_error),
         lifespan=lifespan,
     )
     app.state.console = state
     return app
 
 
-async def _answer(page: Page, received: Request) -> Response:
-    request = ConsoleRequest(received.scope, received.receive)
-    request.require(*page.roles)
+async def _handle_request(route: ConsoleRoute, starlette_request: Request) -> Response:
+    """Check the user's roles, read the request's fields, and call the route's handler."""
+    request = ConsoleRequest(starlette_request.scope, starlette_request.receive)
+    request.require_roles(*route.roles)
+    request.require_storable_fields()
     if request.method == "POST":
-        await request.read_fields(is_open=not page.roles)
-    is_search = any(map(request.field, page.searches))
-    request.require(*([BODIES] if is_search else []))
-    if not page.roles:  # the thread of the event loop alone knows the sessions
-        return page.handler(request)
-    if is_search or page.is_slow:
-        return await search(request.app_state, partial(page.handler, request))
-    return await run_in_threadpool(page.handler, request)
+        await request.read_body_fields(is_anonymous=not route.roles)
+    is_search = any(map(request.field, route.search_fields))
+    if is_search:
+        request.require_roles(BODIES)
+    request.require_storable_fields()  # Again, for the fields of a POST.
+    if not route.roles:
+        # Login and logout change the sessions, which only the event loop may do.
+        return route.handler(request)
+    if is_search or route.is_slow:
+        return await run_slow_handler(request.app_state, partial(route.handler, request))
+    return await run_in_threadpool(route.handler, request)
 
 
-async def search(state: AppState, answer: Callable[[], Response]) -> Response:
-    """Let a few at a time look into bodies; a search that waits for its turn holds no thread."""
-    if state.searches >= QUEUE:
-        raise Refusal(503, "Too many searches go on: try again soon.")
-    state.searches += 1
+async def run_slow_handler(state: AppState, handler: Callable[[], Response]) -> Response:
+    """Run a slow handler once a search slot is free. A waiting request occupies no thread."""
+    if state.pending_searches >= MAX_PENDING_SEARCHES:
+        raise RequestError(503, "Too many searches go on: try again soon.")
+    state.pending_searches += 1
     try:
-        async with state.search_turns:
-            return await run_in_threadpool(answer)
+        async with state.search_slots:
+            return await run_in_threadpool(handler)
     finally:
-        state.searches -= 1
+        state.pending_searches -= 1
 
 
-def _refuse(received: Request, error: Exception) -> Response:
-    """Say why something is not done, as a page or as JSON; the error is no bug."""
-    request, is_away = ConsoleRequest(received.scope), False
-    if isinstance(error, TooSlow):
-        error = Refusal(503, "The database takes too long for this: choose less, by kind or time.")
-    elif isinstance(error, StorageUnavailable):
-        since = request.app_state.samples.away_since
-        away = f"has been away since {since:%H:%M} UTC" if since else "is away"
-        error, is_away = Refusal(503, f"The database {away}: {without_secrets(str(error))}"), True
-    elif not isinstance(error, Refusal):
-        status = next(STATUS[kind] for kind in type(error).__mro__ if kind in STATUS)
-        errors = error.errors if isinstance(error, Undecodable) else None
-        error = Refusal(status, without_secrets(str(error)), errors)
+def _respond_with_error(starlette_request: Request, exception: Exception) -> Response:
+    """Turn an expected exception into an error page or a JSON error."""
+    request = ConsoleRequest(starlette_request.scope)
+    error = _as_request_error(exception, request.app_state)
+    data: dict[str, object] = {"error": str(error)}
     if request.wants_html:
-        content = {"error": str(error), "fields": [*error.errors], "is_away": is_away}
-        return request.answer("sorry.html", content, error.status)
-    answer = {"error": str(error), **({"errors": error.errors} if error.errors else {})}
-    return Response(json_text(answer), error.status, media_type=JSON)
+        data["fields"] = list(error.field_errors)
+        is_slow_query = isinstance(exception, TooSlow)
+        data["is_away"] = isinstance(exception, StorageUnavailable) and not is_slow_query
+        return request.render("error.html", data, error.status)
+    if error.field_errors:
+        data["errors"] = error.field_errors
+    return Response(json_text(data), error.status, media_type=JSON_MEDIA_TYPE)
+
+
+def _as_request_error(exception: Exception, state: AppState) -> RequestError:
+    """Choose the HTTP status and the user's message for an expected exception."""
+    if isinstance(exception, RequestError):
+        return exception
+    if isinstance(exception, TooSlow):
+        message = "The database takes too long for this: choose less, by kind or time."
+        return RequestError(503, message)
+    message = without_secrets(str(exception))
+    if isinstance(exception, StorageUnavailable):
+        down_since = state.sampler.database_down_since
+        outage = f"has been away since {down_since:%H:%M} UTC" if down_since else "is away"
+        return RequestError(503, f"The database {outage}: {message}")
+    listed_class = next(cls for cls in type(exception).__mro__ if cls in HTTP_STATUS_BY_EXCEPTION)
+    field_errors = exception.errors if isinstance(exception, Undecodable) else None
+    return RequestError(HTTP_STATUS_BY_EXCEPTION[listed_class], message, field_errors)

@@ -1,6 +1,5 @@
-"""Authentication by token or session."""
+"""Authentication of console users by token or by login session."""
 
-from contextlib import suppress
 from datetime import UTC, datetime
 from hashlib import sha256
 from hmac import compare_digest
@@ -8,82 +7,139 @@ from pathlib import Path
 from secrets import token_urlsafe
 from stat import S_IROTH
 from time import monotonic
+from typing import NamedTuple
 
-from worker.console.roles import ALL
+from worker.console.roles import ALL_ROLES
 from worker.console.settings import ConsoleSettings
-from worker.console.tokens import Token, tokens_of
+from worker.console.tokens import Token, read_tokens_file
 from worker.consumer.outcomes import IN_DEV
 from worker.runtime.exceptions import SettingsError
 from worker.runtime.logs import log
 
-SESSION = 12 * 3600.0  # seconds from a login to the next
-SESSIONS = 1000  # at a time; the oldest go first
+SESSION_LIFETIME_SECONDS = 12 * 3600.0
+MAX_SESSIONS = 1000  # Beyond this number, a login ends the oldest session.
 
 
-class Users:
-    """The present tokens and the sessions. Nothing is locked: only the event loop may ask."""
+class LoginSession(NamedTuple):
+    """A browser's login. It keeps the token's secret, so changes to the token apply at once."""
+
+    expires_at: float  # On the monotonic clock.
+    token_secret: str
+
+
+class FileVersion(NamedTuple):
+    """The file attributes that show whether the tokens file has changed."""
+
+    inode: int
+    changed_at_nanoseconds: int
+    size: int
+    mode: int
+
+
+_UNREADABLE_FILE = FileVersion(0, 0, 0, 0)
+
+
+class Authenticator:
+    """Finds the user for a token or a session, and keeps the login sessions in memory.
+
+    This class is not thread-safe. Call it only from the event loop.
+    """
 
     def __init__(self, settings: ConsoleSettings) -> None:
         self._settings = settings
-        self._file_version: tuple[int, ...] | None = None
+        self._file_version: FileVersion | None = None
         self._file_tokens: tuple[Token, ...] = ()
-        self._tokens()
-        # Until when each goes on, and the token that began it: its roles and end are the session's.
-        self._sessions: dict[str, tuple[float, str]] = {}
+        self._sessions: dict[str, LoginSession] = {}
+        self._reload_tokens_file_if_changed()
 
-    def of_token(self, secret: str) -> Token | None:
-        """Return whose token it is; None if nobody's (any more)."""
-        now, user = datetime.now(UTC), None
-        for token in self._tokens():  # all of them: the time tells nothing
-            same = compare_digest(token.secret.encode(), secret.encode(errors="surrogatepass"))
-            if same and (token.until is None or now < token.until):
+    def user_for_token(self, secret: str) -> Token | None:
+        """Return the user with this secret, or None if the secret is unknown or expired."""
+        now = datetime.now(UTC)
+        encoded_secret = secret.encode(errors="surrogatepass")
+        user = None
+        # Compare with every token, so that the response time does not reveal a match.
+        for token in self._current_tokens():
+            matches = compare_digest(token.secret.encode(), encoded_secret)
+            if matches and (token.expires_at is None or now < token.expires_at):
                 user = token
         return user
 
-    def _tokens(self) -> tuple[Token, ...]:
-        """Read the file again if it has changed. While it is of no use, it lets nobody in."""
-        path = self._settings.tokens_file
-        if not path:
-            return self._settings.tokens
-        version: tuple[int, ...] = ()
-        with suppress(OSError):  # reading it tells why, once
-            stat = Path(path).stat()
-            version = stat.st_ino, stat.st_ctime_ns, stat.st_size, stat.st_mode
-        if version != self._file_version:
-            try:
-                self._file_tokens = tokens_of(path)
-                log.info("the tokens were read", file=path, tokens=len(self._file_tokens))
-            except SettingsError as error:
-                self._file_tokens = ()
-                log.error("nobody of the tokens' file may come in", error=str(error))
-            self._file_version = version
-            if version and version[-1] & S_IROTH:
-                log.warning("others on this machine may read the tokens", file=path)
+    def user_for_session(self, session_id: str) -> Token | None:
+        """Return the user of a login session, or None if the session is unknown or expired.
+
+        If the console requires no token, return an anonymous user with all roles.
+        """
+        if self._settings.has_no_tokens:
+            return Token(None, ALL_ROLES)
+        if IN_DEV:
+            return self._user_for_dev_session(session_id)
+        session = self._sessions.get(session_id)
+        if session is None or monotonic() >= session.expires_at:
+            return None
+        return self.user_for_token(session.token_secret)
+
+    def start_session(self, secret: str) -> str:
+        """Start a login session for the token with this secret, and return the session id."""
+        now = monotonic()
+        self._sessions = {
+            session_id: session
+            for session_id, session in self._sessions.items()
+            if now < session.expires_at
+        }
+        if len(self._sessions) >= MAX_SESSIONS:
+            oldest_id = next(iter(self._sessions))
+            del self._sessions[oldest_id]
+        new_id = _dev_session_id(secret) if IN_DEV else token_urlsafe(32)
+        self._sessions[new_id] = LoginSession(now + SESSION_LIFETIME_SECONDS, secret)
+        return new_id
+
+    def end_session(self, session_id: str) -> None:
+        """End a login session, if it exists."""
+        self._sessions.pop(session_id, None)
+
+    def _user_for_dev_session(self, session_id: str) -> Token | None:
+        """Return the user for a session id that `_dev_session_id` derived from their token."""
+        tokens_by_id = {_dev_session_id(token.secret): token for token in self._current_tokens()}
+        for expected_id, token in tokens_by_id.items():
+            if compare_digest(expected_id.encode(), session_id.encode()):
+                return token
+        return None
+
+    def _current_tokens(self) -> tuple[Token, ...]:
+        """Return the tokens of the settings and of the latest version of the tokens file."""
+        self._reload_tokens_file_if_changed()
         return self._settings.tokens + self._file_tokens
 
-    def of_session(self, session: str) -> Token | None:
-        """Return who has logged in; where nobody needs a token, whoever comes."""
-        if self._settings.is_open:
-            return Token(None, ALL)
-        if IN_DEV:  # which starts the console anew whenever a file is saved
-            ids = {_lasting(token.secret).encode(): token for token in self._tokens()}
-            return next((ids[id] for id in ids if compare_digest(id, session.encode())), None)
-        until, secret = self._sessions.get(session, (0.0, ""))
-        return self.of_token(secret) if monotonic() < until else None
-
-    def begin(self, secret: str) -> str:
-        """Begin a session for who has this token; return its id."""
-        now, session = monotonic(), _lasting(secret) if IN_DEV else token_urlsafe(32)
-        self._sessions = {i: known for i, known in self._sessions.items() if now < known[0]}
-        if len(self._sessions) >= SESSIONS:
-            del self._sessions[next(iter(self._sessions))]
-        self._sessions[session] = now + SESSION, secret
-        return session
-
-    def end(self, session: str) -> None:
-        self._sessions.pop(session, None)
+    def _reload_tokens_file_if_changed(self) -> None:
+        """Read the tokens file if it has changed. While it is invalid, none of its tokens works."""
+        path = self._settings.tokens_file
+        if not path:
+            return
+        version = _read_file_version(path)
+        if version == self._file_version:
+            return
+        try:
+            self._file_tokens = read_tokens_file(path)
+            log.info("the tokens were read", file=path, tokens=len(self._file_tokens))
+        except SettingsError as error:
+            self._file_tokens = ()
+            log.error("nobody of the tokens' file may come in", error=str(error))
+        self._file_version = version
+        if version.mode & S_IROTH:
+            log.warning("others on this machine may read the tokens", file=path)
 
 
-def _lasting(secret: str) -> str:
-    """Return the id of a session that is valid as long as its token."""
+def _read_file_version(path: str) -> FileVersion:
+    try:
+        stat = Path(path).stat()
+    except OSError:
+        return _UNREADABLE_FILE  # The attempt to read the file logs the reason, once.
+    return FileVersion(stat.st_ino, stat.st_ctime_ns, stat.st_size, stat.st_mode)
+
+
+def _dev_session_id(secret: str) -> str:
+    """Derive a session id from a token, so that the login survives restarts of the console.
+
+    `worker dev` restarts the console whenever a source file is saved.
+    """
     return sha256(f"session of {secret}".encode()).hexdigest()

@@ -1,16 +1,22 @@
-"""The error that refuses a request."""
+"""The exception that makes the console answer a request with an HTTP error."""
 
 
-class Refusal(Exception):
-    """Something is not done; the message says why, `errors` with which fields."""
+class RequestError(Exception):
+    """A request cannot be carried out. The message is shown to the user.
+
+    Attributes:
+        status: The HTTP status code of the response.
+        field_errors: The error messages for single form fields, by field name.
+    """
 
     def __init__(
-        self, status: int, sentence: str, errors: dict[str, list[str]] | None = None
+        self, status: int, message: str, field_errors: dict[str, list[str]] | None = None
     ) -> None:
-        super().__init__(sentence)
+        super().__init__(message)
         self.status = status
-        self.errors = errors or {}
+        self.field_errors = field_errors or {}
 
 
-def wrong_field(name: str, sentence: str, status: int = 422) -> Refusal:
-    return Refusal(status, f"{name}: {sentence}", {name: [sentence]})
+def invalid_field_error(name: str, message: str, status: int = 422) -> RequestError:
+    """Create the error for a form field with an invalid value."""
+    return RequestError(status, f"{name}: {message}", {name: [message]})

@@ -1,26 +1,36 @@
-"""Parsing of request bodies."""
+"""Parsers that turn a form or a JSON request body into pairs of field name and text."""
 
 from urllib.parse import parse_qsl
 
 from schemas.codec import parse
-from worker.console.errors import Refusal
+from worker.console.errors import RequestError
 from worker.runtime.showing import json_text
 
 
-def _form_fields(body: bytes, most: int) -> list[tuple[str, str]]:
+def parse_form_fields(body: bytes, max_fields: int) -> list[tuple[str, str]]:
+    """Parse a URL-encoded form. Raises `RequestError` if it is invalid or has too many fields."""
     try:
-        return parse_qsl(body.decode(), keep_blank_values=True, max_num_fields=most)
+        return parse_qsl(body.decode(), keep_blank_values=True, max_num_fields=max_fields)
     except ValueError as error:
-        raise Refusal(422, "The form cannot be read.") from error
+        raise RequestError(422, "The form cannot be read.") from error
 
 
-def _json_fields(body: bytes, most: int) -> list[tuple[str, str]]:
-    pairs: list[tuple[str, str]] = []
+def parse_json_fields(body: bytes, max_fields: int) -> list[tuple[str, str]]:
+    """Parse a JSON object into the fields of an equivalent form. A list repeats its field."""
+    fields: list[tuple[str, str]] = []
     for name, value in parse(body).items():
-        for one in value if isinstance(value, list) else [value]:
-            if len(pairs) == most:
-                raise Refusal(422, f"That has more than {most:,} fields.")
-            # As a form would send it: what is off or nothing is empty there.
-            text = "" if one is None or one is False else one
-            pairs.append((name, text if isinstance(text, str) else json_text(text)))
-    return pairs
+        items = value if isinstance(value, list) else [value]
+        for item in items:
+            if len(fields) == max_fields:
+                raise RequestError(422, f"That has more than {max_fields:,} fields.")
+            fields.append((name, _as_form_text(item)))
+    return fields
+
+
+def _as_form_text(value: object) -> str:
+    """Convert a JSON value to the text that a form would send: `null` and `false` are empty."""
+    if value is None or value is False:
+        return ""
+    if isinstance(value, str):
+        return value
+    return json_text(value)

@@ -1,4 +1,4 @@
-"""Lets in who may come, before any page is made: hosts, other sites, tokens."""
+"""The middleware that checks the host, the origin and the token of every request."""
 
 import re
 from collections.abc import Collection
@@ -10,23 +10,28 @@ from starlette.datastructures import MutableHeaders
 from starlette.responses import JSONResponse, RedirectResponse, Response
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
-from worker.console.errors import Refusal
-from worker.console.pages.login import _enter
-from worker.console.request import LOGIN, ConsoleRequest
+from worker.console.errors import RequestError
+from worker.console.pages.login import log_in_and_redirect
+from worker.console.request import MAX_ANONYMOUS_REQUEST_BYTES, ConsoleRequest
 from worker.console.roles import CATALOGUE
 from worker.console.settings import is_loopback
 from worker.console.tokens import Token
 from worker.runtime.logs import log
 
-SAFE = {"GET", "HEAD"}
-OURS = {"same-origin", "none"}  # what a browser says of a page of ours, or of a typed address
-LONGEST, FIELDS = 1000, 300  # of a path in characters, and behind it; no page has so many
-POLICY = (
+SAFE_METHODS = {"GET", "HEAD"}
+# The values of `Sec-Fetch-Site` for a request from a console page, and for a typed address.
+TRUSTED_FETCH_SITES = {"same-origin", "none"}
+# No page of the console comes near these limits.
+MAX_PATH_CHARACTERS = 1000
+MAX_QUERY_FIELDS = 300
+MAX_LOGGED_CHARACTERS = 200
+
+CONTENT_SECURITY_POLICY = (
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
     " connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
 )
-_HEADERS = {
-    "Content-Security-Policy": POLICY,
+_SECURITY_HEADERS = {
+    "Content-Security-Policy": CONTENT_SECURITY_POLICY,
     "X-Content-Type-Options": "nosniff",
     "Referrer-Policy": "same-origin",
     "Cross-Origin-Resource-Policy": "same-origin",
@@ -36,136 +41,183 @@ _HEADERS = {
 
 
 @dataclass
-class Guard:
-    """Refuses requests of other sites and of nobody; says who asks as `request.user`.
+class SecurityMiddleware:
+    """Rejects cross-site and unauthenticated requests, and adds security headers to responses.
 
-    `state.ask_again` tells whether they still may: what goes on for long has to ask.
+    The authenticated user becomes `request.user`. A long-running response must regularly call
+    `request.state.reauthenticate`, which returns None once the token or session has ended.
+
+    Attributes:
+        app: The wrapped ASGI application.
+        public_paths: The paths that need no token, in addition to `/static/`.
     """
 
     app: ASGIApp
-    open_paths: Collection[str]  # for which nobody needs a token, besides /static/
+    public_paths: Collection[str]
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         if scope["type"] != "http":
             return await self.app(scope, receive, send)
-        prefix = ConsoleRequest(scope).app_state.console.path
-        if f"{scope['path']}/".startswith(f"{prefix}/"):  # or a proxy cuts it off
-            scope = {**scope, "path": scope["path"].removeprefix(prefix) or "/"}
-        request = ConsoleRequest(scope)
+        request = ConsoleRequest(_without_path_prefix(scope))
 
-        async def guarded(message: Message) -> None:
+        async def send_with_headers(message: Message) -> None:
             if message["type"] == "http.response.start":
-                headers = MutableHeaders(scope=message)
-                if headers.get("location", "").startswith("/"):
-                    headers["location"] = prefix + headers["location"]
-                for name, value in _HEADERS.items():
-                    headers.setdefault(name, value)
-                if "transfer-encoding" in request.headers:  # what is left of it is not read
-                    headers["connection"] = "close"
+                _complete_response_headers(request, MutableHeaders(scope=message))
                 if message["status"] in (401, 403):
-                    _log_refusal(request, message["status"])
+                    _log_denied_request(request, message["status"])
             await send(message)
 
         try:
-            _require_ours(request)
-            answer = self._entry(request) or self.app
-        except Refusal as refusal:
-            answer = JSONResponse({"error": str(refusal)}, refusal.status)
-        return await answer(scope, receive, guarded)
+            _validate_request(request)
+            responder = self._authenticate_or_redirect(request) or self.app
+        except RequestError as error:
+            responder = JSONResponse({"error": str(error)}, error.status)
+        return await responder(request.scope, receive, send_with_headers)
 
-    def _entry(self, request: ConsoleRequest) -> Response | None:
-        """Return the way in for who is not in yet; None for who may go on."""
+    def _authenticate_or_redirect(self, request: ConsoleRequest) -> Response | None:
+        """Return None if the request may proceed, or a redirect if a browser must log in first.
+
+        Raises:
+            RequestError: The request has no valid token, and does not ask for an HTML page.
+        """
         path: str = request.scope["path"]
-        if path in self.open_paths or path.startswith("/static/"):
+        if path in self.public_paths or path.startswith("/static/"):
             return None
-        wants_page = request.method in SAFE and request.wants_html
+        wants_page = request.method in SAFE_METHODS and request.wants_html
         if path == "/" and wants_page and "token" in request.query_params:
-            return _enter_by_address(request)
+            return _log_in_with_url_token(request)
         if _authenticate(request):
             return None
         if request.app_state.console.has_public_catalogue and path.startswith("/catalogue"):
             request.scope["user"] = Token(None, frozenset({CATALOGUE}))
             return None
         if wants_page:
-            address = f"{path}?{request.url.query}".rstrip("?")
-            query = "" if address == "/" else f"?{urlencode({'next': address})}"
-            return RedirectResponse(f"/login{query}", 303)
-        raise Refusal(401, "A token is needed: `Authorization: Bearer …`, or log in at /login.")
+            return _redirect_to_login(next_url=f"{path}?{request.url.query}".rstrip("?"))
+        raise RequestError(
+            401, "A token is needed: `Authorization: Bearer …`, or log in at /login."
+        )
 
 
-def _require_ours(request: ConsoleRequest) -> None:
-    """Refuse what nobody could ask for, whoever it is."""
-    if not _is_our_host(request):
-        raise Refusal(400, "This console does not go by that host name: set CONSOLE_URL.")
-    if _is_foreign(request):
-        raise Refusal(403, "The request comes from another site.")
-    is_long = len(request.scope["path"]) > LONGEST
-    is_long |= request.scope["query_string"].count(b"&") > FIELDS
-    # Before 3.12.6, Python needs seconds to read a long cookie.
-    if is_long or len(request.headers.get("cookie", "")) > LOGIN:
-        raise Refusal(422, "No page has so long an address, or needs such long cookies.")
+def _without_path_prefix(scope: Scope) -> Scope:
+    """Remove the path of `CONSOLE_URL` from a request, unless the reverse proxy already has."""
+    prefix = ConsoleRequest(scope).app_state.console.path_prefix
+    if not f"{scope['path']}/".startswith(f"{prefix}/"):
+        return scope
+    return {**scope, "path": scope["path"].removeprefix(prefix) or "/"}
 
 
-def _is_our_host(request: ConsoleRequest) -> bool:
-    """Refuse a foreign name that somebody lets resolve to this machine.
+def _complete_response_headers(request: ConsoleRequest, headers: MutableHeaders) -> None:
+    """Add the security headers to a response, and the reverse proxy's path to a redirect."""
+    if headers.get("location", "").startswith("/"):
+        headers["location"] = request.app_state.console.path_prefix + headers["location"]
+    for name, value in _SECURITY_HEADERS.items():
+        headers.setdefault(name, value)
+    if "transfer-encoding" in request.headers:
+        headers["connection"] = "close"  # Avoid reading the remainder of a chunked body.
 
-    A browser that was led here so names our port. A tunnel or a proxy has another one; who comes by
-    it needs a token all the same.
+
+def _validate_request(request: ConsoleRequest) -> None:
+    """Raise `RequestError` for a wrong host, a cross-site request, or an oversized URL or cookie."""
+    if not _is_allowed_host(request):
+        raise RequestError(400, "This console does not go by that host name: set CONSOLE_URL.")
+    if _is_cross_site_request(request):
+        raise RequestError(403, "The request comes from another site.")
+    is_oversized = (
+        len(request.scope["path"]) > MAX_PATH_CHARACTERS
+        or request.scope["query_string"].count(b"&") > MAX_QUERY_FIELDS
+        # Python before 3.12.6 takes seconds to parse a long cookie.
+        or len(request.headers.get("cookie", "")) > MAX_ANONYMOUS_REQUEST_BYTES
+    )
+    if is_oversized:
+        raise RequestError(422, "No page has so long an address, or needs such long cookies.")
+
+
+def _is_allowed_host(request: ConsoleRequest) -> bool:
+    """Check the `Host` header, to protect a console on a loopback address from DNS rebinding.
+
+    A browser that is misled by DNS rebinding sends a foreign name with the console's own port.
+    A tunnel or a proxy has another port, and is allowed if the console requires a token.
     """
-    console, host = request.app_state.console, request.headers.get("host", "")
-    if not host or not console.is_local or host == console.public.netloc:
-        return bool(host)
-    name = re.sub(r":\d+$", "", host).strip("[]")
-    return is_loopback(name) or not (console.is_open or host.endswith(f":{console.port}"))
+    settings = request.app_state.console
+    host = request.headers.get("host", "")
+    if not host:
+        return False
+    if not settings.listens_on_loopback or host == settings.public_url.netloc:
+        return True
+    host_name = re.sub(r":\d+$", "", host).strip("[]")
+    if is_loopback(host_name):
+        return True
+    return not settings.has_no_tokens and not host.endswith(f":{settings.port}")
 
 
-def _is_foreign(request: ConsoleRequest) -> bool:
-    """Tell whether another site has sent somebody's browser; links to our pages are fine."""
-    console, headers = request.app_state.console, request.headers
-    site, origin = headers.get("sec-fetch-site", "none"), headers.get("origin")
-    our_origins = {f"//{headers['host']}", f"//{console.public.netloc}"}
-    is_another = origin is not None and origin.partition(":")[2] not in our_origins
-    if site == "same-origin" and not console.is_open:
-        is_another = False  # the browser knows, even if a proxy has put another host there
-    if request.method in SAFE:
+def _is_cross_site_request(request: ConsoleRequest) -> bool:
+    """Return whether another site made a browser send this request. Plain links do not count."""
+    settings = request.app_state.console
+    headers = request.headers
+    fetch_site = headers.get("sec-fetch-site", "none")
+    origin = headers.get("origin")
+    own_origins = {f"//{headers['host']}", f"//{settings.public_url.netloc}"}  # Without a scheme.
+    has_foreign_origin = origin is not None and origin.partition(":")[2] not in own_origins
+    if fetch_site == "same-origin" and not settings.has_no_tokens:
+        # Trust the browser: a proxy may have rewritten the `Host` header.
+        has_foreign_origin = False
+    if request.method in SAFE_METHODS:
         is_link = headers.get("sec-fetch-mode") == "navigate"
-        return is_another or (site not in OURS and not is_link)
-    if origin is None:  # no browser: one that has a cookie or is on this machine would say so
+        return has_foreign_origin or (fetch_site not in TRUSTED_FETCH_SITES and not is_link)
+    if origin is None:
+        # Browsers send `Origin` with a POST. Without it, neither a cookie nor a local address is
+        # enough: the client must show that it is a program, by an `Authorization` header.
         return "authorization" not in headers
-    return is_another or site not in OURS
+    return has_foreign_origin or fetch_site not in TRUSTED_FETCH_SITES
 
 
 def _authenticate(request: ConsoleRequest) -> Token | None:
-    users = request.app_state.users
-    scheme, _, secret = request.headers.get("authorization", "").partition(" ")
-    if request.app_state.console.is_open or not secret.strip():
-        ask = partial(users.of_session, request.session_id)
+    """Find the user by bearer token or session cookie, and store the user in the request."""
+    authenticator = request.app_state.authenticator
+    scheme, _, credentials = request.headers.get("authorization", "").partition(" ")
+    secret = credentials.strip()
+    if request.app_state.console.has_no_tokens or not secret:
+        find_user = partial(authenticator.user_for_session, request.session_id)
     elif scheme.lower() == "bearer":
-        ask = partial(users.of_token, secret.strip())
+        find_user = partial(authenticator.user_for_token, secret)
     else:
         return None
-    request.scope["user"] = user = ask()
-    request.state.ask_again = ask
+    user = find_user()
+    request.scope["user"] = user
+    request.state.reauthenticate = find_user
     return user
 
 
-def _enter_by_address(request: ConsoleRequest) -> Response:
-    """Log in who follows the address that the console's start has shown.
+def _redirect_to_login(next_url: str) -> Response:
+    if next_url == "/":
+        return RedirectResponse("/login", 303)
+    return RedirectResponse(f"/login?{urlencode({'next': next_url})}", 303)
 
-    It leads on to the same address without the token, so that no history and no Referer has it.
-    A link on another site logs nobody in: it could be somebody else's token.
+
+def _log_in_with_url_token(request: ConsoleRequest) -> Response:
+    """Log a browser in with the token in the URL, as in the link that `worker dev` prints.
+
+    The response redirects to the URL without the token, to keep it out of the browser's history
+    and out of `Referer` headers. A link on another site is ignored, because it could log the user
+    in with an attacker's token.
     """
-    place = f"/?{request.url.remove_query_params('token').query}".rstrip("?")
-    is_foreign = request.headers.get("sec-fetch-site", "none") not in OURS
-    if request.app_state.console.is_open or is_foreign:
-        return RedirectResponse(place, 303)
-    if answer := _enter(request, request.query_params["token"], place):
-        return answer
-    _log_refusal(request, 403)
+    clean_url = f"/?{request.url.remove_query_params('token').query}".rstrip("?")
+    is_cross_site = request.headers.get("sec-fetch-site", "none") not in TRUSTED_FETCH_SITES
+    if request.app_state.console.has_no_tokens or is_cross_site:
+        return RedirectResponse(clean_url, 303)
+    response = log_in_and_redirect(request, request.query_params["token"], clean_url)
+    if response:
+        return response
+    _log_denied_request(request, 403)
     return RedirectResponse("/login?refused=1", 303)
 
 
-def _log_refusal(request: ConsoleRequest, status: int) -> None:
-    asked = {"method": request.method[:200], "path": request.scope["path"][:200]}
-    name = request.user.name
-    log.warning("refused", status=status, **asked, visitor=name, address=request.address)
+def _log_denied_request(request: ConsoleRequest, status: int) -> None:
+    log.warning(
+        "refused",
+        status=status,
+        method=request.method[:MAX_LOGGED_CHARACTERS],
+        path=request.scope["path"][:MAX_LOGGED_CHARACTERS],
+        visitor=request.user.name,
+        address=request.client_address,
+    )

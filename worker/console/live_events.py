@@ -1,4 +1,4 @@
-"""The feed of live events."""
+"""The feed that passes events from the event exchange to the open pages of live events."""
 
 from collections import deque
 from dataclasses import dataclass, field
@@ -8,48 +8,67 @@ from uuid import UUID
 from persistence.config.masking import without_secrets
 from persistence.operations.commands import SMALL
 from worker.amqp.channels import tail
-from worker.console.sampling import LEAVE
 from worker.operations import sending
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.settings import Settings
 
-KEPT = 50  # events that wait for a page, the latest: nobody reads more at a time
-LISTENERS = 50  # at a time
+MAX_BUFFERED_EVENTS = 50  # For each page. A person cannot read more at a time.
+MAX_LISTENERS = 50
+BROKER_POLL_SECONDS = 0.5
+RECONNECT_DELAY_SECONDS = 2
+THREAD_JOIN_TIMEOUT_SECONDS = 5.0
 
 
 @dataclass(eq=False)
 class Listener:
-    """A page that looks. `missed`: how many events it was too slow for."""
+    """The filter and the event buffer of one open page of live events.
+
+    Attributes:
+        types: The event types to keep. Empty for all types.
+        aggregate: If given, keep only the events of the aggregate with this id.
+        correlation: If given, keep only the events with this correlation id.
+        events: The latest events that have not been sent to the page yet.
+        dropped_count: The number of events that were dropped because the buffer was full.
+        trouble: A message for the user while the broker is unavailable, otherwise None.
+    """
 
     types: tuple[str, ...] = ()
     aggregate: UUID | None = None
     correlation: str | None = None
-    events: deque[sending.Event] = field(default_factory=lambda: deque(maxlen=KEPT))
-    missed: int = 0
+    events: deque[sending.Event] = field(default_factory=lambda: deque(maxlen=MAX_BUFFERED_EVENTS))
+    dropped_count: int = 0
     trouble: str | None = None
 
-    def hear(self, event: sending.Event) -> None:
-        if sending.is_of_interest(event, self.types, self.aggregate, self.correlation):
-            self.missed += len(self.events) == KEPT
-            if len(event.body) > SMALL:
-                event = event._replace(body="null")  # type: ignore[arg-type]  # JSON as text, too
-            self.events.append(event)
+    def buffer_if_matching(self, event: sending.Event) -> None:
+        """Buffer an event if it matches the filter. A large body is replaced by `null`."""
+        if not sending.is_of_interest(event, self.types, self.aggregate, self.correlation):
+            return
+        if len(self.events) == MAX_BUFFERED_EVENTS:
+            self.dropped_count += 1
+        if len(event.body) > SMALL:
+            # The JSON parser accepts text as well as bytes.
+            event = event._replace(body="null")  # type: ignore[arg-type]
+        self.events.append(event)
 
 
 class Live:
-    """Listens at the event exchange while somebody looks, and only then."""
+    """Consumes the event exchange in a thread, and passes each event to all listeners.
+
+    The thread and its broker connection exist only while there is a listener.
+    """
 
     def __init__(self, settings: Settings) -> None:
         self._settings = settings
+        # The set is replaced, never changed, so that the thread can iterate without the lock.
         self._listeners: set[Listener] = set()
         self._lock = Lock()
         self.closed = Event()
         self.thread: Thread | None = None
 
     def join(self, listener: Listener) -> bool:
-        """Let a page hear; False if there are too many."""
+        """Add a listener. Return False if there are too many listeners, or the feed is closed."""
         with self._lock:
-            if len(self._listeners) >= LISTENERS or self.closed.is_set():
+            if len(self._listeners) >= MAX_LISTENERS or self.closed.is_set():
                 return False
             self._listeners = self._listeners | {listener}
             if self.thread is None:
@@ -57,35 +76,44 @@ class Live:
                 self.thread.start()
         return True
 
-    def leave(self, listener: Listener) -> None:
+    def remove_listener(self, listener: Listener) -> None:
+        """Stop passing events to a listener."""
         with self._lock:
             self._listeners = self._listeners - {listener}
 
     def close(self) -> None:
+        """Stop consuming events, and wait a few seconds for the thread to end."""
         self.closed.set()
-        if thread := self.thread:
-            thread.join(LEAVE)
+        thread = self.thread  # The thread resets the attribute when it ends.
+        if thread:
+            thread.join(THREAD_JOIN_TIMEOUT_SECONDS)
 
     def _run(self) -> None:
+        """Consume events until no listener is left, and reconnect after broker failures."""
         while True:
             with self._lock:
                 if not self._listeners or self.closed.is_set():
                     self.thread = None
                     return
             try:
-                with self._settings.open_broker("console") as broker:
-                    tail(broker, self._settings.event_exchange, self._hear)
-                    self._tell(None)
-                    while self._listeners and not self.closed.is_set():
-                        broker.step(0.5)
+                self._consume_while_needed()
             except BrokerUnavailable as error:
-                self._tell(f"The broker is away, and asked again: {without_secrets(str(error))}")
-                self.closed.wait(2)
+                reason = without_secrets(str(error))
+                self._set_broker_error(f"The broker is away, and asked again: {reason}")
+                self.closed.wait(RECONNECT_DELAY_SECONDS)
 
-    def _tell(self, trouble: str | None) -> None:
-        for listener in self._listeners:
-            listener.trouble = trouble
+    def _consume_while_needed(self) -> None:
+        """Connect to the broker, and consume events until the last listener has left."""
+        with self._settings.open_broker("console") as broker:
+            tail(broker, self._settings.event_exchange, self._dispatch_to_listeners)
+            self._set_broker_error(None)
+            while self._listeners and not self.closed.is_set():
+                broker.step(BROKER_POLL_SECONDS)
 
-    def _hear(self, event: sending.Event) -> None:
+    def _set_broker_error(self, message: str | None) -> None:
         for listener in self._listeners:
-            listener.hear(event)
+            listener.trouble = message
+
+    def _dispatch_to_listeners(self, event: sending.Event) -> None:
+        for listener in self._listeners:
+            listener.buffer_if_matching(event)

@@ -1,45 +1,72 @@
-"""The plots of the overview."""
+"""Turns samples into the SVG line plots of the overview page."""
 
 from collections.abc import Sequence
 from math import floor, log10
-from typing import Any
+from typing import NamedTuple
 
-from worker.console.sampling import HOUR, Sample
+from worker.console.sampling import POINTS_PER_PLOT, Sample
 
-ENDINGS = "applied", "rejected", "failed", "retrying"
+PLOTTED_COMMAND_RESULTS = ("applied", "rejected", "failed", "retrying")
 
-Values = Sequence[float | None]
+Series = Sequence[float | None]  # The values of one line, oldest first. None is a gap.
 
 
-def _plots(samples: list[Sample]) -> list[dict[str, Any]]:
-    """Return each plot with its lines by their kind, and the value at its top."""
-    plots: dict[str, dict[str, Values]] = {
-        "Commands a second": {
-            ending: [None if s.database_error else s.rates.get(ending, 0.0) for s in samples]
-            for ending in ENDINGS
-        },
-        "Messages that wait": {  # of the time before the first look there is no work
-            "queued": [None if s.queued is None else s.queued + (s.held or 0) for s in samples],
-            "waiting": [s.work.retries if s.work else None for s in samples],
-            "outbox": [s.work.outbox if s.work else None for s in samples],
-        },
-        "Dead letters": {"dead": [s.dead for s in samples]},
+class Plot(NamedTuple):
+    """A line plot for the overview page. `svg_paths` has the path data of each line by name."""
+
+    title: str
+    axis_maximum: float
+    svg_paths: dict[str, str]
+
+
+def build_plots(samples: list[Sample]) -> list[Plot]:
+    """Build the plots of command rates, waiting messages and dead letters."""
+    rates = {result: _rate_series(samples, result) for result in PLOTTED_COMMAND_RESULTS}
+    # Samples from before the console's start have no `work`.
+    backlog: dict[str, Series] = {
+        "queued": [_messages_in_command_queue(sample) for sample in samples],
+        "waiting": [sample.work.retries if sample.work else None for sample in samples],
+        "outbox": [sample.work.outbox if sample.work else None for sample in samples],
     }
-    drawn = []
-    for title, lines in plots.items():
-        most = max((v for values in lines.values() for v in values if v), default=0)
-        unit = 10.0 ** floor(log10(max(most, 1)))
-        top = next(unit * factor for factor in (1, 2, 5, 10) if unit * factor >= most)
-        paths = {kind: path(values, top) for kind, values in lines.items()}
-        drawn.append({"title": title, "top": top, "lines": paths})
-    return drawn
+    return [
+        _build_plot("Commands a second", rates),
+        _build_plot("Messages that wait", backlog),
+        _build_plot("Dead letters", {"dead": [sample.dead for sample in samples]}),
+    ]
 
 
-def path(values: Values, top: float) -> str:
-    """Return a line of SVG, 1 high; the latest value is at the right, a missing one is a gap."""
-    points, command = [], "M"
-    for place, value in enumerate(values, start=HOUR - len(values)):
+def _rate_series(samples: list[Sample], result: str) -> Series:
+    """Return the commands per second with one result, with gaps for database outages."""
+    return [None if sample.database_error else sample.rates.get(result, 0.0) for sample in samples]
+
+
+def _messages_in_command_queue(sample: Sample) -> int | None:
+    """Return the sum of ready and unacknowledged messages, or None if it is unknown."""
+    if sample.queued is None:
+        return None
+    return sample.queued + (sample.held or 0)
+
+
+def _build_plot(title: str, lines: dict[str, Series]) -> Plot:
+    values = [value for series in lines.values() for value in series if value]
+    axis_maximum = _round_up_for_axis(max(values, default=0))
+    svg_paths = {name: svg_path(series, axis_maximum) for name, series in lines.items()}
+    return Plot(title, axis_maximum, svg_paths)
+
+
+def _round_up_for_axis(value: float) -> float:
+    """Round a value up to 1, 2 or 5 times a power of ten. The result is at least 1."""
+    magnitude = 10.0 ** floor(log10(max(value, 1)))
+    return next(magnitude * factor for factor in (1, 2, 5, 10) if magnitude * factor >= value)
+
+
+def svg_path(series: Series, axis_maximum: float) -> str:
+    """Return the SVG path data for a line, scaled to a height of 1 and aligned to the right."""
+    segments = []
+    is_after_gap = True
+    for x, value in enumerate(series, start=POINTS_PER_PLOT - len(series)):
         if value is not None:
-            points.append(f"{command}{place} {1 - value / top:.3f}")
-        command = "M" if value is None else "L"
-    return "".join(points)
+            path_command = "M" if is_after_gap else "L"
+            segments.append(f"{path_command}{x} {1 - value / axis_maximum:.3f}")
+        is_after_gap = value is None
+    return "".join(segments)

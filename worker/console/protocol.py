@@ -1,4 +1,4 @@
-"""The HTTP protocol."""
+"""An HTTP protocol for uvicorn that keeps slow clients from exhausting the console."""
 
 from asyncio import BaseTransport, BufferedProtocol, TimerHandle, Transport
 from typing import ClassVar, cast
@@ -6,56 +6,75 @@ from typing import ClassVar, cast
 import h11
 from uvicorn.protocols.http.h11_impl import H11Protocol
 
-MOST = 60  # connections at a time that keep us waiting
-LONGEST = 30.0  # seconds that one may do so
-LINES = 100  # of an address and its headers
+MAX_IDLE_CONNECTIONS = 60
+IDLE_TIMEOUT_SECONDS = 30.0
+MAX_HEADER_LINES = 100  # Including the request line.
+# Small reads keep the event loop responsive: even as one-byte chunks, this much parses in 3 ms.
+READ_BUFFER_BYTES = 2**10
 
 
-class Protocol(H11Protocol, BufferedProtocol):
-    """Ends a connection that keeps us waiting for too long; where too many do, the oldest goes.
+class SlowClientProtocol(H11Protocol, BufferedProtocol):
+    """uvicorn's HTTP/1.1 protocol, with a time limit and a count limit for idle connections.
 
-    It does so unless it gets an answer, and reads it. A browser says all it has to say at once.
+    A connection is idle while the server waits for the client to send a request, or to read a
+    response. A browser sends each request at once. If too many connections are idle, the oldest
+    is closed.
     """
 
-    _piece: ClassVar = bytearray(2**10)  # read at a time: as chunks of one byte, it takes 3 ms
-    _idle: ClassVar[dict["Protocol", TimerHandle]] = {}  # the oldest first
+    # Both are shared by all connections.
+    _read_buffer: ClassVar = bytearray(READ_BUFFER_BYTES)
+    _idle_timers: ClassVar[dict["SlowClientProtocol", TimerHandle]] = {}  # Oldest first.
 
     def connection_made(self, transport: BaseTransport) -> None:
-        # What uvicorn serves has connections, whose transports can also write.
+        # uvicorn serves stream connections, so the transport can both read and write.
         super().connection_made(cast("Transport", transport))
-        self._watch()
+        self._update_idle_timer()
 
     def get_buffer(self, sizehint: int) -> bytearray:
-        return self._piece
+        return self._read_buffer
 
     def buffer_updated(self, nbytes: int) -> None:
-        if self.conn.their_state is h11.IDLE and self.conn.trailing_data[0].count(b"\n") > LINES:
+        if self._has_too_many_header_lines():
             self.send_400_response("Too many headers.")
             return
-        self.data_received(bytes(self._piece[:nbytes]))
+        self.data_received(bytes(self._read_buffer[:nbytes]))
         if self.cycle and self.cycle.body and not self.cycle.response_complete:
-            self.flow.pause_reading()  # until the page wants more
-        self._watch()
+            self.flow.pause_reading()  # uvicorn resumes when the handler reads more of the body.
+        self._update_idle_timer()
 
     def on_response_complete(self) -> None:
         super().on_response_complete()
-        self._watch()
+        self._update_idle_timer()
 
     def connection_lost(self, exc: Exception | None) -> None:
-        self._forget()
+        self._cancel_idle_timer()
         super().connection_lost(exc)
 
-    def _watch(self) -> None:
-        is_asking = not self.cycle or self.cycle.response_complete
-        if not (is_asking or self.flow.write_paused or self.conn.their_state is h11.SEND_BODY):
-            self._forget()
-        elif self not in self._idle:
-            if len(self._idle) >= MOST:
-                oldest = next(iter(self._idle))
-                oldest._forget()
-                oldest.transport.abort()
-            self._idle[self] = self.loop.call_later(LONGEST, self.transport.abort)
+    def _has_too_many_header_lines(self) -> bool:
+        if self.conn.their_state is not h11.IDLE:
+            return False
+        unparsed_bytes, _ = self.conn.trailing_data
+        return unparsed_bytes.count(b"\n") > MAX_HEADER_LINES
 
-    def _forget(self) -> None:
-        if timer := self._idle.pop(self, None):
+    def _is_waiting_for_client(self) -> bool:
+        """Return whether the client has yet to send its request, or to read the response."""
+        awaits_request = not self.cycle or self.cycle.response_complete
+        return awaits_request or self.flow.write_paused or self.conn.their_state is h11.SEND_BODY
+
+    def _update_idle_timer(self) -> None:
+        """Start the idle timeout if the server now waits for the client, and otherwise cancel it."""
+        if not self._is_waiting_for_client():
+            self._cancel_idle_timer()
+            return
+        if self in self._idle_timers:
+            return
+        if len(self._idle_timers) >= MAX_IDLE_CONNECTIONS:
+            oldest = next(iter(self._idle_timers))
+            oldest._cancel_idle_timer()
+            oldest.transport.abort()
+        self._idle_timers[self] = self.loop.call_later(IDLE_TIMEOUT_SECONDS, self.transport.abort)
+
+    def _cancel_idle_timer(self) -> None:
+        timer = self._idle_timers.pop(self, None)
+        if timer:
             timer.cancel()

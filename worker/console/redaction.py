@@ -1,21 +1,86 @@
-"""Redaction of message content."""
+"""Hides the content of messages from console users without the role `bodies`.
 
-from __future__ import annotations
+Bodies may contain personal data. So may every text that can quote one, such as an error message.
+"""
 
+import re
+from dataclasses import dataclass, replace
 from typing import Any
 
-from worker.console.request import ConsoleRequest
-from worker.console.roles import BODIES
+from persistence.config.masking import without_secrets
+from persistence.messages.dead_letters import DeadLetterView
+from persistence.operations.groups import Group
+from worker.doctor.findings import Finding
+from worker.operations.letters import content
+
+# The parts of dead letters and events that every user may see.
+UNRESTRICTED_DEAD_LETTER_FIELDS = frozenset(
+    {"id", "kind", "command_id", "type", "attempts", "body_bytes", "died_at", "group"}
+)
+UNRESTRICTED_EVENT_HEADERS = ("aggregate-type", "aggregate-id", "aggregate-version", "causation-id")
+# These hold search terms, failure reasons, or bodies that an earlier release recorded.
+RESTRICTED_AUDIT_PARAMETERS = ("text", "old", "new", "cause")
 
 
-def without_body(event: dict[str, Any]) -> dict[str, Any]:
-    """Return what is known of an event but for what senders may have written."""
-    open_headers = "aggregate-type", "aggregate-id", "aggregate-version", "causation-id"
-    headers = {name: value for name, value in event["headers"].items() if name in open_headers}
+@dataclass(frozen=True)
+class Redactor:
+    """Prepares data for one user, and removes message content unless that user may see it."""
+
+    may_see_bodies: bool
+
+    def redact_reason(self, reason: str | None, kind: str = "failed") -> str:
+        """Return a failure reason, or only its exception class if the user may not see bodies.
+
+        Args:
+            reason: The stored reason.
+            kind: The kind of the dead letter. Only for `failed`, which means that a handler raised
+                an exception, does the reason begin with a class name. Other reasons become empty.
+        """
+        if self.may_see_bodies:
+            return without_secrets(reason or "")
+        if kind != "failed":
+            return ""
+        exception_class = re.match(r"([A-Za-z_]\w*): ", reason or "")
+        return exception_class[1] if exception_class else ""
+
+    def redact_group(self, group: Group) -> Group:
+        """Return a copy of a dead-letter group with its failure reason redacted for the user."""
+        return replace(group, reason=self.redact_reason(group.reason, group.kind))
+
+    def redact_details(self, message: str) -> str:
+        """Return an error message, cut at its first colon if the user may not see bodies."""
+        if self.may_see_bodies:
+            return message
+        return message.partition(":")[0]
+
+    def redact_finding(self, finding: Finding) -> dict[str, str]:
+        """Return a doctor's finding as a dictionary, redacted for the user and without secrets."""
+        if not self.may_see_bodies:
+            finding = finding.redacted()
+        return {name: without_secrets(text) for name, text in finding.told().items()}
+
+    def redact_parameters(self, parameters: dict[str, object]) -> dict[str, object]:
+        """Return the parameters of an audit entry or an operation that the user may see."""
+        hidden = () if self.may_see_bodies else RESTRICTED_AUDIT_PARAMETERS
+        return {name: value for name, value in parameters.items() if name not in hidden}
+
+    def redact_dead_letter(self, letter: DeadLetterView) -> dict[str, Any]:
+        """Return a dead letter as a dictionary, with None for values that the user may not see."""
+        values = content(letter)
+        if not self.may_see_bodies:
+            values = {
+                name: value if name in UNRESTRICTED_DEAD_LETTER_FIELDS else None
+                for name, value in values.items()
+            }
+        reason = self.redact_reason(letter.reason, letter.kind)
+        return {**values, "is_whole": letter.is_whole, "reason": reason}
+
+
+def redact_event(event: dict[str, Any]) -> dict[str, Any]:
+    """Return an event without its body, its correlation id, and headers that senders can set."""
+    headers = {
+        name: value
+        for name, value in event["headers"].items()
+        if name in UNRESTRICTED_EVENT_HEADERS
+    }
     return event | {"body": None, "correlation_id": None, "headers": headers}
-
-
-def _shown(request: ConsoleRequest, parameters: dict[str, object]) -> dict[str, object]:
-    """Leave out what was searched for in bodies, and bodies that an earlier release kept."""
-    hidden = () if request.may(BODIES) else ("text", "old", "new", "cause")
-    return {name: value for name, value in parameters.items() if name not in hidden}

@@ -1,8 +1,7 @@
-"""A request as the handlers of pages see it, and the answer: a page or JSON."""
+"""The request object that the console's handlers receive."""
 
 import re
 from collections.abc import Callable, Sequence
-from dataclasses import replace
 from functools import cached_property
 from typing import Any, TypeVar
 
@@ -13,195 +12,272 @@ from starlette.requests import Request, empty_receive
 from starlette.responses import RedirectResponse, Response
 from starlette.types import Receive, Scope
 
-from persistence.config.masking import without_secrets
 from persistence.operations import audit
-from persistence.operations.groups import Group
-from worker.console.errors import Refusal, wrong_field
-from worker.console.fields import _form_fields, _json_fields
-from worker.console.roles import ALL, BODIES
+from worker.console.errors import RequestError, invalid_field_error
+from worker.console.fields import parse_form_fields, parse_json_fields
+from worker.console.redaction import Redactor
+from worker.console.roles import ALL_ROLES, BODIES
 from worker.console.state import AppState
-from worker.console.templating import TEMPLATES, with_prefix
+from worker.console.templating import TEMPLATES, prefix_links
 from worker.console.tokens import Token
-from worker.doctor.findings import Finding
 from worker.operations.actions import Actions, record_if_reachable
 from worker.runtime.logs import log
 from worker.runtime.showing import json_text
 
-JSON = "application/json"
-LARGEST = 2 * 2**20  # bytes of a request
-LOGIN = 2**13  # bytes of one that needs no token
-MOST = 20_000  # fields of a request
-FEW = 10  # of one that needs no token
-TYPED = 100  # letters or commands above which the number is typed
-NUMBER = click.IntRange(0, 2**63 - 1)  # databases count so far
+JSON_MEDIA_TYPE = "application/json"
+MAX_REQUEST_BYTES = 2 * 2**20
+MAX_REQUEST_FIELDS = 20_000
+# The limits for requests that need no token, such as a login.
+MAX_ANONYMOUS_REQUEST_BYTES = 2**13
+MAX_ANONYMOUS_REQUEST_FIELDS = 10
+# To change more dead letters or commands than this at once, the user must type their number.
+TYPED_CONFIRMATION_THRESHOLD = 100
+MAX_DATABASE_INTEGER = 2**63 - 1
 
 T = TypeVar("T")
 
 
 class ConsoleRequest(Request):
-    """A request with its user and its fields, whose names may come again."""
+    """A Starlette request with the console's user, parsed fields, and helpers for the response.
+
+    Attributes:
+        app_state: The objects that all requests share.
+        client_address: The client's IP address. Behind an untrusted proxy, it is the proxy's.
+        filter_errors: The error messages for the page's filter form, by field name.
+    """
 
     def __init__(self, scope: Scope, receive: Receive = empty_receive) -> None:
         super().__init__(scope, receive)
         self.app_state: AppState = self.app.state.console
-        # Behind a proxy that is not known as one, this is the address of the proxy.
-        self.address = self.client.host if self.client else ""
-        self.wants_json = JSON in self.headers.get("accept", "")
+        self.client_address = self.client.host if self.client else ""
+        self.wants_json = JSON_MEDIA_TYPE in self.headers.get("accept", "")
         self.wants_html = "text/html" in self.headers.get("accept", "")
-        self.wrong: dict[str, str] = {}  # fields of the page's filter, and what is wrong with them
+        self.filter_errors: dict[str, str] = {}
+
+    # The user and their roles
 
     @property
     def user(self) -> Token:
-        """Who asks, as `Guard` has found; where it asks for no token, somebody without roles."""
+        """The authenticated user. On a page that needs no token, a user without name or roles."""
         return self.scope.get("user") or Token(None, frozenset())
 
     @property
-    def actor(self) -> str:
+    def actor_name(self) -> str:
+        """The name for the audit log: the token's name, or else the operating system user's."""
         return self.user.name or audit.user()
 
     @property
     def session_id(self) -> str:
-        return self.cookies.get(self.app_state.console.cookie, "")
+        """The value of the session cookie, or an empty string."""
+        return self.cookies.get(self.app_state.console.cookie_name, "")
+
+    @property
+    def redactor(self) -> Redactor:
+        """The object that removes message content which this user may not see."""
+        return Redactor(may_see_bodies=self.has_role(BODIES))
+
+    def has_role(self, role: str) -> bool:
+        """Return whether the user has this role."""
+        return role in self.user.roles
+
+    def require_roles(self, *roles: str) -> None:
+        """Raise `RequestError` with status 403 unless the user has all of these roles."""
+        for role in roles:
+            if not self.has_role(role):
+                message = f"This needs the role {role}, which {self.actor_name} does not have."
+                raise RequestError(403, message)
+
+    # Fields
 
     @cached_property
     def fields(self) -> Sequence[tuple[str, str]]:
-        """Those of the address; a POST has only those that `read_fields` finds in its body."""
-        return () if self.method == "POST" else self.query_params.multi_items()
+        """The request's fields as pairs of name and value. A name may occur several times.
 
-    async def read_fields(self, *, is_open: bool) -> None:
-        """Read a form or a JSON body; `is_open`: the page needs no token. Raises `Refusal`."""
-        body, declared = bytearray(), int(self.headers.get("content-length", 0))
-        if is_open and "transfer-encoding" in self.headers:  # it costs the most to read
-            raise Refusal(411, "Say how long it is, with Content-Length.")
+        A GET has the fields of its query string. A POST has only those of its body, once
+        `read_body_fields` has run.
+        """
+        if self.method == "POST":
+            return ()
+        return self.query_params.multi_items()
+
+    async def read_body_fields(self, *, is_anonymous: bool) -> None:
+        """Read a form or a JSON body into `fields`.
+
+        Args:
+            is_anonymous: Whether the route needs no token. Much lower size limits apply then.
+
+        Raises:
+            RequestError: The body is too large or invalid.
+        """
+        max_bytes = MAX_ANONYMOUS_REQUEST_BYTES if is_anonymous else MAX_REQUEST_BYTES
+        max_fields = MAX_ANONYMOUS_REQUEST_FIELDS if is_anonymous else MAX_REQUEST_FIELDS
+        declared_bytes = int(self.headers.get("content-length", 0))
+        # A chunked body takes the most CPU time to read, so it requires a token.
+        if is_anonymous and "transfer-encoding" in self.headers:
+            raise RequestError(411, "Say how long it is, with Content-Length.")
+        body = bytearray()
         async for chunk in self.stream():
             body += chunk
-            if max(declared, len(body)) > (LOGIN if is_open else LARGEST):
-                raise Refusal(413, "That is too large.")
-        is_json = self.headers.get("content-type", "").partition(";")[0].strip() == JSON
-        read = _json_fields if is_json else _form_fields
-        self.fields = await run_in_threadpool(read, bytes(body), FEW if is_open else MOST)
+            if max(declared_bytes, len(body)) > max_bytes:
+                raise RequestError(413, "That is too large.")
+        media_type = self.headers.get("content-type", "").partition(";")[0].strip()
+        parse_fields = parse_json_fields if media_type == JSON_MEDIA_TYPE else parse_form_fields
+        self.fields = await run_in_threadpool(parse_fields, bytes(body), max_fields)
+
+    def require_storable_fields(self) -> None:
+        """Raise `RequestError` if a field contains NUL or a surrogate, which databases reject."""
+        if any(re.search("[\0\ud800-\udfff]", value) for _, value in self.fields):
+            raise RequestError(422, "No database keeps such characters.")
 
     def field(self, name: str) -> str | None:
-        """Return a field; None where it is empty, as a form sends what nobody filled in."""
-        return next((value for key, value in self.fields if key == name and value), None)
+        """Return the first non-empty value of a field, or None. Forms also send empty fields."""
+        return next(iter(self._non_empty_values(name)), None)
 
-    def parse_all(self, name: str, kind: click.ParamType[T]) -> list[T]:
-        """Return the fields of a name, each read as the command line reads its options."""
+    def _non_empty_values(self, name: str) -> list[str]:
+        return [value for field_name, value in self.fields if field_name == name and value]
+
+    def parse_field_list(self, name: str, field_type: click.ParamType[T]) -> list[T]:
+        """Parse all values of a repeated field, by the same rules as a command-line option."""
         try:
-            return [kind.convert(v, None, None) for key, v in self.fields if key == name and v]
+            return [field_type.convert(value, None, None) for value in self._non_empty_values(name)]
         except click.UsageError as error:
-            raise wrong_field(name, str(error)) from error
+            raise invalid_field_error(name, str(error)) from error
 
-    def parse(self, name: str, kind: click.ParamType[T]) -> T | None:
-        return next(iter(self.parse_all(name, kind)), None)
+    def parse_field(self, name: str, field_type: click.ParamType[T]) -> T | None:
+        """Parse a field, or return None if it is empty. Raises `RequestError` if it is invalid."""
+        return next(iter(self.parse_field_list(name, field_type)), None)
 
-    def parse_filter(self, name: str, kind: click.ParamType[T]) -> T | None:
-        """Return a field of the page's own filter, which shows beside it what is wrong."""
+    def parse_filter_field(self, name: str, field_type: click.ParamType[T]) -> T | None:
+        """Parse a field of a page's filter form.
+
+        For an HTML page, an invalid value counts as None, and its error goes to `filter_errors`,
+        which the form shows beside the field. For a JSON request, it raises `RequestError`.
+        """
         try:
-            return self.parse(name, kind)
-        except Refusal as error:
+            return self.parse_field(name, field_type)
+        except RequestError as error:
             if self.wants_json:
                 raise
-            self.wrong[name] = " ".join(error.errors[name])
+            self.filter_errors[name] = " ".join(error.field_errors[name])
             return None
 
-    def number(self, name: str, least: int = 0) -> int | None:
-        return self.parse(name, click.IntRange(least, NUMBER.max))
+    def parse_int_field(self, name: str, minimum: int = 0) -> int | None:
+        """Parse an integer field, or return None if it is empty."""
+        return self.parse_field(name, click.IntRange(minimum, MAX_DATABASE_INTEGER))
 
-    def id(self) -> int:
-        number: int = self.path_params["id"]
-        if number >= 2**63 - 1:
-            raise Refusal(404, "There is nothing of this number.")
-        return number
+    def id_from_path(self) -> int:
+        """Return the numeric id in the URL path. An id too large for the database gives a 404."""
+        path_id: int = self.path_params["id"]
+        if path_id >= MAX_DATABASE_INTEGER:
+            raise RequestError(404, "There is nothing of this number.")
+        return path_id
 
-    def may(self, role: str) -> bool:
-        return role in self.user.roles
+    def require_confirmed_count(self, count: int, limit: int | None = None) -> None:
+        """Refuse a bulk action unless the request confirms the number of items that it affects.
 
-    def require(self, *roles: str) -> None:
-        """Refuse a user without all of these roles, and fields that no database can look for."""
-        for role in roles:
-            if not self.may(role):
-                raise Refusal(403, f"This needs the role {role}, which {self.actor} does not have.")
-        if any(re.search("[\0\ud800-\udfff]", value) for _, value in self.fields):
-            raise Refusal(422, "No database keeps such characters.")
-
-    def require_count(self, count: int, first: int | None = None) -> None:
-        """Refuse unless the user knows the `count`; only the `first` so many are touched."""
-        if self.number("count") != count:
-            raise Refusal(409, f"It is about {count} by now: look at them again.")
-        touched = min(count, first or count)
-        if touched > TYPED and self.number("typed") not in (touched, count):
-            raise wrong_field("typed", f"Enter the number {touched} to confirm.", 409)
-
-    def actions(self) -> Actions:
-        """Return what the user can do, each step with their name in the audit."""
-        return Actions(self.app_state.component, self.actor, self.app_state.reader)
-
-    def record_look(self, **what: object) -> None:
-        """Write to audit and log whose bodies the user sees: once for a page that renews itself."""
-        if not (self.may(BODIES) and all(what.values()) and not self.wrong):
-            return
-        if self.app_state.is_new_look(self.actor, str(self.url)):
-            self.log_look(**what)
-            parameters = {"page": self.url.path, **what}
-            record_if_reachable(self.app_state.settings, audit.READ, parameters, self.actor)
-
-    def log_look(self, **what: object) -> None:
-        log.info("bodies were read", visitor=self.actor, path=self.url.path, **what)
-
-    # What senders wrote is only for users with the role bodies.
-
-    def reason(self, reason: str | None, kind: str = "failed") -> str:
-        """Return why something failed: without the role bodies, the class of an exception alone.
-
-        `kind`: of the dead letter; only where a handler failed, the reason begins with a class.
+        Args:
+            count: The number of items that match now. The field `count` must equal it.
+            limit: The maximum number of those items that the action will change.
         """
-        if self.may(BODIES):
-            return without_secrets(reason or "")
-        exception = re.match(r"([A-Za-z_]\w*): ", reason or "") if kind == "failed" else None
-        return exception[1] if exception else ""
+        if self.parse_int_field("count") != count:
+            raise RequestError(409, f"It is about {count} by now: look at them again.")
+        affected = min(count, limit or count)
+        needs_typed_number = affected > TYPED_CONFIRMATION_THRESHOLD
+        if needs_typed_number and self.parse_int_field("typed") not in (affected, count):
+            raise invalid_field_error("typed", f"Enter the number {affected} to confirm.", 409)
 
-    def cause(self, group: Group) -> Group:
-        return replace(group, reason=self.reason(group.reason, group.kind))
+    # The audit log
 
-    def outline(self, sentence: str) -> str:
-        """Return a sentence; without the role bodies, without what stands behind its colon."""
-        return sentence if self.may(BODIES) else sentence.partition(":")[0]
+    def audited_actions(self) -> Actions:
+        """Return the operator actions, which write the user's name to the audit log."""
+        return Actions(self.app_state.component, self.actor_name, self.app_state.read_database)
 
-    def finding(self, finding: Finding) -> dict[str, str]:
-        texts = finding.told(bodies=self.may(BODIES))
-        return {name: without_secrets(text) for name, text in texts.items()}
+    def audit_body_access(self, **viewed: object) -> None:
+        """Record in the audit and in the log that the user is viewing message bodies.
 
-    def page(
-        self, read: Callable[[int, int | None], Sequence[T]], size: int, border: str = "before"
+        A page that refreshes itself is recorded only once. Nothing is recorded if the page shows
+        no bodies.
+
+        Args:
+            **viewed: The ids of the items on the page, by the kind of item.
+        """
+        if not self.has_role(BODIES) or not all(viewed.values()) or self.filter_errors:
+            return
+        url = str(self.url)
+        is_repeated = self.app_state.was_viewed_recently(self.actor_name, url)
+        self.app_state.remember_view(self.actor_name, url)
+        if is_repeated:
+            return
+        self.log_body_access(**viewed)
+        parameters = {"page": self.url.path, **viewed}
+        record_if_reachable(self.app_state.settings, audit.READ, parameters, self.actor_name)
+
+    def log_body_access(self, **viewed: object) -> None:
+        """Log that the user is viewing message bodies, without an audit entry."""
+        log.info("bodies were read", visitor=self.actor_name, path=self.url.path, **viewed)
+
+    # Lists and responses
+
+    def read_one_page(
+        self,
+        read_rows: Callable[[int, int | None], Sequence[T]],
+        page_size: int,
+        cursor_field: str = "before",
     ) -> tuple[Sequence[T], bool]:
-        """Return so many of what comes `before` an id, or after it, and whether there are more."""
-        rows = read(size + 1, self.number(border, least=1))
-        return rows[:size], len(rows) > size
+        """Return one page of a paginated list, and whether more rows follow.
 
-    def in_order(self, rows: Sequence[T], *columns: str) -> Sequence[T]:
-        """Return the rows of a page by the column that `sort` names, with `-` the other way."""
-        if not (sort := self.field("sort")):
+        Args:
+            read_rows: Takes a row limit and the id at which the previous page ended.
+            page_size: The maximum number of rows to return.
+            cursor_field: The name of the request field that contains this id.
+        """
+        rows = read_rows(page_size + 1, self.parse_int_field(cursor_field, minimum=1))
+        return rows[:page_size], len(rows) > page_size
+
+    def sort_rows(self, rows: Sequence[T], sortable_columns: Sequence[str]) -> Sequence[T]:
+        """Sort rows by the column that the field `sort` names. A leading `-` reverses the order."""
+        sort = self.field("sort")
+        if not sort:
             return rows
-        if (column := sort.removeprefix("-")) not in columns:
-            raise Refusal(422, f"Sort by one of these: {', '.join(columns)}.")
-        cell = make_attrgetter(TEMPLATES, column)
-        return sorted(rows, key=lambda row: (cell(row) is None, cell(row)), reverse=sort != column)
+        column = sort.removeprefix("-")
+        if column not in sortable_columns:
+            raise RequestError(422, f"Sort by one of these: {', '.join(sortable_columns)}.")
+        get_cell = make_attrgetter(TEMPLATES, column)  # Works for objects and for dictionaries.
 
-    def answer(
-        self, template: str, content: dict[str, Any], status: int = 200, **besides: Any
+        def none_last(row: T) -> tuple[bool, Any]:
+            cell = get_cell(row)
+            return cell is None, cell
+
+        return sorted(rows, key=none_last, reverse=sort.startswith("-"))
+
+    def render(
+        self, template: str, data: dict[str, Any], status: int = 200, **html_only: Any
     ) -> Response:
-        """Return the content as a page or as JSON; `besides`: what only the page needs."""
-        if self.wants_json:
-            return Response(json_text(content, indent=2), status, media_type=JSON)
-        may = {role: self.may(role) for role in ALL}
-        values = {"request": self, "may": may, "typed": TYPED, **besides, **content}
-        page = TEMPLATES.get_template(template).render(values)
-        page = with_prefix(self.app_state.console.path, page)
-        return Response(page, 422 if self.wrong else status, media_type="text/html")
+        """Respond with the data as JSON or as an HTML page, depending on the `Accept` header.
 
-    def done(self, place: str, **content: Any) -> Response:
-        """Lead on to a page, or tell as JSON what was done."""
+        Args:
+            template: The file name of the page's template.
+            data: The JSON object, and also the template's variables.
+            status: The HTTP status. A page with errors in its filter form always gets 422.
+            **html_only: Further template variables, which the JSON leaves out.
+        """
         if self.wants_json:
-            return Response(json_text(content, indent=2), media_type=JSON)
-        return RedirectResponse(place, 303)
+            return Response(json_text(data, indent=2), status, media_type=JSON_MEDIA_TYPE)
+        variables = {
+            "request": self,
+            "may": {role: self.has_role(role) for role in ALL_ROLES},
+            "confirmation_threshold": TYPED_CONFIRMATION_THRESHOLD,
+            **html_only,
+            **data,
+        }
+        html = TEMPLATES.get_template(template).render(variables)
+        html = prefix_links(self.app_state.console.path_prefix, html)
+        if self.filter_errors:
+            status = 422
+        return Response(html, status, media_type="text/html")
+
+    def redirect_or_json(self, location: str, **result: Any) -> Response:
+        """Finish an action: send its result to a JSON client, or redirect a browser."""
+        if self.wants_json:
+            return Response(json_text(result, indent=2), media_type=JSON_MEDIA_TYPE)
+        return RedirectResponse(location, 303)

@@ -1,6 +1,7 @@
-"""Periodic samples of the component."""
+"""The background thread that measures the component for the console's overview and plots."""
 
 from collections import deque
+from collections.abc import Hashable
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime, timedelta
@@ -15,28 +16,47 @@ from persistence.operations.groups import Groups
 from persistence.operations.server import DIED, ENDED, Work, look_at_work, past
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import declarations
-from worker.amqp.topology import Management, see
-from worker.doctor import broker as broker_checks
-from worker.doctor import database, work
-from worker.doctor import queue_status as queue_status_checks
-from worker.doctor import queues as queues_checks
-from worker.doctor import readiness as readiness_checks
+from worker.amqp.topology import Management, Seen, see
+from worker.doctor.broker import explain_broker_error
+from worker.doctor.database import check_schema_version, explain_database_error
 from worker.doctor.findings import BROKER, DATABASE, PROCESSES, TOPOLOGY, WORK, Finding
+from worker.doctor.queue_status import QueueStatus, read_queue_status
+from worker.doctor.queues import examine_existence_and_usage
+from worker.doctor.readiness import examine_readiness
 from worker.doctor.report import Report
+from worker.doctor.work import examine_work
 from worker.runtime.exceptions import BrokerUnavailable, NotAnswered
 from worker.settings import Settings
 
-LEAVE = 5.0  # seconds for a thread to end
-PAUSE = 5.0  # seconds between looks
-FRESH = timedelta(seconds=2)  # for who opens the overview, an older look is taken again
-HOUR = int(3600 / PAUSE)
-ASK_AGAIN = 60.0  # seconds without the management API, after it has not answered
-DAILY = 24  # looks of which a day keeps one: two minutes
+SAMPLE_INTERVAL_SECONDS = 5.0
+POINTS_PER_PLOT = int(3600 / SAMPLE_INTERVAL_SECONDS)  # One hour of samples.
+SAMPLES_PER_DAY_PLOT_POINT = 24  # Two minutes.
+MAX_SAMPLE_AGE = timedelta(seconds=2)  # Opening the overview replaces an older sample.
+REFRESH_WAIT_SECONDS = 0.5
+QUERY_TIMEOUT_SECONDS = 2
+MANAGEMENT_API_RETRY_SECONDS = 60.0
+THREAD_JOIN_TIMEOUT_SECONDS = 5.0
 
 
 @dataclass
 class Sample:
-    """What was seen; None where it could not be. `rates`: commands a second, by ending."""
+    """The measurements of the component at one time. A value is None if it could not be read.
+
+    The field names are keys of the JSON API.
+
+    Attributes:
+        at: The time of the measurement.
+        rates: Commands per second, by result (such as `applied`).
+        work: The backlog and the processes, as the database records them.
+        dead: The number of dead letters.
+        oldest_waiting: The age of the oldest waiting command, in seconds.
+        relay: Whether a relay is running.
+        database_error: The reason why the database could not be read.
+        queued: The number of undelivered messages in the command queue.
+        held: The number of unacknowledged messages, according to the management API.
+        consumers: The number of consumers of the command queue.
+        broker_error: The reason why the broker could not be reached.
+    """
 
     at: datetime
     rates: dict[str, float] = field(default_factory=dict)
@@ -46,128 +66,193 @@ class Sample:
     relay: bool | None = None
     database_error: str | None = None
     queued: int | None = None
-    held: int | None = None  # by consumers, as the management API tells
+    held: int | None = None
     consumers: int | None = None
     broker_error: str | None = None
 
 
-class Samples(Thread):
-    """Looks at the component now and then, and remembers an hour and a day of it."""
+class Sampler(Thread):
+    """A thread that measures the component every few seconds, and keeps a day of history.
+
+    Attributes:
+        latest: The most recent sample, or None before the first.
+        last_hour: The samples for the plots of the last hour, oldest first.
+        last_day: The samples for the plots of the last day, oldest first.
+        findings: The doctor's findings for the most recent sample, worst first.
+        first_seen_at: The time at which each current finding first appeared, by its problem key.
+        started_at: The time at which the console started.
+        database_down_since: The start of the current database outage, if there is one.
+    """
 
     def __init__(self, settings: Settings) -> None:
         super().__init__(name="samples", daemon=True)
         self._settings = settings
-        self._database = Database(settings.database_url, 2, read_only=True)
+        self._database = Database(settings.database_url, QUERY_TIMEOUT_SECONDS, read_only=True)
         self._broker: Broker | None = None
-        self._management, self._ask_at = Management(settings), 0.0
-        self._closed, self._wanted, self._has_looked = Event(), Event(), Event()
-        self.findings: list[Finding] = []  # of the latest look
-        self.since: dict[object, datetime] = {}  # when each of them was first seen, by its `key`
-        self.hour: deque[Sample] = deque(maxlen=HOUR)
-        self.day: deque[Sample] = deque(maxlen=HOUR)
-        self.last: Sample | None = None
-        self.began_at = datetime.now(UTC)
-        self.away_since: datetime | None = None  # of the database
+        self._management = Management(settings)
+        self._retry_management_at = 0.0
+        self._closed = Event()
+        self._wake_up = Event()
+        self._sample_taken = Event()
+        self.latest: Sample | None = None
+        self.last_hour: deque[Sample] = deque(maxlen=POINTS_PER_PLOT)
+        self.last_day: deque[Sample] = deque(maxlen=POINTS_PER_PLOT)
+        self.findings: list[Finding] = []
+        self.first_seen_at: dict[Hashable, datetime] = {}
+        self.started_at = datetime.now(UTC)
+        self.database_down_since: datetime | None = None
 
     def run(self) -> None:
-        due_at = 0.0
+        """Take samples at the regular interval, and on request, until the sampler is closed."""
+        next_due_at = 0.0
         with self._database:
             while not self._closed.is_set():
-                if is_due := monotonic() >= due_at:
-                    due_at = monotonic() + PAUSE
-                self.look(is_plotted=is_due)
-                self._has_looked.set()
-                self._wanted.wait(max(PAUSE / 5, due_at - monotonic()))
-                self._wanted.clear()
-            self._leave_broker()
+                is_due = monotonic() >= next_due_at
+                if is_due:
+                    next_due_at = monotonic() + SAMPLE_INTERVAL_SECONDS
+                self.take_sample(is_plotted=is_due)
+                self._sample_taken.set()
+                # Pause even if sampling took longer than the interval.
+                min_pause_seconds = SAMPLE_INTERVAL_SECONDS / 5
+                self._wake_up.wait(max(min_pause_seconds, next_due_at - monotonic()))
+                self._wake_up.clear()
+            self._disconnect_from_broker()
 
-    def renew(self) -> None:
-        """Have another look taken if the last one is not fresh, and wait a moment for it."""
-        if self.is_alive() and self.last and datetime.now(UTC) - self.last.at > FRESH:
-            self._has_looked.clear()
-            self._wanted.set()
-            self._has_looked.wait(0.5)
+    def refresh_if_stale(self) -> None:
+        """Request a new sample if the latest is too old, and wait briefly for it."""
+        if self.is_alive() and self.latest and datetime.now(UTC) - self.latest.at > MAX_SAMPLE_AGE:
+            self._sample_taken.clear()
+            self._wake_up.set()
+            self._sample_taken.wait(REFRESH_WAIT_SECONDS)
 
     def close(self) -> None:
+        """Stop the sampling thread, and wait a few seconds for it to end."""
         self._closed.set()
-        self._wanted.set()
+        self._wake_up.set()
         if self.is_alive():
-            self.join(LEAVE)
+            self.join(THREAD_JOIN_TIMEOUT_SECONDS)
 
-    def look(self, *, is_plotted: bool = True) -> None:
-        report, sample = Report(), Sample(datetime.now(UTC))
-        self._look_at_broker(report, sample)
-        self._look_at_database(report, sample)
-        report.take(PROCESSES, readiness_checks.examine_readiness(self._settings))
-        self.since = {f.key: self.since.get(f.key, sample.at) for f in report.findings}
+    def take_sample(self, *, is_plotted: bool = True) -> None:
+        """Measure the broker and the database, and update the findings and the history.
+
+        Args:
+            is_plotted: False for an extra sample between two regular ones. The hour's plots leave
+                it out, because their points are evenly spaced.
+        """
+        report = Report()
+        sample = Sample(datetime.now(UTC))
+        self._measure_broker(report, sample)
+        self._measure_database(report, sample)
+        report.take(PROCESSES, examine_readiness(self._settings))
+        self.first_seen_at = {
+            finding.problem_key: self.first_seen_at.get(finding.problem_key, sample.at)
+            for finding in report.findings
+        }
         self.findings = report.findings
-        self.away_since = (self.away_since or sample.at) if sample.database_error else None
+        if not sample.database_error:
+            self.database_down_since = None
+        elif self.database_down_since is None:
+            self.database_down_since = sample.at
         if is_plotted:
-            self.hour.append(sample)
-        if not self.day or sample.at - self.day[-1].at >= timedelta(seconds=PAUSE * DAILY):
-            # The day keeps the mean of the latest looks: one alone would miss what came between.
-            latest = list(self.hour)[-DAILY:]
-            endings = {ending for s in latest for ending in s.rates}
-            rates = {e: sum(s.rates.get(e, 0.0) for s in latest) / len(latest) for e in endings}
-            self.day.append(replace(sample, rates=rates))
-        self.last = sample
+            self.last_hour.append(sample)
+        self._extend_day_history_if_due(sample)
+        self.latest = sample
 
-    def _remember(self, dead: int) -> None:
-        """Begin the plots with what the tables know of the time before; `dead`: letters now."""
-        now, name = datetime.now(UTC), self._settings.component_name
-        for samples, step in ((self.hour, PAUSE), (self.day, PAUSE * DAILY)):
-            ended, died = (past(self._database, name, of, step, HOUR) for of in (ENDED, DIED))
-            left = dead
-            for place in range(1, max(ended, default=0) + 1):
-                left -= died[place - 1].total()
-                rates = {ending: count / step for ending, count in ended[place].items()}
-                at = now - timedelta(seconds=step * place)
-                samples.appendleft(Sample(at, rates, dead=left))
+    def _extend_day_history_if_due(self, sample: Sample) -> None:
+        """Add a point to the day's plots if the previous point is old enough."""
+        step = timedelta(seconds=SAMPLE_INTERVAL_SECONDS * SAMPLES_PER_DAY_PLOT_POINT)
+        if self.last_day and sample.at - self.last_day[-1].at < step:
+            return
+        # Use mean rates: a single sample would miss the commands between two points.
+        recent_samples = list(self.last_hour)[-SAMPLES_PER_DAY_PLOT_POINT:]
+        self.last_day.append(replace(sample, rates=_mean_rates(recent_samples)))
 
-    def _look_at_database(self, report: Report, sample: Sample) -> None:
+    def _backfill_history(
+        self, history: deque[Sample], step_seconds: float, current_dead_letters: int
+    ) -> None:
+        """Fill a plot's history for the time before the console started, from the database."""
+        now = datetime.now(UTC)
+        name = self._settings.component_name
+        results_by_step = past(self._database, name, ENDED, step_seconds, POINTS_PER_PLOT)
+        dead_letters_by_step = past(self._database, name, DIED, step_seconds, POINTS_PER_PLOT)
+        dead_letter_count = current_dead_letters
+        for steps_ago in range(1, max(results_by_step, default=0) + 1):
+            dead_letter_count -= dead_letters_by_step[steps_ago - 1].total()
+            counts = results_by_step[steps_ago]
+            rates = {result: count / step_seconds for result, count in counts.items()}
+            at = now - timedelta(seconds=step_seconds * steps_ago)
+            history.appendleft(Sample(at, rates, dead=dead_letter_count))
+
+    def _measure_database(self, report: Report, sample: Sample) -> None:
+        """Add the database's measurements to the sample, and its findings to the report."""
         name = self._settings.component_name
         groups = Groups(self._database, name)
+        interval = SAMPLE_INTERVAL_SECONDS
         try:
-            ended = past(self._database, name, ENDED, PAUSE, 1)[0]
-            report.take(DATABASE, [database.schema(self._database)])
-            backlog = look_at_work(self._database, name)
-            report.take(WORK, work.examine(backlog, report.queue, groups, self._settings))
-            dead = sum(backlog.dead_letters.values())
-            if not self.hour:
-                with suppress(PersistenceError):  # if it is away, the next query tells
-                    self._remember(dead)
+            result_counts = past(self._database, name, ENDED, interval, 1)[0]
+            report.take(DATABASE, [check_schema_version(self._database)])
+            work = look_at_work(self._database, name)
+            report.take(WORK, examine_work(work, report.queue_status, groups, self._settings))
+            dead_letter_count = sum(work.dead_letters.values())
+            if not self.last_hour:
+                day_step = interval * SAMPLES_PER_DAY_PLOT_POINT
+                with suppress(PersistenceError):  # The next query reports an outage.
+                    self._backfill_history(self.last_hour, interval, dead_letter_count)
+                    self._backfill_history(self.last_day, day_step, dead_letter_count)
             sample.oldest_waiting = Waiting(self._database, name).oldest()
-            sample.rates = {ending: count / PAUSE for ending, count in ended.items()}
-            sample.work, sample.dead, sample.relay = backlog, dead, backlog.relay_works
+            sample.rates = {result: count / interval for result, count in result_counts.items()}
+            sample.work = work
+            sample.dead = dead_letter_count
+            sample.relay = work.relay_works
         except PersistenceError as error:
-            report.take(DATABASE, [database.refused(self._database, error, report.queue)])
+            finding = explain_database_error(self._database, error, report.queue_status)
+            report.take(DATABASE, [finding])
             sample.database_error = without_secrets(str(error))
 
-    def _look_at_broker(self, report: Report, sample: Sample) -> None:
+    def _measure_broker(self, report: Report, sample: Sample) -> None:
+        """Add the broker's measurements to the sample, and its findings to the report."""
         settings = self._settings
         try:
             self._broker = self._broker or settings.open_broker("console")
             self._broker.step()
-            parts = {one.name: see(self._broker, one) for one in declarations(settings)}
+            states = {
+                declaration.name: see(self._broker, declaration)
+                for declaration in declarations(settings)
+            }
         except BrokerUnavailable as error:
-            self._leave_broker()
-            report.take(BROKER, [broker_checks.refused(settings, error)])
+            self._disconnect_from_broker()
+            report.take(BROKER, [explain_broker_error(settings, error)])
             sample.broker_error = without_secrets(str(error))
             return
-        for part in parts.values():
-            report.take(TOPOLOGY, queues_checks.queues(part, settings))
-        management = self._management if monotonic() >= self._ask_at else None
-        try:
-            report.queue = queue_status_checks.queue_of(parts[settings.command_queue], management)
-        except NotAnswered:
-            self._ask_at = monotonic() + ASK_AGAIN
-            report.queue = queue_status_checks.queue_of(parts[settings.command_queue], None)
-        if report.queue:
-            sample.queued = report.queue.ready
-            sample.consumers = report.queue.consumers
-            sample.held = report.queue.held
+        for state in states.values():
+            report.take(TOPOLOGY, examine_existence_and_usage(state, settings))
+        status = self._read_queue_status(states[settings.command_queue])
+        report.queue_status = status
+        if status:
+            sample.queued = status.ready
+            sample.consumers = status.consumers
+            sample.held = status.unacknowledged
 
-    def _leave_broker(self) -> None:
-        broker, self._broker = self._broker, None
+    def _read_queue_status(self, queue: Seen) -> QueueStatus | None:
+        """Read the queue's counts. After the management API fails, do without it for a while."""
+        if monotonic() >= self._retry_management_at:
+            try:
+                return read_queue_status(queue, self._management)
+            except NotAnswered:
+                self._retry_management_at = monotonic() + MANAGEMENT_API_RETRY_SECONDS
+        return read_queue_status(queue, None)
+
+    def _disconnect_from_broker(self) -> None:
+        broker = self._broker
+        self._broker = None
         if broker:
             broker.close()
+
+
+def _mean_rates(samples: list[Sample]) -> dict[str, float]:
+    """Return the mean commands per second of these samples, by result."""
+    results = {result for sample in samples for result in sample.rates}
+    return {
+        result: sum(sample.rates.get(result, 0.0) for sample in samples) / len(samples)
+        for result in results
+    }

@@ -1,4 +1,4 @@
-"""Forms for JSON schemas."""
+"""Builds an HTML form's fields from a command's JSON Schema, and a body from the filled form."""
 
 import json
 from typing import Any
@@ -9,38 +9,70 @@ from worker.runtime.showing import pretty
 
 Schema = dict[str, Any]
 
+# Keeps the command's properties apart from the form's own fields, `type` and `check`.
+FORM_FIELD_PREFIX = "field."
+
 
 def fields_of(schema: Schema, id_name: str = "command_id") -> list[dict[str, Any]]:
-    """Return a field for each property but the id, which is made where there is none.
+    """Describe a form field for each property of a command's JSON Schema.
 
-    Its `kind` is text, choice or json; `choices`: what a choice can be, as JSON writes it.
+    The command id, whose property is named `id_name`, gets no field, because it is generated.
     """
-    fields = []
-    for name, about in schema.get("properties", {}).items():
-        if name == id_name:
-            continue
-        types = {*types_of(about)} - {"null"}
-        choices = [value for value in about.get("enum", ()) if value is not None]
-        if types == {"boolean"}:
-            choices = [True, False]
-        is_json = not types or not types <= {"string", "integer", "number"}
-        example = next(iter(about.get("examples", ())), "")
-        field = {
-            "name": name,
-            "is_required": name in schema.get("required", []),
-            "kind": "choice" if choices else "json" if is_json else "text",
-            "about": about.get("description", ""),
-            "example": example if isinstance(example, str) else pretty(example),
-            "choices": choices if types == {"string"} else [*map(json.dumps, choices)],
-        }
-        fields.append(field)
-    return fields
+    required_names = schema.get("required", [])
+    return [
+        _describe_form_field(name, property_schema, is_required=name in required_names)
+        for name, property_schema in schema.get("properties", {}).items()
+        if name != id_name
+    ]
 
 
-def content_of(schema: Schema, filled: dict[str, str]) -> dict[str, Any]:
-    """Return what was filled in; what was left empty is left out, and the schema says the rest."""
+def _describe_form_field(name: str, schema: Schema, *, is_required: bool) -> dict[str, Any]:
+    """Describe the form field for one property. Its `kind` is `choice`, `text` or `json`."""
+    types = _non_null_types(schema)
+    choices = _choices_as_text(schema)
+    if choices:
+        kind = "choice"
+    elif types and types <= {"string", "integer", "number"}:
+        kind = "text"
+    else:
+        kind = "json"
+    example = next(iter(schema.get("examples", ())), "")
     return {
-        name: text if {*types_of(about)} - {"null"} == {"string"} else json_or_text(text)
-        for name, about in schema.get("properties", {}).items()
-        if (text := filled.get(f"field.{name}"))  # beside `type` and `check`
+        "name": name,
+        "is_required": is_required,
+        "kind": kind,
+        "about": schema.get("description", ""),
+        "example": example if isinstance(example, str) else pretty(example),
+        "choices": choices,
     }
+
+
+def _choices_as_text(schema: Schema) -> list[str]:
+    """Return the values of an enum or a boolean, as JSON text unless the type is a string."""
+    types = _non_null_types(schema)
+    if types == {"boolean"}:
+        return ["true", "false"]
+    values = [value for value in schema.get("enum", ()) if value is not None]
+    if types == {"string"}:
+        return values
+    return [json.dumps(value) for value in values]
+
+
+def content_of(schema: Schema, form: dict[str, str]) -> dict[str, Any]:
+    """Build a command's body from a submitted form.
+
+    Empty fields are left out. A field is parsed as JSON unless its schema asks for a string.
+    """
+    body: dict[str, Any] = {}
+    for name, property_schema in schema.get("properties", {}).items():
+        text = form.get(FORM_FIELD_PREFIX + name)
+        if not text:
+            continue
+        is_string = _non_null_types(property_schema) == {"string"}
+        body[name] = text if is_string else json_or_text(text)
+    return body
+
+
+def _non_null_types(schema: Schema) -> set[str]:
+    """Return the JSON types that a schema allows, except `null`."""
+    return set(types_of(schema)) - {"null"}

@@ -1,4 +1,4 @@
-"""The console: its addresses with the roles that each needs, served until a signal."""
+"""Runs the console's application in a uvicorn server."""
 
 import os
 import signal
@@ -7,46 +7,59 @@ from collections.abc import Callable
 
 import uvicorn
 
-from worker.console.application import make_app
-from worker.console.protocol import Protocol
+from worker.console import application
+from worker.console.protocol import SlowClientProtocol
 from worker.console.settings import ConsoleSettings
 from worker.console.state import AppState
 from worker.runtime.logs import log
 from worker.settings import Settings
 
-PROXIES = "FORWARDED_ALLOW_IPS"  # uvicorn's: whose word is taken for where a user comes from
+# The environment variable in which uvicorn expects the proxies that may set `X-Forwarded-For`.
+TRUSTED_PROXIES_VARIABLE = "FORWARDED_ALLOW_IPS"
+MAX_CONCURRENT_CONNECTIONS = 200
+SHUTDOWN_GRACE_SECONDS = 3  # Open event streams are cut off after this time.
 
 
-def serve(settings: Settings, console: ConsoleSettings, ready: Callable[[], object]) -> None:
-    """Raises `OSError` where the address cannot be used."""
-    family = socket.AF_INET6 if ":" in console.host else socket.AF_INET
-    with socket.create_server((console.host, console.port), family=family) as listening:
-        server = uvicorn.Server(config_of(AppState(settings, console)))
-        for number in (signal.SIGINT, signal.SIGTERM):  # uvicorn raises them again once it is done
-            signal.signal(number, server.handle_exit)
-        ready()
-        warn_of(console)
-        server.run([listening])
+def serve(
+    settings: Settings, console_settings: ConsoleSettings, on_listening: Callable[[], object]
+) -> None:
+    """Serve the console until SIGINT or SIGTERM arrives.
+
+    Raises:
+        OSError: The console cannot listen on its host and port.
+    """
+    family = socket.AF_INET6 if ":" in console_settings.host else socket.AF_INET
+    address = (console_settings.host, console_settings.port)
+    with socket.create_server(address, family=family) as listening_socket:
+        server = uvicorn.Server(config_of(AppState(settings, console_settings)))
+        # uvicorn raises the signal again after its shutdown. These handlers make that harmless.
+        for signal_number in (signal.SIGINT, signal.SIGTERM):
+            signal.signal(signal_number, server.handle_exit)
+        on_listening()
+        warn_about_insecure_settings(console_settings)
+        server.run([listening_socket])
 
 
 def config_of(state: AppState) -> uvicorn.Config:
+    """Build the uvicorn configuration for the console."""
     return uvicorn.Config(
-        make_app(state),
-        http=Protocol,
+        application.make_app(state),
+        http=SlowClientProtocol,
         log_config=None,
         access_log=False,
         server_header=False,
-        proxy_headers=bool(os.environ.get(PROXIES)),
-        timeout_graceful_shutdown=3,  # seconds for who still reads events
-        limit_concurrency=200,
+        proxy_headers=bool(os.environ.get(TRUSTED_PROXIES_VARIABLE)),
+        timeout_graceful_shutdown=SHUTDOWN_GRACE_SECONDS,
+        limit_concurrency=MAX_CONCURRENT_CONNECTIONS,
     )
 
 
-def warn_of(console: ConsoleSettings) -> None:
-    if console.is_open:
+def warn_about_insecure_settings(settings: ConsoleSettings) -> None:
+    """Log a warning if the console requires no token, or serves plain HTTP to other machines."""
+    if settings.has_no_tokens:
         log.warning("whoever is on this machine may do everything here: set CONSOLE_TOKEN")
-    if not console.is_local:
-        log.warning("others come by plain HTTP: put a proxy with TLS before it", host=console.host)
+    if not settings.listens_on_loopback:
+        log.warning("others come by plain HTTP: put a proxy with TLS before it", host=settings.host)
 
 
 from worker.console.routes import PAGES as PAGES  # noqa  TEMPORARY

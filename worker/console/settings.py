@@ -1,4 +1,4 @@
-"""The settings of the console."""
+"""The console's settings, read from the `CONSOLE_*` environment variables."""
 
 import re
 from dataclasses import dataclass, field
@@ -7,58 +7,86 @@ from urllib.parse import urlsplit
 
 from environs import validate
 
-from worker.console.roles import ALL
-from worker.console.tokens import _GOOD, _SECRET, Token, tokens_of
+from worker.console.roles import ALL_ROLES
+from worker.console.tokens import SECRET_PATTERN, SECRET_REQUIREMENTS, Token, read_tokens_file
 from worker.runtime.exceptions import SettingsError
 from worker.settings import Environment, naming_variables
 
-_URL = re.compile(r"(https?://[\w.-]+(:\d+)?(/[\w.~-]+)*/?)?\Z", re.ASCII)
-_NO_URL = "Must be such as https://ops.example/console."
+_PUBLIC_URL_PATTERN = re.compile(r"(https?://[\w.-]+(:\d+)?(/[\w.~-]+)*/?)?\Z", re.ASCII)
 
 
 @dataclass(kw_only=True)
 class ConsoleSettings:
-    """`tokens`: who may come, besides those of a file; with neither, whoever is on this machine."""
+    """The address that the console listens on, and the tokens that it accepts.
+
+    Attributes:
+        host: The address to listen on.
+        port: The port to listen on.
+        tokens: The accepted tokens, in addition to those of `tokens_file`.
+        tokens_file: The path of a file with more tokens, or an empty string.
+        url: The console's public URL behind a reverse proxy, or an empty string.
+        has_public_catalogue: Whether the message catalogue can be read without a token.
+        has_no_tokens: Whether no token is configured. Every local user then has all roles.
+        listens_on_loopback: Whether only this machine can connect.
+        cookie_name: The name of the session cookie.
+        public_url: The parts of `url`.
+        path_prefix: The path that browsers see in front of the path of each page.
+    """
 
     host: str = "127.0.0.1"
     port: int = 8088
     tokens: tuple[Token, ...] = field(default=(), repr=False)
     tokens_file: str = ""
-    url: str = ""  # where browsers find it behind a proxy
-    has_public_catalogue: bool = False  # whoever reaches the console may read it without a token
+    url: str = ""
+    has_public_catalogue: bool = False
 
     def __post_init__(self) -> None:
-        self.is_open = not (self.tokens or self.tokens_file)
-        self.is_local = is_loopback(self.host)  # nobody can come from another machine
-        self.cookie = f"console-{self.port}"  # all ports of a host share their cookies
-        self.public = urlsplit(self.url)
-        self.path = self.public.path.rstrip("/")  # before the path of each page, in the browser
+        self.has_no_tokens = not (self.tokens or self.tokens_file)
+        self.listens_on_loopback = is_loopback(self.host)
+        # Browsers share cookies between all ports of a host, so the name includes the port.
+        self.cookie_name = f"console-{self.port}"
+        self.public_url = urlsplit(self.url)
+        self.path_prefix = self.public_url.path.rstrip("/")
 
     @property
     def address(self) -> str:
-        """Where a browser on this machine finds it."""
+        """The URL at which a browser on this machine reaches the console."""
+        if _is_wildcard_address(self.host):
+            return f"http://localhost:{self.port}"
         host = f"[{self.host}]" if ":" in self.host else self.host
-        return f"http://{'localhost' if _is(self.host, 'unspecified') else host}:{self.port}"
+        return f"http://{host}:{self.port}"
 
 
 @naming_variables()
 def read_console_settings() -> ConsoleSettings:
-    """Return the settings, or raise `SettingsError` with one line that names the variable."""
+    """Read the console's settings from the environment.
+
+    Raises:
+        SettingsError: A value is invalid, or other machines could connect without a token. The
+            message is one line, and names the variable.
+    """
+    valid_secret = validate.Regexp(SECRET_PATTERN, error=f"Must have {SECRET_REQUIREMENTS}.")
+    valid_url = validate.Regexp(
+        _PUBLIC_URL_PATTERN, error="Must be such as https://ops.example/console."
+    )
     env = Environment()
     host = env.str("CONSOLE_HOST", "127.0.0.1")
     port = env.int("CONSOLE_PORT", 8088, validate=validate.Range(1, 65535))
-    good = validate.Regexp(_SECRET, error=f"Must have {_GOOD}.")
-    token = env.str("CONSOLE_TOKEN", "", validate=good)
-    path = env.str("CONSOLE_TOKENS_FILE", "")
-    url = env.str("CONSOLE_URL", "", validate=validate.Regexp(_URL, error=_NO_URL))
-    public = env.bool("CONSOLE_PUBLIC_CATALOGUE", False)
-    if path:
-        tokens_of(path)
-    tokens = (Token("console", ALL, token),) if token else ()
+    secret = env.str("CONSOLE_TOKEN", "", validate=valid_secret)
+    tokens_file = env.str("CONSOLE_TOKENS_FILE", "")
+    url = env.str("CONSOLE_URL", "", validate=valid_url)
+    has_public_catalogue = env.bool("CONSOLE_PUBLIC_CATALOGUE", False)
+    if tokens_file:
+        read_tokens_file(tokens_file)  # Fail at startup if the file is invalid.
     settings = ConsoleSettings(
-        host=host, port=port, tokens=tokens, tokens_file=path, url=url, has_public_catalogue=public
+        host=host,
+        port=port,
+        tokens=(Token("console", ALL_ROLES, secret),) if secret else (),
+        tokens_file=tokens_file,
+        url=url,
+        has_public_catalogue=has_public_catalogue,
     )
-    if settings.is_open and not settings.is_local:
+    if settings.has_no_tokens and not settings.listens_on_loopback:
         raise SettingsError(
             f"CONSOLE_HOST: {host} can be reached by others;"
             " set CONSOLE_TOKEN or CONSOLE_TOKENS_FILE."
@@ -67,12 +95,16 @@ def read_console_settings() -> ConsoleSettings:
 
 
 def is_loopback(host: str) -> bool:
-    return host == "localhost" or _is(host, "loopback")
-
-
-def _is(host: str, kind: str) -> bool:
-    """Tell so of an IP address; a name is of no kind."""
+    """Return whether a host is `localhost` or a loopback address. Names are not resolved."""
     try:
-        return bool(getattr(ip_address(host), f"is_{kind}"))
+        return ip_address(host).is_loopback
+    except ValueError:
+        return host == "localhost"
+
+
+def _is_wildcard_address(host: str) -> bool:
+    """Return whether a host stands for all network interfaces, as `0.0.0.0` does."""
+    try:
+        return ip_address(host).is_unspecified
     except ValueError:
         return False

@@ -1,4 +1,4 @@
-"""What all requests share: the component, its databases, and what goes on in threads."""
+"""The objects that all requests of the console share."""
 
 from asyncio import Semaphore
 from collections.abc import Sequence
@@ -15,27 +15,44 @@ from persistence.operations.letters import DeadLetterViews
 from persistence.operations.replays import Operations
 from worker.component import Aggregate
 from worker.composition import compose
-from worker.console.authentication import Users
-from worker.console.live_events import Live
-from worker.console.sampling import LEAVE, Samples
+from worker.console import live_events
+from worker.console.authentication import Authenticator
+from worker.console.sampling import Sampler
 from worker.console.settings import ConsoleSettings
 from worker.contract.document import document
 from worker.runtime.showing import json_text
 from worker.settings import Settings
 
-CONNECTIONS = 8  # of the database that pages read from
-SLOWEST = 5.0  # seconds that one of their queries may take at most
-SEARCHES = CONNECTIONS // 2  # at a time: so the other pages always have a connection
-SAME_LOOK = 60.0  # seconds within which the same page is no other look
+READ_POOL_CONNECTIONS = 8
+PAGE_QUERY_TIMEOUT_SECONDS = 5.0
+# Half of the pool, so that the other pages always get a connection.
+MAX_CONCURRENT_SEARCHES = READ_POOL_CONNECTIONS // 2
+# A user's repeated views of one URL get a single audit entry, unless they are this far apart.
+REPEATED_VIEW_SECONDS = 60.0
+REPLAY_SHUTDOWN_TIMEOUT_SECONDS = 5.0
 
 
-class Replay(NamedTuple):
+class BackgroundReplay(NamedTuple):
+    """A replay of dead letters that runs in a thread of the console."""
+
     thread: Thread
-    stop: Event
+    stop_requested: Event
 
 
 class AppState:
-    """The component, and a database of its own to read: a page must not keep a writer waiting."""
+    """The component, database connections and background threads that all requests share.
+
+    Pages read through a connection pool of their own, so that they never delay a write.
+
+    Attributes:
+        settings: The settings of the component.
+        console: The settings of the console.
+        create_component: Builds another instance of the component, with its own connections.
+        read_database: The read-only connection pool for pages.
+        search_slots: Limits the number of slow requests that run at the same time.
+        pending_searches: The number of slow requests that run or wait for a slot.
+        replays: The replays that this console has started, by operation id.
+    """
 
     def __init__(
         self,
@@ -45,49 +62,63 @@ class AppState:
     ) -> None:
         self.settings = settings
         self.console = console
-        self.name = settings.component_name
-        self.compose = partial(compose, settings, aggregates)
-        self.component = self.compose()
-        self.users = Users(console)
-        url, slowest = settings.database_url, min(SLOWEST, settings.database_deadline)
-        self.reader = Database(url, slowest, read_only=True, connections=CONNECTIONS)
-        self.letters = DeadLetterViews(self.reader, self.name)
-        self.groups = Groups(self.reader, self.name)
-        self.waiting = Waiting(self.reader, self.name)
-        self.operations = Operations(self.reader, self.name)
-        self.search_turns = Semaphore(SEARCHES)
-        self.searches = 0  # that go on, or wait for a turn
-        self.replays: dict[int, Replay] = {}  # that this console has begun, by operation
-        self.samples = Samples(settings)
-        self.live = Live(settings)
-        self._looks: dict[tuple[str, str], float] = {}  # when each user last asked for an address
+        self.component_name = settings.component_name
+        self.create_component = partial(compose, settings, aggregates)
+        self.component = self.create_component()
+        self.authenticator = Authenticator(console)
+        query_timeout = min(PAGE_QUERY_TIMEOUT_SECONDS, settings.database_deadline)
+        self.read_database = Database(
+            settings.database_url, query_timeout, read_only=True, connections=READ_POOL_CONNECTIONS
+        )
+        self.dead_letters = DeadLetterViews(self.read_database, self.component_name)
+        self.dead_letter_groups = Groups(self.read_database, self.component_name)
+        self.waiting_commands = Waiting(self.read_database, self.component_name)
+        self.operations = Operations(self.read_database, self.component_name)
+        self.search_slots = Semaphore(MAX_CONCURRENT_SEARCHES)
+        self.pending_searches = 0
+        self.replays: dict[int, BackgroundReplay] = {}
+        self.sampler = Sampler(settings)
+        self.event_feed = live_events.Live(settings)
+        self._last_viewed_at: dict[tuple[str, str], float] = {}  # By user name and URL.
 
-    def is_new_look(self, actor: str, address: str) -> bool:
-        """Tell whether this user has not just asked for the same."""
+    def was_viewed_recently(self, user_name: str, url: str) -> bool:
+        """Return whether this user has viewed this URL within `REPEATED_VIEW_SECONDS`."""
+        viewed_at = self._last_viewed_at.get((user_name, url))
+        return viewed_at is not None and monotonic() - viewed_at < REPEATED_VIEW_SECONDS
+
+    def remember_view(self, user_name: str, url: str) -> None:
+        """Note that a user views a URL now, and drop the notes that have expired."""
         now = monotonic()
-        recent = {look: at for look, at in self._looks.items() if now - at < SAME_LOOK}
-        self._looks = recent | {(actor, address): now}  # replaced, as other threads read it
-        return (actor, address) not in recent
+        recent_views = {
+            view: viewed_at
+            for view, viewed_at in self._last_viewed_at.items()
+            if now - viewed_at < REPEATED_VIEW_SECONDS
+        }
+        recent_views[user_name, url] = now
+        # Replace the dictionary instead of changing it, because other threads iterate over it.
+        self._last_viewed_at = recent_views
 
     @cached_property
-    def document(self) -> dict[str, Any]:
-        """What `catalog` prints: every message and its schema."""
+    def catalogue(self) -> dict[str, Any]:
+        """The AsyncAPI document that describes every message, as `worker catalog` prints it."""
         return document(self.component, release(package() or "ddd-component"))
 
     @cached_property
-    def document_text(self) -> str:
-        return json_text(self.document, indent=2)
+    def catalogue_json(self) -> str:
+        """The AsyncAPI document, serialised as JSON."""
+        return json_text(self.catalogue, indent=2)
 
     def close(self) -> None:
-        until = monotonic() + LEAVE
+        """Stop the replays and the background threads, and close the database connections."""
+        deadline = monotonic() + REPLAY_SHUTDOWN_TIMEOUT_SECONDS
         for replay in self.replays.values():
-            replay.stop.set()
+            replay.stop_requested.set()
         for replay in self.replays.values():
-            replay.thread.join(max(0, until - monotonic()))
-        self.samples.close()
-        self.live.close()
+            replay.thread.join(max(0, deadline - monotonic()))
+        self.sampler.close()
+        self.event_feed.close()
         self.component.database.dispose()
-        self.reader.dispose()
+        self.read_database.dispose()
 
 
 from worker.console.live_events import Listener as Listener  # noqa  TEMPORARY

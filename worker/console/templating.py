@@ -1,4 +1,4 @@
-"""The Jinja environment."""
+"""The Jinja environment of the console, and its template filters."""
 
 import re
 from datetime import UTC, datetime
@@ -7,40 +7,69 @@ from persistence.config.masking import without_secrets
 from persistence.config.project import program
 from persistence.messages.dead_letters import own_frame
 from worker.contract.page import templates_of
-from worker.doctor.locks import holders
-from worker.doctor.processes import at_work
+from worker.doctor.locks import describe_lock_holders
+from worker.doctor.processes import describe_consumer_states
 from worker.runtime.showing import counted, harmless_lines, json_text, length, pretty, shown
 
-
-def with_prefix(path: str, page: str) -> str:
-    """Let the links of a page, which begin at the root, begin at a path."""
-    links = r'( (?:href|src|action|formaction)=")/'
-    return re.sub(links, rf"\g<1>{path}/", page) if path else page
+SECONDS_PER_DAY = 86400
 
 
-def split_at_own_line(traceback: str) -> list[str]:
-    """Return what stands before the last line of the author's code, that line, and the rest."""
-    frame = own_frame(traceback)
-    line = "\n".join(traceback[frame.start() :].split("\n", 2)[:2]) if frame else ""
-    parts = traceback.rpartition(line) if line else (traceback, "", "")
+def prefix_links(path_prefix: str, html: str) -> str:
+    """Put the reverse proxy's path in front of each link of a page that begins with `/`."""
+    if not path_prefix:
+        return html
+    return re.sub(r'( (?:href|src|action|formaction)=")/', rf"\g<1>{path_prefix}/", html)
+
+
+def split_at_project_frame(traceback: str) -> list[str]:
+    """Split a traceback around its last frame in the project's code, so that it can be highlighted.
+
+    Return the text before the frame, the frame, and the text after it, all without secrets.
+    """
+    parts = (traceback, "", "")
+    frame_match = own_frame(traceback)
+    if frame_match:
+        location_and_source = traceback[frame_match.start() :].split("\n", 2)[:2]
+        parts = traceback.rpartition("\n".join(location_and_source))
     return [harmless_lines(without_secrets(part)) for part in parts]
 
 
-def moment(time: datetime) -> str:
+def format_utc_time(time: datetime) -> str:
+    """Format a time in UTC, as in `2026-12-24 18:00:00`."""
     return time.astimezone(UTC).strftime("%Y-%m-%d %H:%M:%S")
 
 
-def ago(time: datetime) -> str:
-    return f"{length(max(0.0, (datetime.now(UTC) - time).total_seconds()))} ago"
+def format_time_ago(time: datetime) -> str:
+    """Format a past time relative to now, as in `5 min ago`."""
+    seconds = (datetime.now(UTC) - time).total_seconds()
+    return f"{length(max(0.0, seconds))} ago"
 
 
-def ahead(time: datetime) -> str:
+def format_time_until(time: datetime) -> str:
+    """Format a future time relative to now, as in `in 5 min`. Beyond a day, add the date."""
     seconds = (time - datetime.now(UTC)).total_seconds()
-    date = f", on {time.astimezone(UTC):%Y-%m-%d}" if seconds > 86400 else ""
-    return f"in {length(seconds)}{date}" if seconds >= 1 else "now"
+    if seconds < 1:
+        return "now"
+    if seconds > SECONDS_PER_DAY:
+        return f"in {length(seconds)}, on {time.astimezone(UTC):%Y-%m-%d}"
+    return f"in {length(seconds)}"
 
 
-_SHARED_FILTERS = at_work, counted, holders, json_text, pretty, shown
-TEMPLATES = templates_of("worker.console", ago, ahead, moment, split_at_own_line, *_SHARED_FILTERS)
-TEMPLATES.filters["span"] = length  # by this name, Jinja has a filter of its own
+TEMPLATES = templates_of("worker.console")
 TEMPLATES.globals["program"] = program
+# The names are spelled out, so that renaming a function cannot break a template.
+TEMPLATES.filters.update(
+    {
+        "consumer_states": describe_consumer_states,
+        "count_of": counted,
+        "duration": length,
+        "json_text": json_text,
+        "lock_holders": describe_lock_holders,
+        "pretty_json": pretty,
+        "printable": shown,
+        "split_at_project_frame": split_at_project_frame,
+        "time_ago": format_time_ago,
+        "time_until": format_time_until,
+        "utc_time": format_utc_time,
+    }
+)

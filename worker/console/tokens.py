@@ -1,4 +1,4 @@
-"""Access tokens, and the file that lists them."""
+"""Access tokens of the console, and the parser for the file that lists them."""
 
 import re
 from dataclasses import dataclass, field
@@ -7,66 +7,96 @@ from pathlib import Path
 
 from persistence.config.environment import text_of
 from persistence.config.masking import hide
-from worker.console.roles import ALL, CATALOGUE, READ
+from worker.console.roles import ALL_ROLES, CATALOGUE, READ
 from worker.runtime.exceptions import SettingsError
 
-LEAST = 16  # characters of a token: nobody guesses so many
-_SECRET = re.compile(rf"([ -~\xa0-\xff]{{{LEAST},}})?\Z")
-_GOOD = f"at least {LEAST} characters, all of which HTTP headers can carry (Latin-1, best ASCII)"
+MIN_SECRET_CHARACTERS = 16  # Long enough that a secret cannot be guessed.
+# The empty string matches too: it stands for an unset `CONSOLE_TOKEN`.
+SECRET_PATTERN = re.compile(rf"([ -~\xa0-\xff]{{{MIN_SECRET_CHARACTERS},}})?\Z")
+SECRET_REQUIREMENTS = (
+    f"at least {MIN_SECRET_CHARACTERS} characters, all of which HTTP headers can carry"
+    " (Latin-1, best ASCII)"
+)
 
 
 @dataclass(frozen=True)
 class Token:
-    """Who may come with it, and what they may do; without a name, who has started the console."""
+    """A console user: a name and roles, with the secret that authenticates them.
+
+    Attributes:
+        name: The user's name. If it is None, the audit log names the operating system user that
+            started the console.
+        roles: The roles that the token grants.
+        secret: The text that the user enters to log in, or sends as a bearer token.
+        expires_at: The time from which the token is invalid, or None if it never expires.
+    """
 
     name: str | None
     roles: frozenset[str]
     secret: str = field(default="", repr=False)
-    until: datetime | None = None
+    expires_at: datetime | None = None
 
 
-def _token(line: str) -> Token:
-    if any("\ud800" <= letter <= "\udfff" for letter in line):
+def read_tokens_file(path: str) -> tuple[Token, ...]:
+    """Parse a file with lines of the form `NAME ROLE,ROLE SECRET [EXPIRY]`.
+
+    The secrets are registered for masking, so that logs never show them.
+
+    Raises:
+        SettingsError: The file is unreadable, has an invalid line, or has no token. An empty file
+            is an error, because configuring a file means that tokens are required. The message
+            never contains a secret.
+    """
+    location = f"CONSOLE_TOKENS_FILE: {path}"
+    try:
+        lines = text_of(Path(path), "surrogateescape").splitlines()
+    except OSError as error:
+        raise SettingsError(f"{location}: {error.strerror}.") from error
+    except ValueError as error:  # Its message does not quote the file's content.
+        raise SettingsError(f"{location}: {error}.") from error
+    tokens = []
+    for line_number, line in enumerate(lines, start=1):
+        if not line.strip() or line.lstrip().startswith("#"):
+            continue
+        try:
+            tokens.append(_parse_token_line(line))
+        except ValueError as error:
+            raise SettingsError(f"{location}: line {line_number}: {error}.") from None
+    if not tokens:
+        raise SettingsError(f"{location}: it names nobody; a line is NAME ROLE,ROLE TOKEN.")
+    for token in tokens:
+        hide(token.secret)
+    return tuple(tokens)
+
+
+def _parse_token_line(line: str) -> Token:
+    """Parse one line of the tokens file. Raises `ValueError` if it is invalid."""
+    # The file was decoded with `surrogateescape`, which turns invalid bytes into surrogates.
+    if any("\ud800" <= character <= "\udfff" for character in line):
         raise ValueError("it is not UTF-8")
     words = line.split()
     if not 3 <= len(words) <= 4:
         raise ValueError("must be NAME ROLE,ROLE TOKEN, and perhaps a last time")
-    name, roles, secret, *last = words
-    granted = frozenset(roles.split(","))
-    if unknown := granted - ALL:
-        raise ValueError(f"there is no role {min(unknown)}, but {', '.join(sorted(ALL))}")
-    if not _SECRET.match(secret):
-        raise ValueError(f"a token must have {_GOOD}")
+    name, role_list, secret, *expiry = words
+    roles = frozenset(role_list.split(","))
+    unknown_roles = roles - ALL_ROLES
+    if unknown_roles:
+        valid_roles = ", ".join(sorted(ALL_ROLES))
+        raise ValueError(f"there is no role {min(unknown_roles)}, but {valid_roles}")
+    if READ in roles:
+        roles |= {CATALOGUE}
+    if not SECRET_PATTERN.match(secret):
+        raise ValueError(f"a token must have {SECRET_REQUIREMENTS}")
+    expires_at = _parse_expiry(expiry[0]) if expiry else None
+    return Token(name, roles, secret, expires_at)
+
+
+def _parse_expiry(text: str) -> datetime:
+    """Parse an ISO 8601 time. A time without a zone is taken as UTC."""
     try:
-        until = datetime.fromisoformat(last[0]) if last else None
+        expires_at = datetime.fromisoformat(text)
     except ValueError:
         raise ValueError("the last time is not as ISO 8601 writes it") from None
-    if until and until.tzinfo is None:
-        until = until.replace(tzinfo=UTC)
-    return Token(name, granted | {CATALOGUE} if READ in granted else granted, secret, until)
-
-
-def tokens_of(path: str) -> tuple[Token, ...]:
-    """Return the tokens of a file's lines: name, roles with commas, token, perhaps a last time.
-
-    At least one, as it is named so that tokens are asked for. Raises `SettingsError`, which names
-    the line and no secret.
-    """
-    where = f"CONSOLE_TOKENS_FILE: {path}"
-    try:
-        lines = text_of(Path(path), "surrogateescape").splitlines()
-    except (OSError, ValueError) as error:  # its words hold no token
-        why = error.strerror if isinstance(error, OSError) else error
-        raise SettingsError(f"{where}: {why}.") from error
-    tokens = []
-    for number, line in enumerate(lines, start=1):
-        try:
-            if line.strip() and not line.lstrip().startswith("#"):
-                tokens.append(_token(line))
-        except ValueError as error:
-            raise SettingsError(f"{where}: line {number}: {error}.") from None
-    if not tokens:
-        raise SettingsError(f"{where}: it names nobody; a line is NAME ROLE,ROLE TOKEN.")
-    for token in tokens:
-        hide(token.secret)
-    return tuple(tokens)
+    if expires_at.tzinfo is None:
+        return expires_at.replace(tzinfo=UTC)
+    return expires_at

@@ -1,4 +1,7 @@
-"""`worker doctor`: looks at all that a component needs, and says what is wrong and the way out."""
+"""The checks behind `worker doctor`: settings, broker, database, processes and backlog.
+
+Each check yields findings. A finding that reports a problem also names its remedy.
+"""
 
 from time import sleep
 
@@ -8,84 +11,107 @@ from persistence.operations.groups import Groups
 from persistence.operations.processes import LATE
 from persistence.operations.server import look_at_work
 from worker.amqp.declarations import declarations
-from worker.doctor import broker as broker_checks
-from worker.doctor import database, stored_aggregates, topology, work
-from worker.doctor import maintenance as maintenance_checks
-from worker.doctor import management as management_checks
-from worker.doctor import policies as policies_checks
-from worker.doctor import privileges as privileges_checks
-from worker.doctor import processes as processes_checks
-from worker.doctor import queue_status as queue_status_checks
-from worker.doctor import queues as queues_checks
-from worker.doctor import readiness as readiness_checks
+from worker.doctor import stored_aggregates
+from worker.doctor.broker import examine_broker, examine_feature_flags, explain_broker_error
 from worker.doctor.configuration import examine_settings
+from worker.doctor.database import (
+    check_schema_version,
+    check_write_access,
+    examine_connection,
+    examine_read_database,
+    explain_database_error,
+)
 from worker.doctor.findings import BROKER, DATABASE, PROCESSES, SETTINGS, Findings
+from worker.doctor.maintenance import examine_maintenance
+from worker.doctor.management import reachable
+from worker.doctor.policies import examine_policies
+from worker.doctor.privileges import examine_privileges
+from worker.doctor.processes import find_foreign_consumers
+from worker.doctor.queue_status import read_queue_status
+from worker.doctor.queues import examine_existence_and_usage
+from worker.doctor.readiness import examine_readiness
 from worker.doctor.report import Report
+from worker.doctor.topology import check_declaration, read_declared_state
+from worker.doctor.work import examine_work
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.settings import Settings
 
 
 def examine(settings: Settings) -> Report:
-    """Look at everything; what is away keeps nothing else from being looked at."""
-    report, deadline = Report(), settings.database_deadline
+    """Run all checks and return their report.
+
+    If the broker or the database is unavailable, the other checks still run.
+    """
+    report = Report()
     report.take(SETTINGS, examine_settings(settings))
-    report.take(BROKER, _broker(settings, report))
+    report.take(BROKER, _run_broker_checks(settings, report))
     with settings.open_database(read_only=True) as reader:
-        report.take(DATABASE, _database(settings, reader, report))
+        report.take(DATABASE, _run_database_checks(settings, reader, report))
     if settings.read_database_url != settings.database_url:
+        deadline = settings.database_deadline
         with Database(settings.read_database_url, deadline, read_only=True) as replica:
-            report.take(DATABASE, database.examine_reading(replica))
-    report.take(PROCESSES, readiness_checks.examine_readiness(settings))
+            report.take(DATABASE, examine_read_database(replica))
+    report.take(PROCESSES, examine_readiness(settings))
     return report
 
 
-def _broker(settings: Settings, report: Report) -> Findings:
+def _run_broker_checks(settings: Settings, report: Report) -> Findings:
+    """Check RabbitMQ, and record the missing declarations and the queue status in the report."""
     try:
         broker = settings.open_broker("doctor")
     except BrokerUnavailable as error:
-        yield broker_checks.refused(settings, error)
+        yield explain_broker_error(settings, error)
         return
     with broker:
-        yield from broker_checks.examine_broker(broker, settings)
-        management, finding = management_checks.reachable(settings)
-        yield finding
+        yield from examine_broker(broker, settings)
+        management, management_finding = reachable(settings)
+        yield management_finding
         if management:
-            yield from broker_checks.examine_flags(management, broker.version)
+            yield from examine_feature_flags(management, broker.version)
         for declaration in declarations(settings):
-            seen = topology.look(broker, declaration, management)
-            if seen.exists is False:
+            declared_state = read_declared_state(broker, declaration, management)
+            if declared_state.exists is False:
                 report.missing.append(declaration)
             else:
-                yield from topology.examine(broker, seen, management, settings)
-            yield from queues_checks.queues(seen, settings)
+                yield check_declaration(broker, declaration, management, settings)
+            yield from examine_existence_and_usage(declared_state, settings)
             if declaration.name == settings.command_queue:
-                report.queue = queue_status_checks.queue_of(seen, management)
+                report.queue_status = read_queue_status(declared_state, management)
         if management:
-            yield from policies_checks.examine_policies(management, settings)
+            yield from examine_policies(management, settings)
 
 
-def _database(settings: Settings, reader: Database, report: Report) -> Findings:
+def _run_database_checks(settings: Settings, reader: Database, report: Report) -> Findings:
+    """Check the database server, and the processes and backlog that its tables record."""
     try:
-        yield from database.introduce(reader)
-        yield database.schema(reader)
+        yield from examine_connection(reader)
+        yield check_schema_version(reader)
     except PersistenceError as error:
-        yield database.refused(reader, error, report.queue)
+        yield explain_database_error(reader, error, report.queue_status)
         return
     with settings.open_database() as writer:
-        yield database.writing(writer)
-    name = settings.component_name
-    seen = look_at_work(reader, name)
-    yield from work.examine(seen, report.queue, Groups(reader, name), settings)
-    if processes_checks.strangers(report.queue, seen.processes, settings):
-        sleep(LATE)  # whoever has just begun or ended may not have said so
-        (again := Report()).take(BROKER, _broker(settings, again))
-        yield from processes_checks.strangers(
-            again.queue, look_at_work(reader, name).processes, settings
-        )
+        yield check_write_access(writer)
+    work = look_at_work(reader, settings.component_name)
+    groups = Groups(reader, settings.component_name)
+    yield from examine_work(work, report.queue_status, groups, settings)
+    if find_foreign_consumers(report.queue_status, work.processes, settings):
+        yield from _confirm_foreign_consumers(settings, reader)
     if reader.is_postgresql:
-        yield from privileges_checks.examine_privileges(reader)
-        yield from maintenance_checks.examine_upkeep(reader)
+        yield from examine_privileges(reader)
+        yield from examine_maintenance(reader)
     yield from stored_aggregates.examine(settings, reader)
+
+
+def _confirm_foreign_consumers(settings: Settings, reader: Database) -> Findings:
+    """Wait a few seconds, and check again for unknown consumers of the command queue.
+
+    A process that has just started or stopped may not have recorded this in the database yet.
+    """
+    sleep(LATE)
+    second_report = Report()
+    second_report.take(BROKER, _run_broker_checks(settings, second_report))
+    processes = look_at_work(reader, settings.component_name).processes
+    yield from find_foreign_consumers(second_report.queue_status, processes, settings)
 
 
 from worker.doctor.configuration import unreadable as unreadable  # noqa  TEMPORARY

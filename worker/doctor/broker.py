@@ -1,17 +1,21 @@
-"""Checks: broker."""
+"""Checks of the RabbitMQ server: login, version and feature flags."""
 
 from persistence.config.project import program
 from worker.amqp.broker import Broker
 from worker.amqp.topology import Management
 from worker.amqp.url import Node, first_node, nodes
 from worker.doctor.findings import BROKER, Finding, Findings
-from worker.doctor.permissions import _USES, _missing_rights, _token_right, grant
+from worker.doctor.permissions import examine_permissions, set_permissions_command
 from worker.runtime.exceptions import BrokerUnavailable, NotAnswered
 from worker.settings import Settings
 
-_FLAG = "stream_queue"
-# The broker's words for what it refuses a connection for, and the way out.
-_REFUSALS = {
+MIN_RABBITMQ_VERSION = (3, 10)  # The first version with at-least-once dead-lettering.
+REQUIRED_FEATURE_FLAG = "stream_queue"
+# From this version on, RabbitMQ does not start without the feature flags of earlier versions.
+FLAG_ALWAYS_ENABLED_SINCE_VERSION = (3, 12)
+
+# The keys are fragments of the errors with which RabbitMQ refuses a connection.
+_REMEDY_BY_CONNECTION_ERROR = {
     "Login was refused": "Correct user and password in AMQP_URL (`guest` may log in from the"
     " broker's own machine only), or: rabbitmqctl change_password {user} …",
     "access to vhost": "Give the user rights there: {grant}",
@@ -19,58 +23,64 @@ _REFUSALS = {
 }
 
 
-def addresses(settings: Settings) -> str:
-    return ", ".join(Node(url).place for url in nodes(settings.amqp_url))
-
-
-def refused(settings: Settings, error: BrokerUnavailable) -> Finding:
+def explain_broker_error(settings: Settings, error: BrokerUnavailable) -> Finding:
+    """Create the finding for a failed connection to RabbitMQ."""
     node = first_node(settings.amqp_url)
-    ways_out = (way_out for refusal, way_out in _REFUSALS.items() if refusal in str(error))
-    way_out = next(ways_out, "Start RabbitMQ, correct AMQP_URL, or open the network between.")
-    way_out = way_out.format(user=node.user, vhost=node.vhost, grant=grant(settings))
-    sentence = f"RabbitMQ at {addresses(settings)} does not take us: {str(error).rstrip('.')}."
-    sentence = f"The broker is away, so no command arrives and no event leaves. {sentence}"
-    return BROKER.wrong(sentence, way_out)
+    remedy = _remedy_template(error).format(
+        user=node.user, vhost=node.vhost, grant=set_permissions_command(settings)
+    )
+    return BROKER.wrong(
+        "The broker is away, so no command arrives and no event leaves."
+        f" RabbitMQ at {_node_addresses(settings)} does not take us: {str(error).rstrip('.')}.",
+        remedy,
+    )
+
+
+def _remedy_template(error: BrokerUnavailable) -> str:
+    """Return the advice for a connection error, as a template for `str.format`."""
+    for fragment, template in _REMEDY_BY_CONNECTION_ERROR.items():
+        if fragment in str(error):
+            return template
+    return "Start RabbitMQ, correct AMQP_URL, or open the network between."
 
 
 def examine_broker(broker: Broker, settings: Settings) -> Findings:
-    where = f"RabbitMQ {broker.version} at {addresses(settings)}"
-    user = first_node(settings.amqp_url).user
-    if _numbers(broker.version) < (3, 10):  # the first that dead-letters at least once
-        yield BROKER.wrong(f"{where} is too old.", "Upgrade it: 3.10 is the oldest that we know.")
+    """Check the version of RabbitMQ and the permissions of the configured user."""
+    server = f"RabbitMQ {broker.version} at {_node_addresses(settings)}"
+    if _major_and_minor(broker.version) < MIN_RABBITMQ_VERSION:
+        yield BROKER.wrong(f"{server} is too old.", "Upgrade it: 3.10 is the oldest that we know.")
     else:
-        yield BROKER.ok(f"{where} answers; we are logged in as {user!r}.")
-    missing_rights = list(_missing_rights(broker, settings))
-    for right, what in missing_rights:
-        sentence = f"{user!r} has no {right} right on {what}, needed to {_USES[right]}."
-        otherwise = " Or set DECLARE=false." if right == "configure" else ""
-        yield BROKER.wrong(sentence, f"Give it: {grant(settings)}{otherwise}")
-    if not missing_rights:
-        rights = "configure, write and read" if settings.declare else "write and read"
-        yield BROKER.ok(f"{user!r} has the rights that we need: {rights}.")
-    if settings.keeps_order and not missing_rights:
-        yield from _token_right(broker, settings)
+        user = first_node(settings.amqp_url).user
+        yield BROKER.ok(f"{server} answers; we are logged in as {user!r}.")
+    yield from examine_permissions(broker, settings)
 
 
-def examine_flags(management: Management, version: str) -> Findings:
-    """Look for what RabbitMQ 3.10 and 3.11 need to dead-letter at least once."""
-    if _numbers(version) >= (3, 12):
-        return  # it does not start without the flags of earlier releases
+def examine_feature_flags(management: Management, version: str) -> Findings:
+    """Check the feature flag that RabbitMQ 3.10 and 3.11 need for at-least-once dead-lettering."""
+    if _major_and_minor(version) >= FLAG_ALWAYS_ENABLED_SINCE_VERSION:
+        return
+    name = REQUIRED_FEATURE_FLAG
     try:
         states = {flag["name"]: flag["state"] for flag in management.get("feature-flags")}
     except NotAnswered as error:
-        sentence = f"Whether the feature flag {_FLAG} is on cannot be seen: {error}."
+        sentence = f"Whether the feature flag {name} is on cannot be seen: {error}."
         yield BROKER.warning(sentence, "Look yourself: rabbitmqctl list_feature_flags")
         return
-    if states.get(_FLAG) == "enabled":
-        yield BROKER.ok(f"The feature flag {_FLAG} is on.")
+    if states.get(name) == "enabled":
+        yield BROKER.ok(f"The feature flag {name} is on.")
     else:
         yield BROKER.wrong(
-            f"The feature flag {_FLAG} is off: a command that kills its consumers may be lost.",
-            f"Enable it: rabbitmqctl enable_feature_flag {_FLAG}. Then delete the command queue"
+            f"The feature flag {name} is off: a command that kills its consumers may be lost.",
+            f"Enable it: rabbitmqctl enable_feature_flag {name}. Then delete the command queue"
             f" while it is empty, and run `{program()} declare`.",
         )
 
 
-def _numbers(version: str) -> tuple[int, ...]:
+def _node_addresses(settings: Settings) -> str:
+    """Return the addresses of all broker nodes in `AMQP_URL`, without credentials."""
+    return ", ".join(Node(url).place for url in nodes(settings.amqp_url))
+
+
+def _major_and_minor(version: str) -> tuple[int, ...]:
+    """Parse a version such as `3.12.1` into `(3, 12)`."""
     return tuple(int(number) for number in version.split(".")[:2] if number.isdecimal())

@@ -1,4 +1,4 @@
-"""Checks: configuration."""
+"""Checks of the settings and of the configured aggregates."""
 
 from persistence.engine.errors import MappingError
 from schemas.message import CatalogueError
@@ -9,10 +9,12 @@ from worker.settings import Settings
 
 
 def unreadable(error: SettingsError) -> Finding:
+    """Create the finding for an environment variable with an invalid value."""
     return SETTINGS.wrong(f"{str(error).rstrip('.')}.", "Correct this variable.")
 
 
 def examine_settings(settings: Settings) -> Findings:
+    """Check that the aggregates can be loaded, and that the prefetch count allows full batches."""
     try:
         component = compose(settings)
     except SettingsError as error:

@@ -1,51 +1,87 @@
-"""Checks: dead letters."""
+"""Findings about failed commands: those that will be retried, and dead letters."""
 
 from textwrap import shorten
-from typing import Any
 
 from persistence.config.project import program
 from persistence.operations.groups import Group, Groups
 from persistence.operations.server import Work
 from worker.doctor.findings import WORK, Finding, Findings
-from worker.runtime.showing import length
+from worker.runtime.showing import counted, length
+
+MAX_REASON_CHARACTERS = 120
 
 
-def _dead_letters(work: Work) -> Finding:
+def explain_failing_commands(work: Work) -> Finding:
+    """Create the warning about commands that have failed and wait for a retry."""
+    verb = "has" if work.failing == 1 else "have"
+    return _warning_with_reason(
+        summary=f"{counted(work.failing, 'command')} {verb} failed, and will be tried again;"
+        f" {work.newly_failing:,} came in the last minute",
+        reason=f"the most frequent error is {work.failure}",
+        remedy=f"Mend the cause before they are given up: `{program()} waiting groups`.",
+        page="/waiting",
+        affected_commands=work.failing,
+    )
+
+
+def check_dead_letters(work: Work) -> Finding:
+    """Count the dead letters by kind, and warn unless all are on hold or cancelled."""
     if not work.dead_letters:
         return WORK.ok("There are no dead letters.")
-    kinds = ", ".join(f"{count:,} {kind}" for kind, count in work.dead_letters.items())
-    if work.alerting and (quiet := sum(work.dead_letters.values()) - work.alerting):
-        kinds += f"; {quiet:,} on hold or cancelled"
-    sentence = f"Dead letters: {kinds}; the newest died {length(work.newest_dead_letter or 0)} ago."
+    counts = ", ".join(f"{count:,} {kind}" for kind, count in work.dead_letters.items())
+    silenced_count = sum(work.dead_letters.values()) - work.alerting
+    if work.alerting and silenced_count:
+        counts += f"; {silenced_count:,} on hold or cancelled"
+    newest_age = length(work.newest_dead_letter or 0)
+    sentence = f"Dead letters: {counts}; the newest died {newest_age} ago."
     if not work.alerting:
         return WORK.ok(f"{sentence} All are on hold or cancelled.")
-    way_out = f"See `{program()} dead groups`; mend the causes, then replay or purge them."
-    return WORK.warning(sentence, way_out, page="/groups")
+    remedy = f"See `{program()} dead groups`; mend the causes, then replay or purge them."
+    return WORK.warning(sentence, remedy, page="/groups")
 
 
-def examine_holds(groups: Groups, work: Work) -> Findings:
-    """Name the causes that have more letters than when they were put on hold."""
-    yield from (_cause(group, work) for group in groups.held() if group.has_grown)
+def examine_causes_on_hold(groups: Groups, work: Work) -> Findings:
+    """Warn about each group of dead letters that has grown since it was put on hold."""
+    for group in groups.held():
+        if group.has_grown:
+            yield explain_cause(group, work)
 
 
-def _cause(group: Group, work: Work) -> Finding:
-    first, last = (length(work.age(time)) for time in (group.first_at, group.last_at))
-    outline = (
+def explain_cause(group: Group, work: Work) -> Finding:
+    """Create the warning about a group of dead letters that failed for the same reason."""
+    oldest_age = length(work.age(group.first_at))
+    newest_age = length(work.age(group.last_at))
+    summary = (
         f"Dead letters of one cause: {group.count:,} {group.kind} {group.type or 'without a type'}"
-        f" in the last {first}, the latest {last} ago"
+        f" in the last {oldest_age}, the latest {newest_age} ago"
     )
     if group.on_hold:
-        outline += f"; {group.hold}, looked after by {group.owner or 'nobody'}"
-    if group.kind in ("invalid", "malformed"):  # as they are, they would die again
-        mending = f"Correct them: `{program()} dead replay {group.samples[0]} --edit`"
+        summary += f"; {group.hold}, looked after by {group.owner or 'nobody'}"
+    if group.kind in ("invalid", "malformed"):  # Replayed unchanged, these would fail again.
+        repair = f"Correct them: `{program()} dead replay {group.samples[0]} --edit`"
     else:
-        mending = f"`{program()} dead replay --group {group.id}` once it is mended"
-    way_out = f"{mending}; to silence it, `{program()} dead group {group.id} --hold 8h`."
-    weight = work.new_letters.get(group.id, 0)
-    return _because(group.reason, outline, way_out, page=f"/groups/{group.id}", weight=weight)
+        repair = f"`{program()} dead replay --group {group.id}` once it is mended"
+    return _warning_with_reason(
+        summary=summary,
+        reason=group.reason,
+        remedy=f"{repair}; to silence it, `{program()} dead group {group.id} --hold 8h`.",
+        page=f"/groups/{group.id}",
+        affected_commands=work.new_letters.get(group.id, 0),
+    )
 
 
-def _because(reason: str, outline: str, way_out: str, **more: Any) -> Finding:
-    """Warn of what has a reason, which may have the words of senders."""
-    sentence = f"{outline}: {shorten(reason, 120).rstrip('.')}."
-    return WORK.warning(sentence, way_out, outline=f"{outline}.", **more)
+def _warning_with_reason(
+    *, summary: str, reason: str, remedy: str, page: str, affected_commands: int
+) -> Finding:
+    """Create a warning that quotes a failure reason, with a redacted form that omits it.
+
+    The reason may contain text from message bodies. The summary must not.
+    """
+    short_reason = shorten(reason, MAX_REASON_CHARACTERS).rstrip(".")
+    return WORK.warning(
+        f"{summary}: {short_reason}.",
+        remedy,
+        redacted_sentence=f"{summary}.",
+        page=page,
+        affected_commands=affected_commands,
+    )

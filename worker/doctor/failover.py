@@ -1,4 +1,4 @@
-"""Checks whether the promises would hold if PostgreSQL failed over to a standby."""
+"""Checks that no committed command would be lost if PostgreSQL failed over to a standby."""
 
 from collections.abc import Iterable
 
@@ -8,7 +8,7 @@ from persistence.operations.replication import Replication, read_replication
 from worker.doctor.findings import DATABASE, Finding, Findings
 
 
-def examine(database: Database) -> Findings:
+def examine_failover(database: Database) -> Findings:
     """Examine the URL and the standbys of a PostgreSQL server. Raises a `PersistenceError`."""
     if may_connect_to_standby(database.url):
         yield DATABASE.warning(
@@ -22,22 +22,24 @@ def examine(database: Database) -> Findings:
 
 
 def judge_replication(replication: Replication) -> Finding:
-    """Tell whether a standby has every transaction that the primary has committed."""
+    """Check that a standby has every transaction that the primary has committed."""
     setting = replication.synchronous
     confirming = setting.among(replication.standbys + replication.other_receivers)
     if len(confirming) < setting.required:
         return DATABASE.wrong(
             f"Commits do not finish: synchronous_standby_names requires {setting.required} of"
-            f" {_listed(setting.names)}. Connected: {_listed(confirming) or 'none'}.",
+            f" {_comma_separated(setting.names)}. Connected: {_comma_separated(confirming) or 'none'}.",
             "Start the standby, or correct synchronous_standby_names. See docs/failover.md.",
         )
-    if synchronous := setting.among(replication.standbys):
+    synchronous = setting.among(replication.standbys)
+    if synchronous:
         return DATABASE.ok(
             f"Replication is synchronous: commits wait for {setting.required} of"
-            f" {_listed(setting.names)}. Connected: {_listed(synchronous)}."
+            f" {_comma_separated(setting.names)}. Connected: {_comma_separated(synchronous)}."
         )
     slots = [f"slot {name}, not connected" for name in replication.idle_slots]
-    if standbys := [*replication.standbys, *slots]:
+    standbys = [*replication.standbys, *slots]
+    if standbys:
         return DATABASE.warning(
             f"PostgreSQL has standbys ({'; '.join(standbys)}), and none is synchronous. A failover"
             " to one of them can lose commands that were acknowledged and announced.",
@@ -47,5 +49,5 @@ def judge_replication(replication: Replication) -> Finding:
     return DATABASE.ok("PostgreSQL reports no standby.")
 
 
-def _listed(names: Iterable[str]) -> str:
+def _comma_separated(names: Iterable[str]) -> str:
     return ", ".join(names)

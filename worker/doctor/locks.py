@@ -1,24 +1,37 @@
-"""Checks: locks."""
+"""Findings about commands that are blocked by database locks."""
 
-from persistence.operations.server import Work
+from persistence.operations.server import Holder, Work
 from worker.doctor.findings import WORK, Finding
 from worker.runtime.showing import counted, length
 
+MAX_LOCK_HOLDERS_SHOWN = 3
 
-def holders(work: Work) -> str:
-    return " ".join(
-        f"Session {one.pid} ({', '.join(filter(None, (one.user, one.application)))}) has locks on"
-        f" {', '.join(one.tables)}{f' for {length(work.age(one.since))}' if one.since else ''}."
-        for one in work.holders[:3]
+
+def describe_lock_holders(work: Work) -> str:
+    """Return a sentence for each of the first database sessions that hold blocking locks."""
+    holders = work.holders[:MAX_LOCK_HOLDERS_SHOWN]
+    return " ".join(_describe_lock_holder(holder, work) for holder in holders)
+
+
+def _describe_lock_holder(holder: Holder, work: Work) -> str:
+    identity = ", ".join(name for name in (holder.user, holder.application) if name)
+    tables = ", ".join(holder.tables)
+    duration = f" for {length(work.age(holder.since))}" if holder.since else ""
+    return f"Session {holder.pid} ({identity}) has locks on {tables}{duration}."
+
+
+def explain_blocked_commands(work: Work) -> Finding:
+    """Create the warning about commands that wait for a database lock. There must be some."""
+    command_count = sum(wait_list.commands for wait_list in work.locked)
+    blocked_since = min(wait_list.since for wait_list in work.locked)
+    sentence = (
+        f"{counted(command_count, 'command')} of {counted(len(work.locked), 'aggregate')} cannot be"
+        f" applied because of a lock, the first for {length(work.age(blocked_since))}."
+        f" {describe_lock_holders(work)}"
     )
-
-
-def _locks(work: Work) -> Finding:
-    count = sum(line.commands for line in work.locked)
-    since = length(work.age(min(line.since for line in work.locked)))
-    who = f"{counted(count, 'command')} of {counted(len(work.locked), 'aggregate')}"
-    sentence = f"{who} cannot be applied because of a lock, the first for {since}. {holders(work)}"
-    way_out = "The commands go on by themselves when the lock is free."
+    remedy = "The commands go on by themselves when the lock is free."
     if work.holders:
-        way_out = f"Ask its owner, or SELECT pg_terminate_backend({work.holders[0].pid}). {way_out}"
-    return WORK.warning(sentence.rstrip(), way_out, page="/waiting#locks", weight=count)
+        remedy = f"Ask its owner, or SELECT pg_terminate_backend({work.holders[0].pid}). {remedy}"
+    return WORK.warning(
+        sentence.rstrip(), remedy, page="/waiting#locks", affected_commands=command_count
+    )

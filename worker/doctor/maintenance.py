@@ -1,46 +1,82 @@
-"""Checks: maintenance."""
+"""Checks for PostgreSQL problems that grow over time: sequences, bloat and long transactions."""
 
 from persistence.engine.database import Database
 from persistence.operations import server
-from worker.doctor.findings import DATABASE, Findings
+from worker.doctor.findings import DATABASE, Finding, Findings
 from worker.runtime.showing import length
 
-USED, FULL = 0.5, 0.9  # shares of a sequence
-MANY = 100_000  # dead rows that are worth a word
-FEW, SWOLLEN = 10_000, 2**30  # rows of a table, for which so many bytes are too many
+# The fraction of a sequence's range that may be used up before it is reported.
+SEQUENCE_WARNING_FRACTION = 0.5
+SEQUENCE_ERROR_FRACTION = 0.9
+MAX_TOLERATED_DEAD_ROWS = 100_000
+# A table with fewer rows than this is bloated if it takes more space than this.
+SMALL_TABLE_ROWS = 10_000
+SMALL_TABLE_MAX_BYTES = 2**30
 
 
-def examine_upkeep(database: Database) -> Findings:
-    """Look at what gets worse with time; PostgreSQL only."""
-    yield from [
-        (DATABASE.wrong if share > FULL else DATABASE.warning)(
-            f"{share:.0%} of the numbers of {sequence} have been given out.",
-            f"Make its column a bigint, and ALTER SEQUENCE {sequence} AS bigint.",
-        )
-        for sequence, share in database.read(server.SEQUENCES)
-        if share > USED
-    ] or [DATABASE.ok("The sequences have numbers enough.")]
-    yield from [
+def examine_maintenance(database: Database) -> Findings:
+    """Check sequences, table bloat and long transactions. For PostgreSQL only."""
+    checks = (
+        (_find_nearly_exhausted_sequences, "The sequences have numbers enough."),
+        (_find_lagging_sequences, "No sequence is behind its table."),
+        (_find_bloated_tables, "No table of ours is swollen with dead rows."),
+        (_find_long_transactions, "No long transaction keeps dead rows."),
+    )
+    for find_problems, success_sentence in checks:
+        problems = find_problems(database)
+        yield from problems
+        if not problems:
+            yield DATABASE.ok(success_sentence)
+
+
+def _find_nearly_exhausted_sequences(database: Database) -> list[Finding]:
+    problems = []
+    for sequence, used_fraction in database.read(server.SEQUENCES):
+        sentence = f"{used_fraction:.0%} of the numbers of {sequence} have been given out."
+        remedy = f"Make its column a bigint, and ALTER SEQUENCE {sequence} AS bigint."
+        if used_fraction > SEQUENCE_ERROR_FRACTION:
+            problems.append(DATABASE.wrong(sentence, remedy))
+        elif used_fraction > SEQUENCE_WARNING_FRACTION:
+            problems.append(DATABASE.warning(sentence, remedy))
+    return problems
+
+
+def _find_lagging_sequences(database: Database) -> list[Finding]:
+    """Report each sequence that is lower than the largest number in its table."""
+    return [
         DATABASE.wrong(
-            f"{sequence} is at {last:,}, and its table has numbers up to {largest:,}: events may"
-            " go out of order.",
+            f"{sequence} is at {last_value:,}, and its table has numbers up to {largest:,}: events"
+            " may go out of order.",
             f"Stop the workers, SELECT setval('{sequence}', {largest}), and start them.",
         )
-        for sequence, last, largest in server.behind(database)
-    ] or [DATABASE.ok("No sequence is behind its table.")]
-    yield from [
+        for sequence, last_value, largest in server.behind(database)
+    ]
+
+
+def _find_bloated_tables(database: Database) -> list[Finding]:
+    problems = []
+    for stats in server.rows(database):
+        is_mostly_dead = stats.dead > max(MAX_TOLERATED_DEAD_ROWS, stats.live)
+        is_oversized = stats.size > SMALL_TABLE_MAX_BYTES and stats.live < SMALL_TABLE_ROWS
+        if is_mostly_dead or is_oversized:
+            sentence = (
+                f"The table {stats.table} has {stats.dead:,} dead rows beside {stats.live:,} live"
+                f" ones, and {stats.size / 2**20:,.0f} MiB."
+            )
+            remedy = (
+                f"See what holds vacuum back, then VACUUM {stats.table};"
+                " FULL frees disk, and locks it."
+            )
+            problems.append(DATABASE.warning(sentence, remedy))
+    return problems
+
+
+def _find_long_transactions(database: Database) -> list[Finding]:
+    """Report each transaction that has been open long enough to hold back vacuum."""
+    return [
         DATABASE.warning(
-            f"The table {row.table} has {row.dead:,} dead rows beside {row.live:,} live ones, and"
-            f" {row.size / 2**20:,.0f} MiB.",
-            f"See what holds vacuum back, then VACUUM {row.table}; FULL frees disk, and locks it.",
-        )
-        for row in server.rows(database)
-        if row.dead > max(MANY, row.live) or (row.size > SWOLLEN and row.live < FEW)
-    ] or [DATABASE.ok("No table of ours is swollen with dead rows.")]
-    yield from [
-        DATABASE.warning(
-            f"{who} has had a transaction open for {length(seconds)}, which keeps dead rows.",
+            f"{session} has had a transaction open for {length(seconds)}, which keeps dead rows.",
             "End it: SELECT pg_terminate_backend(its number), or ROLLBACK PREPARED.",
         )
-        for who, seconds in server.long_transactions(database)
-    ] or [DATABASE.ok("No long transaction keeps dead rows.")]
+        for session, seconds in server.long_transactions(database)
+    ]

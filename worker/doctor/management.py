@@ -1,5 +1,6 @@
-"""Checks: management."""
+"""The doctor's access to the management API of RabbitMQ."""
 
+from http import HTTPStatus
 from typing import Any
 
 from worker.amqp.topology import NOT_FOUND, Management
@@ -8,27 +9,33 @@ from worker.runtime.exceptions import NotAnswered
 from worker.settings import Settings
 
 
-def _page(management: Management, *place: str) -> Any:
-    """Return what the management API says of ours, None where it is missing."""
-    try:
-        return management.ours(*place)
-    except NotAnswered as error:
-        if error.code != NOT_FOUND:
-            raise
-        return None
-
-
 def reachable(settings: Settings) -> tuple[Management | None, Finding]:
-    """Return the management API, where it answers us, and what there is to say of it."""
+    """Try the management API, and return its client with a finding about the attempt.
+
+    The client is None if the API does not answer or refuses the login.
+    """
     management = Management(settings)
     api = f"management API at {management.address}"
     try:
         management.get("overview")
     except NotAnswered as error:
-        way_out = "Set MANAGEMENT_URL, or look yourself: rabbitmqctl list_policies"
-        if error.code in (401, 403):
-            way_out = "Let the user of AMQP_URL in: rabbitmqctl set_user_tags USER monitoring"
+        if error.code in (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN):
+            remedy = "Let the user of AMQP_URL in: rabbitmqctl set_user_tags USER monitoring"
+        else:
+            remedy = "Set MANAGEMENT_URL, or look yourself: rabbitmqctl list_policies"
         sentence = f"Policies and bindings cannot be seen: the {api} does not answer us: {error}."
-        warn = BROKER.unknown if settings.management_url else BROKER.warning
-        return None, warn(sentence, way_out)
+        # The API is optional. Its absence affects the exit code only if it was configured.
+        if settings.management_url:
+            return None, BROKER.unknown(sentence, remedy)
+        return None, BROKER.warning(sentence, remedy)
     return management, BROKER.ok(f"The {api} answers.")
+
+
+def get_resource_or_none(management: Management, *path: str) -> Any:
+    """Return the management API's JSON for a queue or an exchange, or None if it does not exist."""
+    try:
+        return management.ours(*path)
+    except NotAnswered as error:
+        if error.code != NOT_FOUND:
+            raise
+        return None

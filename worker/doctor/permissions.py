@@ -1,4 +1,4 @@
-"""Checks: permissions."""
+"""Checks of the RabbitMQ user's configure, write and read permissions."""
 
 from collections.abc import Iterator
 
@@ -9,23 +9,30 @@ from worker.amqp.url import first_node
 from worker.doctor.findings import BROKER, Findings
 from worker.settings import Settings
 
-_USES = {"configure": "declare it", "read": "consume it", "write": "publish there"}  # of rights
+_PURPOSE_BY_PERMISSION = {"configure": "declare it", "read": "consume it", "write": "publish there"}
 
 
-def _token_right(broker: Broker, settings: Settings) -> Findings:
-    for name in declarations.token_queues(settings):
-        if declarations.is_too_long(name):
-            return
-        if not topology.may_configure(broker, Declaration("queue", name, {})):
-            yield BROKER.warning(
-                f"The consumer may not declare its token, the queue {name!r}. After the failure of"
-                " a broker node, a takeover is slow and may lose the order of commands.",
-                f"On a cluster, allow it: {grant(settings)}",
-            )
-            return
+def examine_permissions(broker: Broker, settings: Settings) -> Findings:
+    """Check that the RabbitMQ user has every permission that the component needs."""
+    user = first_node(settings.amqp_url).user
+    missing_permissions = list(_find_missing_permissions(broker, settings))
+    for permission, resource in missing_permissions:
+        purpose = _PURPOSE_BY_PERMISSION[permission]
+        sentence = f"{user!r} has no {permission} right on {resource}, needed to {purpose}."
+        remedy = f"Give it: {set_permissions_command(settings)}"
+        if permission == "configure":
+            remedy += " Or set DECLARE=false."
+        yield BROKER.wrong(sentence, remedy)
+    if missing_permissions:
+        return
+    required = "configure, write and read" if settings.declare else "write and read"
+    yield BROKER.ok(f"{user!r} has the rights that we need: {required}.")
+    if settings.keeps_order:
+        yield from _examine_token_queue_permission(broker, settings)
 
 
-def _missing_rights(broker: Broker, settings: Settings) -> Iterator[tuple[str, str]]:
+def _find_missing_permissions(broker: Broker, settings: Settings) -> Iterator[tuple[str, str]]:
+    """Yield each permission that the user lacks, with the queue or exchange that needs it."""
     for declaration in declarations.declarations(settings):
         if settings.declare and not topology.may_configure(broker, declaration):
             yield "configure", str(declaration)
@@ -37,12 +44,32 @@ def _missing_rights(broker: Broker, settings: Settings) -> Iterator[tuple[str, s
         yield "write", f"exchange '{topology.DEFAULT_EXCHANGE}'"
 
 
-def grant(settings: Settings) -> str:
-    names = (settings.command_queue, settings.event_exchange)
-    queue, exchange = (name.replace(".", r"\.") for name in names)
-    queues = rf"{queue}(\.dead)?"
-    tokens = rf"{queue}\.lock[1-3]"
-    configure = f"^({queues}|{tokens}|{exchange})$" if settings.declare else f"^{tokens}$"
-    words = f"'{configure}' '^({exchange}|amq\\.default)$' '^{queues}$'"
+def _examine_token_queue_permission(broker: Broker, settings: Settings) -> Findings:
+    """Warn if the user may not declare the queues that act as the active consumer's lock."""
+    for name in declarations.token_queues(settings):
+        if declarations.is_too_long(name):
+            return
+        if not topology.may_configure(broker, Declaration("queue", name, {})):
+            yield BROKER.warning(
+                f"The consumer may not declare its token, the queue {name!r}. After the failure of"
+                " a broker node, a takeover is slow and may lose the order of commands.",
+                f"On a cluster, allow it: {set_permissions_command(settings)}",
+            )
+            return
+
+
+def set_permissions_command(settings: Settings) -> str:
+    """Return the `rabbitmqctl` command that grants the permissions that the component needs."""
+    command_queue = settings.command_queue.replace(".", r"\.")
+    event_exchange = settings.event_exchange.replace(".", r"\.")
+    queues = rf"{command_queue}(\.dead)?"
+    token_queues = rf"{command_queue}\.lock[1-3]"
+    if settings.declare:
+        configure = f"^({queues}|{token_queues}|{event_exchange})$"
+    else:
+        configure = f"^{token_queues}$"
+    write = rf"^({event_exchange}|amq\.default)$"
+    read = f"^{queues}$"
     node = first_node(settings.amqp_url)
-    return f"rabbitmqctl set_permissions -p '{node.vhost}' '{node.user}' {words}"
+    patterns = f"'{configure}' '{write}' '{read}'"
+    return f"rabbitmqctl set_permissions -p '{node.vhost}' '{node.user}' {patterns}"

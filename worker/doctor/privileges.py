@@ -1,4 +1,4 @@
-"""Checks: privileges."""
+"""Checks of the PostgreSQL privileges on the audit log and the schema version table."""
 
 from collections import defaultdict
 
@@ -10,15 +10,15 @@ from worker.doctor.findings import DATABASE, Findings
 
 def examine_privileges(database: Database) -> Findings:
     """Check which roles can change the audit and the schema version; PostgreSQL only."""
-    wrong = find_wrong_privileges(database)
+    deviations = find_wrong_privileges(database)
     remedy = f"Run `{program()} migrate` as the owner of the tables."
-    if wrong.excess:
+    if deviations.excess:
         problem = "Too many privileges on the audit or the schema version"
-        yield DATABASE.wrong(f"{problem}: {_describe_grants(wrong.excess, 'has')}.", remedy)
-    if wrong.missing:
+        yield DATABASE.wrong(f"{problem}: {_describe_grants(deviations.excess, 'has')}.", remedy)
+    if deviations.missing:
         problem = "Missing privileges to redact and delete audit entries"
-        yield DATABASE.wrong(f"{problem}: {_describe_grants(wrong.missing, 'lacks')}.", remedy)
-    if not wrong.excess and not wrong.missing:
+        yield DATABASE.wrong(f"{problem}: {_describe_grants(deviations.missing, 'lacks')}.", remedy)
+    if not deviations.excess and not deviations.missing:
         yield DATABASE.ok("No role has been granted too many privileges on the audit.")
 
 

@@ -1,42 +1,53 @@
-"""Checks: processes."""
+"""Checks of the consumer and relay processes, based on the status that they report."""
 
 from collections import Counter
 from collections.abc import Sequence
 
 from persistence.config.project import program
-from persistence.operations import processes
 from persistence.operations.processes import (
+    ACTIVE,
     CONSUMER,
     GONE,
     LATE,
+    NO_BROKER,
     RELAY,
+    SILENT,
+    STANDBY,
     WAITING_TO_TAKE_OVER,
     Process,
 )
 from persistence.operations.server import Work
 from worker.doctor.findings import PROCESSES, Finding, Findings
-from worker.doctor.locks import holders
-from worker.doctor.queue_status import Queue
+from worker.doctor.locks import describe_lock_holders
+from worker.doctor.queue_status import QueueStatus
 from worker.runtime.showing import counted, length
 from worker.runtime.watchdog import patience
 from worker.settings import Settings
 
-_ASK = "ask its /readyz, read its log, or start it again"
+UNRESPONSIVE_PROCESS_REMEDY = "ask its /readyz, read its log, or start it again"
+# RabbitMQ may count a dead consumer for this many heartbeat intervals.
+DEAD_CONSUMER_COUNTED_HEARTBEATS = 3
+# After this many heartbeat intervals without a report, a consumer is dead rather than stalled.
+MAX_STALLED_HEARTBEATS = 4
+# Above both fractions of its time, a consumer is saturated by handlers that wait for I/O.
+SATURATED_BUSY_FRACTION = 0.9
+IO_BOUND_WAITING_FRACTION = 0.5
 
 
-def strangers(queue: Queue | None, known: Sequence[Process], settings: Settings) -> list[Finding]:
-    """Tell of others that consume our queue. The broker may keep the dead for some heartbeats."""
-    kept = (one for one in known if one.role == CONSUMER and one.silent < 3 * settings.heartbeat)
-    if not queue or queue.consumers <= sum(one.is_active or one.silent > LATE for one in kept):
+def find_foreign_consumers(
+    queue: QueueStatus | None, processes: Sequence[Process], settings: Settings
+) -> list[Finding]:
+    """Report if the command queue has more consumers than this component's processes explain."""
+    if not queue or queue.consumers <= _count_possible_own_consumers(processes, settings):
         return []
-    if _taking_over(known):
-        return []  # `examine_processes` reports it: the consumer may be its predecessor.
+    if _waiting_to_take_over(processes):
+        return []  # The extra consumer may be the previous one. `examine_processes` reports this.
     name = settings.command_queue
     if queue.nodes_down:
         nodes = ", ".join(queue.nodes_down)
         sentence = f"RabbitMQ still counts a consumer of {name!r} while nodes are down: {nodes}."
         return [PROCESSES.warning(sentence, "Start these nodes, or remove them from the cluster.")]
-    way_out = (
+    remedy = (
         "Give each component a COMPONENT_NAME or COMMAND_QUEUE of its own."
         " Stop workers of earlier releases."
     )
@@ -45,97 +56,154 @@ def strangers(queue: Queue | None, known: Sequence[Process], settings: Settings)
             "Either a broker node is down and its consumer is still counted, or a foreign consumer"
             f" takes commands from the queue {name!r}."
         )
-        return [PROCESSES.wrong(sentence, f"Run `rabbitmqctl cluster_status`. {way_out}")]
-    return [PROCESSES.wrong(f"Another program takes commands from the queue {name!r}.", way_out)]
+        return [PROCESSES.wrong(sentence, f"Run `rabbitmqctl cluster_status`. {remedy}")]
+    return [PROCESSES.wrong(f"Another program takes commands from the queue {name!r}.", remedy)]
 
 
-def _taking_over(known: Sequence[Process]) -> list[Process]:
-    """Return the consumers that have the lock and wait until the queue is free."""
-    return [one for one in known if one.trouble and one.trouble.what == WAITING_TO_TAKE_OVER]
+def _count_possible_own_consumers(processes: Sequence[Process], settings: Settings) -> int:
+    """Count this component's processes that RabbitMQ may list as consumers of the queue."""
+    max_silence_seconds = DEAD_CONSUMER_COUNTED_HEARTBEATS * settings.heartbeat
+    count = 0
+    for process in processes:
+        if process.role != CONSUMER or process.silent >= max_silence_seconds:
+            continue
+        # A standby consumer with an overdue report may have become active in the meantime.
+        if process.is_active or process.silent > LATE:
+            count += 1
+    return count
 
 
-def standstill(work: Work, queue: Queue | None, settings: Settings) -> Findings:
-    """Tell of a consumer that the broker gives commands to, and that does not apply them."""
-    active = [one for one in work.processes if one.role == CONSUMER and one.is_active]
-    working = sum(one.trouble is None for one in active)
-    stuck = [one for one in active if one.trouble and one.silent < 4 * settings.heartbeat]
-    is_idle = work.idle is None or work.idle > LATE - 1
-    if not (stuck and queue and queue.consumers > working and (is_idle or working)):
+def _waiting_to_take_over(processes: Sequence[Process]) -> list[Process]:
+    """Return the consumers that hold the lock and wait for the previous one to leave the queue."""
+    return [
+        process
+        for process in processes
+        if process.trouble and process.trouble.what == WAITING_TO_TAKE_OVER
+    ]
+
+
+def find_stalled_consumer(work: Work, queue: QueueStatus | None, settings: Settings) -> Findings:
+    """Report a consumer that receives commands from the broker but does not apply them."""
+    active = [p for p in work.processes if p.role == CONSUMER and p.is_active]
+    healthy_count = sum(process.trouble is None for process in active)
+    max_silence_seconds = MAX_STALLED_HEARTBEATS * settings.heartbeat
+    stalled = [p for p in active if p.trouble and p.silent < max_silence_seconds]
+    if not stalled or not queue or queue.consumers <= healthy_count:
         return
-    one = min(stuck, key=lambda one: one.silent)
-    assert one.trouble
-    what = f"Nothing was applied for {length(work.idle or one.trouble.began)}"
-    waiting = queue.waiting(sum(each.held for each in active))
-    sentence = f"{what if is_idle else 'A consumer stands still'}, {waiting}: {_trouble(one)}."
-    if one.command:
-        limit = length(patience(settings.heartbeat))
-        way_out = f"After {limit} it ends itself, and the next consumer sets the command aside."
-    elif one.trouble.what == processes.SILENT:
-        way_out = "It is frozen, or its host is gone. Kill it, and the next one works at once."
+    is_idle = work.idle is None or work.idle > LATE - 1
+    if not is_idle and not healthy_count:
+        return  # Commands are being applied, and only a seemingly stalled consumer can be at work.
+
+    consumer = min(stalled, key=lambda process: process.silent)
+    assert consumer.trouble
+    if is_idle:
+        symptom = f"Nothing was applied for {length(work.idle or consumer.trouble.began)}"
     else:
-        sentence, way_out = f"{sentence} {holders(work)}".rstrip(), "Its log says more."
-    yield PROCESSES.wrong(sentence, way_out, page="/processes#consumers", weight=1 + queue.ready)
+        symptom = "A consumer stands still"
+    backlog = queue.describe_backlog(sum(process.held for process in active))
+    sentence = f"{symptom}, {backlog}: {_describe_process_problem(consumer)}."
+    if consumer.command:
+        timeout = length(patience(settings.heartbeat))
+        remedy = f"After {timeout} it ends itself, and the next consumer sets the command aside."
+    elif consumer.trouble.what == SILENT:
+        remedy = "It is frozen, or its host is gone. Kill it, and the next one works at once."
+    else:
+        sentence = f"{sentence} {describe_lock_holders(work)}".rstrip()
+        remedy = "Its log says more."
+    yield PROCESSES.wrong(
+        sentence, remedy, page="/processes#consumers", affected_commands=1 + queue.ready
+    )
 
 
-def _trouble(one: Process) -> str:
-    assert one.trouble
-    return f"{one} has been {one.trouble.what} for {length(one.trouble.began)}"
+def _describe_process_problem(process: Process) -> str:
+    """Return a phrase that names a process, its current problem, and the problem's duration."""
+    assert process.trouble
+    return f"{process} has been {process.trouble.what} for {length(process.trouble.began)}"
 
 
-def relay(work: Work) -> Finding:
-    relays = [one for one in work.processes if one.role == RELAY]
-    waiting = f"; messages that wait in the outbox: {work.outbox:,}" if work.outbox else ""
-    for one in relays:
-        what = one.trouble and one.trouble.what
-        is_in_the_way = one.is_active and work.relay_works and (work.oldest_event or 0) > LATE
-        is_replaced = any(other.is_active and not other.trouble for other in relays)
-        if what and (what == processes.NO_BROKER or is_in_the_way) and not is_replaced:
-            sentence = f"No event is published: {_trouble(one)}{waiting}."
+def check_relay(work: Work) -> Finding:
+    """Check that a relay is running and able to publish the messages of the outbox."""
+    relays = [process for process in work.processes if process.role == RELAY]
+    backlog = f"; messages that wait in the outbox: {work.outbox:,}" if work.outbox else ""
+    has_healthy_relay = any(relay.is_active and not relay.trouble for relay in relays)
+    is_outbox_overdue = (work.oldest_event or 0) > LATE
+    for relay in relays:
+        if has_healthy_relay or not relay.trouble:
+            continue
+        blocks_outbox = relay.is_active and work.relay_works and is_outbox_overdue
+        if relay.trouble.what == NO_BROKER or blocks_outbox:
+            sentence = f"No event is published: {_describe_process_problem(relay)}{backlog}."
             return PROCESSES.wrong(sentence, "Its log says more.", page="/processes")
     if work.relay_works:
         return PROCESSES.ok("A relay works.")
-    way_out = f"Start `{program()} relay`, or `run`; if its process lives, {_ASK}."
-    return PROCESSES.wrong(f"No relay works{waiting}.", way_out)
+    return PROCESSES.wrong(
+        f"No relay works{backlog}.",
+        f"Start `{program()} relay`, or `run`; if its process lives,"
+        f" {UNRESPONSIVE_PROCESS_REMEDY}.",
+    )
 
 
-def examine_processes(known: Sequence[Process], queued: int | None, settings: Settings) -> Findings:
-    consumers = [one for one in known if one.role == CONSUMER]
-    if living := [one for one in consumers if one.state != GONE]:
-        yield PROCESSES.ok(f"{counted(len(living), 'consumer')}: {at_work(living)}.")
-    if gone := [one for one in known if one.state == GONE]:
-        latest = min(gone, key=lambda one: one.silent)
-        yield PROCESSES.warning(
-            f"Processes that have gone without a good end in the last hour: {len(gone)}. The"
-            f" latest, {latest}, gave its last sign {length(latest.silent)} ago and held"
-            f" {counted(latest.held, 'message')}.",
-            "Its log may say why. The broker gives to others what it held.",
-            page="/processes",
-        )
-    for one in _taking_over(consumers):
+def examine_processes(
+    processes: Sequence[Process], queued_commands: int | None, settings: Settings
+) -> Findings:
+    """Report the running consumers, crashed processes, and problems of the active consumer."""
+    consumers = [process for process in processes if process.role == CONSUMER]
+    running = [consumer for consumer in consumers if consumer.state != GONE]
+    if running:
+        states = describe_consumer_states(running)
+        yield PROCESSES.ok(f"{counted(len(running), 'consumer')}: {states}.")
+    crashed = [process for process in processes if process.state == GONE]
+    if crashed:
+        yield _explain_crashed_processes(crashed)
+    for consumer in _waiting_to_take_over(consumers):
         yield PROCESSES.wrong(
-            f"No command is applied: {_trouble(one)}.",
+            f"No command is applied: {_describe_process_problem(consumer)}.",
             "It waits until RabbitMQ has requeued the messages of the previous consumer. Kill that"
             " process if it is frozen, and run `rabbitmqctl cluster_status`.",
             page="/processes#consumers",
         )
-    active = [one for one in consumers if one.is_active and one.silent < LATE]
-    if settings.single_active_consumer is False:
-        return
+    if settings.single_active_consumer is not False:
+        yield from _examine_single_active_consumer(consumers, queued_commands)
+
+
+def _explain_crashed_processes(crashed: Sequence[Process]) -> Finding:
+    """Create the warning about processes that disappeared without a clean shutdown."""
+    latest = min(crashed, key=lambda process: process.silent)
+    return PROCESSES.warning(
+        f"Processes that have gone without a good end in the last hour: {len(crashed)}. The"
+        f" latest, {latest}, gave its last sign {length(latest.silent)} ago and held"
+        f" {counted(latest.held, 'message')}.",
+        "Its log may say why. The broker gives to others what it held.",
+        page="/processes",
+    )
+
+
+def _examine_single_active_consumer(
+    consumers: Sequence[Process], queued_commands: int | None
+) -> Findings:
+    """Check that at most one consumer is active, and that it keeps up with the queue."""
+    active = [consumer for consumer in consumers if consumer.is_active and consumer.silent < LATE]
     if len(active) > 1:
         names = ", ".join(map(str, active))
-        sentence = f"More than one consumer is active, so commands may overtake others: {names}."
-        way_out = "Give all of them the same SINGLE_ACTIVE_CONSUMER and DATABASE_URL."
-        yield PROCESSES.wrong(sentence, way_out)
-    elif queued and any(one.busy > 0.9 and one.waiting > 0.5 for one in active):
+        yield PROCESSES.wrong(
+            f"More than one consumer is active, so commands may overtake others: {names}.",
+            "Give all of them the same SINGLE_ACTIVE_CONSUMER and DATABASE_URL.",
+        )
+    elif queued_commands and any(map(_is_saturated_by_io, active)):
         yield PROCESSES.warning(
-            f"The active consumer is always busy, commands wait in the queue ({queued:,}), and"
-            " its handlers wait more than they compute.",
+            f"The active consumer is always busy, commands wait in the queue ({queued_commands:,}),"
+            " and its handlers wait more than they compute.",
             "`SINGLE_ACTIVE_CONSUMER=false` lets several work, without order.",
         )
 
 
-def at_work(consumers: Sequence[Process]) -> str:
-    """Return how many do what, such as `1 active, 2 stand by`."""
-    states = Counter(one.state for one in consumers)
-    active, standby = states[processes.ACTIVE], states[processes.STANDBY]
-    return f"{active} active, {standby} stand{'s' * (standby == 1)} by"
+def _is_saturated_by_io(consumer: Process) -> bool:
+    """Return whether a consumer is almost always busy with handlers that mostly wait."""
+    return consumer.busy > SATURATED_BUSY_FRACTION and consumer.waiting > IO_BOUND_WAITING_FRACTION
+
+
+def describe_consumer_states(consumers: Sequence[Process]) -> str:
+    """Return the numbers of active and standby consumers, such as `1 active, 2 stand by`."""
+    counts = Counter(consumer.state for consumer in consumers)
+    verb = "stands" if counts[STANDBY] == 1 else "stand"
+    return f"{counts[ACTIVE]} active, {counts[STANDBY]} {verb} by"

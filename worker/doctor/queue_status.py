@@ -1,37 +1,63 @@
-"""Checks: queue status."""
+"""The message and consumer counts of the command queue."""
 
 from typing import NamedTuple
 
 from worker.amqp.topology import Management, Seen
-from worker.doctor.management import _page
+from worker.doctor.management import get_resource_or_none
 from worker.runtime.showing import counted
 
 
-class Queue(NamedTuple):
-    """The command queue. Only the management API knows what is `held`, up to ten seconds late."""
+class QueueStatus(NamedTuple):
+    """The broker's counts for the command queue.
+
+    Attributes:
+        ready: The number of messages that have not been delivered yet.
+        consumers: The number of consumers.
+        unacknowledged: The number of delivered messages without an acknowledgement. Only the
+            management API reports it, up to ten seconds late. None without that API.
+        nodes_down: The queue's member nodes that are offline. None without the management API.
+    """
 
     ready: int
     consumers: int
-    held: int | None = None
-    nodes_down: tuple[str, ...] | None = None  # among its members; None without that API
+    unacknowledged: int | None = None
+    nodes_down: tuple[str, ...] | None = None
 
-    def waiting(self, known_held: int = 0) -> str:
-        """Say how many commands wait; `known_held`: as many as consumers have told of."""
-        count = self.ready + max(self.held or 0, known_held)
+    def describe_backlog(self, reported_unacknowledged: int = 0) -> str:
+        """Return a phrase such as `at least 3 commands wait`.
+
+        Args:
+            reported_unacknowledged: The number of messages that the consumers themselves report
+                to hold. It counts if it is larger than the broker's number.
+        """
+        count = self.ready + max(self.unacknowledged or 0, reported_unacknowledged)
         if self.consumers and not count:
             return "how many commands wait with consumers is not known"
-        least = "at least " if self.consumers else ""
-        return f"{least}{counted(count, 'command')} wait{'s' * (count == 1)}"
+        qualifier = "at least " if self.consumers else ""
+        verb = "waits" if count == 1 else "wait"
+        return f"{qualifier}{counted(count, 'command')} {verb}"
 
 
-def queue_of(seen: Seen, management: Management | None) -> Queue | None:
-    """Return what waits in the command queue; None if it cannot be seen. Raises `NotAnswered`."""
-    if not seen.exists:
+def read_queue_status(queue: Seen, management: Management | None) -> QueueStatus | None:
+    """Return the counts of a queue, or None if the queue is missing or may not be inspected.
+
+    Raises:
+        NotAnswered: The management API failed.
+    """
+    if not queue.exists:
         return None
-    # The management API is some seconds behind: without consumers, it may count what has come back.
-    page = management and seen.consumers and _page(management, "queue", seen.declaration.name)
-    if not page:
-        return Queue(seen.messages, seen.consumers)
-    members = page.get("members") or []
-    nodes_down = tuple(sorted(set(members) - set(page.get("online", members))))
-    return Queue(seen.messages, seen.consumers, page.get("messages_unacknowledged"), nodes_down)
+    details = None
+    # The management API lags by some seconds. For a queue without consumers, it may still count
+    # requeued messages as unacknowledged.
+    if management and queue.consumers:
+        details = get_resource_or_none(management, "queue", queue.declaration.name)
+    if not details:
+        return QueueStatus(queue.messages, queue.consumers)
+    members = details.get("members") or []
+    offline_members = set(members) - set(details.get("online", members))
+    return QueueStatus(
+        ready=queue.messages,
+        consumers=queue.consumers,
+        unacknowledged=details.get("messages_unacknowledged"),
+        nodes_down=tuple(sorted(offline_members)),
+    )

@@ -1,41 +1,52 @@
-"""Checks: readiness."""
+"""Checks of the `/readyz` endpoints of the worker processes on this machine."""
 
+from http import HTTPStatus
 from http.client import HTTPConnection, HTTPException
 
 from worker.doctor.findings import PROCESSES, Findings
 from worker.settings import Settings
 
-MOST = 65  # ports in a row that `run` uses
-PATIENCE = 5.0  # seconds for an answer
-_EVERYWHERE = {"0.0.0.0": "127.0.0.1", "::": "::1"}  # noqa: S104 - asked, not listened to
+MAX_CONSECUTIVE_PORTS = 65  # The processes of `worker run` use at most this many.
+READINESS_TIMEOUT_SECONDS = 5.0
+MAX_RESPONSE_BYTES = 4096
+_LOOPBACK_BY_WILDCARD_ADDRESS = {"0.0.0.0": "127.0.0.1", "::": "::1"}  # noqa: S104 - not bound
 
 
 def examine_readiness(settings: Settings) -> Findings:
-    """Ask one port after the other until nobody is there; a process elsewhere is not asked."""
+    """Request `/readyz` on consecutive ports from `HTTP_PORT`, up to the first closed port.
+
+    Processes on other machines are not checked.
+    """
     if settings.http_port is None:
         return
-    host = _EVERYWHERE.get(settings.http_host, settings.http_host).strip("[]")
-    for port in range(settings.http_port, min(settings.http_port + MOST, 2**16)):
-        if (reasons := _why_not_ready(host, port)) is None:
+    host = _LOOPBACK_BY_WILDCARD_ADDRESS.get(settings.http_host, settings.http_host).strip("[]")
+    end_port = min(settings.http_port + MAX_CONSECUTIVE_PORTS, 2**16)
+    for port in range(settings.http_port, end_port):
+        connection = HTTPConnection(host, port, timeout=READINESS_TIMEOUT_SECONDS)
+        try:
+            problems = _fetch_readiness_problems(connection)
+        except (OSError, HTTPException):
             return
-        if reasons:
-            sentence = f"The process at port {port} is not ready: {'; '.join(reasons)}."
+        if problems:
+            sentence = f"The process at port {port} is not ready: {'; '.join(problems)}."
             yield PROCESSES.wrong(sentence, "Its log says more: docs/operations.md.")
         else:
             yield PROCESSES.ok(f"The process at port {port} is ready.")
 
 
-def _why_not_ready(host: str, port: int) -> list[str] | None:
-    """Return its reasons, none where it is ready; None where nobody answers."""
-    connection = HTTPConnection(host, port, timeout=PATIENCE)
+def _fetch_readiness_problems(connection: HTTPConnection) -> list[str]:
+    """Return the reasons why a process is not ready, or an empty list if it is ready.
+
+    Closes the connection. Raises `OSError` or `HTTPException` if no HTTP server listens on the port.
+    """
     try:
         connection.request("GET", "/readyz")
-        answer = connection.getresponse()
-        reasons = answer.read(4096).decode(errors="backslashreplace")
+        response = connection.getresponse()
+        body = response.read(MAX_RESPONSE_BYTES).decode(errors="backslashreplace")
     except TimeoutError:
-        return [f"no answer within {PATIENCE:g} s"]
-    except (OSError, HTTPException):
-        return None
+        return [f"no answer within {READINESS_TIMEOUT_SECONDS:g} s"]
     finally:
         connection.close()
-    return [] if answer.status == 200 else reasons.strip().splitlines()
+    if response.status == HTTPStatus.OK:
+        return []
+    return body.strip().splitlines()

@@ -1,57 +1,101 @@
-"""What is found, each in a sentence with the way out, and all of it together."""
+"""The doctor's report: all findings in order, with a summary and an exit code."""
 
+from collections import Counter
 from collections.abc import Iterable
 
 from persistence.engine.errors import PersistenceError
 from worker.amqp.declarations import Declaration
-from worker.doctor.findings import OK, STATES, SUBJECTS, UNKNOWN, WARNING, WRONG, Finding, Subject
-from worker.doctor.queue_status import Queue
+from worker.doctor.findings import (
+    OK,
+    STATES_WORST_FIRST,
+    SUBJECTS_IN_REPORT_ORDER,
+    UNKNOWN,
+    WARNING,
+    WRONG,
+    Finding,
+    Subject,
+)
+from worker.doctor.queue_status import QueueStatus
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.runtime.logs import log
 from worker.runtime.showing import counted
 
 
 class Report:
+    """Collects the findings of one run of the doctor's checks.
+
+    Attributes:
+        missing: The queues and exchanges that do not exist on the broker.
+        queue_status: The status of the command queue, or None if it could not be read.
+    """
+
     def __init__(self) -> None:
         self._findings: list[Finding] = []
-        self.missing: list[Declaration] = []  # what is declared nowhere
-        self.queue: Queue | None = None  # if it was seen
+        self.missing: list[Declaration] = []
+        self.queue_status: QueueStatus | None = None
 
     @property
     def findings(self) -> list[Finding]:
-        """The findings, the worst first: by state, by weight, and then by subject."""
-        order = {name: place for place, name in enumerate((*STATES, *SUBJECTS))}
-        return sorted(self._findings, key=lambda f: (order[f.state], -f.weight, order[f.subject]))
+        """The findings, worst first: sorted by state, then affected commands, then subject."""
+        return sorted(self._findings, key=_severity_order)
 
     @property
     def summary(self) -> str:
-        """Return how many findings there are of each state, as a sentence."""
-        states = [finding.state for finding in self._findings]
-        if set(states) <= {OK}:
-            return f"All is well: {len(states)} things were examined."
-        counts = ((states.count(state), state) for state in STATES)
-        parts = (counted(n, one) if one == WARNING else f"{n} {one}" for n, one in counts if n)
+        """A sentence that gives the number of findings in each state."""
+        counts = Counter(finding.state for finding in self._findings)
+        if set(counts) <= {OK}:
+            return f"All is well: {counts[OK]} things were examined."
+        parts = []
+        for state in STATES_WORST_FIRST:
+            if not counts[state]:
+                continue
+            if state == WARNING:  # The only state that is a noun, and so has a plural.
+                parts.append(counted(counts[state], state))
+            else:
+                parts.append(f"{counts[state]} {state}")
         return f"{', '.join(parts)}."
 
     @property
     def exit_code(self) -> int:
-        """0 when all is well, 1 when something is wrong, 2 when something could not be seen."""
+        """The process exit code: 1 if a check failed, 2 if one could not be made, otherwise 0."""
         states = {finding.state for finding in self._findings}
-        return 1 if WRONG in states else 2 if UNKNOWN in states else 0
+        if WRONG in states:
+            return 1
+        if UNKNOWN in states:
+            return 2
+        return 0
 
     def take(self, subject: Subject, findings: Iterable[Finding]) -> None:
-        """Add them as they are found; what keeps us from looking further is a finding, too."""
+        """Add the findings of a check, and turn an exception in the check into a finding.
+
+        The findings that the check yielded before the exception are kept.
+        """
         try:
             for finding in findings:
                 self._findings.append(finding)
-        except Exception as error:  # whoever is woken at night shall see the rest all the same
-            why, way_out = str(error), "Run it again; if it stays, see that server's log."
-            if not isinstance(error, BrokerUnavailable | PersistenceError):
-                log.debug("a look of the doctor failed", exc_info=True)
-                why = f"{type(error).__name__}: {error}"
-                way_out = "This is a bug of ours: LOG_LEVEL=debug shows where."
-            sentence = f"It could not be looked at further: {why.rstrip('.')}."
-            self._findings.append(subject.unknown(sentence, way_out))
+        except Exception as error:  # One broken check must not hide the results of the others.
+            self._findings.append(_explain_aborted_check(subject, error))
+
+
+def _severity_order(finding: Finding) -> tuple[int, int, int]:
+    """Return the sort key that puts the most severe finding first."""
+    return (
+        STATES_WORST_FIRST.index(finding.state),
+        -finding.affected_commands,
+        SUBJECTS_IN_REPORT_ORDER.index(finding.subject),
+    )
+
+
+def _explain_aborted_check(subject: Subject, error: Exception) -> Finding:
+    """Create the finding for a check that raised an exception."""
+    if isinstance(error, BrokerUnavailable | PersistenceError):
+        reason = str(error)
+        remedy = "Run it again; if it stays, see that server's log."
+    else:
+        log.debug("a look of the doctor failed", exc_info=True)
+        reason = f"{type(error).__name__}: {error}"
+        remedy = "This is a bug of ours: LOG_LEVEL=debug shows where."
+    return subject.unknown(f"It could not be looked at further: {reason.rstrip('.')}.", remedy)
 
 
 from worker.doctor.findings import OK as OK  # noqa  TEMPORARY

@@ -1,4 +1,4 @@
-"""Whether the stored aggregates fit the present classes."""
+"""Checks that the stored aggregates can be loaded into the current classes."""
 
 from persistence.engine.database import Database
 from persistence.engine.errors import MappingError
@@ -11,11 +11,15 @@ from worker.verification import check_sample
 
 
 def examine(settings: Settings, database: Database) -> Findings:
-    """Load aggregates for a few seconds. Raises `PersistenceError` if they cannot be read."""
+    """Load stored aggregates for a few seconds, and warn about those that do not fit their class.
+
+    Raises:
+        PersistenceError: The aggregates cannot be read.
+    """
     try:
         aggregates = compose(settings).aggregates
     except (SettingsError, CatalogueError, MappingError):
-        return  # The findings about the settings have this error.
+        return  # `examine_settings` reports this error.
     warnings = check_sample(aggregates, database)
     for warning in warnings:
         yield DATABASE.warning(warning.sentence, warning.remedy)

@@ -1,50 +1,65 @@
-"""The broker: whether it takes us, our rights, and how queues and exchange were declared."""
+"""Checks that the queues and the exchange were declared with the expected arguments."""
 
 from persistence.config.project import program
-from worker.amqp import declarations, topology
+from worker.amqp import topology
 from worker.amqp.broker import Broker
-from worker.amqp.declarations import Declaration
+from worker.amqp.declarations import Declaration, protecting_policy
 from worker.amqp.topology import ACCESS_REFUSED, Comparison, Management, Seen
-from worker.doctor.findings import TOPOLOGY, Findings
-from worker.doctor.management import _page
+from worker.doctor.findings import TOPOLOGY, Finding
+from worker.doctor.management import get_resource_or_none
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.settings import Settings
 
 
-def look(broker: Broker, declaration: Declaration, management: Management | None) -> Seen:
-    """Return what is there. On RabbitMQ 4.2.6 and 4.3.0, who may not declare may not even look."""
-    seen = topology.see(broker, declaration)
-    if seen.exists is not None or management is None:
-        return seen
-    page = _page(management, declaration.kind, declaration.name) or {}
-    return Seen(declaration, bool(page), page.get("messages_ready", 0), page.get("consumers", 0))
+def read_declared_state(
+    broker: Broker, declaration: Declaration, management: Management | None
+) -> Seen:
+    """Find out whether a queue or an exchange exists, and count its messages and consumers.
+
+    RabbitMQ 4.2.6 and 4.3.0 refuse even a passive declaration to a user without the configure
+    permission. The management API is the fallback in that case.
+    """
+    state = topology.see(broker, declaration)
+    if state.exists is not None or management is None:
+        return state
+    details = get_resource_or_none(management, declaration.kind, declaration.name) or {}
+    message_count = details.get("messages_ready", 0)
+    consumer_count = details.get("consumers", 0)
+    return Seen(declaration, bool(details), message_count, consumer_count)
 
 
-def examine(
-    broker: Broker, seen: Seen, management: Management | None, settings: Settings
-) -> Findings:
-    """Look at one queue or exchange; of several ways the one for which our rights are enough."""
-    declaration = seen.declaration
-    comparison = _compared(broker, declaration, management)
+def check_declaration(
+    broker: Broker, declaration: Declaration, management: Management | None, settings: Settings
+) -> Finding:
+    """Check that an existing queue or exchange has the arguments that this release declares."""
+    comparison = _compare_declaration(broker, declaration, management)
     if comparison is None:
-        unseen = f"How the {declaration} was declared cannot be seen without the configure right."
-        yield TOPOLOGY.warning(unseen, "Give it to our user, or enable the management API.")
-    elif comparison.is_earlier is None:
-        what = f"The {declaration} was declared otherwise: {comparison.difference}."
-        way_out = "Let its workers empty it and stop, delete it while it is empty, and run"
-        yield TOPOLOGY.wrong(what, f"{way_out} `{program()} declare`.")
-    elif comparison.is_earlier:
-        earlier = f"An earlier release declared the {declaration}; a limit may drop its messages."
-        policy = declarations.protecting_policy(declaration.name, settings.amqp_url)
-        yield TOPOLOGY.warning(earlier, f"Set a policy: {policy}")
-    else:
-        kind = declaration.arguments.get("x-queue-type", "fanout")
-        yield TOPOLOGY.ok(f"The {declaration} is as we declare it: {kind}.")
+        return TOPOLOGY.warning(
+            f"How the {declaration} was declared cannot be seen without the configure right.",
+            "Give it to our user, or enable the management API.",
+        )
+    if comparison.is_earlier is None:
+        return TOPOLOGY.wrong(
+            f"The {declaration} was declared otherwise: {comparison.difference}.",
+            "Let its workers empty it and stop, delete it while it is empty, and run"
+            f" `{program()} declare`.",
+        )
+    if comparison.is_earlier:
+        return TOPOLOGY.warning(
+            f"An earlier release declared the {declaration}; a limit may drop its messages.",
+            f"Set a policy: {protecting_policy(declaration.name, settings.amqp_url)}",
+        )
+    kind = declaration.arguments.get("x-queue-type", "fanout")
+    return TOPOLOGY.ok(f"The {declaration} is as we declare it: {kind}.")
 
 
-def _compared(
+def _compare_declaration(
     broker: Broker, declaration: Declaration, management: Management | None
 ) -> Comparison | None:
+    """Compare expected and actual arguments over AMQP, or else through the management API.
+
+    Return None if the user lacks the configure permission and there is no management API.
+    """
     try:
         return topology.compare(broker, declaration)
     except BrokerUnavailable as error:
@@ -52,15 +67,24 @@ def _compared(
             raise
     if management is None:
         return None
-    wanted, page = declaration.arguments, management.ours(declaration.kind, declaration.name)
+    return _compare_through_management_api(management, declaration)
+
+
+def _compare_through_management_api(management: Management, declaration: Declaration) -> Comparison:
+    details = management.ours(declaration.kind, declaration.name)
+    expected = declaration.arguments
     if declaration.kind == "exchange":
-        wanted, actual = {"type": "fanout"}, {"type": page["type"]}
+        expected = {"type": "fanout"}
+        actual = {"type": details["type"]}
     else:
-        actual = {"x-queue-type": page["type"], **page["arguments"]}
-    if actual == wanted or actual in declaration.earlier:
-        return Comparison(actual != wanted)
-    names = sorted(name for name in wanted | actual if actual.get(name) != wanted.get(name))
-    differences = (f"{n} is {actual.get(n)!r} instead of {wanted.get(n)!r}" for n in names)
+        actual = {"x-queue-type": details["type"], **details["arguments"]}
+    if actual == expected or actual in declaration.earlier:
+        return Comparison(actual != expected)
+    differences = [
+        f"{name} is {actual.get(name)!r} instead of {expected.get(name)!r}"
+        for name in sorted(expected | actual)
+        if actual.get(name) != expected.get(name)
+    ]
     return Comparison(None, ", ".join(differences))
 
 

@@ -1,50 +1,76 @@
-"""The work: who does it, whether it flows, what waits, and what was given up."""
+"""Checks that messages keep flowing through the outbox, the waiting commands and the inbox."""
 
-from persistence.config.project import program
 from persistence.operations.groups import Groups
 from persistence.operations.server import Work
-from worker.doctor.dead_letters import _because, _cause, _dead_letters, examine_holds
+from worker.doctor.dead_letters import (
+    check_dead_letters,
+    examine_causes_on_hold,
+    explain_cause,
+    explain_failing_commands,
+)
 from worker.doctor.findings import WORK, Finding, Findings
-from worker.doctor.locks import _locks
-from worker.doctor.processes import examine_processes, relay, standstill
-from worker.doctor.queue_status import Queue
-from worker.runtime.showing import counted, length
+from worker.doctor.locks import explain_blocked_commands
+from worker.doctor.processes import check_relay, examine_processes, find_stalled_consumer
+from worker.doctor.queue_status import QueueStatus
+from worker.runtime.showing import length
 from worker.settings import Settings
 
+MAX_BACKLOG_DELAY_SECONDS = 60
+INBOX_PURGE_GRACE_DAYS = 1
+SECONDS_PER_DAY = 86400
 
-def examine(work: Work, queue: Queue | None, groups: Groups, settings: Settings) -> Findings:
-    """Look at the processes, the messages that wait, and the dead letters."""
-    yield from standstill(work, queue, settings)
-    yield relay(work)
-    yield from examine_processes(work.processes, queue and queue.ready, settings)
+
+def examine_work(
+    work: Work, queue: QueueStatus | None, groups: Groups, settings: Settings
+) -> Findings:
+    """Check the processes, the outbox, the waiting commands, the dead letters and the inbox."""
+    yield from find_stalled_consumer(work, queue, settings)
+    yield check_relay(work)
+    queued_commands = queue.ready if queue else None
+    yield from examine_processes(work.processes, queued_commands, settings)
     if work.locked:
-        yield _locks(work)
-    messages = f"Messages that wait in the outbox: {work.outbox:,}"
-    commands = f"Commands that wait for a lock, their turn or another attempt: {work.retries:,}"
-    yield _flow(messages, "the oldest event for", work.oldest_event, "relay")
-    yield _flow(commands, "the first is overdue by", work.overdue, "consumer")
+        yield explain_blocked_commands(work)
+    yield _check_backlog_delay(
+        summary=f"Messages that wait in the outbox: {work.outbox:,}",
+        delay_label="the oldest event for",
+        delay_seconds=work.oldest_event,
+        process_role="relay",
+    )
+    yield _check_backlog_delay(
+        summary=f"Commands that wait for a lock, their turn or another attempt: {work.retries:,}",
+        delay_label="the first is overdue by",
+        delay_seconds=work.overdue,
+        process_role="consumer",
+    )
     if work.failing:
-        verb = "has" if work.failing == 1 else "have"
-        outline = (
-            f"{counted(work.failing, 'command')} {verb} failed, and will be tried again;"
-            f" {work.newly_failing:,} came in the last minute"
+        yield explain_failing_commands(work)
+    for group in work.causes:
+        yield explain_cause(group, work)
+    yield check_dead_letters(work)
+    yield _check_inbox_retention(work, settings)
+    yield from examine_causes_on_hold(groups, work)
+
+
+def _check_backlog_delay(
+    *, summary: str, delay_label: str, delay_seconds: float | None, process_role: str
+) -> Finding:
+    """Report a backlog, as an error if its oldest entry is delayed for too long."""
+    if not delay_seconds or delay_seconds <= MAX_BACKLOG_DELAY_SECONDS:
+        return WORK.ok(f"{summary}.")
+    return WORK.wrong(
+        f"{summary}; {delay_label} {length(delay_seconds)}.",
+        f"See that a {process_role} works; its log says what it waits for.",
+    )
+
+
+def _check_inbox_retention(work: Work, settings: Settings) -> Finding:
+    """Warn if the inbox has rows that should have been purged by now."""
+    retention_days = settings.inbox_retention_days
+    oldest_age_seconds = work.remembered or 0
+    if oldest_age_seconds > (retention_days + INBOX_PURGE_GRACE_DAYS) * SECONDS_PER_DAY:
+        return WORK.warning(
+            f"The inbox has commands of {length(oldest_age_seconds)} ago;"
+            f" it forgets after {retention_days:g}.",
+            "See that a relay works; its log says why it does not forget.",
         )
-        way_out = f"Mend the cause before they are given up: `{program()} waiting groups`."
-        reason = f"the most frequent error is {work.failure}"
-        yield _because(reason, outline, way_out, page="/waiting", weight=work.failing)
-    yield from (_cause(group, work) for group in work.causes)
-    yield _dead_letters(work)
-    days, remembered = settings.inbox_retention_days, work.remembered or 0
-    if remembered > (days + 1) * 86400:
-        late = f"The inbox has commands of {length(remembered)} ago; it forgets after {days:g}."
-        yield WORK.warning(late, "See that a relay works; its log says why it does not forget.")
-    else:
-        yield WORK.ok(f"The inbox forgets commands after {days:g} days.")
-    yield from examine_holds(groups, work)
-
-
-def _flow(waiting: str, late: str, seconds: float | None, role: str) -> Finding:
-    if not seconds or seconds <= 60:
-        return WORK.ok(f"{waiting}.")
-    sentence = f"{waiting}; {late} {length(seconds)}."
-    return WORK.wrong(sentence, f"See that a {role} works; its log says what it waits for.")
+    return WORK.ok(f"The inbox forgets commands after {retention_days:g} days.")

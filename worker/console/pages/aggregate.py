@@ -1,9 +1,9 @@
-"""Pages: aggregate."""
+"""The page of one aggregate: its state, events, waiting commands and dead letters."""
 
 import json
-from contextlib import suppress
 from dataclasses import fields
 from typing import Any
+from uuid import UUID
 
 import click
 from starlette.responses import Response
@@ -11,40 +11,69 @@ from starlette.responses import Response
 from domain.exceptions import NotFound
 from persistence.operations.commands import Commands
 from persistence.operations.groups import Selection
-from worker.console.errors import Refusal
+from worker.console.errors import RequestError
 from worker.console.request import ConsoleRequest
+from worker.console.state import AppState
 from worker.operations import sending
 
+# Every event has these fields, so the page's one-line summaries leave them out.
+COMMON_EVENT_FIELDS = ("event_id", "command_id", "timestamp")
 
-def aggregate(request: ConsoleRequest) -> Response:
+
+def show_aggregate(request: ConsoleRequest) -> Response:
+    """Show the search form for aggregates, and the aggregate with the requested type and id."""
     state = request.app_state
-    types = sorted(kind.name for kind in state.component.aggregates)
-    type, aggregate_id = request.field("type") or types[0], request.parse_filter("id", click.UUID)
-    page: dict[str, Any] = {"types": types, "type": type, "id": request.field("id"), "view": None}
+    type_names = sorted(aggregate.name for aggregate in state.component.aggregates)
+    type_name = request.field("type") or type_names[0]
+    aggregate_id = request.parse_filter_field("id", click.UUID)
+    data: dict[str, Any] = {
+        "types": type_names,
+        "type": type_name,
+        "id": request.field("id"),
+        "view": None,
+    }
     if aggregate_id:
-        if type not in types:
-            raise Refusal(422, f"There is no type of this name, but {', '.join(types)}.")
-        request.record_look(aggregate=str(aggregate_id))
-        with state.component.read_database() as database, suppress(NotFound):
-            view = state.component.queries(type, database).get(aggregate_id)
-            page["view"] = {f.name: getattr(view, f.name) for f in fields(view)}
-        events = Commands(state.reader, state.name).events_of(aggregate_id, sending.SHOWN)
-        letters = state.letters.newest(Selection(aggregate=aggregate_id), sending.SHOWN)
-        waiting = state.waiting.soonest(sending.SHOWN, naming=str(aggregate_id))
-        page |= {
-            "events": [
-                {
-                    "type": event.type,
-                    "version": event.headers.get("aggregate-version"),
-                    "body": json.loads(event.body),
-                    "caused_by": event.headers.get("causation-id"),
-                    "at": at,
-                    "is_waiting": at is None,
-                }
-                for event, at in events
-            ],
-            "letters": [{n: getattr(one, n) for n in sending.OF_LETTERS} for one in letters],
-            "waiting": [sending.described(state.component, row) for row in waiting],
+        if type_name not in type_names:
+            raise RequestError(422, f"There is no type of this name, but {', '.join(type_names)}.")
+        request.audit_body_access(aggregate=str(aggregate_id))
+        data["view"] = _read_query_view(state, type_name, aggregate_id)
+        data["events"] = _read_events(state, aggregate_id)
+        data["letters"] = _read_dead_letters(state, aggregate_id)
+        data["waiting"] = _read_waiting_commands(state, aggregate_id)
+    return request.render("aggregate.html", data, common_event_fields=COMMON_EVENT_FIELDS)
+
+
+def _read_query_view(state: AppState, type_name: str, aggregate_id: UUID) -> dict[str, Any] | None:
+    """Return the fields that the aggregate's query handler gives, or None if it finds nothing."""
+    with state.component.read_database() as database:
+        try:
+            view = state.component.queries(type_name, database).get(aggregate_id)
+        except NotFound:
+            return None
+        return {field.name: getattr(view, field.name) for field in fields(view)}
+
+
+def _read_events(state: AppState, aggregate_id: UUID) -> list[dict[str, Any]]:
+    """Return the aggregate's recent events, including those that still wait in the outbox."""
+    commands = Commands(state.read_database, state.component_name)
+    return [
+        {
+            "type": event.type,
+            "version": event.headers.get("aggregate-version"),
+            "body": json.loads(event.body),
+            "caused_by": event.headers.get("causation-id"),
+            "at": at,
+            "is_waiting": at is None,
         }
-    of_every_event = "event_id", "command_id", "timestamp"  # which say nothing of this one
-    return request.answer("aggregate.html", page, quiet=of_every_event)
+        for event, at in commands.events_of(aggregate_id, sending.SHOWN)
+    ]
+
+
+def _read_dead_letters(state: AppState, aggregate_id: UUID) -> list[dict[str, Any]]:
+    letters = state.dead_letters.newest(Selection(aggregate=aggregate_id), sending.SHOWN)
+    return [{name: getattr(letter, name) for name in sending.OF_LETTERS} for letter in letters]
+
+
+def _read_waiting_commands(state: AppState, aggregate_id: UUID) -> list[dict[str, Any]]:
+    rows = state.waiting_commands.soonest(sending.SHOWN, naming=str(aggregate_id))
+    return [sending.described(state.component, row) for row in rows]

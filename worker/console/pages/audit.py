@@ -1,21 +1,26 @@
-"""Pages: audit."""
+"""The page of the audit log."""
 
 from dataclasses import replace
 
 from starlette.responses import Response
 
 from persistence.operations.audit import AuditEntries
-from worker.console.pages.operations import PAGE
-from worker.console.redaction import _shown
 from worker.console.request import ConsoleRequest
 from worker.runtime.showing import PAST, time_before
 
+AUDIT_ENTRIES_PER_PAGE = 50
 
-def audit(request: ConsoleRequest) -> Response:
+
+def list_audit_entries(request: ConsoleRequest) -> Response:
+    """List the audit entries, newest first, filtered by user, action and time."""
     state = request.app_state
-    since = request.parse_filter("since", PAST)
-    since = since and time_before(state.reader.now(), since)
-    filters = request.field("by"), request.field("action"), since
-    rows, more = request.page(AuditEntries(state.reader, state.name, *filters).newest, PAGE)
-    entries = [replace(row, parameters=_shown(request, row.parameters)) for row in rows]
-    return request.answer("audit.html", {"entries": entries, "more": more})
+    actor = request.field("by")
+    action = request.field("action")
+    since = request.parse_filter_field("since", PAST)
+    if since:
+        since = time_before(state.read_database.now(), since)
+    audit_log = AuditEntries(state.read_database, state.component_name, actor, action, since)
+    rows, has_more = request.read_one_page(audit_log.newest, AUDIT_ENTRIES_PER_PAGE)
+    redactor = request.redactor
+    entries = [replace(row, parameters=redactor.redact_parameters(row.parameters)) for row in rows]
+    return request.render("audit.html", {"entries": entries, "more": has_more})

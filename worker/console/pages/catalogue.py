@@ -1,4 +1,4 @@
-"""Pages: catalogue."""
+"""The message catalogue, as an HTML page and as an AsyncAPI document."""
 
 import re
 from base64 import b64encode
@@ -8,35 +8,44 @@ from typing import Any
 
 from starlette.responses import Response
 
-from worker.console.guard import POLICY
-from worker.console.request import JSON, ConsoleRequest
+from worker.console.guard import CONTENT_SECURITY_POLICY
+from worker.console.request import JSON_MEDIA_TYPE, ConsoleRequest
 from worker.console.roles import READ
 from worker.console.state import AppState
-from worker.console.templating import TEMPLATES, with_prefix
+from worker.console.templating import TEMPLATES, prefix_links
 from worker.contract.page import page
 
 
-def catalogue(request: ConsoleRequest) -> Response:
-    """Return the page, whose own script and style alone may run there; or the document."""
+def show_catalogue(request: ConsoleRequest) -> Response:
+    """Show the documentation of all commands and events."""
     if request.wants_json:
-        return document(request)
-    parts: Any = TEMPLATES.get_template("parts.html").module
-    html, policy = _page(request.app_state, parts.menu(request) if request.may(READ) else "")
-    headers = {"Content-Security-Policy": policy}
-    return Response(html, media_type="text/html", headers=headers)
+        return show_catalogue_json(request)
+    macros: Any = TEMPLATES.get_template("macros.html").module
+    menu_html = macros.menu(request) if request.has_role(READ) else ""
+    html, policy = _render_catalogue(request.app_state, menu_html)
+    return Response(html, media_type="text/html", headers={"Content-Security-Policy": policy})
 
 
-def document(request: ConsoleRequest) -> Response:
-    return Response(request.app_state.document_text, media_type=JSON)
+def show_catalogue_json(request: ConsoleRequest) -> Response:
+    """Return the AsyncAPI document that describes all commands and events."""
+    return Response(request.app_state.catalogue_json, media_type=JSON_MEDIA_TYPE)
 
 
-@lru_cache(maxsize=8)  # strangers may ask for it, and as often as they like
-def _page(state: AppState, menu: str) -> tuple[str, str]:
-    html = page(state.document, "/" if menu else "#main", menu, "/catalogue.json")
-    html, policy = with_prefix(state.console.path, html), POLICY
+@lru_cache(maxsize=8)  # A public catalogue can be requested without a token, at any rate.
+def _render_catalogue(state: AppState, menu_html: str) -> tuple[str, str]:
+    """Return the catalogue's HTML, and the Content Security Policy that goes with it."""
+    home_link = "/" if menu_html else "#main"
+    html = page(state.catalogue, home_link, menu_html, "/catalogue.json")
+    html = prefix_links(state.console.path_prefix, html)
+    return html, _policy_allowing_inline_code(html)
+
+
+def _policy_allowing_inline_code(html: str) -> str:
+    """Return a Content Security Policy that allows only this page's inline scripts and styles."""
+    policy = CONTENT_SECURITY_POLICY
     for tag in ("script", "style"):
-        texts = re.findall(f"<{tag}>(.*?)</{tag}>", html, re.DOTALL)
-        digests = (b64encode(sha256(text.encode()).digest()).decode() for text in texts)
-        hashes = " ".join(f"'sha256-{digest}'" for digest in digests)
-        policy = policy.replace(f"{tag}-src 'self'", f"{tag}-src {hashes}")
-    return html, policy
+        sources = re.findall(f"<{tag}>(.*?)</{tag}>", html, re.DOTALL)
+        digests = [b64encode(sha256(source.encode()).digest()).decode() for source in sources]
+        allowed_hashes = " ".join(f"'sha256-{digest}'" for digest in digests)
+        policy = policy.replace(f"{tag}-src 'self'", f"{tag}-src {allowed_hashes}")
+    return policy

@@ -1,4 +1,4 @@
-"""Pages: causes."""
+"""The pages of causes: groups of dead letters that failed for the same reason."""
 
 from typing import Any
 
@@ -6,54 +6,66 @@ from starlette.responses import Response
 
 from persistence.messages.dead_letters import fill_in
 from persistence.operations.groups import Selection
-from worker.console.errors import Refusal
-from worker.console.pages.dead_letters import PAGE, _content
-from worker.console.pages.letter_filters import Filters
+from worker.console.errors import RequestError
+from worker.console.pages.letter_filters import parse_letter_filter_form
 from worker.console.request import ConsoleRequest
 from worker.console.roles import BODIES
 from worker.operations.letters import hit_by
 from worker.runtime.showing import MOMENT
 
-SAMPLES = 10  # letters on the page of a cause
-MOST = 200  # groups on a page
+MAX_CAUSES_LISTED = 200
+LETTERS_SHOWN_PER_CAUSE = 10
+LETTERS_ANALYSED_PER_CAUSE = 100  # For the most affected aggregates and senders.
+SORTABLE_COLUMNS = ("count", "kind", "type", "reason", "first_at", "last_at")
 
 
-def groups(request: ConsoleRequest) -> Response:
-    filters, state = Filters(request, of_page=True), request.app_state
-    fill_in(state.component.database, state.name)
-    causes = [request.cause(group) for group in state.groups.largest(MOST, filters.selection)]
-    columns = "count", "kind", "type", "reason", "first_at", "last_at"
-    page = {"groups": request.in_order(causes, *columns)}
-    kinds = state.groups.kinds()
-    return request.answer("groups.html", page, filters=filters, kinds=kinds, most=MOST)
+def list_causes(request: ConsoleRequest) -> Response:
+    """List the largest groups of dead letters that match the filter."""
+    state = request.app_state
+    filters = parse_letter_filter_form(request)
+    fill_in(state.component.database, state.component_name)
+    groups = state.dead_letter_groups.largest(MAX_CAUSES_LISTED, filters.selection)
+    causes = [request.redactor.redact_group(group) for group in groups]
+    return request.render(
+        "groups.html",
+        {"groups": request.sort_rows(causes, SORTABLE_COLUMNS)},
+        filters=filters,
+        kinds=state.dead_letter_groups.kinds(),
+        max_shown=MAX_CAUSES_LISTED,
+    )
 
 
-def cause(request: ConsoleRequest) -> Response:
-    """Show one cause: how it grows, whom it hits, where it comes from, and its latest letters."""
-    state, group_id = request.app_state, request.path_params["id"]
-    group = state.groups.find(group_id)
-    latest = state.letters.newest(Selection(group=group_id), PAGE)
-    if group is None or not latest:
-        raise Refusal(404, f"There are no letters of the cause {group_id}.")
-    request.record_look(letters=[letter.id for letter in latest[:SAMPLES]])
-    page = {
-        "cause": request.cause(group),
-        "letters": [_content(request, letter) for letter in latest[:SAMPLES]],
-        "looked_at": len(latest),
-        **hit_by(state.component, latest)._asdict(),
+def show_cause(request: ConsoleRequest) -> Response:
+    """Show one group of dead letters: its trend, aggregates, senders and latest letters."""
+    state = request.app_state
+    group_id = request.path_params["id"]
+    group = state.dead_letter_groups.find(group_id)
+    letters = state.dead_letters.newest(Selection(group=group_id), LETTERS_ANALYSED_PER_CAUSE)
+    if group is None or not letters:
+        raise RequestError(404, f"There are no letters of the cause {group_id}.")
+    shown_letters = letters[:LETTERS_SHOWN_PER_CAUSE]
+    request.audit_body_access(letters=[letter.id for letter in shown_letters])
+    data = {
+        "cause": request.redactor.redact_group(group),
+        "letters": [request.redactor.redact_dead_letter(letter) for letter in shown_letters],
+        "looked_at": len(letters),
+        **hit_by(state.component, letters)._asdict(),
     }
-    if not request.may(BODIES):
-        page |= {"most_hit": [], "senders": []}
-    return request.answer("cause.html", page)
+    if not request.has_role(BODIES):
+        data |= {"most_hit": [], "senders": []}
+    return request.render("cause.html", data)
 
 
-def annotate(request: ConsoleRequest) -> Response:
-    """Keep a note, an owner, or that the group is on hold, and until when."""
-    group_id, fields = request.path_params["id"], dict(request.fields)
+def annotate_cause(request: ConsoleRequest) -> Response:
+    """Set the note or the owner of a group of dead letters, put it on hold, or release it."""
+    group_id = request.path_params["id"]
+    fields = dict(request.fields)
     changes: dict[str, Any] = {name: fields[name] for name in ("note", "owner") if name in fields}
     if "on_hold" in fields:
         changes["on_hold"] = fields["on_hold"] == "true"
-    if changes.get("on_hold") and (until := request.parse("held_until", MOMENT)):
-        changes["held_until"] = until
-    request.actions().say_of_group(group_id, changes)
-    return request.done(f"/groups/{group_id}", group=group_id, **changes)
+    if changes.get("on_hold"):
+        held_until = request.parse_field("held_until", MOMENT)
+        if held_until:
+            changes["held_until"] = held_until
+    request.audited_actions().say_of_group(group_id, changes)
+    return request.redirect_or_json(f"/groups/{group_id}", group=group_id, **changes)

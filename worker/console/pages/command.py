@@ -1,4 +1,4 @@
-"""Pages: command."""
+"""The page that finds a command, and shows its state and outcome."""
 
 from typing import Any
 
@@ -6,33 +6,53 @@ from starlette.responses import Response
 
 from persistence.operations.commands import SEARCHED
 from schemas.codec import uuid_or_none
-from worker.console.redaction import without_body
+from worker.console.redaction import Redactor, redact_event
 from worker.console.request import ConsoleRequest
 from worker.console.roles import BODIES
 from worker.operations import history, sending
 
 
-def command(request: ConsoleRequest) -> Response:
-    """Show the command with this id, or those of the aggregate or correlation id that it is."""
-    state, text = request.app_state, (request.field("id") or "").strip()
-    page: dict[str, Any] = {"id": None}
-    if text:
-        if uuid_or_none(text) is None:  # it can only be a correlation id
-            request.require(BODIES)
-        page = history.what_became(state.component, state.reader, text)
-        request.record_look(commands=[one["id"] for one in (page, *page["commands"]) if one["at"]])
-    if text and not request.may(BODIES):  # then what senders have written is left out
-        waiting, outcome = page["waiting"], page["outcome"]
-        page |= {
-            "waiting": waiting and {**waiting, "error": request.reason(waiting["error"])},
-            "outcome": outcome and without_body(outcome),
-            "unsent_events": list(map(without_body, page["unsent_events"])),
-            "dead_letters": [
-                {**letter, "reason": request.reason(letter["reason"], letter["kind"])}
-                for letter in page["dead_letters"]
-                if page["at"]  # else they were found by what their bodies say
-            ],
-            "commands": [],
-        }
-    why = history.why_unknown(state.settings)
-    return request.answer("command.html", page, why=why, searched=SEARCHED, most=sending.SHOWN)
+def show_command(request: ConsoleRequest) -> Response:
+    """Show the command with the given id, or the commands of an aggregate or a correlation id."""
+    search_text = (request.field("id") or "").strip()
+    data = _look_up_command(request, search_text) if search_text else {"id": None}
+    return request.render(
+        "command.html",
+        data,
+        unknown_command_hint=history.why_unknown(request.app_state.settings),
+        max_searched=SEARCHED,
+        max_shown=sending.SHOWN,
+    )
+
+
+def _look_up_command(request: ConsoleRequest, search_text: str) -> dict[str, Any]:
+    """Search for commands, record the access in the audit, and redact the result for the user."""
+    state = request.app_state
+    if uuid_or_none(search_text) is None:
+        # The text cannot be a command id, so this searches text that senders have written.
+        request.require_roles(BODIES)
+    result = history.what_became(state.component, state.read_database, search_text)
+    found_ids = [command["id"] for command in (result, *result["commands"]) if command["at"]]
+    request.audit_body_access(commands=found_ids)
+    if request.has_role(BODIES):
+        return result
+    return _without_message_content(request.redactor, result)
+
+
+def _without_message_content(redactor: Redactor, result: dict[str, Any]) -> dict[str, Any]:
+    """Reduce the result of a command search to the parts that need no role `bodies`."""
+    redacted = dict(result)
+    if result["waiting"]:
+        error = redactor.redact_reason(result["waiting"]["error"])
+        redacted["waiting"] = {**result["waiting"], "error": error}
+    if result["outcome"]:
+        redacted["outcome"] = redact_event(result["outcome"])
+    redacted["unsent_events"] = [redact_event(event) for event in result["unsent_events"]]
+    # If no command has this id, the dead letters were found by searching their bodies.
+    letters = result["dead_letters"] if result["at"] else []
+    redacted["dead_letters"] = [
+        {**letter, "reason": redactor.redact_reason(letter["reason"], letter["kind"])}
+        for letter in letters
+    ]
+    redacted["commands"] = []
+    return redacted

@@ -1,4 +1,4 @@
-"""Pages: dead letters."""
+"""The pages that list, show and export dead letters."""
 
 from asyncio import Semaphore
 from collections.abc import AsyncIterator, Iterator
@@ -9,82 +9,91 @@ from typing import Any
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response, StreamingResponse
 
-from persistence.messages.dead_letters import DeadLetterView
 from persistence.operations.groups import Selection
-from worker.console.pages.letter_filters import Filters
+from worker.console.pages.letter_filters import parse_letter_filter, parse_letter_filter_form
 from worker.console.request import ConsoleRequest
 from worker.console.roles import BODIES, PURGE, REPLAY, SEND
-from worker.operations.letters import content, find_letter, owner_of
+from worker.operations.letters import find_letter, owner_of
 
-PAGE = 100
-BATCH = 10  # lines, each of up to a megabyte, of an export that are read in one turn
-
-# What of a letter needs no role bodies.
-OPEN = {"id", "kind", "command_id", "type", "attempts", "body_bytes", "died_at", "group"}
+LETTERS_PER_PAGE = 100
+EXPORT_CHUNK_LINES = 10  # A line can be as large as a megabyte.
+SORTABLE_COLUMNS = ("id", "kind", "type", "reason")
 
 
-def letters(request: ConsoleRequest) -> Response:
-    filters, state = Filters(request, of_page=True), request.app_state
-    oldest_first = request.field("sort") == "id"
-    read = state.letters.oldest if oldest_first else state.letters.newest
-    border = "after" if oldest_first else "before"
-    rows, more = request.page(partial(read, filters.selection), PAGE, border)
-    request.record_look(letters=[letter.id for letter in rows])
-    letters = [_content(request, letter) for letter in rows]
-    page = {
-        "letters": request.in_order(letters, "id", "kind", "type", "reason"),
-        "count": state.letters.count(filters.selection),
-        "more": more,
-    }
-    group = state.groups.find(filters.texts["group"]) if filters.texts["group"] else None
-    group, kinds = group and request.cause(group), state.groups.kinds()
-    return request.answer("letters.html", page, filters=filters, group=group, kinds=kinds)
-
-
-def letter(request: ConsoleRequest) -> Response:
+def list_letters(request: ConsoleRequest) -> Response:
+    """List one page of the dead letters that match the filter."""
     state = request.app_state
-    letter = find_letter(state.letters, request.id())
-    request.record_look(letters=[letter.id])
-    # A corrected body is a command of one's own, made of another's body.
-    can_correct = all(map(request.may, (REPLAY, BODIES, SEND)))
-    may = {role: request.may(role) for role in (REPLAY, PURGE, BODIES)} | {"correct": can_correct}
-    page = {"letter": _content(request, letter), "may": may, "error": None}
-    owner = owner_of(state.component, letter)
-    if not (isinstance(owner, tuple) and request.may(BODIES)):
-        owner = None
-    neighbours: dict[str, Any] = {}
-    if letter.fingerprint:  # the letters of its cause before and after it, as lists have them
-        cause = Selection(group=letter.fingerprint)
-        neighbours["previous"] = state.letters.oldest(cause, 1, letter.id)
-        neighbours["next"] = state.letters.newest(cause, 1, letter.id)
-    return request.answer("letter.html", page, owner=owner, **neighbours)
+    filters = parse_letter_filter_form(request)
+    if request.field("sort") == "id":
+        read_letters = partial(state.dead_letters.oldest, filters.selection)
+        cursor_field = "after"
+    else:
+        read_letters = partial(state.dead_letters.newest, filters.selection)
+        cursor_field = "before"
+    rows, has_more = request.read_one_page(read_letters, LETTERS_PER_PAGE, cursor_field)
+    request.audit_body_access(letters=[letter.id for letter in rows])
+    letters = [request.redactor.redact_dead_letter(letter) for letter in rows]
+    data = {
+        "letters": request.sort_rows(letters, SORTABLE_COLUMNS),
+        "count": state.dead_letters.count(filters.selection),
+        "more": has_more,
+    }
+    group_id = filters.texts["group"]
+    group = state.dead_letter_groups.find(group_id) if group_id else None
+    if group:
+        group = request.redactor.redact_group(group)
+    kinds = state.dead_letter_groups.kinds()
+    return request.render("letters.html", data, filters=filters, group=group, kinds=kinds)
 
 
-def export(request: ConsoleRequest) -> Response:
-    """Give the letters as JSON lines, as `dead export` does."""
-    lines = request.actions().export(Filters(request).selection)
-    first = next(lines, "")  # what is wrong is told by a status, which is sent before the rest
-    request.log_look(letters="those of the export in the audit")
+def show_letter(request: ConsoleRequest) -> Response:
+    """Show one dead letter, with links to the previous and the next letter of its cause."""
+    state = request.app_state
+    letter = find_letter(state.dead_letters, request.id_from_path())
+    request.audit_body_access(letters=[letter.id])
+    permissions = {role: request.has_role(role) for role in (REPLAY, PURGE, BODIES)}
+    # A correction replays the letter, shows its body, and sends a command that the user wrote.
+    permissions["correct"] = all(map(request.has_role, (REPLAY, BODIES, SEND)))
+    data = {
+        "letter": request.redactor.redact_dead_letter(letter),
+        "may": permissions,
+        "error": None,
+    }
+    # A tuple is the aggregate's type and id. The id comes from the body.
+    aggregate = owner_of(state.component, letter)
+    if not isinstance(aggregate, tuple) or not request.has_role(BODIES):
+        aggregate = None
+    neighbours: dict[str, Any] = {"previous": [], "next": []}
+    if letter.fingerprint:
+        # Lists show the newest letter first, so "previous" is the next newer one.
+        same_cause = Selection(group=letter.fingerprint)
+        neighbours["previous"] = state.dead_letters.oldest(same_cause, 1, letter.id)
+        neighbours["next"] = state.dead_letters.newest(same_cause, 1, letter.id)
+    return request.render("letter.html", data, aggregate=aggregate, **neighbours)
+
+
+def export_letters(request: ConsoleRequest) -> Response:
+    """Stream the selected dead letters as JSON Lines, in the format of `worker dead export`."""
+    lines = request.audited_actions().export(parse_letter_filter(request).selection)
+    # Read the first line before the response starts, while an error can still set the status.
+    first_line = next(lines, "")
+    request.log_body_access(letters="those of the export in the audit")
     return StreamingResponse(
-        in_batches(chain([first], lines), request.app_state.search_turns),
+        stream_in_chunks(chain([first_line], lines), request.app_state.search_slots),
         media_type="application/jsonl",
         headers={"Content-Disposition": 'attachment; filename="dead-letters.jsonl"'},
     )
 
 
-async def in_batches(lines: Iterator[str], turns: Semaphore) -> AsyncIterator[str]:
-    """Give lines that are found one after the other, with a turn for each batch of them."""
-    more = True
-    while more:
-        async with turns:
-            batch = await run_in_threadpool(lambda: list(islice(lines, BATCH)))
-        more = len(batch) == BATCH
-        yield "".join(batch)
+async def stream_in_chunks(lines: Iterator[str], search_slots: Semaphore) -> AsyncIterator[str]:
+    """Yield the lines of a blocking iterator in chunks, each read in a thread and a search slot."""
 
+    def read_chunk() -> list[str]:
+        return list(islice(lines, EXPORT_CHUNK_LINES))
 
-def _content(request: ConsoleRequest, letter: DeadLetterView) -> dict[str, Any]:
-    values = content(letter)
-    if not request.may(BODIES):
-        values = {name: value if name in OPEN else None for name, value in values.items()}
-    reason = request.reason(letter.reason, letter.kind)
-    return {**values, "is_whole": letter.is_whole, "reason": reason}
+    while True:
+        async with search_slots:
+            chunk = await run_in_threadpool(read_chunk)
+        yield "".join(chunk)
+        if len(chunk) < EXPORT_CHUNK_LINES:
+            return

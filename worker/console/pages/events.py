@@ -1,4 +1,4 @@
-"""Pages: events."""
+"""The page of live events, and the stream of server-sent events that feeds it."""
 
 from asyncio import sleep
 from collections.abc import AsyncIterator, Callable
@@ -11,54 +11,82 @@ from starlette.responses import Response
 
 from persistence.engine.errors import PersistenceError
 from persistence.operations.commands import Commands
-from worker.console.errors import Refusal
+from worker.console.errors import RequestError
 from worker.console.live_events import Listener, Live
-from worker.console.redaction import without_body
+from worker.console.redaction import redact_event
 from worker.console.request import ConsoleRequest
 from worker.console.roles import BODIES, READ
+from worker.console.state import AppState
 from worker.console.tokens import Token
 from worker.operations import sending
 from worker.runtime.showing import json_text
 
-Ask = Callable[[], Token | None]
+STREAM_UPDATE_INTERVAL_SECONDS = 0.5
+PRELOADED_COMMANDS = 100  # A new stream begins with the outcomes of this many recent commands.
 
 
-def events(request: ConsoleRequest) -> Response:
-    request.parse_filter("aggregate", click.UUID)
-    texts = {name: request.field(name) or "" for name in ("type", "aggregate", "correlation")}
-    return request.answer("events.html", {"given": texts})
+def show_live_events(request: ConsoleRequest) -> Response:
+    """Show the page of live events. Its script fetches the events from `stream_events`."""
+    request.parse_filter_field("aggregate", click.UUID)  # Only to report an invalid id.
+    filters = {name: request.field(name) or "" for name in ("type", "aggregate", "correlation")}
+    return request.render("events.html", {"given": filters})
 
 
-def stream(request: ConsoleRequest) -> Response:
-    state, types = request.app_state, tuple(request.parse_all("type", click.STRING))
-    listener = Listener(types, request.parse("aggregate", click.UUID), request.field("correlation"))
-    with suppress(PersistenceError):  # events come from the broker
-        for command in reversed(Commands(state.reader, state.name).newest(100)):
+def stream_events(request: ConsoleRequest) -> Response:
+    """Stream the published events that match the request's filter, as server-sent events."""
+    state = request.app_state
+    listener = Listener(
+        types=tuple(request.parse_field_list("type", click.STRING)),
+        aggregate=request.parse_field("aggregate", click.UUID),
+        correlation=request.field("correlation"),
+    )
+    _preload_recent_outcomes(state, listener)
+    if not state.event_feed.join(listener):
+        raise RequestError(503, "Too many pages look at events.")
+    request.audit_body_access(events=[*listener.types, listener.aggregate or "all"])
+    updates = _generate_updates(state.event_feed, listener, request.state.reauthenticate)
+    return EventSourceResponse(updates)
+
+
+def _preload_recent_outcomes(state: AppState, listener: Listener) -> None:
+    """Buffer the outcomes of the latest commands, so that the page does not start empty."""
+    commands = Commands(state.read_database, state.component_name)
+    with suppress(PersistenceError):  # Live events need only the broker.
+        for command in reversed(commands.newest(PRELOADED_COMMANDS)):
             if command.outcome:
-                listener.hear(command.outcome)
-    listener.missed = 0
-    if not state.live.join(listener):
-        raise Refusal(503, "Too many pages look at events.")
-    request.record_look(events=[*listener.types, listener.aggregate or "all"])
-    return EventSourceResponse(_follow(state.live, listener, request.state.ask_again))
+                listener.buffer_if_matching(command.outcome)
+    listener.dropped_count = 0
 
 
-async def _follow(live: Live, listener: Listener, ask: Ask) -> AsyncIterator[dict[str, str]]:
-    """Give news as long as the user may read them: `ask` tells who that is by now."""
+async def _generate_updates(
+    feed: Live, listener: Listener, reauthenticate: Callable[[], Token | None]
+) -> AsyncIterator[dict[str, str]]:
+    """Yield server-sent events until the console stops, or the user loses the role `read`."""
     try:
-        while not live.closed.is_set() and (user := ask()) and READ in user.roles:
-            if news := _news(listener, bodies=BODIES in user.roles):
-                yield {"data": json_text(news)}
-            await sleep(0.5)
+        while not feed.closed.is_set():
+            user = reauthenticate()
+            if user is None or READ not in user.roles:
+                return
+            update = _take_buffered_events(listener, may_see_bodies=BODIES in user.roles)
+            if update:
+                yield {"data": json_text(update)}
+            await sleep(STREAM_UPDATE_INTERVAL_SECONDS)
     finally:
-        live.leave(listener)
+        feed.remove_listener(listener)
 
 
-def _news(listener: Listener, *, bodies: bool) -> dict[str, Any]:
-    """Return the latest events and how many there were besides, and what is wrong."""
-    events = [sending.content_of(listener.events.popleft()) for _ in range(len(listener.events))]
-    missed, listener.missed = listener.missed, 0
-    if not (events or listener.trouble):
+def _take_buffered_events(listener: Listener, *, may_see_bodies: bool) -> dict[str, Any]:
+    """Empty a listener's buffer into one update for the browser.
+
+    The update is empty if there is neither an event nor a broker error to report.
+    """
+    # The feed's thread may append meanwhile, so do not iterate over the buffer.
+    buffered_count = len(listener.events)
+    events = [sending.content_of(listener.events.popleft()) for _ in range(buffered_count)]
+    dropped_count = listener.dropped_count
+    listener.dropped_count = 0
+    if not events and not listener.trouble:
         return {}
-    shown = events if bodies else [without_body(event) for event in events]
-    return {"events": shown, "missed": missed, "trouble": listener.trouble}
+    if not may_see_bodies:
+        events = [redact_event(event) for event in events]
+    return {"events": events, "missed": dropped_count, "trouble": listener.trouble}

@@ -1,4 +1,4 @@
-"""Pages: letter actions."""
+"""The handlers that replay, correct and purge dead letters."""
 
 from dataclasses import replace
 from threading import Event, Thread
@@ -10,113 +10,149 @@ from domain.messages import CancelCommand
 from persistence.engine.errors import PersistenceError
 from persistence.messages.dead_letters import fill_in
 from persistence.operations.groups import Selection
-from worker.console.errors import Refusal, wrong_field
-from worker.console.pages.letter_filters import Filters
+from worker.console.errors import RequestError, invalid_field_error
+from worker.console.pages.letter_filters import parse_letter_filter
 from worker.console.request import ConsoleRequest
 from worker.console.roles import PURGE
-from worker.console.state import Replay
+from worker.console.state import BackgroundReplay
 from worker.operations.actions import Actions
 from worker.operations.letters import corrected, find_letter, preview
 from worker.runtime.exceptions import NotReplayable, Stopped
 from worker.runtime.logs import log
 
-READ = 2000  # letters that a preview reads at most
+MAX_PREVIEWED_LETTERS = 2000
+MAX_PREVIEWED_REASONS = 10
+MAX_CONCURRENT_REPLAYS = 3
+MIN_LETTERS_PER_SECOND = 0.1
+MAX_LETTERS_PER_SECOND = 1_000_000
 
 
-def choice(request: ConsoleRequest) -> Response:
-    """Show what a replay would send, and what it would leave; nothing is changed."""
-    filters, state = Filters(request), request.app_state
-    selection, ids = request.actions().replayable(filters.selection, request.number("up_to"))
-    outlook = preview(state.component, state.letters, ids[:READ])
-    page = {
-        "count": len(ids),
-        "everything": state.letters.count(selection),
-        "up_to": selection.up_to,
-        "read": min(len(ids), READ),
-        "readable": outlook.readable,
-        "reasons": [(request.outline(reason), count) for reason, count in outlook.reasons[:10]],
-    }
-    return request.answer("chosen.html", page, filters=filters)
-
-
-def replay(request: ConsoleRequest) -> Response:
-    """Replay what is chosen in batches; the page of the operation tells what comes of it."""
-    selection, rate = Filters(request).selection, request.parse("rate", click.FLOAT)
-    if rate is not None and not 0.1 <= rate <= 1e6:
-        raise wrong_field("rate", "Enter a number from 0.1 to 1,000,000.")
-    fill_in(request.app_state.component.database, request.app_state.name)
-    selection, ids = request.actions().replayable(selection, request.number("up_to"))
-    first = request.number("first", least=1)
-    _require_letters(request, len(ids), first)
-    return _begin_replay(request, selection, ids[:first], rate)
-
-
-def _begin_replay(
-    request: ConsoleRequest, selection: Selection, ids: list[int], rate: float | None
-) -> Response:
-    """Replay in a thread, with a database of its own."""
+def preview_replay(request: ConsoleRequest) -> Response:
+    """Show how many of the selected dead letters a replay could send, without changing any."""
     state = request.app_state
-    state.replays = {n: replay for n, replay in state.replays.items() if replay.thread.is_alive()}
-    if len(state.replays) >= 3:
-        raise Refusal(409, "Three replays go on already: wait for one, or stop one.")
-    component, stop = state.compose(), Event()
+    filters = parse_letter_filter(request)
+    max_letter_id = request.parse_int_field("up_to")
+    selection, letter_ids = request.audited_actions().replayable(filters.selection, max_letter_id)
+    previewed_ids = letter_ids[:MAX_PREVIEWED_LETTERS]
+    result = preview(state.component, state.dead_letters, previewed_ids)
+    reasons = [
+        (request.redactor.redact_details(reason), count)
+        for reason, count in result.reasons[:MAX_PREVIEWED_REASONS]
+    ]
+    data = {
+        "count": len(letter_ids),
+        "everything": state.dead_letters.count(selection),  # Including causes on hold.
+        "up_to": selection.up_to,
+        "read": len(previewed_ids),
+        "readable": result.readable,
+        "reasons": reasons,
+    }
+    return request.render("replay_preview.html", data, filters=filters)
 
-    def watch(*_: object) -> None:
-        if stop.is_set():
+
+def replay_letters(request: ConsoleRequest) -> Response:
+    """Start replaying the selected dead letters, and redirect to the page with the progress."""
+    state = request.app_state
+    selection = parse_letter_filter(request).selection
+    rate = request.parse_field("rate", click.FLOAT)
+    if rate is not None and not MIN_LETTERS_PER_SECOND <= rate <= MAX_LETTERS_PER_SECOND:
+        raise invalid_field_error("rate", "Enter a number from 0.1 to 1,000,000.")
+    fill_in(state.component.database, state.component_name)
+    max_letter_id = request.parse_int_field("up_to")
+    selection, letter_ids = request.audited_actions().replayable(selection, max_letter_id)
+    limit = request.parse_int_field("first", minimum=1)
+    _require_confirmed_selection(request, len(letter_ids), limit)
+    letter_ids = letter_ids[:limit]
+    operation_id = _start_background_replay(request, selection, letter_ids, rate)
+    return request.redirect_or_json(
+        f"/operations/{operation_id}", operation=operation_id, letters=len(letter_ids)
+    )
+
+
+def _start_background_replay(
+    request: ConsoleRequest, selection: Selection, letter_ids: list[int], rate: float | None
+) -> int:
+    """Start a replay in a thread with its own database connections. Return its operation id."""
+    state = request.app_state
+    state.replays = {
+        operation_id: replay
+        for operation_id, replay in state.replays.items()
+        if replay.thread.is_alive()
+    }
+    if len(state.replays) >= MAX_CONCURRENT_REPLAYS:
+        raise RequestError(409, "Three replays go on already: wait for one, or stop one.")
+    component = state.create_component()
+    stop_requested = Event()
+
+    def raise_if_stop_requested(*_progress: object) -> None:
+        if stop_requested.is_set():
             raise Stopped
 
-    def run() -> None:
-        with component.database:
-            try:
-                replaying.finish()
-            except PersistenceError as error:  # the operation's row says so, too
-                log.warning("A replay was broken off", error=str(error))
-
     try:
-        number, replaying = Actions(component, request.actor).replay(selection, ids, watch, rate)
+        actions = Actions(component, request.actor_name)
+        operation_id, replay = actions.replay(selection, letter_ids, raise_if_stop_requested, rate)
     except PersistenceError:
         component.database.dispose()
         raise
-    thread = Thread(target=run, name="replay", daemon=True)
+
+    def run_replay() -> None:
+        with component.database:
+            try:
+                replay.finish()
+            except PersistenceError as error:  # The operation's row shows the failure too.
+                log.warning("A replay was broken off", error=str(error))
+
+    thread = Thread(target=run_replay, name="replay", daemon=True)
     thread.start()
-    state.replays[number] = Replay(thread, stop)
-    return request.done(f"/operations/{number}", operation=number, letters=len(ids))
+    state.replays[operation_id] = BackgroundReplay(thread, stop_requested)
+    return operation_id
 
 
-def replay_letter(request: ConsoleRequest) -> Response:
+def replay_one_letter(request: ConsoleRequest) -> Response:
+    """Replay one dead letter, and redirect to the page of its command."""
     try:
-        command_id = request.actions().replay_letter(request.id())
+        command_id = request.audited_actions().replay_letter(request.id_from_path())
     except NotReplayable as error:
-        raise Refusal(409, request.outline(str(error))) from error
-    place = f"/command?id={command_id}" if command_id else "/operations"
-    return request.done(place, letters=1, command_id=command_id and str(command_id))
+        raise RequestError(409, request.redactor.redact_details(str(error))) from error
+    if command_id is None:
+        return request.redirect_or_json("/operations", letters=1, command_id=None)
+    location = f"/command?id={command_id}"
+    return request.redirect_or_json(location, letters=1, command_id=str(command_id))
 
 
-def correct(request: ConsoleRequest) -> Response:
-    """Check a corrected body against the schema, or send it as a command of its own."""
-    body = dict(request.fields).get("body", "").encode(errors="surrogatepass")
+def correct_letter(request: ConsoleRequest) -> Response:
+    """Send an edited body of a dead letter as a new command.
+
+    If the field `check` is set, only validate the body against the schema.
+    """
     state = request.app_state
-    letter = find_letter(state.letters, request.id())
+    body = dict(request.fields).get("body", "").encode(errors="surrogatepass")
+    letter = find_letter(state.dead_letters, request.id_from_path())
     if letter.type == CancelCommand.__name__:
-        request.require(PURGE)
+        request.require_roles(PURGE)
     if request.field("check"):
-        corrected(state.component, letter, body)
-        return request.done(f"/letters/{letter.id}", fits=True)
-    command_id = str(request.actions().correct(letter, body))
-    return request.done(f"/command?id={command_id}", command_id=command_id)
+        corrected(state.component, letter, body)  # Raises if the body is invalid.
+        return request.redirect_or_json(f"/letters/{letter.id}", fits=True)
+    command_id = str(request.audited_actions().correct(letter, body))
+    return request.redirect_or_json(f"/command?id={command_id}", command_id=command_id)
 
 
-def purge(request: ConsoleRequest) -> Response:
-    """Throw away what is chosen, those of groups on hold, too."""
-    selection, up_to = Filters(request).selection, request.number("up_to")
-    if up_to is None:
-        raise Refusal(422, "Say up_to, the last letter that counts: see /letters/chosen.")
-    selection = replace(selection, up_to=up_to)
-    _require_letters(request, request.app_state.letters.count(selection))
-    return request.done("/groups", purged=sum(request.actions().purge(selection)))
+def purge_letters(request: ConsoleRequest) -> Response:
+    """Delete the selected dead letters, including those of causes on hold."""
+    selection = parse_letter_filter(request).selection
+    max_letter_id = request.parse_int_field("up_to")
+    if max_letter_id is None:
+        raise RequestError(422, "Say up_to, the last letter that counts: see /letters/chosen.")
+    selection = replace(selection, up_to=max_letter_id)
+    _require_confirmed_selection(request, request.app_state.dead_letters.count(selection))
+    purged_count = sum(request.audited_actions().purge(selection))
+    return request.redirect_or_json("/groups", purged=purged_count)
 
 
-def _require_letters(request: ConsoleRequest, count: int, first: int | None = None) -> None:
-    request.require_count(count, first)
+def _require_confirmed_selection(
+    request: ConsoleRequest, count: int, limit: int | None = None
+) -> None:
+    """Raise `RequestError` if the number of selected dead letters is unconfirmed or zero."""
+    request.require_confirmed_count(count, limit)
     if not count:
-        raise Refusal(409, "No dead letter fits.")
+        raise RequestError(409, "No dead letter fits.")

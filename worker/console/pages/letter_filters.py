@@ -1,28 +1,61 @@
-"""Pages: letter filters."""
+"""Reads the request fields that select dead letters."""
 
-from typing import Any
+from typing import Any, NamedTuple
 
 import click
 
-from worker.console.request import NUMBER, ConsoleRequest
+from persistence.operations.groups import Selection
+from worker.console.request import MAX_DATABASE_INTEGER, ConsoleRequest
 from worker.operations.actions import chosen
 from worker.runtime.showing import MOMENT
 
-FILTERS: dict[str, click.ParamType[Any]] = {
-    **dict.fromkeys(("kind", "type", "group", "text"), click.STRING),
-    **{"aggregate": click.UUID, "since": MOMENT, "until": MOMENT},
+FILTER_FIELD_TYPES: dict[str, click.ParamType[Any]] = {
+    "kind": click.STRING,
+    "type": click.STRING,
+    "group": click.STRING,
+    "text": click.STRING,
+    "aggregate": click.UUID,
+    "since": MOMENT,
+    "until": MOMENT,
 }
 
 
-class Filters:
-    """Which letters are chosen, and the `fields` that say so."""
+class DeadLetterFilter(NamedTuple):
+    """The dead letters that a request selects.
 
-    def __init__(self, request: ConsoleRequest, *, of_page: bool = False) -> None:
-        """`of_page`: the page shows what is wrong with them, and no letters."""
-        parse = request.parse_filter if of_page else request.parse
-        options = {name: parse(name, kind) for name, kind in FILTERS.items()}
-        ids = tuple(request.parse_all("id", NUMBER))
-        self.selection = chosen(request.app_state.reader, ids, **options)
-        self.texts = {name: request.field(name) or "" for name in FILTERS}
-        self.fields = [(name, text) for name, text in self.texts.items() if text]
-        self.fields += [("id", str(letter_id)) for letter_id in ids]
+    Attributes:
+        selection: The parsed filter, for database queries.
+        texts: The text of every filter field as the user typed it, for refilling the form.
+        fields: The non-empty fields as pairs of name and text, for links that keep the filter.
+    """
+
+    selection: Selection
+    texts: dict[str, str]
+    fields: list[tuple[str, str]]
+
+
+def parse_letter_filter(request: ConsoleRequest) -> DeadLetterFilter:
+    """Parse a request's dead-letter filter. Raises `RequestError` if a field is invalid."""
+    values = {
+        name: request.parse_field(name, field_type)
+        for name, field_type in FILTER_FIELD_TYPES.items()
+    }
+    return _build_filter(request, values)
+
+
+def parse_letter_filter_form(request: ConsoleRequest) -> DeadLetterFilter:
+    """Parse the dead-letter filter of a list page, which shows errors beside the form's fields."""
+    values = {
+        name: request.parse_filter_field(name, field_type)
+        for name, field_type in FILTER_FIELD_TYPES.items()
+    }
+    return _build_filter(request, values)
+
+
+def _build_filter(request: ConsoleRequest, values: dict[str, Any]) -> DeadLetterFilter:
+    letter_ids = tuple(request.parse_field_list("id", click.IntRange(0, MAX_DATABASE_INTEGER)))
+    selection = chosen(request.app_state.read_database, letter_ids, **values)
+    texts = {name: request.field(name) or "" for name in FILTER_FIELD_TYPES}
+    fields = [(name, text) for name, text in texts.items() if text]
+    fields += [("id", str(letter_id)) for letter_id in letter_ids]
+    return DeadLetterFilter(selection, texts, fields)

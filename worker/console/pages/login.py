@@ -1,4 +1,4 @@
-"""Pages: login."""
+"""The handlers that log a browser in and out."""
 
 import re
 from typing import Any
@@ -9,49 +9,68 @@ from worker.console.request import ConsoleRequest
 from worker.console.roles import CATALOGUE
 from worker.runtime.logs import log
 
-_COOKIE: dict[str, Any] = {"httponly": True, "samesite": "strict"}
+_SESSION_COOKIE_OPTIONS: dict[str, Any] = {"httponly": True, "samesite": "strict"}
+# A path on this site (browsers read `//` and `/\` as another host) that fits in a login request.
+_LOCAL_URL_PATTERN = re.compile(r"/(?![/\\]).{,2000}", re.DOTALL)
 
 
-def login(request: ConsoleRequest) -> Response:
-    """Show the form, or take its token; then lead on to what was asked for before."""
-    place = request.field("next") or "/"
-    if not re.fullmatch(r"/(?![/\\]).{,2000}", place, re.DOTALL):
-        place = "/"  # it is on another site, or too long for a login
-    is_refused, status = bool(request.field("refused")), 200
+def log_in(request: ConsoleRequest) -> Response:
+    """Show the login form, or check its token and redirect to the originally requested page."""
+    next_url = request.field("next") or "/"
+    if not _LOCAL_URL_PATTERN.fullmatch(next_url):
+        next_url = "/"
+    was_refused = bool(request.field("refused"))
+    status = 200
     if request.method == "POST":
-        if answer := _enter(request, (request.field("token") or "").strip(), place):
-            return answer
-        is_refused, status = True, 403
-    elif request.app_state.users.of_session(request.session_id) and not is_refused:
-        return RedirectResponse(place, 303)
-    # A browser that follows a link of another site does not show its session: it shall ask again.
-    is_led = request.headers.get("sec-fetch-site") == "cross-site"
-    content = {"error": "Unknown or expired token." if is_refused else None}
-    return request.answer("login.html", content, status, next=place, is_led=is_led)
+        secret = (request.field("token") or "").strip()
+        response = log_in_and_redirect(request, secret, next_url)
+        if response:
+            return response
+        was_refused = True
+        status = 403
+    elif request.app_state.authenticator.user_for_session(request.session_id) and not was_refused:
+        return RedirectResponse(next_url, 303)
+    # After a link from another site, a browser withholds the strict session cookie. The page then
+    # reloads itself, so that an existing session is recognised.
+    is_cross_site = request.headers.get("sec-fetch-site") == "cross-site"
+    data = {"error": "Unknown or expired token." if was_refused else None}
+    return request.render("login.html", data, status, next=next_url, is_cross_site=is_cross_site)
 
 
-def logout(request: ConsoleRequest) -> Response:
-    users, console = request.app_state.users, request.app_state.console
-    if user := users.of_session(request.session_id):
-        log.info("logged out", visitor=user.name, address=request.address)
-    users.end(request.session_id)
-    answer = RedirectResponse("/login", 303)
-    answer.delete_cookie(console.cookie, path=console.path or "/", **_COOKIE)
-    return answer
+def log_out(request: ConsoleRequest) -> Response:
+    """End the browser's session, and redirect to the login form."""
+    authenticator = request.app_state.authenticator
+    settings = request.app_state.console
+    user = authenticator.user_for_session(request.session_id)
+    if user:
+        log.info("logged out", visitor=user.name, address=request.client_address)
+    authenticator.end_session(request.session_id)
+    response = RedirectResponse("/login", 303)
+    response.delete_cookie(
+        settings.cookie_name, path=settings.path_prefix or "/", **_SESSION_COOKIE_OPTIONS
+    )
+    return response
 
 
-def _enter(request: ConsoleRequest, secret: str, place: str) -> Response | None:
-    """Begin a session and lead on; return None if nobody has the token."""
-    users, console = request.app_state.users, request.app_state.console
-    user = users.of_token(secret)
+def log_in_and_redirect(request: ConsoleRequest, secret: str, next_url: str) -> Response | None:
+    """Start a session and return a redirect that sets its cookie, or None for an invalid token."""
+    authenticator = request.app_state.authenticator
+    settings = request.app_state.console
+    user = authenticator.user_for_token(secret)
     if user is None:
         return None
-    users.end(request.session_id)
-    log.info("logged in", visitor=user.name, address=request.address)
-    # Another team may see no other page.
-    answer = RedirectResponse("/catalogue" if user.roles == {CATALOGUE} else place, 303)
-    origin = request.headers.get("origin", "").partition(":")[0]
-    secure = "https" in (request.url.scheme, origin, console.public.scheme)
-    session = users.begin(secret)
-    answer.set_cookie(console.cookie, session, path=console.path or "/", secure=secure, **_COOKIE)
-    return answer
+    authenticator.end_session(request.session_id)
+    log.info("logged in", visitor=user.name, address=request.client_address)
+    if user.roles == {CATALOGUE}:
+        next_url = "/catalogue"  # The only page that this user may see.
+    origin_scheme = request.headers.get("origin", "").partition(":")[0]
+    uses_https = "https" in (request.url.scheme, origin_scheme, settings.public_url.scheme)
+    response = RedirectResponse(next_url, 303)
+    response.set_cookie(
+        settings.cookie_name,
+        authenticator.start_session(secret),
+        path=settings.path_prefix or "/",
+        secure=uses_https,
+        **_SESSION_COOKIE_OPTIONS,
+    )
+    return response

@@ -1,4 +1,4 @@
-"""Pages: operations."""
+"""The pages of long-running operations: replays of dead letters, and snapshots."""
 
 from dataclasses import replace
 
@@ -6,51 +6,72 @@ import click
 from starlette.responses import Response
 
 from persistence.operations.replays import RUNNING, Operation, Operations, settle_all
-from worker.console.errors import Refusal, wrong_field
-from worker.console.redaction import _shown
+from worker.console.errors import RequestError, invalid_field_error
+from worker.console.redaction import Redactor
 from worker.console.request import ConsoleRequest
 from worker.console.roles import REPLAY
 
-PAGE = 50  # operations, or entries of the audit
+OPERATIONS_PER_PAGE = 50
+SORTABLE_COLUMNS = ("id", "state", "asked", "applied", "failed_again", "actor")
 
 
-def operations(request: ConsoleRequest) -> Response:
+def list_operations(request: ConsoleRequest) -> Response:
+    """List the replays and snapshots, newest first."""
     state = request.app_state
-    settle_all(state.component.database, state.name)
-    rows, more = request.page(state.operations.latest, PAGE)
-    columns = "id", "state", "asked", "applied", "failed_again", "actor"
-    operations = request.in_order([_without_bodies(request, row) for row in rows], *columns)
-    return request.answer("operations.html", {"operations": operations, "more": more})
+    settle_all(state.component.database, state.component_name)
+    rows, has_more = request.read_one_page(state.operations.latest, OPERATIONS_PER_PAGE)
+    operations = [_redact_operation(request.redactor, row) for row in rows]
+    data = {"operations": request.sort_rows(operations, SORTABLE_COLUMNS), "more": has_more}
+    return request.render("operations.html", data)
 
 
-def operation(request: ConsoleRequest) -> Response:
-    state, operation_id = request.app_state, request.id()
-    settle_all(state.component.database, state.name)
-    rows = state.operations.latest(1, operation_id + 1)
+def show_operation(request: ConsoleRequest) -> Response:
+    """Show the progress of one replay or snapshot."""
+    state = request.app_state
+    operation_id = request.id_from_path()
+    settle_all(state.component.database, state.component_name)
+    rows = state.operations.latest(1, operation_id + 1)  # The newest one below that bound.
     if not rows or rows[0].id != operation_id:
-        raise Refusal(404, f"There is no operation {operation_id}.")
-    page = {"operation": _without_bodies(request, rows[0]), "goes_on": rows[0].state == RUNNING}
-    return request.answer("operation.html", page | {"may": {"replay": request.may(REPLAY)}})
+        raise RequestError(404, f"There is no operation {operation_id}.")
+    operation = rows[0]
+    data = {
+        "operation": _redact_operation(request.redactor, operation),
+        "goes_on": operation.state == RUNNING,
+        "may": {"replay": request.has_role(REPLAY)},
+    }
+    return request.render("operation.html", data)
 
 
-def snapshot(request: ConsoleRequest) -> Response:
-    if not (queue := (request.field("queue") or "").strip()):
-        raise wrong_field("queue", "Enter the name of a queue.")
-    number = request.actions().snapshot(queue, request.parse_all("aggregate", click.STRING))
-    return request.done(f"/operations/{number}", operation=number)
+def start_snapshot(request: ConsoleRequest) -> Response:
+    """Start sending the current state of the aggregates to one subscriber's queue."""
+    queue = (request.field("queue") or "").strip()
+    if not queue:
+        raise invalid_field_error("queue", "Enter the name of a queue.")
+    aggregate_types = request.parse_field_list("aggregate", click.STRING)
+    operation_id = request.audited_actions().snapshot(queue, aggregate_types)
+    return request.redirect_or_json(f"/operations/{operation_id}", operation=operation_id)
 
 
-def stop(request: ConsoleRequest) -> Response:
-    """Have an operation send no more; what was sent stays sent."""
-    state, number = request.app_state, request.id()
-    request.actions().record("dead replay stop", operation=number)
-    if (replay := state.replays.get(number)) and replay.thread.is_alive():
-        replay.stop.set()
-    elif not Operations(state.component.database, state.name).stop(number):  # a snapshot
-        raise Refusal(409, "It does not go on here; who has begun it elsewhere can stop it.")
-    return request.done(f"/operations/{number}", stopped=number)
+def stop_operation(request: ConsoleRequest) -> Response:
+    """Stop a snapshot, or a replay that this console runs. Sent messages are not recalled."""
+    state = request.app_state
+    operation_id = request.id_from_path()
+    request.audited_actions().record("dead replay stop", operation=operation_id)
+    replay = state.replays.get(operation_id)
+    if replay and replay.thread.is_alive():
+        replay.stop_requested.set()
+    else:
+        # Only a snapshot can be stopped through the database.
+        operations = Operations(state.component.database, state.component_name)
+        was_stopped = operations.stop(operation_id)
+        if not was_stopped:
+            message = "It does not go on here; who has begun it elsewhere can stop it."
+            raise RequestError(409, message)
+    return request.redirect_or_json(f"/operations/{operation_id}", stopped=operation_id)
 
 
-def _without_bodies(request: ConsoleRequest, operation: Operation) -> Operation:
-    reason = operation.reason and request.outline(operation.reason)
-    return replace(operation, selection=_shown(request, operation.selection), reason=reason)
+def _redact_operation(redactor: Redactor, operation: Operation) -> Operation:
+    """Return an operation without the search terms and error details that the user may not see."""
+    reason = operation.reason and redactor.redact_details(operation.reason)
+    selection = redactor.redact_parameters(operation.selection)
+    return replace(operation, selection=selection, reason=reason)

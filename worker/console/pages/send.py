@@ -1,86 +1,108 @@
-"""Pages: send."""
+"""The form for sending a command, and the handler that publishes the command."""
+
+from typing import Any
 
 from starlette.responses import Response
 
 from domain.messages import CancelCommand
 from schemas.codec import parse
 from worker.amqp.url import first_node
-from worker.console.errors import Refusal
+from worker.console.errors import RequestError
 from worker.console.request import ConsoleRequest
 from worker.console.roles import PURGE, SEND
-from worker.console.schema_forms import Schema, content_of, fields_of
+from worker.console.schema_forms import content_of, fields_of
 from worker.contract.document import EXAMPLE_ID
 from worker.contract.page import command_id_name, publishing
 from worker.operations.actions import record_if_reachable
-from worker.operations.sending import FULL, Sender, draft
+from worker.operations.sending import FULL, Draft, Sender, draft
 from worker.runtime.exceptions import BrokerUnavailable
+from worker.settings import Settings
+
+CatalogueEntry = dict[str, Any]  # The AsyncAPI description of one message.
 
 
-def form(request: ConsoleRequest) -> Response:
-    commands = _commands(request)
-    type = request.field("type") or next(iter(commands))
-    message = _command(request, type)
-    id_name = command_id_name(message)
-    bodies = [example["payload"] for example in message["examples"]]
-    least = bodies[-1] if bodies else {id_name: EXAMPLE_ID}  # some fields have no example
-    content = {
-        "types": list(commands),
-        "type": type,
-        "about": message.get("summary", ""),
-        "schema": message["payload"],
-        "fields": fields_of(message["payload"], id_name),
-        "example": {name: v for name, v in least.items() if name != id_name},
-        "programs": _programs(request, message, least),
-        "may": {"send": request.may(SEND)},
-    }
-    return request.answer("send.html", content)
-
-
-def send(request: ConsoleRequest) -> Response:
-    """Send a command, or with `check` only see whether it is one."""
-    settings, fields = request.app_state.settings, dict(request.fields)
-    message = _command(request, request.field("type") or "")
-    if message["name"] == CancelCommand.__name__:
-        request.require(PURGE)
-    if "body" in fields:
-        content = parse(fields["body"].encode(errors="surrogatepass"))
+def show_send_form(request: ConsoleRequest) -> Response:
+    """Show a form for one command type, with example programs that send the same command."""
+    commands = _commands_by_type(request)
+    command_type = request.field("type") or next(iter(commands))
+    entry = _find_catalogue_entry(request, command_type)
+    id_name = command_id_name(entry)
+    if entry["examples"]:
+        example_body = entry["examples"][-1]["payload"]  # The last example is the smallest.
     else:
-        content = content_of(message["payload"], fields)
-    command = draft(request.app_state.component.codec, message["name"], content)
-    programs = _programs(request, message, command.content)
-    answer = {"command_id": command.command_id, "programs": programs}
+        example_body = {id_name: EXAMPLE_ID}  # No example can be generated for some field types.
+    data = {
+        "types": list(commands),
+        "type": command_type,
+        "about": entry.get("summary", ""),
+        "schema": entry["payload"],
+        "fields": fields_of(entry["payload"], id_name),
+        "example": {name: value for name, value in example_body.items() if name != id_name},
+        "programs": _example_programs(request.app_state.settings, entry, example_body),
+        "may": {"send": request.has_role(SEND)},
+    }
+    return request.render("send.html", data)
+
+
+def send_command(request: ConsoleRequest) -> Response:
+    """Validate a command and publish it. If the field `check` is set, only validate it."""
+    settings = request.app_state.settings
+    fields = dict(request.fields)
+    entry = _find_catalogue_entry(request, request.field("type") or "")
+    if entry["name"] == CancelCommand.__name__:
+        request.require_roles(PURGE)
+    if "body" in fields:
+        body = parse(fields["body"].encode(errors="surrogatepass"))
+    else:
+        body = content_of(entry["payload"], fields)
+    command = draft(request.app_state.component.codec, entry["name"], body)
+    programs = _example_programs(settings, entry, command.content)
+    result = {"command_id": command.command_id, "programs": programs}
     if request.field("check"):
-        return request.done(f"/send?type={message['name']}", fits=True, **answer)
-    parameters = {"type": command.type, "command_id": command.command_id}
-    record_if_reachable(settings, "send", parameters, request.actor)
-    confirms: list[bool] = []
+        return request.redirect_or_json(f"/send?type={entry['name']}", fits=True, **result)
+    audit_parameters = {"type": command.type, "command_id": command.command_id}
+    record_if_reachable(settings, "send", audit_parameters, request.actor_name)
+    _publish_and_confirm(settings, command)
+    return request.redirect_or_json(f"/command?id={command.command_id}", sent=True, **result)
+
+
+def _publish_and_confirm(settings: Settings, command: Draft) -> None:
+    """Publish a command, and raise `BrokerUnavailable` unless the broker confirms it."""
+    confirmations: list[bool] = []
+
+    def on_confirmation(_command: object, is_accepted: bool) -> None:
+        confirmations.append(is_accepted)
+
     with settings.open_broker("send") as broker:
-        sender = Sender(broker, settings.command_queue, lambda _, ok: confirms.append(ok))
+        sender = Sender(broker, settings.command_queue, on_confirmation)
         sender.send(command)
         sender.finish()
-    if confirms != [True]:
+    if confirmations != [True]:
         raise BrokerUnavailable(FULL)
-    return request.done(f"/command?id={command.command_id}", sent=True, **answer)
 
 
-def _programs(request: ConsoleRequest, message: Schema, body: Schema) -> dict[str, str]:
-    settings = request.app_state.settings
-    broker = first_node(settings.amqp_url)
-    url = f"{broker.scheme}://guest:guest@{broker.place}"  # the real password is nobody's business
-    return publishing(message, settings.command_queue, body, url)
+def _example_programs(
+    settings: Settings, entry: CatalogueEntry, body: dict[str, Any]
+) -> dict[str, str]:
+    """Return source code that publishes this command body, by programming language."""
+    node = first_node(settings.amqp_url)
+    url = f"{node.scheme}://guest:guest@{node.place}"  # Never show the real credentials.
+    return publishing(entry, settings.command_queue, body, url)
 
 
-def _command(request: ConsoleRequest, type: str) -> Schema:
-    if message := _commands(request).get(type):
-        return message
-    raise Refusal(422, "There is no command of this type.")
+def _find_catalogue_entry(request: ConsoleRequest, command_type: str) -> CatalogueEntry:
+    """Return the description of a command type. Raises `RequestError` if the type is unknown."""
+    entry = _commands_by_type(request).get(command_type)
+    if not entry:
+        raise RequestError(422, "There is no command of this type.")
+    return entry
 
 
-def _commands(request: ConsoleRequest) -> dict[str, Schema]:
-    """Return what the catalogue says of each command, in the version that senders begin with."""
-    document = request.app_state.document
+def _commands_by_type(request: ConsoleRequest) -> dict[str, CatalogueEntry]:
+    """Return the description of each command type, in schema version 1, the default for senders."""
+    catalogue = request.app_state.catalogue
     return {
-        message["name"]: message
-        for key, message in document["components"]["messages"].items()
-        if key in document["operations"] and message["x-schema-version"] == 1
+        entry["name"]: entry
+        for key, entry in catalogue["components"]["messages"].items()
+        if key in catalogue["operations"] and entry["x-schema-version"] == 1
     }

@@ -1,4 +1,4 @@
-"""Pages: status."""
+"""The pages about the component's health: overview, processes, shift handover and doctor."""
 
 from dataclasses import replace
 from datetime import UTC, datetime
@@ -6,73 +6,94 @@ from typing import Any
 
 from starlette.responses import Response
 
-from persistence.operations.processes import processes as known_processes
-from worker.console.errors import Refusal
-from worker.console.plots import _plots
+from persistence.operations.processes import processes
+from worker.console.errors import RequestError
+from worker.console.plots import build_plots
+from worker.console.redaction import Redactor
 from worker.console.request import ConsoleRequest
-from worker.console.sampling import HOUR, Sample
+from worker.console.sampling import POINTS_PER_PLOT, Sample
 from worker.doctor import examine
-from worker.doctor.findings import PROCESSES
+from worker.doctor.findings import OK, PROCESSES
 from worker.operations import history
 from worker.runtime.showing import PAST, length, time_before
 
-SILENT = 60.0  # seconds without a look, after which nothing is known any more
+STALE_SAMPLE_SECONDS = 60.0  # If the latest sample is older, the component's state is unknown.
 
 
-def _findings(request: ConsoleRequest) -> list[dict[str, Any]]:
-    """Return what the doctor says of the latest look, and since when; the worst first."""
-    samples = request.app_state.samples
-    findings = [request.finding(f) | {"since": samples.since.get(f.key)} for f in samples.findings]
-    age = (datetime.now(UTC) - samples.last.at).total_seconds() if samples.last else 0
-    if age > SILENT:
-        sentence = f"This console has looked at nothing for {length(age)}."
-        silence = PROCESSES.unknown(sentence, "Start it again; its log may say why.")
-        findings.insert(0, request.finding(silence) | {"since": None})
+def show_overview(request: ConsoleRequest) -> Response:
+    """Show the current findings and measurements, with plots of the last hour or day."""
+    sampler = request.app_state.sampler
+    span = request.field("span") or "hour"
+    if span not in ("hour", "day"):
+        raise RequestError(422, "The span is hour or day.")
+    sampler.refresh_if_stale()
+    samples = list(sampler.last_hour if span == "hour" else sampler.last_day)
+    redactor = request.redactor
+    data: dict[str, Any] = {
+        "now": sampler.latest and _redact_sample(redactor, sampler.latest),
+        "findings": _current_findings(request),
+        "samples": None,
+    }
+    if request.field("span"):
+        data["samples"] = [_redact_sample(redactor, sample) for sample in samples]
+    plots = build_plots(samples)
+    return request.render("overview.html", data, plots=plots, span=span, plot_width=POINTS_PER_PLOT)
+
+
+def list_processes(request: ConsoleRequest) -> Response:
+    """List the consumer and relay processes that run, or have run recently."""
+    state = request.app_state
+    rows = processes(state.read_database, state.component_name)
+    data = {"processes": [history.describe_process(row) for row in rows]}
+    return request.render("processes.html", data)
+
+
+def show_shift_handover(request: ConsoleRequest) -> Response:
+    """Show the open problems and the recent incidents, for the next person on call."""
+    state = request.app_state
+    now = state.read_database.now()
+    since = time_before(now, request.parse_filter_field("since", PAST) or history.SHIFT)
+    incidents = []
+    for incident in history.handover(state.read_database, state.component_name, since):
+        reason = request.redactor.redact_reason(incident.reason, kind="")
+        incidents.append(incident._asdict() | {"reason": reason})
+    problems = [finding for finding in _current_findings(request) if finding["state"] != OK]
+    data = {"since": since, "problems": problems, "incidents": incidents}
+    return request.render("handover.html", data)
+
+
+def show_doctor_report(request: ConsoleRequest) -> Response:
+    """Run all checks of `worker doctor`, and show the findings."""
+    report = examine(request.app_state.settings)
+    findings = [request.redactor.redact_finding(finding) for finding in report.findings]
+    return request.render("doctor.html", {"summary": report.summary, "findings": findings})
+
+
+def _current_findings(request: ConsoleRequest) -> list[dict[str, Any]]:
+    """Return the findings of the latest sample, worst first, each with its first appearance.
+
+    If the sampler has stopped taking samples, a finding about that comes first.
+    """
+    sampler = request.app_state.sampler
+    redactor = request.redactor
+    findings = []
+    for finding in sampler.findings:
+        first_seen_at = sampler.first_seen_at.get(finding.problem_key)
+        findings.append(redactor.redact_finding(finding) | {"since": first_seen_at})
+    age_seconds = (datetime.now(UTC) - sampler.latest.at).total_seconds() if sampler.latest else 0
+    if age_seconds > STALE_SAMPLE_SECONDS:
+        stale_finding = PROCESSES.unknown(
+            f"This console has looked at nothing for {length(age_seconds)}.",
+            "Start it again; its log may say why.",
+        )
+        findings.insert(0, redactor.redact_finding(stale_finding) | {"since": None})
     return findings
 
 
-def overview(request: ConsoleRequest) -> Response:
-    samples, span = request.app_state.samples, request.field("span") or "hour"
-    if span not in ("hour", "day"):
-        raise Refusal(422, "The span is hour or day.")
-    samples.renew()
-    plotted = list(samples.hour if span == "hour" else samples.day)
-    page = {
-        "now": samples.last and _known(request, samples.last),
-        "findings": _findings(request),
-        "samples": [_known(request, s) for s in plotted] if request.field("span") else None,
-    }
-    return request.answer("overview.html", page, plots=_plots(plotted), span=span, places=HOUR)
-
-
-def processes(request: ConsoleRequest) -> Response:
-    rows = known_processes(request.app_state.reader, request.app_state.name)
-    return request.answer("processes.html", {"processes": [*map(history.describe_process, rows)]})
-
-
-def handover(request: ConsoleRequest) -> Response:
-    """Show the next one on call what is wrong now, and what has happened since a time."""
-    state = request.app_state
-    since = time_before(state.reader.now(), request.parse_filter("since", PAST) or history.SHIFT)
-    incidents = [
-        incident._asdict() | {"reason": request.reason(incident.reason, kind="")}
-        for incident in history.handover(state.reader, state.name, since)
-    ]
-    problems = [finding for finding in _findings(request) if finding["state"] != "ok"]
-    page = {"since": since, "problems": problems, "incidents": incidents}
-    return request.answer("handover.html", page)
-
-
-def doctor(request: ConsoleRequest) -> Response:
-    report = examine(request.app_state.settings)
-    findings = [request.finding(finding) for finding in report.findings]
-    return request.answer("doctor.html", {"summary": report.summary, "findings": findings})
-
-
-def _known(request: ConsoleRequest, sample: Sample) -> Sample:
-    """Return what the user may know: causes have the words of senders."""
+def _redact_sample(redactor: Redactor, sample: Sample) -> Sample:
+    """Return a sample with its failure reasons redacted, because they may quote message bodies."""
     if sample.work is None:
         return sample
-    causes = [request.cause(group) for group in sample.work.causes]
-    failure = request.reason(sample.work.failure) or None
+    causes = [redactor.redact_group(group) for group in sample.work.causes]
+    failure = redactor.redact_reason(sample.work.failure) or None
     return replace(sample, work=replace(sample.work, causes=causes, failure=failure))

@@ -1,71 +1,104 @@
-"""Pages: waiting."""
+"""The page of waiting commands, and the handlers that reschedule or cancel them."""
 
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
+from typing import Any
 from uuid import UUID
 
 import click
 from starlette.responses import Response
 
 from persistence.operations.commands import Waiting
-from worker.console.errors import Refusal, wrong_field
-from worker.console.pages.causes import MOST
-from worker.console.pages.dead_letters import PAGE
+from worker.console.errors import RequestError, invalid_field_error
 from worker.console.request import ConsoleRequest
 from worker.operations.sending import described, why_left
 from worker.runtime.showing import AGO, MOMENT
 
+COMMANDS_PER_PAGE = 100
+MAX_CAUSES_LISTED = 200
+SORTABLE_COLUMNS = ("type", "error", "aggregate_id", "attempt", "since", "due_at")
 
-def waiting(request: ConsoleRequest) -> Response:
-    state, skip = request.app_state, request.number("skip") or 0
-    filters = request.field("type"), request.parse_filter("since", AGO)
-    queue = Waiting(state.reader, state.name, *filters)
-    rows = queue.soonest(PAGE, skip=skip)
+
+def list_waiting_commands(request: ConsoleRequest) -> Response:
+    """List one page of the waiting commands, with a summary of their reasons for waiting."""
+    state = request.app_state
+    offset = request.parse_int_field("skip") or 0
+    command_type = request.field("type")
+    since = request.parse_filter_field("since", AGO)
+    waiting = Waiting(state.read_database, state.component_name, command_type, since)
+    rows = waiting.soonest(COMMANDS_PER_PAGE, skip=offset)
     commands = [described(state.component, row) for row in rows]
-    request.record_look(commands=[str(one["id"]) for one in commands if one["error"]])
-    commands = [{**one, "error": request.reason(one["error"]) or None} for one in commands]
-    columns = "type", "error", "aggregate_id", "attempt", "since", "due_at"
-    page = {
-        "commands": request.in_order(commands, *columns),
+    # The page shows no bodies, but an error message may quote one.
+    ids_with_error = [str(command["id"]) for command in commands if command["error"]]
+    request.audit_body_access(commands=ids_with_error)
+    commands = [_redact_error(request, command) for command in commands]
+    data = {
+        "commands": request.sort_rows(commands, SORTABLE_COLUMNS),
         "causes": [
-            {**cause._asdict(), "error": request.reason(cause.error) or None}
-            for cause in queue.causes()[:MOST]
+            _redact_error(request, cause._asdict())
+            for cause in waiting.causes()[:MAX_CAUSES_LISTED]
         ],
-        "count": queue.count(),
-        "skip": skip,
+        "count": waiting.count(),
+        "skip": offset,
     }
-    return request.answer("waiting.html", page, next=skip + PAGE if len(rows) == PAGE else None)
+    next_offset = offset + COMMANDS_PER_PAGE if len(rows) == COMMANDS_PER_PAGE else None
+    return request.render("waiting.html", data, next=next_offset)
 
 
-def hurry(request: ConsoleRequest) -> Response:
-    return _change(request, "hurried", request.actions().hurry)
+def _redact_error(request: ConsoleRequest, row: dict[str, Any]) -> dict[str, Any]:
+    """Return a copy of a table row with its `error` redacted for the user."""
+    return {**row, "error": request.redactor.redact_reason(row["error"]) or None}
 
 
-def move(request: ConsoleRequest) -> Response:
-    if to := request.parse("to", MOMENT):
-        return _change(request, "moved", partial(request.actions().hurry, to=to))
-    raise wrong_field("to", "Enter a time.")
+def make_commands_due_now(request: ConsoleRequest) -> Response:
+    """Make the selected waiting commands due immediately."""
+    return _change_selected_commands(request, "hurried", request.audited_actions().hurry)
 
 
-def cancel(request: ConsoleRequest) -> Response:
-    return _change(request, "cancelled", request.actions().cancel)
+def reschedule_commands(request: ConsoleRequest) -> Response:
+    """Make the selected waiting commands due at the time in the field `to`."""
+    due_at = request.parse_field("to", MOMENT)
+    if not due_at:
+        raise invalid_field_error("to", "Enter a time.")
+    reschedule = partial(request.audited_actions().hurry, to=due_at)
+    return _change_selected_commands(request, "moved", reschedule)
 
 
-def _change(request: ConsoleRequest, done: str, change: Callable[..., list[UUID]]) -> Response:
-    """Change waiting commands: some by their ids, or all that fit, if the user knows how many."""
-    queue, named = request.app_state.waiting, set(request.parse_all("id", click.UUID))
-    if bool(named) == bool(request.field("all")):
-        raise Refusal(422, "Choose some of them, or all.")
-    if named:
-        filters, ids = {}, [command_id for command_id in queue.ids() if command_id in named]
+def cancel_commands(request: ConsoleRequest) -> Response:
+    """Cancel the selected waiting commands."""
+    return _change_selected_commands(request, "cancelled", request.audited_actions().cancel)
+
+
+def _change_selected_commands(
+    request: ConsoleRequest, result_key: str, change: Callable[..., list[UUID]]
+) -> Response:
+    """Apply an action to the waiting commands with the given ids, or to all that match a filter.
+
+    Args:
+        request: Has either the field `id`, or the field `all` with a filter and a confirmed count.
+        result_key: The JSON key for the number of changed commands.
+        change: Takes the command ids and the filter. Returns the ids that it could not change.
+    """
+    waiting = request.app_state.waiting_commands
+    requested_ids = set(request.parse_field_list("id", click.UUID))
+    if bool(requested_ids) == bool(request.field("all")):
+        raise RequestError(422, "Choose some of them, or all.")
+    filters: dict[str, Any] = {}
+    if requested_ids:
+        command_ids = [command_id for command_id in waiting.ids() if command_id in requested_ids]
     else:
-        type, since = request.field("type"), request.parse("since", AGO)
-        filters = {"type": type, "since": since, "cause": request.field("cause")}
-        ids = replace(queue, type=type, within=since).ids(filters["cause"])
-        request.require_count(len(ids))
-    left = change(ids, **filters) if ids else []
-    if named and len(left) == len(ids) > 1 and not request.wants_json:  # one has its own page
-        raise Refusal(409, f"Nothing was changed: the first {why_left(queue.find(left[0]))}.")
-    place = f"/command?id={ids[0]}" if len(ids) == 1 else "/waiting"
-    return request.done(place, **{done: len(ids) - len(left)})
+        filters["type"] = request.field("type")
+        filters["since"] = request.parse_field("since", AGO)
+        filters["cause"] = request.field("cause")
+        matching = replace(waiting, type=filters["type"], within=filters["since"])
+        command_ids = matching.ids(filters["cause"])
+        request.require_confirmed_count(len(command_ids))
+    unchanged_ids = change(command_ids, **filters) if command_ids else []
+    changed_count = len(command_ids) - len(unchanged_ids)
+    # For a single command, the redirect to its own page explains why nothing has changed.
+    if requested_ids and len(command_ids) > 1 and not changed_count and not request.wants_json:
+        reason = why_left(waiting.find(unchanged_ids[0]))
+        raise RequestError(409, f"Nothing was changed: the first {reason}.")
+    location = f"/command?id={command_ids[0]}" if len(command_ids) == 1 else "/waiting"
+    return request.redirect_or_json(location, **{result_key: changed_count})

@@ -1,11 +1,11 @@
-// What pages do by themselves; without it, all of them still work.
-import { listen } from "./events.js";
-import { handleKeys } from "./keys.js";
-import { keepFresh } from "./live.js";
+// Progressive enhancements for the console. Every page also works without JavaScript.
+import { streamEvents } from "./events.js";
+import { installKeyboardShortcuts } from "./keys.js";
+import { refreshPeriodically } from "./live.js";
 
-document.querySelectorAll("[data-live]").forEach((section) => keepFresh(section));
+document.querySelectorAll("[data-live]").forEach((section) => refreshPeriodically(section));
 
-// The number of chosen rows is in the button.
+// Show the number of selected rows in the buttons that act on them.
 document.addEventListener("change", ({ target }) => {
   const form = target.closest("[data-choice]");
   const count = form?.querySelectorAll(":checked").length;
@@ -17,24 +17,24 @@ document.addEventListener("change", ({ target }) => {
   }
 });
 
-// What a form is refused for stands beside the field, and what was typed stays.
+// Submit forms with fetch, so that an error appears beside its field and the input is kept.
 document.addEventListener("submit", async (event) => {
   const [form, button] = [event.target, event.submitter];
   if (form.getAttribute("method") !== "post" || "json" in form.dataset) return;
   event.preventDefault();
-  form.closest("[data-live]")?.setAttribute("data-used", "");
+  form.closest("[data-live]")?.setAttribute("data-edited", "");
   form.querySelector(".wrong")?.remove();
   const body = new URLSearchParams(new FormData(form, button));
-  if (button) button.disabled = true; // or a second click would do it again
+  if (button) button.disabled = true; // A second click would repeat the action.
   const note = Object.assign(document.createElement("span"), { className: "wrong", role: "alert" });
   let field = "";
   try {
     const action = button?.getAttribute("formaction") ?? form.getAttribute("action");
-    const answer = await fetch(action, { method: "POST", body, headers: { accept: "text/html" } });
-    if (answer.ok) return location.assign(answer.url);
-    const error = new DOMParser().parseFromString(await answer.text(), "text/html").querySelector(".error");
+    const response = await fetch(action, { method: "POST", body, headers: { accept: "text/html" } });
+    if (response.ok) return location.assign(response.url);
+    const error = new DOMParser().parseFromString(await response.text(), "text/html").querySelector(".error");
     field = error?.dataset.field;
-    note.textContent = error?.textContent.replace(`${field}: `, "") ?? (answer.status === 401 ? "You are logged out: log in in another tab, then try again." : `The console answers with an error (${answer.status}).`);
+    note.textContent = error?.textContent.replace(`${field}: `, "") ?? (response.status === 401 ? "You are logged out: log in in another tab, then try again." : `The console answers with an error (${response.status}).`);
   } catch {
     note.textContent = "The console does not answer.";
   }
@@ -42,23 +42,23 @@ document.addEventListener("submit", async (event) => {
   (form.querySelector(`[name="${field}"]:not([type=hidden])`) ?? button ?? form.lastElementChild).after(note);
 });
 
-// Who replays only the first letters confirms their number, which is in the button, too.
-for (const form of document.querySelectorAll("[data-most]")) {
+// If the user limits a replay to the first letters, use that number in the button and the confirmation.
+for (const form of document.querySelectorAll("[data-letter-count]")) {
   const { first, typed } = form.elements;
-  const all = Number(form.dataset.most);
-  const follow = () => {
+  const all = Number(form.dataset.letterCount);
+  const updateLetterCount = () => {
     const number = Math.min(Number(first.value) || all, all);
     form.querySelector("[data-number]").textContent = number.toLocaleString("en");
-    form.querySelector("[data-several]").hidden = number === 1;
+    form.querySelector("[data-plural-suffix]").hidden = number === 1;
     if (!typed) return;
     typed.previousElementSibling.textContent = typed.pattern = typed.title = number;
-    typed.disabled = typed.parentElement.hidden = number <= Number(form.dataset.limit);
+    typed.disabled = typed.parentElement.hidden = number <= Number(form.dataset.confirmationThreshold);
   };
-  first.addEventListener("input", follow);
-  follow(); // the browser's Back keeps what was typed
+  first.addEventListener("input", updateLetterCount);
+  updateLetterCount(); // The browser's Back button restores earlier input.
 }
 
-// What is checked or sent tells of it beside the editor, where what was typed stays.
+// Show the result of checking or sending a command beside the editor, and keep the input.
 for (const form of document.querySelectorAll("[data-json]")) {
   form.addEventListener("submit", async (event) => {
     event.preventDefault();
@@ -67,17 +67,17 @@ for (const form of document.querySelectorAll("[data-json]")) {
     const body = new URLSearchParams(new FormData(form, event.submitter));
     const headers = { accept: "application/json" };
     try {
-      const answer = await fetch(form.action, { method: "POST", body, headers });
-      const said = await answer.json();
-      result.className = answer.ok ? "good" : "bad";
-      result.textContent = answer.ok ? told(said) : said.error;
-      for (const error of errors) error.textContent = said.errors?.[error.dataset.error]?.join(" ") ?? "";
-      for (const [language, code] of Object.entries(said.programs ?? {})) {
+      const response = await fetch(form.action, { method: "POST", body, headers });
+      const reply = await response.json();
+      result.className = response.ok ? "good" : "bad";
+      result.textContent = response.ok ? describeSuccess(reply) : reply.error;
+      for (const error of errors) error.textContent = reply.errors?.[error.dataset.error]?.join(" ") ?? "";
+      for (const [language, code] of Object.entries(reply.programs ?? {})) {
         document.querySelector(`[data-program="${language}"]`).textContent = code;
       }
-      if (answer.ok && !said.fits) {
-        (form.closest("[data-once]") ?? form).querySelectorAll("button").forEach((b) => (b.disabled = true));
-        if (said.command_id) await tellOutcome(result, said.command_id);
+      if (response.ok && !reply.fits) {
+        (form.closest("[data-single-action]") ?? form).querySelectorAll("button").forEach((b) => (b.disabled = true));
+        if (reply.command_id) await pollAndShowOutcome(result, reply.command_id);
       }
     } catch {
       result.className = "bad";
@@ -86,20 +86,20 @@ for (const form of document.querySelectorAll("[data-json]")) {
   });
   form.addEventListener("input", () => form.querySelectorAll("button").forEach((b) => (b.disabled = false)));
 }
-function told(said) {
-  return said.fits ? "It fits the schema." : said.command_id ? "Sent. Waiting for the outcome…" : "Sent.";
+function describeSuccess(reply) {
+  return reply.fits ? "It fits the schema." : reply.command_id ? "Sent. Waiting for the outcome…" : "Sent.";
 }
 
-const LONG = 15_000; // milliseconds for an outcome
-async function tellOutcome(result, id) {
-  const place = document.querySelector(".find").action + `?id=${id}`;
+const OUTCOME_TIMEOUT_MILLISECONDS = 15_000;
+async function pollAndShowOutcome(result, id) {
+  const commandUrl = document.querySelector(".find").action + `?id=${id}`;
   let text = "Sent; there is no outcome yet.";
-  for (const until = Date.now() + LONG; Date.now() < until; ) {
-    const { state, outcome, waiting } = await (await fetch(place, { headers: { accept: "application/json" } })).json();
-    const why = waiting?.error ?? outcome?.body?.reason ?? "";
+  for (const deadline = Date.now() + OUTCOME_TIMEOUT_MILLISECONDS; Date.now() < deadline; ) {
+    const { state, outcome, waiting } = await (await fetch(commandUrl, { headers: { accept: "application/json" } })).json();
+    const reason = waiting?.error ?? outcome?.body?.reason ?? "";
     if (state === "applied") text = `Applied: ${outcome?.type}, version ${outcome?.headers["aggregate-version"]}.`;
-    else if (state === "rejected" || state === "failed") text = `The command was ${state === "failed" ? "given up" : state}: ${why}`;
-    else if (waiting?.error) text = `Failed, and will be tried again: ${why}`;
+    else if (state === "rejected" || state === "failed") text = `The command was ${state === "failed" ? "given up" : state}: ${reason}`;
+    else if (waiting?.error) text = `Failed, and will be tried again: ${reason}`;
     else {
       await new Promise((done) => setTimeout(done, 300));
       continue;
@@ -107,25 +107,25 @@ async function tellOutcome(result, id) {
     result.className = state === "applied" ? "good" : "bad";
     break;
   }
-  const link = Object.assign(document.createElement("a"), { href: place, textContent: "Show the command" });
+  const link = Object.assign(document.createElement("a"), { href: commandUrl, textContent: "Show the command" });
   result.replaceChildren(`${text} `, link);
 }
 
-// The values of a plot under the pointer: read from its lines, which the console has drawn.
-const POINT = /(\d+) ([\d.]+)/g; // the place, and how far below the top
+// Show a plot's values at the pointer. They are read back from the SVG paths.
+const PATH_POINT_PATTERN = /(\d+) ([\d.]+)/g; // The x position, and the distance from the top.
 
 document.addEventListener("pointermove", ({ target, clientX }) => {
   const plot = target.closest?.(".plot");
   if (!plot) return;
   const box = plot.getBoundingClientRect();
-  const place = Math.floor(((clientX - box.left) / box.width) * plot.viewBox.baseVal.width);
+  const x = Math.floor(((clientX - box.left) / box.width) * plot.viewBox.baseVal.width);
   const values = [...plot.querySelectorAll("path:not(.grid)")].flatMap((line) => {
-    const point = [...line.getAttribute("d").matchAll(POINT)].find(([, at]) => Number(at) === place);
+    const point = [...line.getAttribute("d").matchAll(PATH_POINT_PATTERN)].find(([, at]) => Number(at) === x);
     return point ? `${line.classList} ${((1 - point[2]) * plot.dataset.top).toLocaleString(undefined, { maximumFractionDigits: 1 })}` : [];
   });
-  const ago = (plot.viewBox.baseVal.width - 1 - place) * plot.dataset.step;
+  const ago = (plot.viewBox.baseVal.width - 1 - x) * plot.dataset.step;
   const time = new Date(Date.now() - ago * 1000).toISOString().slice(11, 16);
-  plot.closest("figure").querySelector("[data-seen]").textContent = values.length ? `${time} UTC: ${values.join(", ")}` : "";
+  plot.closest("figure").querySelector("[data-pointer-values]").textContent = values.length ? `${time} UTC: ${values.join(", ")}` : "";
 });
 
 for (const button of document.querySelectorAll("[data-copy]")) {
@@ -133,12 +133,12 @@ for (const button of document.querySelectorAll("[data-copy]")) {
     const source = button.previousElementSibling;
     getSelection().selectAllChildren(source);
     if (navigator.clipboard) await navigator.clipboard.writeText(source.textContent);
-    else document.execCommand("copy"); // on plain HTTP
+    else document.execCommand("copy"); // Plain HTTP has no clipboard API.
     button.textContent = "Copied";
   });
 }
 
 document.querySelector("nav [aria-current]")?.scrollIntoView({ inline: "center", block: "nearest" });
-handleKeys();
+installKeyboardShortcuts();
 const list = document.getElementById("events");
-if (list) listen(list, document.getElementById("events-state"));
+if (list) streamEvents(list, document.getElementById("events-state"));

@@ -1,25 +1,25 @@
-// Live events: the newest first, as many as somebody reads; paused while the page is hidden.
-const MOST = 300;
-const OF_EVERY = ["event_id", "command_id", "timestamp"]; // which say nothing of this one
+// The list of live events, newest first. The stream is closed while the page is hidden.
+const MAX_EVENTS_SHOWN = 300;
+const COMMON_EVENT_FIELDS = ["event_id", "command_id", "timestamp"]; // Left out of the one-line summaries.
 
-export function listen(list, state) {
+export function streamEvents(list, statusLine) {
   let source = null;
   let missed = 0;
-  const known = new Set(); // each time, the latest ones come first, which may be here already
+  const shownIds = new Set(); // After a reconnect, the server repeats the latest events.
   const open = () => {
     source = new EventSource(`events/stream${location.search}`);
-    source.onopen = () => (state.textContent = "Listening; it pauses while this page is hidden.");
+    source.onopen = () => (statusLine.textContent = "Listening; it pauses while this page is hidden.");
     source.onerror = () => {
       const isRefused = source.readyState === EventSource.CLOSED;
-      state.textContent = isRefused ? "You are logged out: load this page again." : "The console is away; it is tried again.";
+      statusLine.textContent = isRefused ? "You are logged out: load this page again." : "The console is away; it is tried again.";
     };
     source.onmessage = ({ data }) => {
-      const news = JSON.parse(data);
-      missed += news.missed;
-      const fresh = news.events.filter(({ message_id: id }) => !known.has(id) && known.add(id));
-      list.prepend(...fresh.reverse().map(row));
-      while (list.children.length > MOST) list.lastChild.remove();
-      state.textContent = news.trouble ?? `Listening.${missed ? ` ${missed} more were too fast to be shown.` : ""}`;
+      const update = JSON.parse(data);
+      missed += update.missed;
+      const newEvents = update.events.filter(({ message_id: id }) => !shownIds.has(id) && shownIds.add(id));
+      list.prepend(...newEvents.reverse().map(renderEvent));
+      while (list.children.length > MAX_EVENTS_SHOWN) list.lastChild.remove();
+      statusLine.textContent = update.trouble ?? `Listening.${missed ? ` ${missed} more were too fast to be shown.` : ""}`;
     };
   };
   const close = () => {
@@ -33,17 +33,17 @@ export function listen(list, state) {
   if (!document.hidden) open();
 }
 
-function row(event) {
+function renderEvent(event) {
   const item = document.createElement("li");
   item.className = "row";
-  const cause = part("span", "cause", "");
+  const cause = createElement("span", "cause", "");
   const id = event.headers["aggregate-id"];
-  cause.append(part("b", "type", event.type ?? "–"), ...said(event.body, id));
+  cause.append(createElement("b", "type", event.type ?? "–"), ...renderBodyFields(event.body, id));
   const version = event.headers["aggregate-version"];
-  const facts = part("span", "facts", "");
+  const facts = createElement("span", "facts", "");
   if (event.body?.timestamp) facts.append(new Date(event.body.timestamp).toLocaleString("sv", { timeZone: "UTC" }), " UTC ");
   if (id) {
-    const link = part("a", "", `${id} v${version}`);
+    const link = createElement("a", "", `${id} v${version}`);
     link.href = `aggregate?${new URLSearchParams({ type: event.headers["aggregate-type"] ?? "", id })}`;
     facts.append(link);
   }
@@ -51,17 +51,17 @@ function row(event) {
   return item;
 }
 
-function said(body, id) {
+function renderBodyFields(body, id) {
   if (body === null) return [];
-  if (typeof body !== "object" || Array.isArray(body)) return [part("code", "pair", JSON.stringify(body))];
-  const own = Object.entries(body).filter(([name, value]) => !OF_EVERY.includes(name) && value !== id);
-  return own.map(([name, value]) => {
-    const pair = part("span", "pair", "");
-    pair.append(part("span", "sub", name), " ", part("code", "", typeof value === "string" ? value : JSON.stringify(value)));
+  if (typeof body !== "object" || Array.isArray(body)) return [createElement("code", "pair", JSON.stringify(body))];
+  const specificFields = Object.entries(body).filter(([name, value]) => !COMMON_EVENT_FIELDS.includes(name) && value !== id);
+  return specificFields.map(([name, value]) => {
+    const pair = createElement("span", "pair", "");
+    pair.append(createElement("span", "sub", name), " ", createElement("code", "", typeof value === "string" ? value : JSON.stringify(value)));
     return pair;
   });
 }
 
-function part(name, kind, text) {
-  return Object.assign(document.createElement(name), { className: kind, textContent: text });
+function createElement(tag, className, text) {
+  return Object.assign(document.createElement(tag), { className, textContent: text });
 }

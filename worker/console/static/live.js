@@ -1,63 +1,63 @@
-// A section that is live is asked for again, while somebody can see it.
-const PATIENCE = 10_000; // milliseconds for an answer
+// Reloads each section with `data-live` at that interval in seconds, while the page is visible.
+const FETCH_TIMEOUT_MILLISECONDS = 10_000;
 
-export async function keepFresh(section, heard = new Date()) {
-  await pause(section.dataset.live);
+export async function refreshPeriodically(section, lastResponseAt = new Date()) {
+  await sleepOrWakeOnVisibility(section.dataset.live);
   if (!section.isConnected) return;
-  if (document.hidden) return keepFresh(section, heard);
-  let why = `No answer since ${heard.toISOString().slice(11, 19)} UTC.`;
+  if (document.hidden) return refreshPeriodically(section, lastResponseAt);
+  let problem = `No answer since ${lastResponseAt.toISOString().slice(11, 19)} UTC.`;
   try {
-    const signal = AbortSignal.timeout(PATIENCE);
+    const signal = AbortSignal.timeout(FETCH_TIMEOUT_MILLISECONDS);
     const answer = await fetch(location.href, { headers: { accept: "text/html" }, signal });
-    if (answer.redirected && !isTyped()) return location.reload(); // to the login
-    const found = new DOMParser().parseFromString(await answer.text(), "text/html");
-    if (answer.redirected) why = "You are logged out: log in in another tab.";
-    else if (!answer.ok) why = found.querySelector(".error")?.textContent ?? why;
-    section = renew(section, answer.ok && found.getElementById(section.id));
-    heard = new Date();
+    if (answer.redirected && !hasUnsavedInput()) return location.reload(); // The session has ended: go to the login page.
+    const page = new DOMParser().parseFromString(await answer.text(), "text/html");
+    if (answer.redirected) problem = "You are logged out: log in in another tab.";
+    else if (!answer.ok) problem = page.querySelector(".error")?.textContent ?? problem;
+    section = replaceUnlessInUse(section, answer.ok && page.getElementById(section.id));
+    lastResponseAt = new Date();
   } catch {
     section.classList.add("stale");
-    tell(section, `${why} What follows is older.`);
+    showNote(section, `${problem} What follows is older.`);
   }
-  if (section.dataset.live) keepFresh(section, heard);
+  if (section.dataset.live) refreshPeriodically(section, lastResponseAt);
 }
 
-const isTyped = () => [...document.querySelectorAll("input, textarea")].some((one) => one.value !== one.defaultValue);
+const hasUnsavedInput = () => [...document.querySelectorAll("input, textarea")].some((field) => field.value !== field.defaultValue);
 
-// Ends early when somebody comes back to the page.
-function pause(seconds) {
+// Ends early when the user returns to the page.
+function sleepOrWakeOnVisibility(seconds) {
   return new Promise((done) => {
     setTimeout(done, seconds * 1000);
     document.addEventListener("visibilitychange", done, { once: true });
   });
 }
 
-// Where somebody has chosen or typed something, it stays, and the page says how many are new.
-document.addEventListener("input", ({ target }) => target.closest("[data-live]")?.setAttribute("data-used", ""));
+// A section with user input is not replaced. A note shows the number of new rows instead.
+document.addEventListener("input", ({ target }) => target.closest("[data-live]")?.setAttribute("data-edited", ""));
 const isField = (element) => element.matches("input, textarea, select, summary");
 
-function renew(section, fresh) {
+function replaceUnlessInUse(section, fresh) {
   if (!fresh) throw new Error("The answer is another page.");
   const focused = section.contains(document.activeElement) && document.activeElement;
-  if (!("used" in section.dataset) && !(focused && isField(focused))) {
+  if (!("edited" in section.dataset) && !(focused && isField(focused))) {
     section.replaceWith(fresh);
-    const place = focused && focused.getAttribute("href");
-    if (place) fresh.querySelector(`[href="${CSS.escape(place)}"]`)?.focus({ preventScroll: true });
+    const href = focused && focused.getAttribute("href");
+    if (href) fresh.querySelector(`[href="${CSS.escape(href)}"]`)?.focus({ preventScroll: true });
     return fresh;
   }
   section.classList.remove("stale");
-  const more = fresh.dataset.count - section.dataset.count;
-  tell(section, more > 0 ? `${more} new: ` : "", more > 0);
+  const newCount = fresh.dataset.count - section.dataset.count;
+  showNote(section, newCount > 0 ? `${newCount} new: ` : "", newCount > 0);
   return section;
 }
 
-function tell(section, text, isLink = false) {
+function showNote(section, text, isLink = false) {
   let note = section.querySelector(":scope > .note");
   if (!note) {
     note = Object.assign(document.createElement("p"), { className: "note", role: "status" });
     section.prepend(note);
   }
-  if (note.dataset.text === text) return; // or it would be read aloud again
+  if (note.dataset.text === text) return; // Screen readers would announce it again.
   note.dataset.text = note.textContent = text;
   if (!isLink) return;
   note.append(Object.assign(document.createElement("a"), { href: location.href, textContent: "show" }));

@@ -19,11 +19,12 @@ from persistence.operations.replays import operations
 from persistence.tables import dead_letter_groups, dead_letters
 from tests.support.component import component, rows
 from tests.support.console import TestClient, bury, console, wrong
+from tests.support.console_data import create_waiting_command
 from tests.support.deferring import defer
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.waiting import wait_for
 from tests.unit.worker.operations.test_operation import World
-from worker.console.roles import ALL
+from worker.console.roles import ALL_ROLES
 from worker.console.tokens import Token
 from worker.consumer.batch import BatchProcessor
 from worker.operations.letters import content
@@ -39,17 +40,6 @@ def client(database: Database) -> Iterator[TestClient]:
 
 def letters(database: Database) -> int:
     return DeadLetterViews(database, "tests").count(EVERY)
-
-
-def waits(database: Database) -> UUID:
-    """Let a command fail that will be tried again; return its id."""
-
-    def fail(command: object) -> None:
-        raise RuntimeError("a bug")
-
-    body = create()
-    BatchProcessor(component(database, fail)).apply([read(CREATE, body)])
-    return UUID(body["command_id"])
 
 
 def test_one_letter_is_sent_again_and_it_is_written_down(client, database):
@@ -250,7 +240,7 @@ def test_a_reason_that_a_newer_release_has_written_is_shown_as_it_is(client, dat
 
 
 def test_waiting_commands_are_hurried_and_given_up(client, database):
-    first, second = waits(database), waits(database)
+    first, second = create_waiting_command(database), create_waiting_command(database)
     due = {row["command_id"]: row["due_at"] for row in rows(database, retries)}
     assert client.get("/waiting").json()["count"] == 2
     assert client.post("/waiting/now", data={"id": str(first)}).json() == {"hurried": 1}
@@ -265,7 +255,7 @@ def test_waiting_commands_are_hurried_and_given_up(client, database):
 
 
 def test_waiting_commands_are_put_off_by_a_length_of_time(client, database):
-    moved, stays = waits(database), waits(database)
+    moved, stays = create_waiting_command(database), create_waiting_command(database)
     due = {row["command_id"]: row["due_at"] for row in rows(database, retries)}
     assert client.post("/waiting/move", data={"id": str(moved)}).json()["errors"] == {
         "to": ["Enter a time."]
@@ -283,7 +273,7 @@ def test_waiting_commands_are_grouped_by_cause_and_sent_by_it(client, database):
     def fail(command: Any) -> None:
         raise RuntimeError(f"no price for {command.thing_id}")
 
-    other = waits(database)
+    other = create_waiting_command(database)
     BatchProcessor(component(database, fail)).apply([read(CREATE, create()) for _ in range(4)])
     found = client.get("/waiting").json()
     assert [cause["commands"] for cause in found["causes"]] == [4, 1]
@@ -297,7 +287,7 @@ def test_waiting_commands_are_grouped_by_cause_and_sent_by_it(client, database):
 
 
 def test_ids_of_commands_that_do_not_wait_leave_nothing_in_the_audit(client, database):
-    waiting, made_up = waits(database), [str(uuid4()) for _ in range(20)]
+    waiting, made_up = create_waiting_command(database), [str(uuid4()) for _ in range(20)]
     for path, told in (("/waiting/now", "hurried"), ("/waiting/cancel", "cancelled")):
         assert client.post(path, json={"id": made_up}).json() == {told: 0}
     assert rows(database, audit) == []
@@ -334,7 +324,7 @@ def test_a_page_says_beside_the_field_what_is_wrong_and_keeps_what_was_typed(
     path, said, client, database
 ):
     bury(database, wrong())
-    waits(database)
+    create_waiting_command(database)
     answer = client.get(path, headers={"accept": "text/html"})
     assert answer.status_code == 422
     assert re.search(f'aria-invalid="true"><span class="wrong" role="alert">{said}', answer.text)
@@ -429,8 +419,8 @@ def test_nothing_in_json_is_as_if_nobody_had_said_it(client, database):
 
 
 def test_what_waits_comes_in_pages(client, database, monkeypatch):
-    ids = {str(waits(database)) for _ in range(3)}
-    monkeypatch.setattr("worker.console.pages.waiting.PAGE", 2)
+    ids = {str(create_waiting_command(database)) for _ in range(3)}
+    monkeypatch.setattr("worker.console.pages.waiting.COMMANDS_PER_PAGE", 2)
     pages = [client.get("/waiting", params={"skip": skip}).json() for skip in (0, 2)]
     assert [len(page["commands"]) for page in pages] == [2, 1]
     assert {one["id"] for page in pages for one in page["commands"]} == ids
@@ -483,9 +473,7 @@ def test_a_reader_sees_of_a_letter_what_its_page_names(database, monkeypatch):
     """A field that a later release adds is hidden until somebody decides about it."""
     letter = bury(database, wrong())
     more = {"novel": "said by a sender"}
-    monkeypatch.setattr(
-        "worker.console.pages.dead_letters.content", lambda letter: content(letter) | more
-    )
+    monkeypatch.setattr("worker.console.redaction.content", lambda letter: content(letter) | more)
     with console(database, REPLAYER) as client:
         head = {"authorization": f"Bearer {REPLAYER.secret}"}
         for path in ("/letters", f"/letters/{letter}"):
@@ -496,11 +484,11 @@ def test_a_reader_sees_of_a_letter_what_its_page_names(database, monkeypatch):
 
 
 def test_who_may_not_purge_cancels_nothing_by_a_command(database):
-    waiting = str(waits(database))
+    waiting = str(create_waiting_command(database))
     cancelling = read("CancelCommand", {"command_id": str(uuid4()), "cancels": "x"})
     BatchProcessor(component(database)).apply([cancelling])
     (letter,) = rows(database, dead_letters)
-    sender = Token("ann", ALL - {"purge"}, "token-of-ann-0123456789")
+    sender = Token("ann", ALL_ROLES - {"purge"}, "token-of-ann-0123456789")
     body = json.dumps({"cancels": waiting})
     with console(database, sender) as client:
         head = {"authorization": f"Bearer {sender.secret}"}

@@ -8,7 +8,7 @@ import pytest
 from persistence.engine.database import Database
 from tests.support.console import TestClient, bury, console, wrong
 from tests.support.messages import CREATE
-from worker.console.request import MOST
+from worker.console.request import MAX_REQUEST_FIELDS
 
 LONG = "9" * 5000
 DEEP = "[" * 800 + "]" * 800
@@ -45,7 +45,7 @@ SENT = {
     "a number of 5,000 digits": ("/letters/purge", f'{{"count": {LONG}}}'),
     "text of 5,000 digits": ("/letters/purge", f'{{"up_to": "{LONG}"}}'),
     "a rate of 5,000 digits": ("/letters/replay", f'{{"rate": "{LONG}"}}'),
-    "too many ids": ("/waiting/now", json.dumps({"id": ["x"] * (MOST + 1)})),
+    "too many ids": ("/waiting/now", json.dumps({"id": ["x"] * (MAX_REQUEST_FIELDS + 1)})),
 }
 
 

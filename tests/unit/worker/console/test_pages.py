@@ -12,12 +12,12 @@ from persistence.engine.database import Database
 from persistence.operations.audit import audit
 from tests.support.component import rows
 from tests.support.console import TestClient, bury, console, wrong
+from tests.support.console_data import create_waiting_command
 from tests.support.messages import CREATE, update
 from tests.support.project import ROOT
-from tests.unit.worker.console.test_actions import waits
 from tests.unit.worker.operations.test_operation import World
-from worker.console.roles import ALL, BODIES
-from worker.console.routes import PAGES, Page
+from worker.console.roles import ALL_ROLES, BODIES
+from worker.console.routes import PAGES, ConsoleRoute
 from worker.console.tokens import Token
 
 IDS = {"{id:int}": "1", "{id}": "x"}
@@ -43,15 +43,20 @@ CASES = [pytest.param(page, id=f"{page.method} {page.path}") for page in PAGES]
 
 @pytest.fixture
 def client(sqlite: Database) -> Iterator[TestClient]:
-    tokens = [Token("all", ALL, secret_of(ALL)), Token("none", frozenset(), secret_of(()))]
-    for roles in {needed(page, name) for page in PAGES for name in ("", *page.searches)}:
+    tokens = [
+        Token("all", ALL_ROLES, secret_of(ALL_ROLES)),
+        Token("none", frozenset(), secret_of(())),
+    ]
+    for roles in {needed(page, name) for page in PAGES for name in ("", *page.search_fields)}:
         tokens.append(Token("exactly", frozenset(roles), secret_of(roles)))
-        tokens += [Token("lacks", ALL - {role}, secret_of(ALL - {role})) for role in roles]
+        tokens += [
+            Token("lacks", ALL_ROLES - {role}, secret_of(ALL_ROLES - {role})) for role in roles
+        ]
     with console(sqlite, *tokens) as client:
         yield client
 
 
-def needed(page: Page, search: str) -> frozenset[str]:
+def needed(page: ConsoleRoute, search: str) -> frozenset[str]:
     return frozenset(page.roles) | ({BODIES} if search else set())
 
 
@@ -59,7 +64,7 @@ def secret_of(roles: Any) -> str:
     return f"token-of-{'-'.join(sorted(roles)) or 'nobody-at-all'}"
 
 
-def ask(client: TestClient, page: Page, roles: Any, search: str = "") -> int:
+def ask(client: TestClient, page: ConsoleRoute, roles: Any, search: str = "") -> int:
     path = re.sub(r"\{.*?\}", lambda found: IDS[found[0]], page.path)
     headers = {} if roles is None else {"authorization": f"Bearer {secret_of(roles)}"}
     given = {search: "6f1c2d3e-0000-4000-8000-000000000001"} if search else {}
@@ -75,10 +80,10 @@ def test_each_page_needs_all_of_its_roles_and_no_others(page, client):
         return
     assert ask(client, page, None) == 401
     assert ask(client, page, ()) == 403
-    for search in ("", *page.searches):
+    for search in ("", *page.search_fields):
         roles = needed(page, search)
         for role in roles:
-            assert ask(client, page, ALL - {role}, search) == 403
+            assert ask(client, page, ALL_ROLES - {role}, search) == 403
         if page.path != STREAM:
             assert ask(client, page, roles, search) not in (401, 403, 405)
 
@@ -104,18 +109,18 @@ def test_what_people_do_names_the_same_actions():
     assert told == named | {(NONE, "`dead import`")}
 
 
-def name(page: Page) -> str:
+def name(page: ConsoleRoute) -> str:
     return f"{page.method} {re.sub(r'{.*?}', 'ID', page.path)}"
 
 
-def roles(page: Page) -> str:
+def roles(page: ConsoleRoute) -> str:
     all = ", ".join(f"`{role}`" for role in page.roles) or NONE
-    if not page.searches or BODIES in page.roles:
+    if not page.search_fields or BODIES in page.roles:
         return all
-    return f"{all}; `bodies` with {', '.join(f'`{field}`' for field in page.searches)}"
+    return f"{all}; `bodies` with {', '.join(f'`{field}`' for field in page.search_fields)}"
 
 
-def action(page: Page) -> str:
+def action(page: ConsoleRoute) -> str:
     acts = page.method == "POST" or page.path == "/letters/export"
     return f"`{ACTIONS[page.path]}`" if acts and page.path in ACTIONS else NONE
 
@@ -124,7 +129,7 @@ def test_each_action_leaves_the_row_that_the_table_tells(sqlite: Database):
     world = World(sqlite)
     first, second, third = world.failed(3)
     last = bury(sqlite, wrong())
-    waiting = waits(sqlite)
+    waiting = create_waiting_command(sqlite)
     corrected = json.dumps(update(uuid4(), "x"))
     with console(sqlite) as client:
         group = client.get("/groups?kind=invalid").json()["groups"][0]["id"]

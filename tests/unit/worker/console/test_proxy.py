@@ -6,10 +6,10 @@ import pytest
 
 from persistence.engine.database import Database
 from tests.support.console import HOST, PORT, TestClient, console
-from worker.console.roles import ALL
+from worker.console.roles import ALL_ROLES
 from worker.console.tokens import Token
 
-ANN = Token("ann", ALL, "token-of-ann-0123456789")
+ANN = Token("ann", ALL_ROLES, "token-of-ann-0123456789")
 PAGE = {"accept": "text/html"}
 NAMED = {"sec-fetch-site": "same-origin"}  # as browsers do where there is TLS
 # What the browser sees, and what the console gets of it, by the way between them.

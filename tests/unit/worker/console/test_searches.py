@@ -15,10 +15,10 @@ from persistence.engine.database import Database
 from tests.support.component import settings
 from tests.support.console import bury, console, console_of, serving, wrong
 from tests.support.waiting import wait_for
-from worker.console.application import QUEUE, search
-from worker.console.errors import Refusal
-from worker.console.pages.dead_letters import BATCH, in_batches
-from worker.console.state import SLOWEST
+from worker.console.application import MAX_PENDING_SEARCHES, run_slow_handler
+from worker.console.errors import RequestError
+from worker.console.pages.dead_letters import EXPORT_CHUNK_LINES, stream_in_chunks
+from worker.console.state import PAGE_QUERY_TIMEOUT_SECONDS
 
 
 @contextmanager
@@ -39,7 +39,9 @@ def waiting(database: Database) -> int:
 
 @pytest.mark.server
 def test_other_pages_are_answered_while_searches_wait(postgresql: Database, monkeypatch):
-    monkeypatch.setattr("worker.console.state.SLOWEST", 120.0)  # a third of it for a lock
+    monkeypatch.setattr(
+        "worker.console.state.PAGE_QUERY_TIMEOUT_SECONDS", 120.0
+    )  # a third of it for a lock
     bury(postgresql, wrong())
     url = postgresql.url.render_as_string(hide_password=False)
     state = console_of(settings(url, amqp_url="amqp://127.0.0.1:1/?heartbeat=240"))
@@ -57,7 +59,7 @@ def test_other_pages_are_answered_while_searches_wait(postgresql: Database, monk
 
 @pytest.mark.server
 def test_a_search_that_takes_too_long_is_told_how_to_be_faster(postgresql: Database, monkeypatch):
-    monkeypatch.setattr("worker.console.state.SLOWEST", 0.5)
+    monkeypatch.setattr("worker.console.state.PAGE_QUERY_TIMEOUT_SECONDS", 0.5)
     with held(postgresql), console(postgresql) as client:
         answer = client.get("/letters", params={"text": "x"})
     assert answer.status_code == 503
@@ -70,10 +72,13 @@ def test_one_too_many_is_told_so_at_once():
         return release.wait(20)
 
     async def ask() -> None:
-        begun = [asyncio.create_task(search(state, answer)) for _ in range(QUEUE)]
+        begun = [
+            asyncio.create_task(run_slow_handler(state, answer))
+            for _ in range(MAX_PENDING_SEARCHES)
+        ]
         await asyncio.sleep(0)
-        with pytest.raises(Refusal, match="Too many searches"):
-            await search(state, answer)
+        with pytest.raises(RequestError, match="Too many searches"):
+            await run_slow_handler(state, answer)
         release.set()
         assert all(await asyncio.gather(*begun))
 
@@ -81,11 +86,13 @@ def test_one_too_many_is_told_so_at_once():
     state.close()
 
 
-@pytest.mark.parametrize("length", [0, 1, BATCH, BATCH + 1, 3 * BATCH])
+@pytest.mark.parametrize(
+    "length", [0, 1, EXPORT_CHUNK_LINES, EXPORT_CHUNK_LINES + 1, 3 * EXPORT_CHUNK_LINES]
+)
 def test_an_export_comes_whole_in_batches(length):
     async def all_lines() -> str:
         lines = (f"{number}\n" for number in islice(count(), length))
-        return "".join([batch async for batch in in_batches(lines, asyncio.Semaphore())])
+        return "".join([batch async for batch in stream_in_chunks(lines, asyncio.Semaphore())])
 
     assert asyncio.run(all_lines()) == "".join(f"{number}\n" for number in range(length))
 
@@ -93,5 +100,5 @@ def test_an_export_comes_whole_in_batches(length):
 def test_no_query_of_a_page_may_take_as_long_as_one_of_a_consumer():
     own = settings()
     state = console_of(own)
-    assert state.reader._deadline == SLOWEST < own.database_deadline
+    assert state.read_database._deadline == PAGE_QUERY_TIMEOUT_SECONDS < own.database_deadline
     state.close()

@@ -5,10 +5,10 @@ from pathlib import Path
 
 import pytest
 
-from worker.console.authentication import Users
-from worker.console.roles import ALL
+from worker.console.authentication import Authenticator
+from worker.console.roles import ALL_ROLES
 from worker.console.settings import read_console_settings
-from worker.console.tokens import tokens_of
+from worker.console.tokens import read_tokens_file
 from worker.runtime.exceptions import SettingsError
 
 LONG = "a-token-of-some-length"
@@ -59,9 +59,9 @@ def test_a_token_that_no_header_can_carry_is_refused(monkeypatch):
 def test_the_one_token_has_all_roles_and_stays_out_of_logs(monkeypatch):
     monkeypatch.setenv("CONSOLE_TOKEN", LONG)
     settings = read_console_settings()
-    found = Users(settings).of_token(LONG)
+    found = Authenticator(settings).user_for_token(LONG)
     assert found is not None
-    assert found.roles == ALL
+    assert found.roles == ALL_ROLES
     assert LONG not in repr(settings)
 
 
@@ -69,11 +69,11 @@ def test_a_file_names_who_may_do_what(monkeypatch, tmp_path: Path):
     file = tmp_path / "tokens"
     file.write_text(f"# who\nann read,replay {LONG}\n\nbob read {LONG}2 2000-01-01\n")
     monkeypatch.setenv("CONSOLE_TOKENS_FILE", str(file))
-    visitors = Users(read_console_settings())
-    ann = visitors.of_token(LONG)
+    authenticator = Authenticator(read_console_settings())
+    ann = authenticator.user_for_token(LONG)
     assert ann is not None
     assert (ann.name, ann.roles) == ("ann", {"read", "replay", "catalogue"})
-    assert visitors.of_token(f"{LONG}2") is None
+    assert authenticator.user_for_token(f"{LONG}2") is None
 
 
 @pytest.mark.parametrize(
@@ -109,7 +109,7 @@ def test_a_file_may_be_as_windows_writes_it(encoding, monkeypatch, tmp_path: Pat
     file = tmp_path / "tokens"
     file.write_bytes(f"ann read {LONG}\r\n".encode(encoding))
     monkeypatch.setenv("CONSOLE_TOKENS_FILE", str(file))
-    found = Users(read_console_settings()).of_token(LONG)
+    found = Authenticator(read_console_settings()).user_for_token(LONG)
     assert found is not None
     assert found.name == "ann"
 
@@ -118,7 +118,7 @@ def test_a_line_of_another_code_page_is_named_unless_it_is_a_comment(monkeypatch
     file = tmp_path / "tokens"
     file.write_bytes(f"# José\nann read {LONG}\n".encode("latin-1"))
     monkeypatch.setenv("CONSOLE_TOKENS_FILE", str(file))
-    assert len(tokens_of(read_console_settings().tokens_file)) == 1
+    assert len(read_tokens_file(read_console_settings().tokens_file)) == 1
     file.write_bytes(f"ann read {LONG}\nJosé read {LONG}2\n".encode("latin-1"))
     with pytest.raises(SettingsError, match=r"line 2: .*UTF-8"):
         read_console_settings()

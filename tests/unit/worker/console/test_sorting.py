@@ -8,8 +8,8 @@ import pytest
 from persistence.engine.database import Database
 from tests.support.component import component
 from tests.support.console import TestClient, bury, console, wrong
+from tests.support.console_data import create_waiting_command
 from tests.support.messages import CREATE, UPDATE, read
-from tests.unit.worker.console.test_actions import waits
 from worker.consumer.batch import BatchProcessor
 
 HTML = {"accept": "text/html"}
@@ -80,7 +80,7 @@ def test_what_has_no_value_comes_last(client, sqlite):
 
 
 def test_the_latest_to_wait_comes_first(client, sqlite):
-    first, second = waits(sqlite), waits(sqlite)
+    first, second = create_waiting_command(sqlite), create_waiting_command(sqlite)
     found = client.get("/waiting?sort=-since").json()["commands"]
     assert [one["id"] for one in found] == [str(second), str(first)]
 

@@ -53,21 +53,21 @@ def blind(monkeypatch):
 
 def test_the_management_api_tells_it(blind):
     pages = Pages(messages_ready=3, consumers=2)
-    assert topology.look(None, COMMANDS, pages) == Seen(COMMANDS, True, 3, 2)
+    assert topology.read_declared_state(None, COMMANDS, pages) == Seen(COMMANDS, True, 3, 2)
 
 
 def test_what_the_management_api_does_not_know_is_missing(blind):
-    assert topology.look(None, COMMANDS, Pages(404)).exists is False
+    assert topology.read_declared_state(None, COMMANDS, Pages(404)).exists is False
 
 
 def test_any_other_answer_is_none(blind):
     with pytest.raises(NotAnswered):
-        topology.look(None, COMMANDS, Pages(500))
+        topology.read_declared_state(None, COMMANDS, Pages(500))
 
 
 def test_without_it_nobody_says_that_all_is_well(blind):
-    seen = topology.look(None, COMMANDS, None)
-    (finding,) = queues_checks.queues(seen, OURS)
+    seen = topology.read_declared_state(None, COMMANDS, None)
+    (finding,) = queues_checks.examine_existence_and_usage(seen, OURS)
     assert finding.state == "unknown"
 
 
@@ -156,13 +156,13 @@ def test_a_broker_that_knows_no_priorities_is_asked_for_none():
 )
 @pytest.mark.parametrize("version", ["3.10.8", "3.11.28"])
 def test_without_the_flag_dead_letters_may_be_lost(version, pages, state):
-    (finding,) = broker_checks.examine_flags(pages, version)
+    (finding,) = broker_checks.examine_feature_flags(pages, version)
     assert finding.state == state
     assert FLAG in finding.sentence
 
 
 def test_later_versions_do_not_start_without_it():
-    assert not [*broker_checks.examine_flags(Pages(state="disabled"), "3.12.0")]
+    assert not [*broker_checks.examine_feature_flags(Pages(state="disabled"), "3.12.0")]
 
 
 @pytest.mark.parametrize(

@@ -14,10 +14,15 @@ from tests.support.component import component, settings
 from tests.support.console import bury, wrong
 from tests.support.processes import SIGN
 from worker.dev.processes import free_port
-from worker.doctor.dead_letters import examine_holds
+from worker.doctor.dead_letters import examine_causes_on_hold
 from worker.doctor.findings import Finding
-from worker.doctor.processes import examine_processes, relay, standstill, strangers
-from worker.doctor.queue_status import Queue
+from worker.doctor.processes import (
+    check_relay,
+    examine_processes,
+    find_foreign_consumers,
+    find_stalled_consumer,
+)
+from worker.doctor.queue_status import QueueStatus
 from worker.doctor.readiness import examine_readiness
 from worker.operations.actions import Actions
 from worker.runtime.health import HealthServer, serve
@@ -108,14 +113,14 @@ def test_any_other_consumer_needs_none(consumer, queued, own):
     ],
 )
 def test_a_consumer_of_the_queue_that_is_none_of_ours_is_a_stranger(consumers, known, is_told):
-    findings = strangers(Queue(0, consumers), known, ONE)
+    findings = find_foreign_consumers(QueueStatus(0, consumers), known, ONE)
     assert [finding.state for finding in findings] == ["wrong"] * is_told
     assert all("from the queue 'tests.commands'" in finding.sentence for finding in findings)
 
 
 def test_a_consumer_that_waits_to_take_over_is_reported_and_no_other_program_is_blamed():
     waiting = replace(STANDBY, spans=[Span("waiting to take over the queue", 9)])
-    assert strangers(Queue(5, 1, 0, ()), [waiting], ONE) == []
+    assert find_foreign_consumers(QueueStatus(5, 1, 0, ()), [waiting], ONE) == []
     (finding,) = (each for each in found(waiting) if each.state != "ok")
     assert finding.state == "wrong"
     assert "has been waiting to take over the queue for 10 s" in finding.sentence
@@ -130,7 +135,7 @@ def test_a_consumer_that_waits_to_take_over_is_reported_and_no_other_program_is_
     ],
 )
 def test_a_surplus_consumer_may_be_that_of_a_node_that_is_down(nodes_down, state, words):
-    (finding,) = strangers(Queue(0, 2, 0, nodes_down), [ACTIVE], ONE)
+    (finding,) = find_foreign_consumers(QueueStatus(0, 2, 0, nodes_down), [ACTIVE], ONE)
     assert finding.state == state
     assert words in finding.sentence
 
@@ -145,26 +150,36 @@ WHO = "consume-1 (process 12 on here) has been"
     [
         (
             [STUCK, STANDBY],
-            Queue(21, 1, 200),
+            QueueStatus(21, 1, 200),
             40,
             f"Nothing was applied for 40 s, at least 221 commands wait: {WHO} stuck in command 7",
         ),
-        ([STUCK], Queue(21, 1), 40, "Nothing was applied for 40 s, at least 24 commands wait: "),
+        (
+            [STUCK],
+            QueueStatus(21, 1),
+            40,
+            "Nothing was applied for 40 s, at least 24 commands wait: ",
+        ),
         (
             [FROZEN],
-            Queue(0, 1),
+            QueueStatus(0, 1),
             13,
             f"with consumers is not known: {WHO} without a sign of life for 12 s.",
         ),
         (
             [FROZEN, ACTIVE],
-            Queue(0, 2, 1),
+            QueueStatus(0, 2, 1),
             0,
             "A consumer stands still, at least 1 command waits: ",
         ),
-        ([FROZEN, ACTIVE], Queue(0, 1, 0), 0, None),  # it is dead, and the broker knows
-        ([FROZEN], Queue(0, 1, 50), 0, None),  # on SQLite, its own batches keep it from saying more
-        ([ACTIVE, replace(STANDBY, silent=12)], Queue(5, 1, 5), 3600, None),
+        ([FROZEN, ACTIVE], QueueStatus(0, 1, 0), 0, None),  # it is dead, and the broker knows
+        (
+            [FROZEN],
+            QueueStatus(0, 1, 50),
+            0,
+            None,
+        ),  # on SQLite, its own batches keep it from saying more
+        ([ACTIVE, replace(STANDBY, silent=12)], QueueStatus(5, 1, 5), 3600, None),
         ([STUCK], None, 40, None),
     ],
 )
@@ -172,7 +187,7 @@ def test_a_consumer_that_has_commands_and_applies_none_stands_still(
     sqlite, known, queue, idle, told
 ):
     work = replace(look_at_work(sqlite, "tests"), processes=known, idle=idle)
-    findings = list(standstill(work, queue, ONE))
+    findings = list(find_stalled_consumer(work, queue, ONE))
     assert [(f.state, told in f.sentence) for f in findings] == [("wrong", True)] * bool(told)
 
 
@@ -198,7 +213,7 @@ CUT_OFF = replace(RELAY, is_active=False, spans=[Span("without the broker", 8)])
 )
 def test_a_relay_that_runs_and_cannot_work_is_not_called_missing(sqlite, known, has_lock, told):
     now = {"processes": known, "relay_works": has_lock, "outbox": 2, "oldest_event": 9}
-    assert told in relay(replace(look_at_work(sqlite, "tests"), **now)).sentence
+    assert told in check_relay(replace(look_at_work(sqlite, "tests"), **now)).sentence
 
 
 class Saying:
@@ -259,7 +274,9 @@ def test_a_cause_that_has_grown_since_its_hold_tells_how_much_whose_it_is_and_un
     groups = Groups(sqlite, "tests")
 
     def told() -> list[str]:
-        return [one.sentence for one in examine_holds(groups, look_at_work(sqlite, "tests"))]
+        return [
+            one.sentence for one in examine_causes_on_hold(groups, look_at_work(sqlite, "tests"))
+        ]
 
     for _ in range(2):
         bury(sqlite, wrong())

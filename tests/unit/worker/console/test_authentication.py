@@ -16,16 +16,16 @@ from persistence.engine.database import Database
 from tests.support.component import settings
 from tests.support.console import PORT, TestClient, bury, console, console_of, serving, wrong
 from tests.support.project import ROOT
-from worker.console import authentication as authentication_pages
-from worker.console.authentication import Users
+from worker.console import authentication
+from worker.console.authentication import Authenticator
 from worker.console.live_events import Listener, Live
 from worker.console.pages import events as events_pages
-from worker.console.roles import ALL
-from worker.console.server import PROXIES, warn_of
+from worker.console.roles import ALL_ROLES
+from worker.console.server import TRUSTED_PROXIES_VARIABLE, warn_about_insecure_settings
 from worker.console.settings import ConsoleSettings
 from worker.console.tokens import Token
 
-ANN = Token("ann", ALL, "token-of-ann-0123456789")
+ANN = Token("ann", ALL_ROLES, "token-of-ann-0123456789")
 BOB = Token("bob", frozenset({"read"}), "token-of-bob-0123456789")
 COOKIE = f"console-{PORT}"
 PAGE = {"accept": "text/html"}
@@ -77,7 +77,7 @@ def test_a_cookie_is_worth_nothing_after_the_logout(client):
 
 def test_a_session_ends_by_itself(client, wait):
     login(client)
-    wait(authentication_pages.SESSION - 1)
+    wait(authentication.SESSION_LIFETIME_SECONDS - 1)
     assert client.get("/letters").status_code == 200
     wait(2)
     assert client.get("/letters").status_code == 401
@@ -85,7 +85,7 @@ def test_a_session_ends_by_itself(client, wait):
 
 def test_a_session_ends_with_its_token(sqlite):
     soon = datetime.now(UTC) + timedelta(hours=1)
-    token = Token("ann", ALL, ANN.secret, soon)
+    token = Token("ann", ALL_ROLES, ANN.secret, soon)
     with console(sqlite, token) as client:
         login(client)
         assert client.get("/letters").status_code == 200
@@ -94,7 +94,7 @@ def test_a_session_ends_with_its_token(sqlite):
 
 
 def test_the_oldest_session_goes_where_there_are_too_many(client, monkeypatch):
-    monkeypatch.setattr("worker.console.authentication.SESSIONS", 2)
+    monkeypatch.setattr("worker.console.authentication.MAX_SESSIONS", 2)
     first = login(client)
     for _ in range(2):
         client.cookies.clear()
@@ -150,7 +150,7 @@ def test_a_token_of_any_characters_is_nobodys(token, client):
 def test_behind_a_known_proxy_the_log_has_the_address_of_each_visitor(
     proxies, known, sqlite, monkeypatch
 ):
-    monkeypatch.setenv(PROXIES, proxies)
+    monkeypatch.setenv(TRUSTED_PROXIES_VARIABLE, proxies)
     (header,) = re.findall(r"proxy_set_header (\S+) \$proxy_add_x_forwarded_for;", CONSOLE)
     state = console_of(settings(sqlite.url.render_as_string(hide_password=False)), tokens=(ANN,))
     with serving(state) as address, capture_logs() as logs:
@@ -209,7 +209,7 @@ def test_events_end_with_the_session_that_listens(sqlite: Database):
 
 
 def test_what_events_show_follows_the_roles_as_they_are_now():
-    roles: list[Any] = [ALL, frozenset({"read"}), frozenset({"send"})]
+    roles: list[Any] = [ALL_ROLES, frozenset({"read"}), frozenset({"send"})]
     listener = Listener()
 
     def ask() -> Token | None:
@@ -217,7 +217,9 @@ def test_what_events_show_follows_the_roles_as_they_are_now():
         return Token("ann", roles.pop(0))
 
     async def seen() -> int:
-        return len([news async for news in events_pages._follow(Live(settings()), listener, ask)])
+        return len(
+            [news async for news in events_pages._generate_updates(Live(settings()), listener, ask)]
+        )
 
     assert asyncio.run(seen()) == 2
     assert roles == []
@@ -262,7 +264,7 @@ def test_a_file_of_tokens_that_all_may_read_is_warned_of(mode, warnings, tmp_pat
     file.write_text(f"ann read {ANN.secret}\n")
     file.chmod(mode)
     with capture_logs() as logs:
-        authentication_pages.Users(ConsoleSettings(tokens_file=str(file)))
+        authentication.Authenticator(ConsoleSettings(tokens_file=str(file)))
     assert sum(e["log_level"] == "warning" for e in logs) == warnings
 
 
@@ -277,7 +279,7 @@ def test_a_file_of_tokens_that_all_may_read_is_warned_of(mode, warnings, tmp_pat
 )
 def test_the_start_warns_of_whoever_else_can_come(told, warning):
     with capture_logs() as logs:
-        warn_of(ConsoleSettings(**told))
+        warn_about_insecure_settings(ConsoleSettings(**told))
     assert len(logs) == (warning is not None)
     assert (warning or "") in str(logs)
 
@@ -285,8 +287,8 @@ def test_the_start_warns_of_whoever_else_can_come(told, warning):
 @pytest.mark.parametrize("in_dev", [True, False])
 def test_only_under_dev_a_login_outlasts_the_console(monkeypatch, in_dev):
     monkeypatch.setattr("worker.console.authentication.IN_DEV", in_dev)
-    session = Users(ConsoleSettings(tokens=(ANN,))).begin(ANN.secret)
-    assert Users(ConsoleSettings(tokens=(ANN, BOB))).of_session(session) == (
+    session = Authenticator(ConsoleSettings(tokens=(ANN,))).start_session(ANN.secret)
+    assert Authenticator(ConsoleSettings(tokens=(ANN, BOB))).user_for_session(session) == (
         ANN if in_dev else None
     )
-    assert Users(ConsoleSettings(tokens=(BOB,))).of_session(session) is None
+    assert Authenticator(ConsoleSettings(tokens=(BOB,))).user_for_session(session) is None

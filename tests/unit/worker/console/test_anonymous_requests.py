@@ -17,11 +17,11 @@ import pytest
 from persistence.engine.database import Database
 from tests.support.component import settings
 from tests.support.console import TestClient, console, console_of, serving
-from worker.console.request import LARGEST, LOGIN
-from worker.console.roles import ALL
+from worker.console.request import MAX_ANONYMOUS_REQUEST_BYTES, MAX_REQUEST_BYTES
+from worker.console.roles import ALL_ROLES
 from worker.console.tokens import Token
 
-ANN = Token("ann", ALL, "token-of-ann-0123456789")
+ANN = Token("ann", ALL_ROLES, "token-of-ann-0123456789")
 MANY = 2**21
 ROOM = 2**14 - 1000  # for an address and headers
 
@@ -37,16 +37,18 @@ def _listed(value: str, size: int) -> bytes:
 
 
 CHUNKS = b"1\r\n1\r\n" * (MANY // 6) + b"0\r\n\r\n"
-COOKIE = 'Cookie: a="' + "\\" * (LOGIN - 10) + '"'
+COOKIE = 'Cookie: a="' + "\\" * (MAX_ANONYMOUS_REQUEST_BYTES - 10) + '"'
 CHUNKED = "Transfer-Encoding: chunked"
 TRAILERS = b"0\r\n" + b"a:\r\n" * (ROOM // 4) + b"\r\n"
 REQUESTS = {
     "numbers, too many": _sent(_listed("1", MANY), "Content-Type: application/json"),
-    "numbers": _sent(_listed("1", LOGIN), "Content-Type: application/json"),
-    "huge numbers": _sent(_listed("1e-999999999", LOGIN), "Content-Type: application/json"),
-    "depth": _sent(b"[" * LOGIN, "Content-Type: application/json"),
+    "numbers": _sent(_listed("1", MAX_ANONYMOUS_REQUEST_BYTES), "Content-Type: application/json"),
+    "huge numbers": _sent(
+        _listed("1e-999999999", MAX_ANONYMOUS_REQUEST_BYTES), "Content-Type: application/json"
+    ),
+    "depth": _sent(b"[" * MAX_ANONYMOUS_REQUEST_BYTES, "Content-Type: application/json"),
     "a form, too large": _sent(b"token=" + b"%41" * (MANY // 3)),
-    "a form": _sent(b"a=&" * (LOGIN // 3)),
+    "a form": _sent(b"a=&" * (MAX_ANONYMOUS_REQUEST_BYTES // 3)),
     "chunks of a byte": _sent(CHUNKS, CHUNKED),
     "chunks for another page": _sent(CHUNKS, CHUNKED, path="/letters/replay"),
     "chunks for a file": _sent(CHUNKS, CHUNKED, path="/static/console.css", how="GET"),
@@ -156,7 +158,13 @@ def client(sqlite: Database) -> Iterator[TestClient]:
 def test_a_login_is_refused_by_its_length_before_all_of_it_has_come(client, address):
     host = f"Host: {address[0]}:{address[1]}\r\nOrigin: http://{address[0]}:{address[1]}"
     with socket.create_connection(address, timeout=10) as stranger:
-        lines = "POST /login HTTP/1.1", host, f"Content-Length: {LOGIN + 1}", "", "token="
+        lines = (
+            "POST /login HTTP/1.1",
+            host,
+            f"Content-Length: {MAX_ANONYMOUS_REQUEST_BYTES + 1}",
+            "",
+            "token=",
+        )
         stranger.sendall("\r\n".join(lines).encode())
         assert stranger.recv(12) == b"HTTP/1.1 413"
     pieces = iter([b"x"])  # whose length nobody tells
@@ -165,7 +173,7 @@ def test_a_login_is_refused_by_its_length_before_all_of_it_has_come(client, addr
 
 def test_whoever_is_in_may_send_as_much_as_before(client):
     head = {"authorization": f"Bearer {ANN.secret}", "content-type": "application/json"}
-    for size, status in ((LARGEST - 100, 422), (LARGEST, 413)):
+    for size, status in ((MAX_REQUEST_BYTES - 100, 422), (MAX_REQUEST_BYTES, 413)):
         content = json.dumps({"type": "x" * size})
         assert client.post("/send", content=content, headers=head).status_code == status
 

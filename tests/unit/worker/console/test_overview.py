@@ -16,7 +16,7 @@ from tests.support.console import bury, console, wrong
 from tests.support.messages import CREATE, create, read
 from tests.support.processes import SIGN
 from tests.support.waiting import wait_for
-from worker.console import sampling as sampling_pages
+from worker.console import sampling
 from worker.console.tokens import Token
 from worker.consumer.batch import BatchProcessor
 from worker.doctor.report import Report
@@ -44,7 +44,7 @@ def verdict(sqlite: Database) -> Verdict:
 @pytest.fixture
 def at_work(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     """Let a relay work, and the broker be as it should."""
-    monkeypatch.setattr(sampling_pages.Samples, "_look_at_broker", lambda *_: None)
+    monkeypatch.setattr(sampling.Sampler, "_measure_broker", lambda *_: None)
     with RelaySession(sqlite, "tests") as session:
         assert session.acquire()
         yield
@@ -56,10 +56,10 @@ def test_all_is_well_where_nothing_is_wrong(at_work, verdict: Verdict):
 
 
 def test_who_works_and_who_stands_by_is_shown(at_work, sqlite, monkeypatch):
-    def look(self: sampling_pages.Samples, report: Report, sample: sampling_pages.Sample) -> None:
+    def look(self: sampling.Sampler, report: Report, sample: sampling.Sample) -> None:
         sample.consumers, sample.queued = 1, 0
 
-    monkeypatch.setattr(sampling_pages.Samples, "_look_at_broker", look)
+    monkeypatch.setattr(sampling.Sampler, "_measure_broker", look)
     for number, is_active in enumerate([True, False]):
         say(sqlite, "tests", replace(SIGN, id=UUID(int=number), is_active=is_active))
     with console(sqlite) as client, client:
@@ -149,17 +149,17 @@ def test_a_broker_that_is_away_is_wrong_and_says_nothing_of_consumers(verdict: V
 
 
 def test_a_console_that_does_not_look_any_more_knows_nothing(at_work, monkeypatch, verdict):
-    monkeypatch.setattr("worker.console.pages.status.SILENT", -1.0)
+    monkeypatch.setattr("worker.console.pages.status.STALE_SAMPLE_SECONDS", -1.0)
     colour, sentence = verdict()
     assert colour == "warm"
     assert "This console has looked at nothing for" in sentence
 
 
 def test_what_is_found_again_keeps_the_time_when_it_was_first_seen(sqlite: Database):
-    samples = sampling_pages.Samples(settings(sqlite.url.render_as_string(hide_password=False)))
+    sampler = sampling.Sampler(settings(sqlite.url.render_as_string(hide_password=False)))
     for _ in range(2):
-        samples.look()
-    samples._database.dispose()
-    first, second = (sample.at for sample in samples.hour)
+        sampler.take_sample()
+    sampler._database.dispose()
+    first, second = (sample.at for sample in sampler.last_hour)
     assert first < second
-    assert set(samples.since.values()) == {first}
+    assert set(sampler.first_seen_at.values()) == {first}

@@ -14,7 +14,7 @@ from persistence.tables import dead_letter_groups, dead_letters
 from tests.support.component import rows
 from tests.support.console import HOST, ORIGIN, PORT, TestClient, bury, console, wrong
 from tests.support.waiting import wait_for
-from worker.console.roles import ALL
+from worker.console.roles import ALL_ROLES
 from worker.console.tokens import Token
 
 EVIL = "https://evil.example"
@@ -29,14 +29,14 @@ def _token(name: str, *roles: str, until: datetime | None = None) -> Token:
 
 
 TOKENS = (
-    Token("all", ALL, "token-of-all-0123456789"),
+    Token("all", ALL_ROLES, "token-of-all-0123456789"),
     _token("reader", "read"),
     _token("bodies", "read", "bodies"),
     _token("replayer", "read", "replay"),
     _token("purger", "read", "purge"),
     _token("sender", "read", "send"),
     _token("nobody"),
-    Token("late", ALL, "token-of-late-0123456789", LONG_AGO),
+    Token("late", ALL_ROLES, "token-of-late-0123456789", LONG_AGO),
 )
 
 # What is asked, by whom, with which headers besides, and which status that gets.

@@ -1,8 +1,8 @@
-"""Samples of the component, the plots of them, and live events in short queues."""
+"""Samples of the component, and their plots."""
 
 import json
 from datetime import UTC, datetime, timedelta
-from uuid import UUID, uuid4
+from uuid import UUID
 
 import httpx
 import pytest
@@ -13,23 +13,21 @@ from persistence.messages.inbox import inbox
 from persistence.tables import dead_letters
 from tests.support.component import component, settings
 from tests.support.console import bury, console, console_of, serving, wrong
-from tests.support.messages import CREATE, create, message, read
-from worker.console.live_events import KEPT, Listener
-from worker.console.pages.events import _news
-from worker.console.plots import path
-from worker.console.sampling import DAILY, Sample, Samples
+from tests.support.messages import CREATE, create, read
+from worker.console.plots import svg_path
+from worker.console.sampling import SAMPLES_PER_DAY_PLOT_POINT, Sample, Sampler
 from worker.consumer.batch import BatchProcessor
 
 
 def test_a_sample_tells_what_ended_what_was_given_up_and_what_is_away(database: Database):
     url = database.url.render_as_string(hide_password=False)
-    samples = Samples(settings(url))
-    samples.look()
+    sampler = Sampler(settings(url))
+    sampler.take_sample()
     BatchProcessor(component(database)).apply([read(CREATE, create()) for _ in range(3)])
     bury(database, wrong())
-    samples.look()
-    last = samples.last
-    samples._database.dispose()
+    sampler.take_sample()
+    last = sampler.latest
+    sampler._database.dispose()
     assert last is not None
     assert last.rates["applied"] > 0
     assert last.work is not None
@@ -43,17 +41,17 @@ def test_a_sample_tells_how_long_the_oldest_command_waits(database: Database):
     def fail(command: object) -> None:
         raise RuntimeError("a bug")
 
-    samples = Samples(settings(database.url.render_as_string(hide_password=False)))
-    samples.look()
+    sampler = Sampler(settings(database.url.render_as_string(hide_password=False)))
+    sampler.take_sample()
     old, new = create(), create()
     BatchProcessor(component(database, fail)).apply([read(CREATE, body) for body in (old, new)])
     an_hour_ago = database.now() - timedelta(hours=1)
     change = update(inbox).where(inbox.c.command_id == UUID(old["command_id"]))
     with database.engine.begin() as connection:
         connection.execute(change.values(recorded_at=an_hour_ago))
-    samples.look()
-    samples._database.dispose()
-    before, after = samples.hour
+    sampler.take_sample()
+    sampler._database.dispose()
+    before, after = sampler.last_hour
     assert before.oldest_waiting is None
     assert after.oldest_waiting == pytest.approx(3600, abs=60)
 
@@ -65,36 +63,40 @@ def test_the_plots_begin_with_what_the_tables_know_of_the_past(database: Databas
     with database.engine.begin() as connection:
         connection.execute(update(inbox).values(recorded_at=now - timedelta(minutes=30)))
         connection.execute(update(dead_letters).values(died_at=now - timedelta(minutes=10)))
-    samples = Samples(settings(database.url.render_as_string(hide_password=False)))
-    samples.look()
-    samples._database.dispose()
-    past = list(samples.hour)
+    sampler = Sampler(settings(database.url.render_as_string(hide_password=False)))
+    sampler.take_sample()
+    sampler._database.dispose()
+    past = list(sampler.last_hour)
     assert len(past) == pytest.approx(30 * 60 / 5, abs=2)
     assert (past[0].dead, past[-1].dead) == (0, 1)
     assert sum(sample.dead or 0 for sample in past) == pytest.approx(10 * 60 / 5, abs=2)
-    assert sum(sample.rates.get("applied", 0) * 5 for sample in samples.hour) == pytest.approx(3)
-    assert len(samples.day) == pytest.approx(30 / 2, abs=2)
+    assert sum(sample.rates.get("applied", 0) * 5 for sample in sampler.last_hour) == pytest.approx(
+        3
+    )
+    assert len(sampler.last_day) == pytest.approx(30 / 2, abs=2)
 
 
 def test_a_database_that_is_away_is_a_sample_too(tmp_path):
-    samples = Samples(settings(f"sqlite:///{tmp_path}/nowhere/at/all.db"))
-    samples.look()
-    assert samples.last is not None
-    assert samples.last.database_error
+    sampler = Sampler(settings(f"sqlite:///{tmp_path}/nowhere/at/all.db"))
+    sampler.take_sample()
+    assert sampler.latest is not None
+    assert sampler.latest.database_error
 
 
 def test_the_day_keeps_what_came_between_its_looks(database: Database):
     url = database.url.render_as_string(hide_password=False)
-    samples = Samples(settings(url))
-    rates = [3.0, *[0.0] * (DAILY - 1)]
-    samples.hour.extend(Sample(datetime(2000, 1, 1, tzinfo=UTC), {"applied": r}) for r in rates)
-    samples.look(is_plotted=False)
-    samples._database.dispose()
-    assert samples.day[-1].rates == {"applied": 3.0 / DAILY}
+    sampler = Sampler(settings(url))
+    rates = [3.0, *[0.0] * (SAMPLES_PER_DAY_PLOT_POINT - 1)]
+    sampler.last_hour.extend(
+        Sample(datetime(2000, 1, 1, tzinfo=UTC), {"applied": r}) for r in rates
+    )
+    sampler.take_sample(is_plotted=False)
+    sampler._database.dispose()
+    assert sampler.last_day[-1].rates == {"applied": 3.0 / SAMPLES_PER_DAY_PLOT_POINT}
 
 
 def test_a_plot_has_a_gap_where_nothing_was_seen():
-    assert path([None, 1.0, 2.0, None, 4.0], 4.0) == "M716 0.750L717 0.500M719 0.000"
+    assert svg_path([None, 1.0, 2.0, None, 4.0], 4.0) == "M716 0.750L717 0.500M719 0.000"
 
 
 def test_a_sparkline_shows_each_hour_in_which_a_letter_died(sqlite: Database):
@@ -103,18 +105,6 @@ def test_a_sparkline_shows_each_hour_in_which_a_letter_died(sqlite: Database):
         page = client.get("/groups", headers={"accept": "text/html"}).text
     assert page.count("<rect") == 1
     assert 'aria-label="1 in the last day"' in page
-
-
-def test_a_page_that_is_too_slow_costs_its_own_events_and_is_told():
-    listener = Listener()
-    for number in range(KEPT + 10):
-        listener.hear(message("thing.Created", {"number": number}))
-    assert len(listener.events) == KEPT
-    news = _news(listener, bodies=True)
-    assert len(news["events"]) == KEPT
-    assert news["missed"] == 10
-    assert news["events"][-1]["body"] == {"number": KEPT + 9}
-    assert _news(listener, bodies=True) == {}
 
 
 def test_live_events_begin_with_those_that_are_still_kept(sqlite: Database):
@@ -131,23 +121,3 @@ def test_live_events_begin_with_those_that_are_still_kept(sqlite: Database):
     types = [event["type"] for event in every["events"]]
     assert types == ["thing.Created", "thing.Created", "CommandFailed"]
     assert [event["headers"]["causation-id"] for event in chosen["events"]] == [thing["command_id"]]
-
-
-def test_only_what_is_of_interest_is_kept_and_bodies_are_for_who_may_see_them():
-    wanted = uuid4()
-    listener = Listener(types=("thing.Created",), aggregate=wanted)
-    for aggregate in (wanted, uuid4()):
-        headers = {"aggregate-id": str(aggregate), "secret": "s"}
-        listener.hear(message("thing.Created", {"a": 1}, headers=headers))
-    (event,) = _news(listener, bodies=False)["events"]
-    assert event["body"] is None
-    assert event["headers"] == {"aggregate-id": str(wanted)}
-
-
-def test_live_events_have_no_long_bodies():
-    listener = Listener()
-    for length in (10, 2**20):
-        listener.hear(message("thing.Created", {"text": "x" * length}))
-    short, long = _news(listener, bodies=True)["events"]
-    assert short["body"] == {"text": "x" * 10}
-    assert (long["type"], long["body"]) == ("thing.Created", None)

@@ -72,6 +72,6 @@ def test_large_commands_are_found_by_their_aggregate_one_after_the_other(thing, 
 
 
 def test_who_looks_for_commands_waits_for_a_turn_as_every_search(client, monkeypatch):
-    monkeypatch.setattr("worker.console.application.QUEUE", 0)
+    monkeypatch.setattr("worker.console.application.MAX_PENDING_SEARCHES", 0)
     assert client.get("/command", params={"id": "order 7"}).status_code == 503
     assert client.get("/waiting").status_code == 200

@@ -25,7 +25,7 @@ HTML = {"accept": "text/html"}
 MISBEHAVING = {"AGGREGATES": "tests.support.misbehaving_things"}
 
 
-class Night:
+class MonitoredComponent:
     """A component with some things, on a broker with a management API, and its console."""
 
     def __init__(self, system: System, client) -> None:
@@ -66,11 +66,13 @@ class Night:
 
 
 @pytest.fixture
-def make_night(ward: Hospital, tmp_path: Path, monkeypatch) -> Iterator[Callable[..., Night]]:
-    monkeypatch.setattr("worker.console.sampling.PAUSE", 0.5)
+def make_monitored(
+    ward: Hospital, tmp_path: Path, monkeypatch
+) -> Iterator[Callable[..., MonitoredComponent]]:
+    monkeypatch.setattr("worker.console.sampling.SAMPLE_INTERVAL_SECONDS", 0.5)
     with ExitStack() as stack:
 
-        def make(url: str, seen_at: str = "", amqp_url: str = "") -> Night:
+        def make(url: str, seen_at: str = "", amqp_url: str = "") -> MonitoredComponent:
             """`seen_at`, `amqp_url`: where the console finds the servers."""
             api = ward.management.replace("//", "//guest:guest@")
             system = stack.enter_context(
@@ -86,30 +88,30 @@ def make_night(ward: Hospital, tmp_path: Path, monkeypatch) -> Iterator[Callable
                 "single_active_consumer": None,
             }
             client = stack.enter_context(console(Database(seen_at or url), **own))
-            return Night(system, stack.enter_context(client))
+            return MonitoredComponent(system, stack.enter_context(client))
 
         yield make
 
 
 @pytest.mark.parametrize("kind", ["postgresql", "sqlite"])
 def test_a_handler_that_hangs_is_named_with_all_that_wait_behind_it(
-    ward, make_night, kind, request
+    ward, make_monitored, kind, request
 ):
-    night = make_night(request.getfixturevalue(f"migrated_{kind}_url"))
-    night.system.start("relay")
-    night.begin()
-    bad = update(night.traffic.things[0], "hang")
-    night.traffic.send_bad(bad)
-    night.headline(f"stuck in command {bad.command_id}")
-    night.traffic.change(220)
+    monitored = make_monitored(request.getfixturevalue(f"migrated_{kind}_url"))
+    monitored.system.start("relay")
+    monitored.begin()
+    bad = update(monitored.traffic.things[0], "hang")
+    monitored.traffic.send_bad(bad)
+    monitored.headline(f"stuck in command {bad.command_id}")
+    monitored.traffic.change(220)
     words = "Nothing was applied for", "221 commands wait", f"stuck in command {bad.command_id}"
-    night.headline(*words)
-    first = night.doctor()[0]
+    monitored.headline(*words)
+    first = monitored.doctor()[0]
     assert all(word in first for word in words), first
-    assert f"/command?id={bad.command_id}" in night.page("/processes")
-    assert "0 commands in the queue, at least 221 with consumers" in night.page("/")
-    wait_for(lambda: '"held": 221' in night.system.call("processes", "--json"), "its next sign")
-    listed = json.loads(night.system.call("processes", "--json"))
+    assert f"/command?id={bad.command_id}" in monitored.page("/processes")
+    assert "0 commands in the queue, at least 221 with consumers" in monitored.page("/")
+    wait_for(lambda: '"held": 221' in monitored.system.call("processes", "--json"), "its next sign")
+    listed = json.loads(monitored.system.call("processes", "--json"))
     assert [(one["role"], one["command"]) for one in listed] == [
         ("consumer", bad.command_id),
         ("relay", None),
@@ -117,29 +119,31 @@ def test_a_handler_that_hangs_is_named_with_all_that_wait_behind_it(
 
 
 def test_a_frozen_consumer_is_seen_and_its_return_is_in_the_handover(
-    ward, make_night, migrated_postgresql_url
+    ward, make_monitored, migrated_postgresql_url
 ):
-    night = make_night(migrated_postgresql_url)
-    night.system.start("relay")
-    consumer = night.begin()
-    wait_for(lambda: night.system.count("processes", "is_active") == 2, "both at work")
+    monitored = make_monitored(migrated_postgresql_url)
+    monitored.system.start("relay")
+    consumer = monitored.begin()
+    wait_for(lambda: monitored.system.count("processes", "is_active") == 2, "both at work")
     consumer.signal(signal.SIGSTOP)
-    night.traffic.change(30)
-    night.headline("30 commands wait", f"(process {consumer.pid} on", "without a sign of life")
+    monitored.traffic.change(30)
+    monitored.headline("30 commands wait", f"(process {consumer.pid} on", "without a sign of life")
     consumer.signal(signal.SIGCONT)
-    night.traffic.settle()
-    wait_for(lambda: "consumer: frozen for" in night.handover(), "the time in which it was frozen")
+    monitored.traffic.settle()
+    wait_for(
+        lambda: "consumer: frozen for" in monitored.handover(), "the time in which it was frozen"
+    )
     assert consumer.stop() == 0
-    assert ") stopped" in night.handover()
+    assert ") stopped" in monitored.handover()
 
 
 def test_a_lock_is_named_with_its_session_and_what_waits_behind_it(
-    ward, make_night, migrated_postgresql_url
+    ward, make_monitored, migrated_postgresql_url
 ):
-    night = make_night(migrated_postgresql_url)
-    night.system.start("relay")
-    night.begin(AMQP_URL=f"{ward.node.url}?heartbeat=8")  # and a lock is waited for a second
-    thing, other = night.traffic.things[:2]
+    monitored = make_monitored(migrated_postgresql_url)
+    monitored.system.start("relay")
+    monitored.begin(AMQP_URL=f"{ward.node.url}?heartbeat=8")  # and a lock is waited for a second
+    thing, other = monitored.traffic.things[:2]
     locking = text("SELECT pg_backend_pid() FROM sample_things WHERE id = :id FOR UPDATE")
     engine = create_engine(f"{migrated_postgresql_url}?application_name=psql", poolclass=NullPool)
     with engine.begin() as bystander, engine.begin() as holder:
@@ -147,56 +151,58 @@ def test_a_lock_is_named_with_its_session_and_what_waits_behind_it(
             bystander.scalar(locking, {"id": other}),
             holder.scalar(locking, {"id": thing}),
         )
-        night.traffic.send([update(thing, str(number)) for number in range(3)])
-        sentence = night.headline(
+        monitored.traffic.send([update(thing, str(number)) for number in range(3)])
+        sentence = monitored.headline(
             "3 commands of 1 aggregate", f"Session {pid} (", "psql) has locks on sample_things"
         )
         assert f"Session {innocent} " not in sentence
-        assert f'href="/command?id={thing}"' in night.page("/waiting").partition('id="locks"')[2]
-        names = night.system.query(
+        assert (
+            f'href="/command?id={thing}"' in monitored.page("/waiting").partition('id="locks"')[2]
+        )
+        names = monitored.system.query(
             "SELECT application_name FROM pg_stat_activity"
             " WHERE usename = 'tests_worker' AND datname = current_database()"
         )
         assert {str(name).split()[0] for (name,) in names} == {"ddd-component"}
-    night.traffic.settle()
+    monitored.traffic.settle()
 
 
 def test_while_the_database_is_away_what_consumers_hold_counts(
-    ward, make_night, migrated_postgresql_url
+    ward, make_monitored, migrated_postgresql_url
 ):
     url = make_url(migrated_postgresql_url)
     with closing(Proxy(url.port)) as proxy:
         behind = url.set(port=proxy.port).render_as_string(hide_password=False)
-        night, port = make_night(migrated_postgresql_url, behind), str(free_port())
-        night.system.start("relay", DATABASE_URL=behind, HTTP_PORT=port)
-        night.begin(DATABASE_URL=behind)
+        monitored, port = make_monitored(migrated_postgresql_url, behind), str(free_port())
+        monitored.system.start("relay", DATABASE_URL=behind, HTTP_PORT=port)
+        monitored.begin(DATABASE_URL=behind)
         proxy.down()
-        night.traffic.change(157)
-        night.headline("The database is away, and at least 157 commands wait.")
+        monitored.traffic.change(157)
+        monitored.headline("The database is away, and at least 157 commands wait.")
         assert (
             "not known while the database is away"
-            in night.page("/").partition(">Consumers<")[2][:120]
+            in monitored.page("/").partition(">Consumers<")[2][:120]
         )
-        page = night.page("/letters")
+        page = monitored.page("/letters")
         assert "The database has been away since" in page
         assert 'http-equiv="refresh"' in page
         wait_for(lambda: get(int(port), "/readyz")[0] == 503, "a relay that is not ready")
-        findings = night.doctor(DATABASE_URL=behind, HTTP_PORT=port)
+        findings = monitored.doctor(DATABASE_URL=behind, HTTP_PORT=port)
         assert "157 commands wait" in findings[0]
         assert "the broker does not have us" not in " ".join(findings)
         proxy.up()
-        night.traffic.settle()
+        monitored.traffic.settle()
 
 
 def test_while_the_broker_is_away_a_relay_that_runs_is_not_missed(
-    ward, make_night, migrated_postgresql_url
+    ward, make_monitored, migrated_postgresql_url
 ):
     with closing(Proxy(ward.node.port)) as proxy:
         behind = ward.node.url.replace(str(ward.node.port), str(proxy.port))
-        night = make_night(migrated_postgresql_url, amqp_url=behind)
-        night.system.start("relay", AMQP_URL=behind).wait_for_log("relaying")
+        monitored = make_monitored(migrated_postgresql_url, amqp_url=behind)
+        monitored.system.start("relay", AMQP_URL=behind).wait_for_log("relaying")
         proxy.down()
-        night.headline("The broker is away")
-        wait_for(lambda: "it is without the broker" in night.page("/"), "the relay's own word")
-        assert "start one" not in night.page("/")
-        assert "relay: without the broker for" in night.handover()
+        monitored.headline("The broker is away")
+        wait_for(lambda: "it is without the broker" in monitored.page("/"), "the relay's own word")
+        assert "start one" not in monitored.page("/")
+        assert "relay: without the broker for" in monitored.handover()

@@ -1,0 +1,45 @@
+"""The attributes that the console's templates read from classes of other packages exist.
+
+No type checker sees templates, and the other tests do not render every branch of them.
+"""
+
+from typing import get_type_hints
+
+import pytest
+
+from persistence.messages.dead_letters import DeadLetterView
+from persistence.operations.audit import AuditEntry
+from persistence.operations.commands import WaitingCause, WaitingRow
+from persistence.operations.groups import Group
+from persistence.operations.processes import Process, Span
+from persistence.operations.replays import Operation
+from persistence.operations.server import LockedLine, Work
+from worker.console.templating import TEMPLATES
+from worker.operations.history import Incident
+
+ATTRIBUTES_BY_CLASS = {
+    AuditEntry: "id action parameters actor os_user at",
+    DeadLetterView: "id",
+    Group: "id count kind type reason first_at last_at trend on_hold hold owner note",
+    Incident: "kind page what reason at",
+    LockedLine: "aggregate_id commands since",
+    Operation: "id state selection reason actor began_at asked sent applied rejected failed_again"
+    " waiting skipped cancelled",
+    Process: "name role state is_active held trouble",
+    Span: "what",
+    WaitingCause: "id commands type error reason since",
+    WaitingRow: "id error reason attempt since due_at",
+    Work: "outbox oldest_event retries overdue dead_letters alerting new_letters"
+    " newest_dead_letter failing locked processes",
+}
+
+
+@pytest.mark.parametrize("cls", ATTRIBUTES_BY_CLASS, ids=lambda cls: cls.__name__)
+def test_a_class_has_the_attributes_that_templates_read(cls):
+    available = {*dir(cls), *get_type_hints(cls)}
+    assert set(ATTRIBUTES_BY_CLASS[cls].split()) - available == set()
+
+
+@pytest.mark.parametrize("name", TEMPLATES.list_templates())
+def test_a_template_compiles(name):
+    TEMPLATES.get_template(name)
