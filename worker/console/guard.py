@@ -117,7 +117,7 @@ def _complete_response_headers(request: ConsoleRequest, headers: MutableHeaders)
 
 
 def _validate_request(request: ConsoleRequest) -> None:
-    """Raise `RequestError` for a wrong host, a cross-site request, or an oversized URL or cookie."""
+    """Reject a request with a wrong host, a foreign origin, or an oversized URL or cookie."""
     if not _is_allowed_host(request):
         raise RequestError(400, "This console does not go by that host name: set CONSOLE_URL.")
     if _is_cross_site_request(request):

@@ -62,7 +62,7 @@ class SlowClientProtocol(H11Protocol, BufferedProtocol):
         return awaits_request or self.flow.write_paused or self.conn.their_state is h11.SEND_BODY
 
     def _update_idle_timer(self) -> None:
-        """Start the idle timeout if the server now waits for the client, and otherwise cancel it."""
+        """Start the idle timeout if the server waits for the client, and otherwise cancel it."""
         if not self._is_waiting_for_client():
             self._cancel_idle_timer()
             return

@@ -5,6 +5,7 @@ import signal
 import socket
 from collections.abc import Callable
 
+import h11  # noqa: F401 - `protocol` needs it; `worker console` reports it if it is missing
 import uvicorn
 
 from worker.console import application

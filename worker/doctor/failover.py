@@ -22,20 +22,20 @@ def examine_failover(database: Database) -> Findings:
 
 
 def judge_replication(replication: Replication) -> Finding:
-    """Check that a standby has every transaction that the primary has committed."""
+    """Check that a standby has every committed transaction."""
     setting = replication.synchronous
     confirming = setting.among(replication.standbys + replication.other_receivers)
     if len(confirming) < setting.required:
         return DATABASE.wrong(
             f"Commits do not finish: synchronous_standby_names requires {setting.required} of"
-            f" {_comma_separated(setting.names)}. Connected: {_comma_separated(confirming) or 'none'}.",
+            f" {_join_names(setting.names)}. Connected: {_join_names(confirming) or 'none'}.",
             "Start the standby, or correct synchronous_standby_names. See docs/failover.md.",
         )
     synchronous = setting.among(replication.standbys)
     if synchronous:
         return DATABASE.ok(
             f"Replication is synchronous: commits wait for {setting.required} of"
-            f" {_comma_separated(setting.names)}. Connected: {_comma_separated(synchronous)}."
+            f" {_join_names(setting.names)}. Connected: {_join_names(synchronous)}."
         )
     slots = [f"slot {name}, not connected" for name in replication.idle_slots]
     standbys = [*replication.standbys, *slots]
@@ -49,5 +49,5 @@ def judge_replication(replication: Replication) -> Finding:
     return DATABASE.ok("PostgreSQL reports no standby.")
 
 
-def _comma_separated(names: Iterable[str]) -> str:
+def _join_names(names: Iterable[str]) -> str:
     return ", ".join(names)

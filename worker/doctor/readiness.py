@@ -37,7 +37,7 @@ def examine_readiness(settings: Settings) -> Findings:
 def _fetch_readiness_problems(connection: HTTPConnection) -> list[str]:
     """Return the reasons why a process is not ready, or an empty list if it is ready.
 
-    Closes the connection. Raises `OSError` or `HTTPException` if no HTTP server listens on the port.
+    Closes the connection. Raises `OSError` or `HTTPException` if no HTTP server answers.
     """
     try:
         connection.request("GET", "/readyz")

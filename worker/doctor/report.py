@@ -1,11 +1,18 @@
 """The doctor's report: all findings in order, with a summary and an exit code."""
 
+from worker.doctor.findings import OK as OK  # noqa  TEMPORARY
+from worker.doctor.findings import SETTINGS as SETTINGS  # noqa  TEMPORARY
+from worker.doctor.findings import UNKNOWN as UNKNOWN  # noqa  TEMPORARY
+from worker.doctor.findings import WARNING as WARNING  # noqa  TEMPORARY
+from worker.doctor.findings import WRONG as WRONG  # noqa  TEMPORARY
+from worker.doctor.findings import WORK as WORK  # noqa  TEMPORARY
+from worker.doctor.findings import Finding as Finding  # noqa  TEMPORARY
 from collections import Counter
 from collections.abc import Iterable
 
 from persistence.engine.errors import PersistenceError
 from worker.amqp.declarations import Declaration
-from worker.doctor.findings import (
+from worker.doctor.findings import (  # noqa: F811
     OK,
     STATES_WORST_FIRST,
     SUBJECTS_IN_REPORT_ORDER,
@@ -96,12 +103,3 @@ def _explain_aborted_check(subject: Subject, error: Exception) -> Finding:
         reason = f"{type(error).__name__}: {error}"
         remedy = "This is a bug of ours: LOG_LEVEL=debug shows where."
     return subject.unknown(f"It could not be looked at further: {reason.rstrip('.')}.", remedy)
-
-
-from worker.doctor.findings import OK as OK  # noqa  TEMPORARY
-from worker.doctor.findings import SETTINGS as SETTINGS  # noqa  TEMPORARY
-from worker.doctor.findings import UNKNOWN as UNKNOWN  # noqa  TEMPORARY
-from worker.doctor.findings import WARNING as WARNING  # noqa  TEMPORARY
-from worker.doctor.findings import WRONG as WRONG  # noqa  TEMPORARY
-from worker.doctor.findings import WORK as WORK  # noqa  TEMPORARY
-from worker.doctor.findings import Finding as Finding  # noqa  TEMPORARY

@@ -27,10 +27,9 @@ def show_send_form(request: ConsoleRequest) -> Response:
     command_type = request.field("type") or next(iter(commands))
     entry = _find_catalogue_entry(request, command_type)
     id_name = command_id_name(entry)
+    example_body = {id_name: EXAMPLE_ID}  # No example can be generated for some field types.
     if entry["examples"]:
         example_body = entry["examples"][-1]["payload"]  # The last example is the smallest.
-    else:
-        example_body = {id_name: EXAMPLE_ID}  # No example can be generated for some field types.
     data = {
         "types": list(commands),
         "type": command_type,

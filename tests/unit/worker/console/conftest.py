@@ -19,7 +19,7 @@ def strict_template_attributes(monkeypatch: pytest.MonkeyPatch) -> None:
     def get_existing_attribute(owner: Any, name: str) -> Any:
         value = get_attribute(owner, name)
         if isinstance(value, Undefined):
-            raise AttributeError(f"A template reads {name!r}, which {type(owner).__name__} lacks.")
+            pytest.fail(f"A template reads {name!r}, which {type(owner).__name__} lacks.")
         return value
 
     monkeypatch.setattr(TEMPLATES, "getattr", get_existing_attribute)

@@ -89,7 +89,7 @@ def test_a_session_ends_with_its_token(sqlite):
     with console(sqlite, token) as client:
         login(client)
         assert client.get("/letters").status_code == 200
-        object.__setattr__(token, "until", datetime.now(UTC))
+        object.__setattr__(token, "expires_at", datetime.now(UTC))
         assert client.get("/letters").status_code == 401
 
 
