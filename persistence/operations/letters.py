@@ -1,62 +1,26 @@
 """Dead letters as people handle them: looked at in pages, thrown away, brought from elsewhere."""
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from datetime import datetime
-from itertools import chain, islice
-from typing import Any, TypeVar
+from itertools import chain
+from typing import Any
 
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
-from persistence.engine.errors import TooSlow, driver_errors
-from persistence.engine.locks import lock
-from persistence.messages.dead_letters import MAX_BODY_BYTES, DeadLetterView, view, words
+from persistence.messages.dead_letters import MAX_BODY_BYTES, DeadLetterView, view
 from persistence.messages.outbox import ORIGIN_HEADER
 from persistence.operations.groups import Selection
+from persistence.operations.paging import in_batches, pages
 from persistence.tables import dead_letters
 
-PAGE = 200  # letters read at a time
-BATCH_BYTES = 16 * 2**20  # of their bodies, unless a single one has more
-PURGED_PAGE = 2000  # letters looked at in one transaction of a purge
 _KEYS = 5000  # letters of which only the place in the order is read at a time
 
 _id, _body = dead_letters.c.id, dead_letters.c.body
 _glimpse = sa.func.substr(_body, 1, MAX_BODY_BYTES, type_=sa.LargeBinary).label("body")
 _IN_LISTS = [_glimpse if column.name == "body" else column for column in dead_letters.c]
 _ORIGIN = dead_letters.c.properties[("headers", ORIGIN_HEADER)].as_string().label("origin")
-Id = TypeVar("Id")
 Letters = list[DeadLetterView]
-
-
-def pages(
-    database: Database, query: sa.Select[Any], size: int, *key: sa.Column[Any] | sa.Label[Any]
-) -> Iterator[Sequence[Any]]:
-    """Give the rows of a query in the order of a key, which they have, at most `size` at a time."""
-    page = query.order_by(*key).limit(size)
-    rows = database.read(page)
-    while rows:
-        yield rows
-        last = (sa.literal(getattr(rows[-1], column.name), column.type) for column in key)
-        rows = database.read(page.where(sa.tuple_(*key) > sa.tuple_(*last)))
-
-
-def in_batches(
-    database: Database, ids: Sequence[Id], key: sa.Column[Any], *conditions: sa.ColumnElement[bool]
-) -> Iterator[list[Id]]:
-    """Give the ids in their order, so many at a time as memory can hold the bodies of."""
-    sizes = sa.select(key, sa.func.length(key.table.c.body)).where(*conditions)
-    for start in range(0, len(ids), PAGE):
-        page = ids[start : start + PAGE]
-        size_of = dict(map(tuple, database.read(sizes.where(key.in_(page)))))
-        batch: list[Id] = []
-        batch_bytes = 0
-        for id in page:
-            batch_bytes += (size := size_of.get(id, 0))
-            if batch and batch_bytes > BATCH_BYTES:
-                yield batch
-                batch, batch_bytes = [], size
-            batch.append(id)
-        yield batch
 
 
 class DeadLetterViews:
@@ -131,53 +95,10 @@ def _place(header: object, letter: Any) -> tuple[datetime, int]:
     return letter.died_at, letter.id
 
 
-def bites(database: Database, component: str, chosen: Selection) -> Iterator[int]:
-    """Remove these letters; give how many went in each transaction.
-
-    Each looks at one page of the table, a smaller one after it was too slow for the deadline.
-    Raises a `PersistenceError`; what was committed by then is gone.
-    """
-    conditions = chosen.conditions(component, database.engine.dialect)
-    size, last = PURGED_PAGE, 0
-    while ids := database.read(sa.select(_id).where(_id > last).order_by(_id).limit(size)):
-        of_page = dead_letters.delete().where(_id.between(ids[0].id, ids[-1].id), *conditions)
-        try:
-            yield database.write(of_page)
-            last = ids[-1].id
-        except TooSlow:
-            if (size := size // 4) == 0:
-                raise
-
-
-def import_letters(
-    database: Database, component: str, letters: Iterable[DeadLetterView]
-) -> tuple[int, int]:
-    """Store the letters that are not there yet, each under a new id; return how many, of how many.
-
-    A letter is there where one of the component died at the same moment with the same body. One
-    import works at a time.
-    """
-    stored = seen = 0
-    remaining = iter(letters)
-    with driver_errors(), database.autocommit_connection() as connection:
-        turn = lock(database, connection, f"{component} import")
-        turn.acquire(wait=True)
-        try:
-            while batch := list(islice(remaining, 200)):
-                with database.engine.begin() as writing:
-                    stored += sum(_store_if_new(writing, component, letter) for letter in batch)
-                seen += len(batch)
-        finally:
-            turn.release()
-    return stored, seen
-
-
-def _store_if_new(connection: sa.Connection, component: str, letter: DeadLetterView) -> bool:
-    names = {column.name for column in dead_letters.c} - {"id", "component", "fingerprint"}
-    row = {name: getattr(letter, name) for name in names} | words(letter) | {"component": component}
-    identity = "component", "died_at", "kind", "command_id", "body"
-    same = sa.select(_id).where(*(dead_letters.c[name] == row[name] for name in identity)).limit(1)
-    if connection.execute(same).first():
-        return False
-    connection.execute(dead_letters.insert(), row)
-    return True
+from persistence.operations.paging import BATCH_BYTES as BATCH_BYTES  # noqa  TEMPORARY
+from persistence.operations.paging import PAGE as PAGE  # noqa  TEMPORARY
+from persistence.operations.purging import PURGED_PAGE as PURGED_PAGE  # noqa  TEMPORARY
+from persistence.operations.purging import bites as bites  # noqa  TEMPORARY
+from persistence.operations.importing import import_letters as import_letters  # noqa  TEMPORARY
+from persistence.operations.paging import in_batches as in_batches  # noqa  TEMPORARY
+from persistence.operations.paging import pages as pages  # noqa  TEMPORARY

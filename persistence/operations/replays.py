@@ -4,67 +4,23 @@ from collections import Counter
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any, Final, NamedTuple
+from typing import Any, NamedTuple
 from uuid import UUID
 
-from sqlalchemy import Connection, Update, bindparam, exists, func, or_, select
+from sqlalchemy import Connection, Update, bindparam, func, or_, select
 from sqlalchemy.orm import Session
 
 from persistence.engine.bulk import Row
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, driver_errors
-from persistence.engine.marks import EVER
 from persistence.messages.outbox import APPLIED, FAILED, REJECTED, RETRYING
 from persistence.operations.snapshot_progress import Progress
-from persistence.relay import SILENCE, Ending, old_ids
+from persistence.operations.states import BROKEN_OFF, CANCELLED, NO_MORE, RUNNING
+from persistence.relay import SILENCE
 from persistence.tables import dead_letters, inbox, operation_commands, operations
-
-RUNNING: Final = "running"
-DONE: Final = "done"
-STOPPED: Final = "stopped"  # the same failure came again
-CANCELLED: Final = "cancelled"  # somebody wanted no more
-BROKEN_OFF: Final = "broken off"  # its process has ended, nobody knows how
-NO_MORE = "Somebody wanted no more."
 
 _sent, _letter = operation_commands.c, dead_letters.c
 _IS_SENDING = operations.c.snapshot.is_not(None), operations.c.state == RUNNING  # a snapshot
-
-# Somebody may still work on what was seen lately, however short the time for which it is kept.
-_old = select(operations.c.id).where(
-    operations.c.id.in_(old_ids(operations, operations.c.seen_at)),
-    operations.c.seen_at < bindparam("lately"),
-)
-OLD_OPERATIONS = Ending(
-    (
-        operation_commands.delete().where(_sent.operation_id.in_(_old)),
-        operations.delete().where(operations.c.id.in_(_old)).returning(operations.c.id),
-    ),
-    limit=100,  # each may have left a batch of commands
-)
-
-# While somebody replays letters, none goes: only the replay knows which of them it still has to
-# send. One that is being sent at this moment is locked.
-_replaying = exists().where(
-    operations.c.component == bindparam("own"),
-    operations.c.state == RUNNING,
-    operations.c.snapshot.is_(None),
-    operations.c.seen_at > bindparam("lately"),
-)
-_dead = (
-    select(_letter.id)
-    # Not the index of the component's groups: by that, all letters would be sorted each time.
-    .where(_letter.component.concat("") == bindparam("own"), ~_replaying)
-    .where(_letter.died_at >= bindparam("since"), _letter.died_at < bindparam("border"))
-    .order_by(_letter.died_at)
-    .limit(bindparam("limit"))
-    .with_for_update(skip_locked=True)
-    .cte("dead")
-)
-OLD_LETTERS = Ending(
-    (dead_letters.delete().where(_letter.id.in_(select(_dead.c.id))).returning(_letter.died_at),),
-    lowest=EVER,
-    limit=100,  # each may have a megabyte
-)
 
 # The fingerprint of the newest letter that a command has left tells why it failed again.
 _failure = (
@@ -248,3 +204,13 @@ def settle_all(database: Database, component: str) -> None:
     query = select(operations.c.id).where(operations.c.component == component, *unwatched)
     for (operation_id,) in database.read(query):
         settle(database, component, operation_id)
+
+
+from persistence.operations.states import BROKEN_OFF as BROKEN_OFF  # noqa  TEMPORARY
+from persistence.operations.states import CANCELLED as CANCELLED  # noqa  TEMPORARY
+from persistence.operations.states import DONE as DONE  # noqa  TEMPORARY
+from persistence.operations.states import NO_MORE as NO_MORE  # noqa  TEMPORARY
+from persistence.operations.retention import OLD_LETTERS as OLD_LETTERS  # noqa  TEMPORARY
+from persistence.operations.retention import OLD_OPERATIONS as OLD_OPERATIONS  # noqa  TEMPORARY
+from persistence.operations.states import RUNNING as RUNNING  # noqa  TEMPORARY
+from persistence.operations.states import STOPPED as STOPPED  # noqa  TEMPORARY
