@@ -1,13 +1,25 @@
-"""The public names for programs that look at dead letters; the code is in the machinery."""
+"""Read, group, import and purge dead letters. `worker.api` offers the same, and more."""
 
-import sys
+from persistence.messages import dead_letters as _storage
+from persistence.operations import groups as _groups
+from persistence.operations import importing as _importing
+from persistence.operations import letters as _reading
+from persistence.operations import selection as _selection
 
-from persistence.operations import groups, letters
-from persistence.operations.groups import Groups, Selection
-from persistence.operations.letters import DeadLetterViews, import_letters
+__all__ = [
+    "EVERY",
+    "DeadLetterView",
+    "DeadLetterViews",
+    "Group",
+    "Groups",
+    "Selection",
+    "import_letters",
+]
 
-__all__ = ["DeadLetterViews", "Groups", "Selection", "import_letters"]
-# Their former modules.
-_modules = {"groups": groups, "importing": letters, "purging": letters}
-sys.modules.update({f"{__name__}.{name}": module for name, module in _modules.items()})
-globals().update(_modules)
+EVERY = _selection.EVERY
+DeadLetterView = _storage.DeadLetterView
+DeadLetterViews = _reading.DeadLetterViews
+Group = _groups.Group
+Groups = _groups.Groups
+Selection = _selection.Selection
+import_letters = _importing.import_letters

@@ -1,5 +1,7 @@
-"""What came of the commands of a replay, for programs."""
+"""Bring the counts of finished replays up to date. `worker.api` offers the same, and more."""
 
-from persistence.operations.replays import settle_all
+from persistence.operations import replays as _replays
 
 __all__ = ["settle_all"]
+
+settle_all = _replays.settle_all

@@ -1,5 +1,8 @@
-"""What people ask of the tables and do to them; the names here are for programs."""
+"""The queries and changes behind the operator's tools: command line, console and doctor."""
 
-from persistence.operations.replays import Operation, Operations
+from persistence.operations import replays as _replays
 
 __all__ = ["Operation", "Operations"]
+
+Operation = _replays.Operation
+Operations = _replays.Operations

@@ -1,7 +1,4 @@
-"""What the database server says of itself, and what waits for the component.
-
-Every function here may raise a `PersistenceError`.
-"""
+"""Count recent commands and dead letters per time interval, for the console's charts."""
 
 from collections import Counter, defaultdict
 from datetime import timedelta
@@ -10,24 +7,45 @@ from typing import Any
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
-from persistence.operations.groups import by_another_index
+from persistence.operations.paging import unindexed_on_sqlite
 from persistence.tables import dead_letters, inbox
 
-PAST = 100_000  # rows of a table, the latest, that tell of the past
-ENDED, DIED = (inbox.c.recorded_at, inbox.c.status), (dead_letters.c.died_at, dead_letters.c.kind)
+MAX_CHARTED_ROWS = 100_000  # only this many of a table's latest rows are counted
+
+# The series that can be counted: a time column, and the column by which the counts are split.
+ENDED = (inbox.c.recorded_at, inbox.c.status)  # includes the status `retrying`
+DIED = (dead_letters.c.died_at, dead_letters.c.kind)
 
 
 def past(
-    database: Database, component: str, of: tuple[Any, Any], step: float, steps: int
+    database: Database,
+    component: str,
+    series: tuple[Any, Any],
+    interval_seconds: float,
+    interval_count: int,
 ) -> dict[int, Counter[str]]:
-    """Count what `ENDED` or `DIED` so many steps ago, by status (`retrying`, too) or kind."""
-    (time, kind), now = of, database.now()
-    of_component = by_another_index(database.engine.dialect, time.table.c.component) == component
-    lately = of_component, time > now - timedelta(seconds=step * steps)
-    latest = sa.select(time, kind).where(*lately).order_by(time.desc()).limit(PAST).subquery().c
-    ago = sa.func.floor((now.timestamp() - sa.extract("epoch", latest[0])) / step)
-    counted: dict[int, Counter[str]] = defaultdict(Counter)
-    counts = sa.select(ago, latest[1], sa.func.count()).group_by(ago, latest[1])
-    for place, name, count in map(tuple, database.read(counts)):
-        counted[min(max(int(place), 0), steps - 1)][name] += count
-    return counted
+    """Count commands by status, or dead letters by kind, in each of the latest time intervals.
+
+    Returns:
+        The counts by the number of the interval; 0 is the latest one.
+    """
+    time_column, category_column = series
+    now = database.now()
+    component_column = unindexed_on_sqlite(database.engine.dialect, time_column.table.c.component)
+    start = now - timedelta(seconds=interval_seconds * interval_count)
+    latest_rows = (
+        sa.select(time_column, category_column)
+        .where(component_column == component, time_column > start)
+        .order_by(time_column.desc())
+        .limit(MAX_CHARTED_ROWS)
+        .subquery()
+    )
+    row_time, row_category = latest_rows.c
+    age_seconds = now.timestamp() - sa.extract("epoch", row_time)
+    interval = sa.func.floor(age_seconds / interval_seconds)
+    query = sa.select(interval, row_category, sa.func.count()).group_by(interval, row_category)
+    counts: dict[int, Counter[str]] = defaultdict(Counter)
+    for intervals_ago, category, count in map(tuple, database.read(query)):
+        index = min(max(int(intervals_ago), 0), interval_count - 1)
+        counts[index][category] += count
+    return counts

@@ -1,12 +1,12 @@
-"""People: what they have done to the component, and what its tables still know of one of them.
+"""The audit log, which records who has asked for which operation.
 
-Rows of the audit are added, and never changed. They can only lose words of who is forgotten, in
-whose place `FORGOTTEN` stands, and go when they are old.
+Entries are only added, with two exceptions: erasing a person's data replaces texts by `FORGOTTEN`,
+and retention deletes old entries.
 """
 
 import os
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, fields
 from datetime import datetime
 from pwd import getpwuid
 from typing import Any
@@ -14,29 +14,41 @@ from typing import Any
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
-from persistence.operations.paging import pages
+from persistence.operations.paging import read_pages
 from persistence.operations.texts import FORGOTTEN
 from persistence.relay import Ending, old_ids
 from persistence.tables import audit
 
-READ = "read"  # the action of somebody who looks at what senders wrote
-PAGE = 100  # rows that are read at a time: each may have a megabyte
+READ = "read"  # the audit action for viewing message bodies or other text from senders
+PAGE = 100  # audit entries per query; each may be a megabyte large
 
-_old = audit.c.id.in_(old_ids(audit, audit.c.at))
-_of_ending: list[Any] = [sa.bindparam(name) for name in ("own", "since", "border", "limit")]
-# The table lets only go what has lost its action. On PostgreSQL, a function of its owner does that.
+_is_expired = audit.c.id.in_(old_ids(audit, audit.c.at))
+_retention_parameters: list[Any] = [
+    sa.bindparam(name) for name in ("own", "since", "border", "limit")
+]
+# A trigger allows deletion only after the action has been redacted. On PostgreSQL, both steps run
+# in a function with the rights of the table's owner.
 OLD_ENTRIES = Ending(
     (
-        audit.update().where(_old).values(action=FORGOTTEN),
-        audit.delete().where(_old, audit.c.action == FORGOTTEN).returning(audit.c.id),
+        audit.update().where(_is_expired).values(action=FORGOTTEN),
+        audit.delete().where(_is_expired, audit.c.action == FORGOTTEN).returning(audit.c.id),
     ),
-    on_postgresql=(sa.select(sa.func.audit_ended(*_of_ending)),),
+    on_postgresql=(sa.select(sa.func.audit_ended(*_retention_parameters)),),
 )
 
 
 @dataclass(frozen=True)
 class AuditEntry:
-    """Who asked for what, when (the database's time), and with which parameters."""
+    """One entry of the audit log.
+
+    Attributes:
+        id: The number of the entry; later entries have higher ones.
+        at: The time of the request, by the database's clock.
+        actor: The name that the operator gave or logged in with.
+        action: The operation, named as on the command line, such as `dead purge`.
+        parameters: The options of the operation.
+        os_user: The operating system's user; None in entries of older releases.
+    """
 
     id: int
     at: datetime
@@ -47,33 +59,64 @@ class AuditEntry:
 
 
 def keep_for(database: Database, days: float | None) -> None:
-    """As the owner of the tables, let others delete entries that are older; None: none."""
-    if database.is_postgresql and database.read(sa.select(sa.func.audit_days()))[0][0] != days:
-        body = f"SELECT {'NULL' if days is None else float(days)}::float"
-        function = "FUNCTION audit_days() RETURNS float LANGUAGE sql IMMUTABLE"
-        database.write(sa.text(f"CREATE OR REPLACE {function} AS '{body}'"))
+    """Store in PostgreSQL the age from which other roles may delete audit entries.
+
+    Only the owner of the tables can do this. With None, other roles may delete no entry.
+    """
+    if not database.is_postgresql:
+        return
+    ((stored_days,),) = database.read(sa.select(sa.func.audit_days()))
+    if stored_days == days:
+        return
+    sql_value = "NULL" if days is None else float(days)
+    signature = "audit_days() RETURNS float LANGUAGE sql IMMUTABLE"
+    database.write(
+        sa.text(f"CREATE OR REPLACE FUNCTION {signature} AS 'SELECT {sql_value}::float'")
+    )
 
 
 def record(
     database: Database, component: str, actor: str, action: str, parameters: dict[str, Any]
 ) -> None:
-    """Write down, before it is done, what somebody asks for: a transaction of its own.
+    """Add an audit entry in a transaction of its own. Call this before the operation runs.
 
-    `action`: the words of the command line, as `dead purge`. `parameters`: JSON values, no secret.
+    Args:
+        database: The component's database.
+        component: The component's name.
+        actor: The name of the operator.
+        action: The operation, named as on the command line, such as `dead purge`.
+        parameters: The options of the operation, as JSON values and without secrets.
     """
-    row = {"component": component, "actor": actor, "action": action, "parameters": parameters}
-    database.write(audit.insert().values(at=database.now(), os_user=user(), **row))
+    insert = audit.insert().values(
+        at=database.now(),
+        os_user=user(),
+        component=component,
+        actor=actor,
+        action=action,
+        parameters=parameters,
+    )
+    database.write(insert)
 
 
 def user() -> str:
-    """Return the name of the operating system's user, whom no variable can rename."""
+    """Return the name of the operating system's user. Environment variables cannot fake it."""
     try:
         return getpwuid(os.getuid()).pw_name
-    except KeyError:  # as in a container
+    except KeyError:  # in a container, the user id often has no name
         return f"user {os.getuid()}"
 
 
 class AuditEntries:
+    """Read the audit log of one component, optionally filtered.
+
+    Args:
+        database: The component's database.
+        component: The component's name.
+        by: Only entries with this actor or this operating system's user.
+        action: Only entries whose action begins with this text.
+        since: Only entries from this time on.
+    """
+
     def __init__(
         self,
         database: Database,
@@ -82,26 +125,31 @@ class AuditEntries:
         action: str | None = None,
         since: datetime | None = None,
     ) -> None:
-        """`by`: an actor or a user of the operating system. `action`: its first words."""
+        columns = [audit.c[field.name] for field in fields(AuditEntry)]
+        query = sa.select(*columns).where(audit.c.component == component)
+        if by:
+            query = query.where(sa.or_(audit.c.actor == by, audit.c.os_user == by))
+        if action:
+            query = query.where(audit.c.action.startswith(action, autoescape=True))
+        if since:
+            query = query.where(audit.c.at >= since)
         self._database = database
-        columns = (audit.c[name] for name in AuditEntry.__dataclass_fields__)
-        self._entries = sa.select(*columns).where(
-            audit.c.component == component,
-            *([sa.or_(audit.c.actor == by, audit.c.os_user == by)] if by else []),
-            *([audit.c.action.startswith(action, autoescape=True)] if action else []),
-            *([audit.c.at >= since] if since else []),
-        )
+        self._query = query
 
-    def newest(self, limit: int, before: int | None = None, but: str = "") -> list[AuditEntry]:
-        """Return the newest entries first. `before`: a higher id; `but`: an action to leave out."""
-        query = self._entries.where(audit.c.action != but).order_by(audit.c.id.desc()).limit(limit)
-        rows = self._database.read(query if before is None else query.where(audit.c.id < before))
+    def newest(
+        self, limit: int, before: int | None = None, excluded_action: str = ""
+    ) -> list[AuditEntry]:
+        """Return one page of entries, newest first. `before` is the previous page's last id."""
+        query = self._query.where(audit.c.action != excluded_action)
+        if before is not None:
+            query = query.where(audit.c.id < before)
+        rows = self._database.read(query.order_by(audit.c.id.desc()).limit(limit))
         return [AuditEntry(*row) for row in rows]
 
     def all(self) -> Iterator[AuditEntry]:
-        for page in pages(self._database, self._entries, PAGE, audit.c.id):
+        """Yield all entries, the oldest first."""
+        for page in read_pages(self._database, self._query, PAGE, audit.c.id):
             yield from (AuditEntry(*row) for row in page)
 
 
-from persistence.operations.erasure import ON_THEIR_WAY as ON_THEIR_WAY  # noqa  TEMPORARY
 from persistence.operations.erasure import Traces as Traces  # noqa  TEMPORARY

@@ -1,7 +1,4 @@
-"""What the database server says of itself, and what waits for the component.
-
-Every function here may raise a `PersistenceError`.
-"""
+"""Count a component's unsent messages, waiting commands and dead letters, for the metrics."""
 
 from typing import Any, NamedTuple
 
@@ -11,42 +8,62 @@ from persistence.engine.bulk import own
 from persistence.engine.database import Database
 from persistence.messages import retries as waiting
 from persistence.messages.dead_letters import KINDS
-from persistence.operations.groups import is_awake
 from persistence.operations.processes import Process, processes
+from persistence.operations.selection import letter_is_not_on_hold
 from persistence.tables import dead_letters, outbox, retries
 
-MOST = 1_000_000  # rows that are counted of a table: more take too long, and say nothing more
+MAX_COUNTED_ROWS = 1_000_000  # per table; counting more would be slow, and would tell nothing new
+
+_row_limit = sa.bindparam("max_rows", type_=sa.Integer)
 
 
-def _count_some(table: sa.Table, *conditions: sa.ColumnElement[bool]) -> sa.Select[Any]:
-    some = own(table, table.c.id).where(*conditions).limit(sa.bindparam("most")).subquery()
-    return sa.select(sa.func.count()).select_from(some)
+def select_capped_count(table: sa.Table, *conditions: sa.ColumnElement[bool]) -> sa.Select[Any]:
+    """Build a query that counts a component's rows, up to the parameter `max_rows`."""
+    counted_rows = own(table, table.c.id).where(*conditions).limit(_row_limit).subquery()
+    return sa.select(sa.func.count()).select_from(counted_rows)
 
 
-def _in_one_row(*queries: sa.Select[Any]) -> sa.Select[Any]:
+def select_in_one_row(*queries: sa.Select[Any]) -> sa.Select[Any]:
+    """Combine queries that return one value each, to save round trips."""
     return sa.select(*(query.scalar_subquery() for query in queries))
 
 
-_events = own(outbox, outbox.c.timestamp).where(outbox.c.reply_to.is_(None))
-_WAITING = _in_one_row(
-    _count_some(outbox),
-    _events.order_by(outbox.c.id).limit(1),
-    _count_some(retries, waiting.has_no_date),
+_event_timestamps = own(outbox, outbox.c.timestamp).where(outbox.c.reply_to.is_(None))
+_SELECT_TOTALS = select_in_one_row(
+    select_capped_count(outbox),
+    _event_timestamps.order_by(outbox.c.id).limit(1),
+    select_capped_count(retries, waiting.has_no_date),
 )
-_facts = own(retries, retries.c.reason, sa.func.length(retries.c.body))
-_of_all = _facts.limit(sa.bindparam("most")).subquery().c
-_BY_REASON = sa.select(_of_all[0], sa.func.count(), sa.func.sum(_of_all[1])).group_by(_of_all[0])
-_awake = sa.case((is_awake(sa.bindparam("component")), 1), else_=0).label("awake")
-_some = own(dead_letters, dead_letters.c.kind, _awake).limit(sa.bindparam("most")).subquery()
-_DEAD = sa.select(_some.c.kind, sa.func.count(), sa.func.sum(_some.c.awake)).group_by(_some.c.kind)
+
+_body_size = sa.func.length(retries.c.body).label("body_size")
+_commands = own(retries, retries.c.reason, _body_size).limit(_row_limit).subquery()
+_SELECT_WAITING_BY_REASON = sa.select(
+    _commands.c.reason, sa.func.count(), sa.func.sum(_commands.c.body_size)
+).group_by(_commands.c.reason)
+
+_is_alerting = sa.case((letter_is_not_on_hold(sa.bindparam("component")), 1), else_=0)
+_letters = (
+    own(dead_letters, dead_letters.c.kind, _is_alerting.label("is_alerting"))
+    .limit(_row_limit)
+    .subquery()
+)
+_SELECT_DEAD_LETTERS_BY_KIND = sa.select(
+    _letters.c.kind, sa.func.count(), sa.func.sum(_letters.c.is_alerting)
+).group_by(_letters.c.kind)
 
 
 class Backlog(NamedTuple):
-    """`oldest_event`: the time of the event that waits for longest, in seconds since 1970.
+    """The amount of unfinished work of a component. No count exceeds `MAX_COUNTED_ROWS`.
 
-    `retries`: the commands that wait, but for a date. `dead_letters`: how many of each kind;
-    `alerting`: of them, those in no group on hold. No number is above `MOST`. `processes`: with
-    those that have gone lately. `waiting`: all commands, by reason; `waiting_bytes`: their bodies.
+    Attributes:
+        outbox_messages: The number of unsent events and replies.
+        oldest_event: The Unix time of the oldest unsent event.
+        retries: The number of waiting commands, except those that wait for a date.
+        dead_letters: The number of dead letters, by kind.
+        alerting: The number of dead letters whose group is not on hold, by kind.
+        processes: The running processes, and those that have recently died.
+        waiting: The number of all waiting commands, by the reason for waiting.
+        waiting_bytes: The total size of their bodies, by the reason for waiting.
     """
 
     outbox_messages: int
@@ -60,14 +77,32 @@ class Backlog(NamedTuple):
 
 
 def backlog(database: Database, component: str) -> Backlog:
-    parameters = {"component": component, "most": MOST}
-    ((messages, oldest, undated),) = database.read(_WAITING, parameters)
-    # Without its 0, the first one of a kind would be no increase.
-    letters, alerting = dict.fromkeys(KINDS, 0), dict.fromkeys(KINDS, 0)
-    for kind, count, awake in database.read(_DEAD, parameters):
-        letters[kind], alerting[kind] = count, awake
-    unstopped = [process for process in processes(database, component) if not process.has_stopped]
-    counts, sizes = (dict.fromkeys(waiting.REASONS, 0) for _ in range(2))
-    for reason, count, size in database.read(_BY_REASON, parameters):
-        counts[reason], sizes[reason] = count, int(size)
-    return Backlog(messages, oldest, undated, letters, alerting, unstopped, counts, sizes)
+    """Count the unfinished work of a component. May raise `PersistenceError`."""
+    parameters = {"component": component, "max_rows": MAX_COUNTED_ROWS}
+    ((outbox_count, oldest_event, undated_count),) = database.read(_SELECT_TOTALS, parameters)
+
+    # Report 0 for each kind, or Prometheus would not see its first dead letter as an increase.
+    letter_counts = dict.fromkeys(KINDS, 0)
+    alerting_counts = dict.fromkeys(KINDS, 0)
+    for kind, count, alerting_count in database.read(_SELECT_DEAD_LETTERS_BY_KIND, parameters):
+        letter_counts[kind] = count
+        alerting_counts[kind] = alerting_count
+
+    not_stopped = [process for process in processes(database, component) if not process.has_stopped]
+
+    waiting_counts = dict.fromkeys(waiting.REASONS, 0)
+    waiting_bytes = dict.fromkeys(waiting.REASONS, 0)
+    for reason, count, total_size in database.read(_SELECT_WAITING_BY_REASON, parameters):
+        waiting_counts[reason] = count
+        waiting_bytes[reason] = int(total_size)
+
+    return Backlog(
+        outbox_messages=outbox_count,
+        oldest_event=oldest_event,
+        retries=undated_count,
+        dead_letters=letter_counts,
+        alerting=alerting_counts,
+        processes=not_stopped,
+        waiting=waiting_counts,
+        waiting_bytes=waiting_bytes,
+    )

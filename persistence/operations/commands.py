@@ -1,4 +1,4 @@
-"""Commands as people ask for them: those that wait, and what the tables know of all others."""
+"""Look up commands in the inbox, and their events in the outbox."""
 
 from datetime import datetime
 from typing import Any, NamedTuple
@@ -9,21 +9,32 @@ from sqlalchemy import Select, Subquery, func, or_, select
 from domain.messages import CommandRejected
 from persistence.engine.database import Database
 from persistence.messages.outbox import RETRYING, OutgoingMessage
-from persistence.operations.groups import by_another_index
+from persistence.operations.paging import unindexed_on_sqlite
 from persistence.tables import inbox, outbox
 
-SEARCHED = 20_000  # of the latest commands, or of the events to send: no index leads to them
-AGGREGATE, CAUSE = "aggregate-id", "causation-id"  # headers that name whose an event is
-_KNOWN = inbox.c.command_id, inbox.c.status, inbox.c.recorded_at, inbox.c.attempt, inbox.c.outcome
+# A search reads only this many of the latest commands or unsent events, because no index helps it.
+SEARCHED = 20_000
+AGGREGATE_ID_HEADER = "aggregate-id"
+CAUSATION_ID_HEADER = "causation-id"
 
-# An event as it was published, and when its command had ended; None: it waits to be sent.
+_SELECT_INBOX_ENTRIES = select(
+    inbox.c.command_id, inbox.c.status, inbox.c.recorded_at, inbox.c.attempt, inbox.c.outcome
+)
+
+# An event and the time at which its command ended. The time is None if the event is still unsent.
 KnownEvent = tuple[OutgoingMessage, datetime | None]
 
 
 class KnownCommand(NamedTuple):
-    """`attempt`: by which it ended, or for which it waits. `at`: since when that is its state.
+    """The state of a command, as the inbox records it.
 
-    `outcome`: of those that ended, unless somebody had to be forgotten.
+    Attributes:
+        id: The `command_id`, or the search text if no command was found.
+        state: `applied`, `rejected`, `failed`, `waiting` or `unknown`.
+        at: When the command reached this state.
+        attempt: The number of the attempt that ended the command, or that it waits for.
+        outcome: The outcome of a command that has ended, unless `worker forget` erased it.
+        aggregate_id: The aggregate that the outcome names.
     """
 
     id: UUID | str
@@ -34,79 +45,104 @@ class KnownCommand(NamedTuple):
     aggregate_id: str | None = None
 
 
-def _newest_first(commands: Subquery) -> Select[Any]:
-    """Order by time. The commands of one batch have the same, so the version decides there."""
-    c = commands.c
-    headers = (c.outcome[("headers", name)] for name in ("new-version", "aggregate-version"))
-    version = func.coalesce(*(header.as_integer() for header in headers), 0)
-    return select(commands).order_by(c.recorded_at.desc(), version.desc(), c.status.desc())
-
-
 class Commands:
-    """The commands of one component, as people ask for them; may raise a `PersistenceError`."""
+    """Read the commands that a component has received. Methods may raise `PersistenceError`."""
 
     def __init__(self, database: Database, component: str) -> None:
         self._database = database
-        self._known = select(*_KNOWN).where(inbox.c.component == component)
-        of_component = by_another_index(database.engine.dialect, inbox.c.component) == component
-        self._newest = select(*_KNOWN).where(of_component).order_by(inbox.c.recorded_at.desc())
-        self._searched = self._newest.limit(SEARCHED).subquery()
-        self._aggregate = self._searched.c.outcome[("headers", AGGREGATE)].as_string()
-        self._unsent = select(outbox).where(outbox.c.component == component)
+        self._component = component
+        is_own = unindexed_on_sqlite(database.engine.dialect, inbox.c.component) == component
+        self._latest = _SELECT_INBOX_ENTRIES.where(is_own).order_by(inbox.c.recorded_at.desc())
+        self._searched = self._latest.limit(SEARCHED).subquery()
+        self._aggregate_id = self._searched.c.outcome[("headers", AGGREGATE_ID_HEADER)].as_string()
 
     def find(self, command_id: UUID) -> KnownCommand | None:
-        return next(iter(self._read(self._known.where(inbox.c.command_id == command_id))), None)
+        """Return the command with this id, or None if the inbox does not have it."""
+        query = _SELECT_INBOX_ENTRIES.where(
+            inbox.c.component == self._component, inbox.c.command_id == command_id
+        )
+        return next(iter(self._read(query)), None)
 
     def newest(self, limit: int) -> list[KnownCommand]:
-        return self._read(_newest_first(self._newest.limit(limit).subquery()))
+        """Return the latest commands, the newest first."""
+        return self._read(_newest_first(self._latest.limit(limit).subquery()))
 
-    def naming(self, limit: int, text: str, *, is_id: bool) -> list[KnownCommand]:
-        """Search the latest `SEARCHED` for an aggregate, a correlation id, or other text."""
+    def search_outcomes(self, limit: int, text: str, *, is_id: bool) -> list[KnownCommand]:
+        """Find recent commands whose outcome has this aggregate id, correlation id or body text.
+
+        If the text is a UUID (`is_id`), only the bodies of rejections are searched.
+        """
         outcome = self._searched.c.outcome
         is_in_body = func.lower(outcome["body"].as_string()).contains(text.lower(), autoescape=True)
-        # Earlier releases name the aggregate only in the reason of a rejection.
-        is_rejection = outcome["type"].as_string() == CommandRejected.__name__
-        is_named = or_(
-            self._aggregate == text,
-            *(outcome[key].as_string() == text for key in ("aggregate_id", "correlation_id")),
-            is_rejection & is_in_body if is_id else is_in_body,
+        if is_id:
+            # Earlier releases name the aggregate only in the reason of a rejection.
+            is_in_body = (outcome["type"].as_string() == CommandRejected.__name__) & is_in_body
+        is_match = or_(
+            self._aggregate_id == text,
+            outcome["aggregate_id"].as_string() == text,
+            outcome["correlation_id"].as_string() == text,
+            is_in_body,
         )
-        return self._read(_newest_first(self._searched).where(is_named).limit(limit))
+        return self._read(_newest_first(self._searched).where(is_match).limit(limit))
 
-    def unsent_events(self, header: str, id: UUID, limit: int) -> list[OutgoingMessage]:
-        """Return those of the next `SEARCHED` events whose `header` has the id, newest first."""
-        events = self._unsent.where(outbox.c.reply_to.is_(None)).order_by(outbox.c.id)
-        first = events.limit(SEARCHED).subquery()
-        named = select(first).where(first.c.headers[header].as_string() == str(id))
-        rows = self._database.read(named.order_by(first.c.id.desc()).limit(limit))
+    def unsent_events(self, header: str, value: UUID, limit: int) -> list[OutgoingMessage]:
+        """Return the events at the front of the outbox that have this header, the newest first."""
+        next_events = (
+            select(outbox)
+            .where(outbox.c.component == self._component, outbox.c.reply_to.is_(None))
+            .order_by(outbox.c.id)
+            .limit(SEARCHED)
+            .subquery()
+        )
+        query = select(next_events).where(next_events.c.headers[header].as_string() == str(value))
+        rows = self._database.read(query.order_by(next_events.c.id.desc()).limit(limit))
         return [OutgoingMessage.restored(row._asdict()) for row in rows]
 
     def events_of(self, aggregate_id: UUID, limit: int) -> list[KnownEvent]:
-        """Return events of the aggregate, the newest first: unsent, or the first of a command."""
-        events = self.unsent_events(AGGREGATE, aggregate_id, limit)
-        unsent = {event.message_id: event for event in events}
-        ended = _newest_first(self._searched).where(self._aggregate == str(aggregate_id))
-        outcomes = ((command.outcome, command.at) for command in self._read(ended.limit(limit)))
-        sent = [(event, at) for event, at in outcomes if event and event.message_id not in unsent]
-        return [*((event, None) for event in unsent.values()), *sent][:limit]
+        """Return the known events of an aggregate, the newest first.
 
-    def _read(self, query: Any) -> list[KnownCommand]:
-        return [
-            KnownCommand(
-                *(id, "waiting" if status == RETRYING else status, at, attempt),
-                outcome and OutgoingMessage.restored(outcome),
-                outcome and outcome.get("aggregate_id", outcome["headers"].get(AGGREGATE)),
-            )
-            for id, status, at, attempt, outcome in self._database.read(query)
-        ]
+        These are its unsent events and the first event of each command, which the inbox keeps.
+        """
+        unsent_events = self.unsent_events(AGGREGATE_ID_HEADER, aggregate_id, limit)
+        unsent_by_id = {event.message_id: event for event in unsent_events}
+        events: list[KnownEvent] = [(event, None) for event in unsent_by_id.values()]
+        query = _newest_first(self._searched).where(self._aggregate_id == str(aggregate_id))
+        for command in self._read(query.limit(limit)):
+            if command.outcome and command.outcome.message_id not in unsent_by_id:
+                events.append((command.outcome, command.at))
+        return events[:limit]
+
+    def _read(self, query: Select[Any]) -> list[KnownCommand]:
+        return [_command_from_inbox_row(row) for row in self._database.read(query)]
 
 
-from persistence.operations.waiting import BATCH as BATCH  # noqa  TEMPORARY
+def _newest_first(entries: Subquery) -> Select[Any]:
+    """Order inbox entries by time, and those of one batch by their aggregate's version."""
+    outcome = entries.c.outcome
+    version = func.coalesce(
+        outcome[("headers", "new-version")].as_integer(),
+        outcome[("headers", "aggregate-version")].as_integer(),
+        0,
+    )
+    return select(entries).order_by(
+        entries.c.recorded_at.desc(), version.desc(), entries.c.status.desc()
+    )
+
+
+def _command_from_inbox_row(row: Any) -> KnownCommand:
+    state = "waiting" if row.status == RETRYING else row.status
+    command = KnownCommand(row.command_id, state, row.recorded_at, row.attempt)
+    if not row.outcome:
+        return command
+    aggregate_id = row.outcome.get("aggregate_id", row.outcome["headers"].get(AGGREGATE_ID_HEADER))
+    outcome = OutgoingMessage.restored(row.outcome)
+    return command._replace(outcome=outcome, aggregate_id=aggregate_id)
+
+
 from persistence.operations.senders import OLD_SENDERS as OLD_SENDERS  # noqa  TEMPORARY
 from persistence.operations.waiting import SMALL as SMALL  # noqa  TEMPORARY
 from persistence.operations.senders import Sender as Sender  # noqa  TEMPORARY
 from persistence.operations.waiting import Waiting as Waiting  # noqa  TEMPORARY
-from persistence.operations.waiting import WaitingRow as WaitingRow  # noqa  TEMPORARY
 from persistence.operations.senders import add_senders as add_senders  # noqa  TEMPORARY
 from persistence.operations.senders import seen_senders as seen_senders  # noqa  TEMPORARY
 from persistence.tables import senders as senders  # noqa  TEMPORARY

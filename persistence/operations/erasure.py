@@ -1,8 +1,4 @@
-"""People: what they have done to the component, and what its tables still know of one of them.
-
-Rows of the audit are added, and never changed. They can only lose words of who is forgotten, in
-whose place `FORGOTTEN` stands, and go when they are old.
-"""
+"""Find and erase the data of one person in the component's tables, for `worker forget`."""
 
 import json
 from collections import Counter
@@ -16,107 +12,164 @@ from persistence import tables
 from persistence.columns import metadata
 from persistence.engine.database import Database
 from persistence.engine.errors import driver_errors
-from persistence.operations.paging import pages
+from persistence.operations.paging import read_pages
 from persistence.operations.texts import Sought
 from persistence.tables import MACHINERY, PERSONAL, audit, inbox
 
-PAGE = 100  # rows that are read at a time: each may have a megabyte
+SEARCHED_ROWS_PER_PAGE = 100  # each row may be a megabyte large
 
-# What goes whole. Of commands, ids, digests and states stay in the inbox.
-_CONTENTS = tables.dead_letters, inbox, tables.senders
-_REMARKS = tables.dead_letter_groups, tables.operations, audit  # lose only the texts that say it
-ON_THEIR_WAY = tables.retries, tables.outbox  # wait to be sent, and are deleted then
-_SEARCHED = *ON_THEIR_WAY, *_CONTENTS, *_REMARKS
+# Erasure leaves these alone: their rows are deleted when the message has been applied or sent.
+PENDING_MESSAGE_TABLES = (tables.retries, tables.outbox)
+# A matching row is deleted. The inbox loses only the outcome, so duplicates are still recognised.
+_CONTENT_TABLES = (tables.dead_letters, inbox, tables.senders)
+# A matching row stays, and only its matching texts are replaced.
+_REDACTED_TABLES = (tables.dead_letter_groups, tables.operations, audit)
+_SEARCHED_TABLES = (*PENDING_MESSAGE_TABLES, *_CONTENT_TABLES, *_REDACTED_TABLES)
 
 
 class Traces:
-    """What the tables say of one person, who is known by a text or an id.
+    """The rows that mention one person, who is identified by a text or an id.
 
-    Rows are read by their keys, some at a time, and compared here: no database knows every way to
-    write a text, and none is locked meanwhile. Every method may raise a `PersistenceError`.
+    Rows are read in pages and compared in Python: no database knows every way to write a text, and
+    this way no row is locked during the search. Every method may raise `PersistenceError`.
+
+    Args:
+        database: The component's database.
+        component: The component's name.
+        read_database: The same database, opened for long reads.
+        text: A name, a number or an id that identifies the person.
     """
 
-    def __init__(self, database: Database, component: str, reader: Database, text: str) -> None:
-        """`reader`: the same database, for long looks."""
+    def __init__(
+        self, database: Database, component: str, read_database: Database, text: str
+    ) -> None:
         self._database = database
-        self._reader = reader
+        self._read_database = read_database
         self._component = component
-        self._sought = Sought(text)
+        self._search = Sought(text)
 
-    def count(self, searched: Iterable[sa.Table] = _SEARCHED) -> Counter[str]:
-        """Return how many rows of these tables say it, by the name of the table."""
-        counts = Counter({table.name: sum(map(len, self._matches(table))) for table in searched})
-        return +counts  # without zeros
+    def count(self, searched_tables: Iterable[sa.Table] = _SEARCHED_TABLES) -> Counter[str]:
+        """Count the matching rows by table name. Tables without a match are omitted."""
+        counts = Counter[str]()
+        for table in searched_tables:
+            for rows in self._matching_pages(table):
+                counts[table.name] += len(rows)
+        return counts
 
     def count_of_aggregates(self) -> Counter[str]:
-        """Return it for the tables of the aggregates, and for ids of removed ones: all stay."""
-        with driver_errors(), self._reader.engine.connect() as connection:
-            existing = sa.inspect(connection).get_table_names()
-        others = [t for t in metadata.sorted_tables if t not in MACHINERY and t.name in existing]
-        return self.count([*others, tables.removed])
+        """Count the matches in the aggregates' tables and in `removed`. `erase` keeps these."""
+        with driver_errors(), self._read_database.engine.connect() as connection:
+            existing_names = sa.inspect(connection).get_table_names()
+        aggregate_tables = [
+            table
+            for table in metadata.sorted_tables
+            if table not in MACHINERY and table.name in existing_names
+        ]
+        return self.count([*aggregate_tables, tables.removed])
 
-    def waiting(self) -> list[UUID]:
-        ids = (row.command_id for rows in self._matches(tables.retries) for row in rows)
-        return [*dict.fromkeys(UUID(text) for text in ids if text)]
+    def waiting_command_ids(self) -> list[UUID]:
+        """Return the ids of the waiting commands that mention the person."""
+        ids = (row.command_id for rows in self._matching_pages(tables.retries) for row in rows)
+        return list(dict.fromkeys(UUID(text) for text in ids if text))
 
     def erase(self) -> None:
-        """Take away what says it, but for messages on their way."""
-        for table in (*_CONTENTS, *_REMARKS):
-            for rows in self._matches(table):
+        """Delete or redact the matching rows, except for waiting commands and unsent messages."""
+        for table in (*_CONTENT_TABLES, *_REDACTED_TABLES):
+            for rows in self._matching_pages(table):
                 with driver_errors(), self._database.engine.begin() as connection:
-                    for row in rows:  # in the order of their keys, as everybody changes them
-                        connection.execute(self._erasure(table, row))
+                    # All writers change rows in the order of their keys, which avoids deadlocks.
+                    for row in rows:
+                        connection.execute(self._erasing_statement(table, row))
 
-    def _erasure(self, table: sa.Table, row: sa.Row[Any]) -> sa.Executable:
+    def _erasing_statement(self, table: sa.Table, row: sa.Row[Any]) -> sa.Executable:
+        """Build the statement that deletes or redacts one matching row."""
         key = {"key_component": self._component, **row._asdict()}
-        is_row = [column == key[f"key_{column.name}"] for column in table.primary_key]
+        is_this_row = [column == key[f"key_{column.name}"] for column in table.primary_key]
         if table is inbox:
-            return table.update().values(outcome=sa.null()).where(*is_row)
-        if table in _CONTENTS:
-            return table.delete().where(*is_row)
-        values = self._remarks_without(table, row)
+            return table.update().values(outcome=sa.null()).where(*is_this_row)
+        if table in _CONTENT_TABLES:
+            return table.delete().where(*is_this_row)
+        values = self._redacted_values(table, row)
         if table is audit and self._database.is_postgresql:
-            masked = sa.cast(values["parameters"], sa.JSON)
-            return sa.select(sa.func.audit_masked(row.key_id, masked))
-        return table.update().values(values).where(*is_row)
+            parameters = sa.cast(values["parameters"], sa.JSON)
+            return sa.select(sa.func.audit_masked(row.key_id, parameters))
+        return table.update().values(values).where(*is_this_row)
 
-    def _matches(self, table: sa.Table) -> Iterator[Sequence[sa.Row[Any]]]:
-        """Give the rows that say it: what is personal as text or bytes, and behind it the key."""
-        personal = [c for c in table.c if c.info == PERSONAL or table not in MACHINERY]
-        # The rows of one component differ in the rest of the key.
-        rest = (c for c in table.primary_key if table not in MACHINERY or c.name != "component")
-        key = [column.label(f"key_{column.name}") for column in rest]
-        searched = (
-            c if isinstance(c.type, sa.LargeBinary) else sa.cast(c, sa.Text).label(c.key)
-            for c in personal
-        )
-        query = sa.select(*searched, *key)
-        if table in MACHINERY:
-            column = table.c.component
-            # Where it is no part of the key, an index of it would have the rows sorted each time.
-            owner = column if column.primary_key else column.concat("")
-            query = query.where(owner == self._component)
-        if table is inbox:
-            query = query.where(inbox.c.outcome.is_not(sa.null()))
-        for rows in pages(self._reader, query, PAGE, *key) if key else self._streamed(query):
-            if table in _REMARKS:
-                matches = [row for row in rows if self._remarks_without(table, row)]
+    def _matching_pages(self, table: sa.Table) -> Iterator[Sequence[sa.Row[Any]]]:
+        """Yield the matching rows of a table in pages.
+
+        A row has the searched columns as text or bytes, and then the key columns as `key_NAME`.
+        """
+        searched_columns = _searched_columns(table)
+        key_columns = _key_columns(table)
+        query = sa.select(*searched_columns, *key_columns).where(*self._row_conditions(table))
+        if key_columns:
+            pages = read_pages(self._read_database, query, SEARCHED_ROWS_PER_PAGE, *key_columns)
+        else:
+            pages = self._stream_pages(query)
+        for page in pages:
+            if table in _REDACTED_TABLES:
+                matches = [row for row in page if self._redacted_values(table, row)]
             else:
-                matches = [row for row in rows if self._sought.is_in(*row[: len(personal)])]
+                matches = [row for row in page if self._search.is_in(*row[: len(searched_columns)])]
             if matches:
                 yield matches
 
-    def _streamed(self, query: sa.Select[Any]) -> Iterator[Sequence[sa.Row[Any]]]:
-        """Give the rows of a table without a key, of which none says where the next begin."""
-        with driver_errors(), self._reader.engine.connect() as connection:
-            yield from connection.execution_options(yield_per=PAGE).execute(query).partitions()
+    def _row_conditions(self, table: sa.Table) -> list[sa.ColumnElement[bool]]:
+        """Return the conditions for the rows of a table that need to be searched."""
+        if table not in MACHINERY:
+            return []
+        component: sa.ColumnElement[str] = table.c.component
+        if not component.primary_key:
+            # Avoid the index on this column: with it, the rows would be sorted for every page.
+            component = component.concat("")
+        conditions = [component == self._component]
+        if table is inbox:
+            conditions.append(inbox.c.outcome.is_not(sa.null()))
+        return conditions
 
-    def _remarks_without(self, table: sa.Table, row: sa.Row[Any]) -> dict[str, Any]:
-        """Return new values for the columns that say it. In JSON, only texts can."""
+    def _stream_pages(self, query: sa.Select[Any]) -> Iterator[Sequence[sa.Row[Any]]]:
+        """Yield pages from one cursor, for a table that has no primary key to page by."""
+        with driver_errors(), self._read_database.engine.connect() as connection:
+            streaming = connection.execution_options(yield_per=SEARCHED_ROWS_PER_PAGE)
+            yield from streaming.execute(query).partitions()
+
+    def _redacted_values(self, table: sa.Table, row: sa.Row[Any]) -> dict[str, Any]:
+        """Return the redacted value of each matching column. In JSON, only strings are redacted."""
         values = {}
-        for column in (column for column in table.c if column.info == PERSONAL):
-            if self._sought.is_in(text := row._mapping[column.key]):
-                old = json.loads(text) if isinstance(column.type, sa.JSON) else text
-                if (new := self._sought.without(old)) != old:
-                    values[column.key] = new
+        for column in table.c:
+            if column.info != PERSONAL:
+                continue
+            text = row._mapping[column.key]
+            if not self._search.is_in(text):
+                continue
+            stored = json.loads(text) if isinstance(column.type, sa.JSON) else text
+            redacted = self._search.without(stored)
+            if redacted != stored:
+                values[column.key] = redacted
         return values
+
+
+def _searched_columns(table: sa.Table) -> list[sa.ColumnElement[Any]]:
+    """Return the columns that can hold personal data, as text or bytes.
+
+    In the table of an aggregate, every column can.
+    """
+    columns: list[sa.ColumnElement[Any]] = []
+    for column in table.c:
+        if table in MACHINERY and column.info != PERSONAL:
+            continue
+        if isinstance(column.type, sa.LargeBinary):
+            columns.append(column)
+        else:
+            columns.append(sa.cast(column, sa.Text).label(column.key))
+    return columns
+
+
+def _key_columns(table: sa.Table) -> list[sa.Label[Any]]:
+    """Return the primary key columns that tell the rows of one component apart, as `key_NAME`."""
+    return [
+        column.label(f"key_{column.name}")
+        for column in table.primary_key
+        if table not in MACHINERY or column.name != "component"
+    ]

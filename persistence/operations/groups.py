@@ -1,5 +1,7 @@
-"""Dead letters: which are meant, and those of one cause together, with what people have said."""
+"""Group dead letters by their cause, and store the note, owner and hold of each group."""
 
+from persistence.operations.selection import EVERY as EVERY  # noqa  TEMPORARY
+from persistence.operations.selection import Selection as Selection  # noqa  TEMPORARY
 from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -12,23 +14,35 @@ import sqlalchemy as sa
 
 from persistence.config.masking import without_secrets
 from persistence.engine.database import Database
-from persistence.operations.selection import EVERY, Selection, is_held
+from persistence.operations.selection import EVERY, GROUP_IS_ON_HOLD, SelectedLetters, Selection  # noqa: F811
 from persistence.tables import dead_letter_groups, dead_letters
 
-HOURS = 24  # that the trend looks back
-SAMPLES = 3  # letters of a group that are named, the newest
+TREND_HOURS = 24  # how far back the hourly counts of a group reach
+SAMPLES_PER_GROUP = 3  # how many of its newest dead letters a group lists
 
-_c, _group = dead_letters.c, dead_letter_groups.c
-_is_of_group = sa.and_(_c.component == _group.component, _c.fingerprint == _group.fingerprint)
-_AS_THEY_ARE = "kind", "type", "first_at", "last_at", "note", "owner", "held_until", "held_count"
-_REMARKS = _group.note, _group.owner, is_held.label("on_hold"), _group.held_until, _group.held_count
+_letter = dead_letters.c
+_group = dead_letter_groups.c
 
 
 @dataclass(frozen=True)
 class Group:
-    """`id` is the fingerprint; `reason` the newest letter's; `trend`: how many died an hour.
+    """The dead letters that have one cause.
 
-    `held_until`: when a hold ends by itself; `held_count`: how many letters there were before.
+    Attributes:
+        id: The hash of the cause (the column `fingerprint`).
+        count: The number of dead letters.
+        kind: The kind of failure, such as `"invalid"` or `"failed"`.
+        type: The message type, if the messages have one.
+        reason: The reason of the newest dead letter, with secrets masked.
+        first_at: When the oldest dead letter was stored.
+        last_at: When the newest dead letter was stored.
+        trend: The number of new dead letters in each of the last 24 hours, the latest hour last.
+        samples: The ids of the newest dead letters, three at most.
+        note: An operator's note.
+        owner: The person who takes care of the cause.
+        on_hold: Whether the group is excluded from alerts and from replays of all dead letters.
+        held_until: When the hold expires; None if it must be released by hand.
+        held_count: The number of dead letters when the hold began.
     """
 
     id: str
@@ -48,100 +62,186 @@ class Group:
 
     @property
     def hold(self) -> str:
-        """Return in words that it is on hold, until when, and whether it has grown since."""
+        """The hold in words, such as `on hold, grown from 3`; empty if there is no hold."""
         if not self.on_hold:
             return ""
-        until = f" until {self.held_until:%Y-%m-%d %H:%M} UTC" if self.held_until else ""
-        return f"on hold{until}" + (f", grown from {self.held_count}" if self.has_grown else "")
+        description = "on hold"
+        if self.held_until:
+            description += f" until {self.held_until:%Y-%m-%d %H:%M} UTC"
+        if self.has_grown:
+            description += f", grown from {self.held_count}"
+        return description
 
     @property
     def has_grown(self) -> bool:
+        """Whether the group has more dead letters than when it was put on hold."""
         return self.held_count is not None and self.count > self.held_count
 
 
 class Groups:
+    """Read and annotate the groups of a component's dead letters.
+
+    Every method raises `PersistenceError` if the database fails.
+
+    Args:
+        database: The component's database.
+        component: The component's name.
+    """
+
     def __init__(self, database: Database, component: str) -> None:
         self._database = database
         self._component = component
 
     def largest(self, limit: int, chosen: Selection = EVERY) -> list[Group]:
-        """Return the groups with the most letters among the chosen, the largest first."""
-        conditions = chosen.conditions(self._component, self._database.engine.dialect)
-        largest = (
-            sa.select(_c.fingerprint)
-            .where(*conditions, _c.fingerprint.is_not(None))
-            .group_by(_c.fingerprint)
-            .order_by(sa.func.count().desc(), _c.fingerprint)
-            .limit(limit)
-        )
-        place = sa.func.row_number().over(partition_by=_c.fingerprint, order_by=_c.id.desc())
-        first, last = sa.func.min(_c.died_at), sa.func.max(_c.died_at)
-        of_group = {"letters": sa.func.count(), "first_at": first, "last_at": last}
-        numbers = (n.over(partition_by=_c.fingerprint).label(name) for name, n in of_group.items())
-        in_largest = *conditions, _c.fingerprint.in_(largest)
-        placed = sa.select(_c.id, place.label("place"), *numbers).where(*in_largest).subquery()
-        newest = (
-            sa.select(placed, _c.fingerprint, _c.kind, _c.type, _c.reason, *_REMARKS)
-            .join(dead_letters, _c.id == placed.c.id)
-            .outerjoin(dead_letter_groups, _is_of_group)
-            .where(placed.c.place <= SAMPLES)
-            .order_by(placed.c.letters.desc(), _c.fingerprint, placed.c.place)
-        )
-        rows = groupby(self._database.read(newest), attrgetter("fingerprint"))
-        groups = [list(letters) for _, letters in rows]
-        in_groups = _c.fingerprint.in_([first.fingerprint for first, *_ in groups])
-        trends = self._trends(sa.and_(*conditions, in_groups))
+        """Return the groups that have the most dead letters.
+
+        Args:
+            limit: The maximum number of groups.
+            chosen: Only these dead letters are counted.
+
+        Returns:
+            The groups, the largest first.
+        """
+        conditions = SelectedLetters(self._database, self._component, chosen).conditions()
+        rows = self._database.read(_samples_of_largest_groups(conditions, limit))
+        samples_by_group = {
+            fingerprint: list(samples)
+            for fingerprint, samples in groupby(rows, attrgetter("fingerprint"))
+        }
+        trends = self._hourly_counts(*conditions, _letter.fingerprint.in_(list(samples_by_group)))
         return [
-            Group(
-                id=first.fingerprint,
-                count=first.letters,
-                reason=without_secrets(first.reason),
-                trend=trends[first.fingerprint],
-                samples=[first.id, *(letter.id for letter in others)],
-                on_hold=bool(first.on_hold),
-                **{name: getattr(first, name) for name in _AS_THEY_ARE},
-            )
-            for first, *others in groups
+            _build_group(samples, trends[fingerprint])
+            for fingerprint, samples in samples_by_group.items()
         ]
 
-    def kinds(self) -> Sequence[Any]:
-        """Return each `kind` and `type` of letters, with the numbers of `letters` and `causes`."""
-        conditions = EVERY.conditions(self._component, self._database.engine.dialect)
-        causes, type = sa.func.count(_c.fingerprint.distinct()), sa.func.coalesce(_c.type, "")
-        numbers = sa.func.count().label("letters"), causes.label("causes")
-        query = sa.select(_c.kind, type.label("type"), *numbers).where(*conditions)
-        return self._database.read(query.group_by(_c.kind, _c.type))
+    def kinds(self) -> Sequence[sa.Row[tuple[str, str, int, int]]]:
+        """Count dead letters and causes for each combination of failure kind and message type.
+
+        Returns:
+            Rows with the attributes `kind`, `type` (empty if unknown), `letters` and `causes`.
+        """
+        query = (
+            sa.select(
+                _letter.kind,
+                sa.func.coalesce(_letter.type, "").label("type"),
+                sa.func.count().label("letters"),
+                sa.func.count(_letter.fingerprint.distinct()).label("causes"),
+            )
+            .where(*EVERY.conditions(self._component, self._database.engine.dialect))
+            .group_by(_letter.kind, _letter.type)
+        )
+        return self._database.read(query)
 
     def find(self, fingerprint: str) -> Group | None:
+        """Look up one group.
+
+        Args:
+            fingerprint: The id of the group.
+
+        Returns:
+            The group, or None if it has no dead letters.
+        """
         return next(iter(self.largest(1, Selection(group=fingerprint))), None)
 
     def held(self) -> list[Group]:
-        held = sa.select(_group.fingerprint).where(_group.component == self._component, is_held)
-        groups = (self.find(fingerprint) for (fingerprint,) in self._database.read(held))
+        """List the groups on hold.
+
+        Returns:
+            Each group that is on hold and still has dead letters.
+        """
+        query = sa.select(_group.fingerprint).where(
+            _group.component == self._component, GROUP_IS_ON_HOLD
+        )
+        groups = (self.find(fingerprint) for (fingerprint,) in self._database.read(query))
         return [group for group in groups if group]
 
-    def say(self, fingerprint: str, **remarks: Any) -> None:
-        """Keep what somebody says of a group: values of its columns; the rest stays."""
-        key = {"component": self._component, "fingerprint": fingerprint}
-        has_key = _group.component == self._component, _group.fingerprint == fingerprint
-        if not self._database.write(dead_letter_groups.update().where(*has_key).values(remarks)):
-            self._database.write(dead_letter_groups.insert().values(key | remarks))
+    def annotate(self, fingerprint: str, **remarks: str | bool | int | datetime | None) -> None:
+        """Set the note, the owner or the hold of a group. They outlive its dead letters.
 
-    def _trends(self, condition: sa.ColumnElement[bool]) -> dict[str, list[int]]:
-        """Return how many letters of each group died in each of the last hours, the latest last."""
+        Args:
+            fingerprint: The id of the group.
+            **remarks: New values for any of `note`, `owner`, `on_hold`, `held_until` and
+                `held_count`. The others keep their values.
+        """
+        update = dead_letter_groups.update().where(
+            _group.component == self._component, _group.fingerprint == fingerprint
+        )
+        updated_rows = self._database.write(update.values(remarks))
+        if not updated_rows:
+            row = {"component": self._component, "fingerprint": fingerprint, **remarks}
+            self._database.write(dead_letter_groups.insert().values(row))
+
+    say = annotate  # an alias that existing programs use
+
+    def _hourly_counts(self, *conditions: sa.ColumnElement[bool]) -> dict[str, list[int]]:
+        """Count the new dead letters of each group in each recent hour, the latest hour last."""
         now = self._database.now()
-        age = int(now.timestamp()) - sa.extract("epoch", _c.died_at)
-        hour = sa.func.floor(age / 3600).label("hour")
-        recent = _c.died_at > now - timedelta(hours=HOURS)
-        query = sa.select(_c.fingerprint, hour, sa.func.count()).where(condition, recent)
-        trends: dict[str, list[int]] = defaultdict(lambda: [0] * HOURS)
-        for fingerprint, hours, count in self._database.read(query.group_by(_c.fingerprint, hour)):
-            trends[fingerprint][HOURS - 1 - min(max(int(hours), 0), HOURS - 1)] += count
+        age_seconds = int(now.timestamp()) - sa.extract("epoch", _letter.died_at)
+        age_hours = sa.func.floor(age_seconds / 3600).label("hour")
+        query = (
+            sa.select(_letter.fingerprint, age_hours, sa.func.count())
+            .where(*conditions, _letter.died_at > now - timedelta(hours=TREND_HOURS))
+            .group_by(_letter.fingerprint, age_hours)
+        )
+        trends: dict[str, list[int]] = defaultdict(lambda: [0] * TREND_HOURS)
+        for fingerprint, hours, count in self._database.read(query):
+            hours_ago = min(max(int(hours), 0), TREND_HOURS - 1)
+            trends[fingerprint][TREND_HOURS - 1 - hours_ago] += count
         return trends
 
 
-from persistence.operations.selection import EVERY as EVERY  # noqa  TEMPORARY
-from persistence.operations.selection import NAMED as NAMED  # noqa  TEMPORARY
-from persistence.operations.selection import Selection as Selection  # noqa  TEMPORARY
-from persistence.operations.selection import by_another_index as by_another_index  # noqa  TEMPORARY
-from persistence.operations.selection import is_awake as is_awake  # noqa  TEMPORARY
+def _samples_of_largest_groups(
+    conditions: Sequence[sa.ColumnElement[bool]], limit: int
+) -> sa.Select[Any]:
+    """Build the query for the newest dead letters of the largest groups, with each group's data."""
+    fingerprint = _letter.fingerprint
+    largest_groups = (
+        sa.select(fingerprint)
+        .where(*conditions, fingerprint.is_not(None))
+        .group_by(fingerprint)
+        .order_by(sa.func.count().desc(), fingerprint)
+        .limit(limit)
+    )
+    rank_in_group = sa.func.row_number().over(partition_by=fingerprint, order_by=_letter.id.desc())
+    ranked = (
+        sa.select(
+            _letter.id,
+            rank_in_group.label("place"),
+            sa.func.count().over(partition_by=fingerprint).label("letters"),
+            sa.func.min(_letter.died_at).over(partition_by=fingerprint).label("first_at"),
+            sa.func.max(_letter.died_at).over(partition_by=fingerprint).label("last_at"),
+        )
+        .where(*conditions, fingerprint.in_(largest_groups))
+        .subquery()
+    )
+    is_same_group = (_letter.component == _group.component) & (fingerprint == _group.fingerprint)
+    return (
+        sa.select(ranked, fingerprint, _letter.kind, _letter.type, _letter.reason)
+        .add_columns(_group.note, _group.owner, GROUP_IS_ON_HOLD.label("on_hold"))
+        .add_columns(_group.held_until, _group.held_count)
+        .join(dead_letters, _letter.id == ranked.c.id)
+        .outerjoin(dead_letter_groups, is_same_group)
+        .where(ranked.c.place <= SAMPLES_PER_GROUP)
+        .order_by(ranked.c.letters.desc(), fingerprint, ranked.c.place)
+    )
+
+
+def _build_group(samples: Sequence[Any], trend: list[int]) -> Group:
+    """Build a group from the rows of its newest dead letters, the newest first."""
+    newest = samples[0]
+    return Group(
+        id=newest.fingerprint,
+        count=newest.letters,
+        kind=newest.kind,
+        type=newest.type,
+        reason=without_secrets(newest.reason),
+        first_at=newest.first_at,
+        last_at=newest.last_at,
+        trend=trend,
+        samples=[sample.id for sample in samples],
+        note=newest.note,
+        owner=newest.owner,
+        on_hold=bool(newest.on_hold),
+        held_until=newest.held_until,
+        held_count=newest.held_count,
+    )

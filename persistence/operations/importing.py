@@ -1,4 +1,4 @@
-"""Dead letters as people handle them: looked at in pages, thrown away, brought from elsewhere."""
+"""Store dead letters that were exported earlier, or from another database."""
 
 from collections.abc import Iterable
 from itertools import islice
@@ -11,38 +11,54 @@ from persistence.engine.locks import lock
 from persistence.messages.dead_letters import DeadLetterView, words
 from persistence.tables import dead_letters
 
-_id, _body = dead_letters.c.id, dead_letters.c.body
+LETTERS_PER_IMPORT_TRANSACTION = 200
+
+_COPIED_COLUMNS = {column.name for column in dead_letters.c} - {"id", "component", "fingerprint"}
+_DUPLICATE_KEY_COLUMNS = ("component", "died_at", "kind", "command_id", "body")
 
 
 def import_letters(
     database: Database, component: str, letters: Iterable[DeadLetterView]
 ) -> tuple[int, int]:
-    """Store the letters that are not there yet, each under a new id; return how many, of how many.
+    """Store dead letters under new ids, and skip those that are already stored.
 
-    A letter is there where one of the component died at the same moment with the same body. One
-    import works at a time.
+    A dead letter is already stored if the component has one with the same time, kind,
+    `command_id` and body. Imports of one component wait for each other.
+
+    Args:
+        database: The component's database.
+        component: The component's name.
+        letters: The dead letters, for example from `from_json_line`.
+
+    Returns:
+        The number of dead letters that were stored, and the number that were given.
+
+    Raises:
+        PersistenceError: The database failed. It is safe to repeat the import.
     """
-    stored = seen = 0
+    stored_count = 0
+    given_count = 0
     remaining = iter(letters)
-    with driver_errors(), database.autocommit_connection() as connection:
-        turn = lock(database, connection, f"{component} import")
-        turn.acquire(wait=True)
+    with driver_errors(), database.autocommit_connection() as lock_connection:
+        import_lock = lock(database, lock_connection, f"{component} import")
+        import_lock.acquire(wait=True)
         try:
-            while batch := list(islice(remaining, 200)):
-                with database.engine.begin() as writing:
-                    stored += sum(_store_if_new(writing, component, letter) for letter in batch)
-                seen += len(batch)
+            while batch := list(islice(remaining, LETTERS_PER_IMPORT_TRANSACTION)):
+                with database.engine.begin() as connection:
+                    for letter in batch:
+                        stored_count += _store_if_new(connection, component, letter)
+                given_count += len(batch)
         finally:
-            turn.release()
-    return stored, seen
+            import_lock.release()
+    return stored_count, given_count
 
 
 def _store_if_new(connection: sa.Connection, component: str, letter: DeadLetterView) -> bool:
-    names = {column.name for column in dead_letters.c} - {"id", "component", "fingerprint"}
-    row = {name: getattr(letter, name) for name in names} | words(letter) | {"component": component}
-    identity = "component", "died_at", "kind", "command_id", "body"
-    same = sa.select(_id).where(*(dead_letters.c[name] == row[name] for name in identity)).limit(1)
-    if connection.execute(same).first():
+    """Insert a dead letter unless it is a duplicate. Return whether it was inserted."""
+    row = {name: getattr(letter, name) for name in _COPIED_COLUMNS}
+    row.update(words(letter), component=component)
+    is_duplicate = [dead_letters.c[name] == row[name] for name in _DUPLICATE_KEY_COLUMNS]
+    if connection.execute(sa.select(dead_letters.c.id).where(*is_duplicate).limit(1)).first():
         return False
     connection.execute(dead_letters.insert(), row)
     return True

@@ -1,8 +1,8 @@
-"""Dead letters as people handle them: looked at in pages, thrown away, brought from elsewhere."""
+"""Read dead letters: in pages, by id, and in the order in which a replay sends them."""
 
 from collections.abc import Iterator, Sequence
 from datetime import datetime
-from itertools import chain
+from itertools import islice
 from typing import Any
 
 import sqlalchemy as sa
@@ -10,95 +10,183 @@ import sqlalchemy as sa
 from persistence.engine.database import Database
 from persistence.messages.dead_letters import MAX_BODY_BYTES, DeadLetterView, view
 from persistence.messages.outbox import ORIGIN_HEADER
-from persistence.operations.groups import Selection
-from persistence.operations.paging import in_batches, pages
+from persistence.operations import paging
+from persistence.operations.selection import EVERY, SelectedLetters, Selection
 from persistence.tables import dead_letters
 
-_KEYS = 5000  # letters of which only the place in the order is read at a time
-
-_id, _body = dead_letters.c.id, dead_letters.c.body
-_glimpse = sa.func.substr(_body, 1, MAX_BODY_BYTES, type_=sa.LargeBinary).label("body")
-_IN_LISTS = [_glimpse if column.name == "body" else column for column in dead_letters.c]
-_ORIGIN = dead_letters.c.properties[("headers", ORIGIN_HEADER)].as_string().label("origin")
-Letters = list[DeadLetterView]
+_letter = dead_letters.c
+_shortened_body = sa.func.substr(_letter.body, 1, MAX_BODY_BYTES, type_=sa.LargeBinary)
+_SELECT_WITH_SHORTENED_BODY = sa.select(
+    *(_shortened_body.label("body") if column is _letter.body else column for column in _letter)
+)
+_origin_header = _letter.properties[("headers", ORIGIN_HEADER)].as_string().label("origin")
 
 
 class DeadLetterViews:
+    """Read the dead letters of one component.
+
+    Every method raises `PersistenceError` if the database fails.
+
+    Args:
+        database: The component's database.
+        component: The component's name.
+    """
+
     def __init__(self, database: Database, component: str) -> None:
         self._database = database
         self._component = component
 
-    def newest(self, chosen: Selection, limit: int, before: int | None = None) -> Letters:
-        """Return the newest letters `before` an id; of large bodies only the beginning."""
-        query = self._of(chosen, *_IN_LISTS).order_by(_id.desc()).limit(limit)
-        return self._read(query if before is None else query.where(_id < before))
+    def newest(
+        self, chosen: Selection, limit: int, before: int | None = None
+    ) -> list[DeadLetterView]:
+        """Return one page of dead letters, the newest first.
 
-    def oldest(self, chosen: Selection, limit: int, after: int | None = None) -> Letters:
-        query = self._of(chosen, *_IN_LISTS).where(_id > (after or 0))
-        return self._read(query.order_by(_id).limit(limit))
+        Args:
+            chosen: The criteria that the dead letters must meet.
+            limit: The maximum number of dead letters.
+            before: The last id of the previous page.
+
+        Returns:
+            The dead letters. Large bodies are shortened; `find` returns the whole body.
+        """
+        on_this_page = [] if before is None else [_letter.id < before]
+        conditions = self._select(chosen, *on_this_page).conditions(limit, descending=True)
+        query = _SELECT_WITH_SHORTENED_BODY.where(*conditions)
+        return self._read(query.order_by(_letter.id.desc()).limit(limit))
+
+    def oldest(
+        self, chosen: Selection, limit: int, after: int | None = None
+    ) -> list[DeadLetterView]:
+        """Return one page of dead letters, the oldest first.
+
+        Args:
+            chosen: The criteria that the dead letters must meet.
+            limit: The maximum number of dead letters.
+            after: The last id of the previous page.
+
+        Returns:
+            The dead letters. Large bodies are shortened; `find` returns the whole body.
+        """
+        conditions = self._select(chosen, _letter.id > (after or 0)).conditions(limit)
+        query = _SELECT_WITH_SHORTENED_BODY.where(*conditions)
+        return self._read(query.order_by(_letter.id).limit(limit))
 
     def find(self, letter_id: int) -> DeadLetterView | None:
-        return next(self.these([letter_id]), None)
+        """Look up one dead letter.
 
-    def these(self, ids: Sequence[int]) -> Iterator[DeadLetterView]:
+        Args:
+            letter_id: The id of the dead letter.
+
+        Returns:
+            The dead letter with all of its stored body, or None if there is none with this id.
+        """
+        return next(self.find_many([letter_id]), None)
+
+    def find_many(self, ids: Sequence[int]) -> Iterator[DeadLetterView]:
+        """Read dead letters by their ids, in batches that fit into memory.
+
+        Args:
+            ids: The ids of the dead letters. Unknown ids are skipped.
+
+        Yields:
+            Each dead letter with all of its stored body. Each batch is ordered by id.
+        """
         for batch in self.batches(ids):
-            yield from self._read(self._of(Selection(ids=tuple(batch)), dead_letters).order_by(_id))
+            conditions = self._select(Selection(ids=tuple(batch))).conditions()
+            yield from self._read(sa.select(dead_letters).where(*conditions).order_by(_letter.id))
 
     def batches(self, ids: Sequence[int]) -> Iterator[list[int]]:
-        return in_batches(self._database, ids, _id)
+        """Split ids into batches whose dead letters fit into memory together.
+
+        Args:
+            ids: The ids of the dead letters.
+
+        Returns:
+            The batches, with the ids in their given order.
+        """
+        return paging.ids_in_batches(self._database, ids, _letter.id)
 
     def walk(self, chosen: Selection) -> Iterator[DeadLetterView]:
-        for page in pages(self._database, self._of(chosen, _id), _KEYS, _id):
-            yield from self.these([row.id for row in page])
+        """Iterate over any number of dead letters, with bounded memory.
+
+        Args:
+            chosen: The criteria that the dead letters must meet.
+
+        Yields:
+            Each dead letter with all of its stored body, the oldest first.
+        """
+        rows = self._select(chosen).rows()
+        while page := list(islice(rows, paging.IDS_PER_PAGE)):
+            yield from self.find_many([row.id for row in page])
 
     def count(self, chosen: Selection) -> int:
-        return int(self._database.read(self._of(chosen, sa.func.count()))[0][0])
+        """Count dead letters.
 
-    def last(self) -> int:
-        """Return the id of the newest letter, 0 where there is none."""
-        return self._database.read(self._of(Selection(), sa.func.max(_id)))[0][0] or 0
+        Args:
+            chosen: The criteria that the dead letters must meet.
 
-    def in_order(self, chosen: Selection) -> list[int]:
-        """Return the ids in the order in which the commands were first tried."""
-        columns = _id, _ORIGIN, dead_letters.c.attempts, dead_letters.c.died_at
-        letters = chain.from_iterable(pages(self._database, self._of(chosen, *columns), _KEYS, _id))
-        places = sorted((_place(letter.origin, letter), letter.id) for letter in letters)
-        return [letter_id for _, letter_id in places]
+        Returns:
+            The number of dead letters that meet them.
+        """
+        return self._select(chosen).count()
 
-    def _of(self, chosen: Selection, *columns: Any) -> sa.Select[Any]:
-        conditions = chosen.conditions(self._component, self._database.engine.dialect)
-        return sa.select(*columns).select_from(dead_letters).where(*conditions)
+    def last_id(self) -> int:
+        """Look up the id of the newest dead letter, for example for a selection's `up_to`.
 
-    def _read(self, query: sa.Select[Any]) -> Letters:
+        Returns:
+            The id, or 0 if there are no dead letters.
+        """
+        query = sa.select(sa.func.max(_letter.id)).where(*self._select(EVERY).conditions())
+        return self._database.read(query)[0][0] or 0
+
+    def ids_in_replay_order(self, chosen: Selection) -> list[int]:
+        """List dead letters in the order in which their commands were first attempted.
+
+        Args:
+            chosen: The criteria that the dead letters must meet.
+
+        Returns:
+            The ids, as `Replay` expects them.
+        """
+        rows = self._select(chosen).rows(_origin_header, _letter.attempts, _letter.died_at)
+        positions = sorted((_replay_position(row.origin, row), row.id) for row in rows)
+        return [letter_id for _, letter_id in positions]
+
+    # Aliases that existing programs use.
+    these = find_many
+    last = last_id
+    in_order = ids_in_replay_order
+
+    def _select(self, selection: Selection, *conditions: sa.ColumnElement[bool]) -> SelectedLetters:
+        return SelectedLetters(self._database, self._component, selection, *conditions)
+
+    def _read(self, query: sa.Select[Any]) -> list[DeadLetterView]:
         return [view(row) for row in self._database.read(query)]
 
 
-def origin(letter: DeadLetterView) -> str:
-    """Return the place of the letter's command in the order, for a header of what is sent again."""
+def origin_header_for(letter: DeadLetterView) -> str:
+    """Return the header that keeps a replayed command's position in the order if it fails again."""
     headers = letter.properties.get("headers")
-    header = headers.get(ORIGIN_HEADER) if isinstance(headers, dict) else None
-    time, letter_id = _place(header, letter)
-    return f"{time.isoformat()} {letter_id}"
+    origin_header = headers.get(ORIGIN_HEADER) if isinstance(headers, dict) else None
+    first_attempt_at, first_letter_id = _replay_position(origin_header, letter)
+    return f"{first_attempt_at.isoformat()} {first_letter_id}"
 
 
-def _place(header: object, letter: Any) -> tuple[datetime, int]:
-    """Return its place among commands: by its first attempt, and by the first of its letters."""
-    time, _, number = str(header).partition(" ")
-    for text, place in ((time, number), *((attempt, "") for attempt in letter.attempts[:1])):
+def _replay_position(origin_header: object, letter: Any) -> tuple[datetime, int]:
+    """Return a command's sort key: the time of its first attempt, and its first dead letter's id.
+
+    The header of an earlier replay is preferred, then the list of attempts, then `died_at`.
+    """
+    header_time, _, header_id = str(origin_header).partition(" ")
+    candidates = [(header_time, header_id)]
+    if letter.attempts:
+        candidates.append((letter.attempts[0], ""))
+    for time_text, id_text in candidates:
         try:
-            first = datetime.fromisoformat(text)
-            place_id = int(place or letter.id)
+            first_attempt_at = datetime.fromisoformat(time_text)
+            first_letter_id = int(id_text or letter.id)
         except ValueError:  # a sender can write anything into a header
             continue
-        if first.tzinfo:
-            return first, place_id
+        if first_attempt_at.tzinfo:
+            return first_attempt_at, first_letter_id
     return letter.died_at, letter.id
-
-
-from persistence.operations.paging import BATCH_BYTES as BATCH_BYTES  # noqa  TEMPORARY
-from persistence.operations.paging import PAGE as PAGE  # noqa  TEMPORARY
-from persistence.operations.purging import PURGED_PAGE as PURGED_PAGE  # noqa  TEMPORARY
-from persistence.operations.purging import bites as bites  # noqa  TEMPORARY
-from persistence.operations.importing import import_letters as import_letters  # noqa  TEMPORARY
-from persistence.operations.paging import in_batches as in_batches  # noqa  TEMPORARY
-from persistence.operations.paging import pages as pages  # noqa  TEMPORARY

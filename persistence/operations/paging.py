@@ -1,5 +1,6 @@
-"""Dead letters as people handle them: looked at in pages, thrown away, brought from elsewhere."""
+"""Read large tables piece by piece, with bounded memory and without a long transaction."""
 
+import json
 from collections.abc import Iterator, Sequence
 from typing import Any, TypeVar
 
@@ -7,37 +8,73 @@ import sqlalchemy as sa
 
 from persistence.engine.database import Database
 
-PAGE = 200  # letters read at a time
-BATCH_BYTES = 16 * 2**20  # of their bodies, unless a single one has more
-Id = TypeVar("Id")
+MAX_ROWS_PER_BATCH = 200  # rows that are read together with their bodies
+BATCH_BYTES = 16 * 2**20  # total size of the bodies in a batch, unless a single body is larger
+IDS_PER_PAGE = 5000  # rows per query if only ids and other small columns are read
+
+RowId = TypeVar("RowId")
 
 
-def pages(
-    database: Database, query: sa.Select[Any], size: int, *key: sa.Column[Any] | sa.Label[Any]
+def read_pages(
+    database: Database,
+    query: sa.Select[Any],
+    page_size: int,
+    *key_columns: sa.Column[Any] | sa.Label[Any],
+    descending: bool = False,
 ) -> Iterator[Sequence[Any]]:
-    """Give the rows of a query in the order of a key, which they have, at most `size` at a time."""
-    page = query.order_by(*key).limit(size)
-    rows = database.read(page)
+    """Yield the rows of a query in pages, ordered by a unique key that the query selects."""
+    order = [column.desc() if descending else column for column in key_columns]
+    page_query = query.order_by(*order).limit(page_size)
+    key = sa.tuple_(*key_columns)
+    rows = database.read(page_query)
     while rows:
         yield rows
-        last = (sa.literal(getattr(rows[-1], column.name), column.type) for column in key)
-        rows = database.read(page.where(sa.tuple_(*key) > sa.tuple_(*last)))
+        last_key = sa.tuple_(
+            *(sa.literal(getattr(rows[-1], column.name), column.type) for column in key_columns)
+        )
+        is_on_later_page = key < last_key if descending else key > last_key
+        rows = database.read(page_query.where(is_on_later_page))
 
 
-def in_batches(
-    database: Database, ids: Sequence[Id], key: sa.Column[Any], *conditions: sa.ColumnElement[bool]
-) -> Iterator[list[Id]]:
-    """Give the ids in their order, so many at a time as memory can hold the bodies of."""
-    sizes = sa.select(key, sa.func.length(key.table.c.body)).where(*conditions)
-    for start in range(0, len(ids), PAGE):
-        page = ids[start : start + PAGE]
-        size_of = dict(map(tuple, database.read(sizes.where(key.in_(page)))))
-        batch: list[Id] = []
+def ids_in_batches(
+    database: Database,
+    ids: Sequence[RowId],
+    id_column: sa.Column[Any],
+    *conditions: sa.ColumnElement[bool],
+) -> Iterator[list[RowId]]:
+    """Split ids, in order, into batches whose rows have at most `BATCH_BYTES` in their bodies."""
+    size_query = sa.select(id_column, sa.func.length(id_column.table.c.body)).where(*conditions)
+    for start in range(0, len(ids), MAX_ROWS_PER_BATCH):
+        page = ids[start : start + MAX_ROWS_PER_BATCH]
+        body_sizes = dict(map(tuple, database.read(size_query.where(id_column.in_(page)))))
+        batch: list[RowId] = []
         batch_bytes = 0
-        for id in page:
-            batch_bytes += (size := size_of.get(id, 0))
-            if batch and batch_bytes > BATCH_BYTES:
+        for row_id in page:
+            body_size = body_sizes.get(row_id, 0)
+            if batch and batch_bytes + body_size > BATCH_BYTES:
                 yield batch
-                batch, batch_bytes = [], size
-            batch.append(id)
+                batch = []
+                batch_bytes = 0
+            batch.append(row_id)
+            batch_bytes += body_size
         yield batch
+
+
+def id_is_among(
+    dialect: sa.Dialect, id_column: sa.Column[int], ids: list[int]
+) -> sa.ColumnElement[bool]:
+    """Return the condition `id IN ids` with a single parameter, so that any number of ids fits."""
+    if dialect.name == "postgresql":
+        return id_column == sa.any_(sa.literal(ids, sa.ARRAY(sa.BigInteger)))
+    elements = sa.func.json_each(json.dumps(ids)).table_valued("value")
+    return id_column.in_(sa.select(elements.c.value))
+
+
+def unindexed_on_sqlite(dialect: sa.Dialect, column: sa.Column[str]) -> sa.ColumnElement[str]:
+    """Return an expression equal to the column, for which SQLite cannot use the column's index.
+
+    SQLite would prefer that index to the one that fits the ORDER BY, and sort all rows.
+    """
+    if dialect.name == "sqlite":
+        return column.concat("")
+    return column

@@ -1,6 +1,6 @@
-"""The processes of a component: each says every few seconds what it does, and what keeps it.
+"""Store and read the status that each consumer and relay process reports every few seconds.
 
-Every function here may raise a `PersistenceError`.
+Every function here may raise `PersistenceError`.
 """
 
 import json
@@ -21,27 +21,44 @@ from persistence.engine.bulk import own
 from persistence.engine.database import Database
 from persistence.engine.errors import driver_errors
 from persistence.relay import all_old_rows
-from persistence.tables import processes as table
+from persistence.tables import processes as process_table
 
-ROLES = CONSUMER, RELAY = "consumer", "relay"
-STATES = ACTIVE, STANDBY, GONE = "active", "standby", "gone"
-STOPPED = "stopped"
-# What a process can be for a time, besides active. Each fits behind "has been".
-NO_BROKER, NO_DATABASE, FROZEN = "without the broker", "without the database", "frozen"
+CONSUMER = "consumer"
+RELAY = "relay"
+ROLES = (CONSUMER, RELAY)
+
+ACTIVE = "active"
+STANDBY = "standby"
+GONE = "gone"  # the process has stopped reporting without an orderly shutdown
+STOPPED = "stopped"  # the process has shut down in an orderly way
+STATES = (ACTIVE, STANDBY, GONE)  # the states that the metrics count
+
+# Conditions that keep a process from working. Each completes the sentence "It has been ...".
+NO_BROKER = "without the broker"
+NO_DATABASE = "without the database"
+FROZEN = "frozen"
 SILENT = "without a sign of life"
 WAITING_TO_TAKE_OVER = "waiting to take over the queue"
 
-INTERVAL = 2.0  # seconds between two signs
-LATE = 4.5  # seconds without a sign, after which a process may be frozen or dead
-SILENCE = 30.0  # seconds without a sign, after which a process has gone without a good end
-LATELY = 3600.0  # seconds for which one that has gone is worth a word
-HUNG = timedelta(days=1)  # for which it is known that a command has hung
-KEPT = 7.0  # days
-OLD_PROCESSES = all_old_rows(table.c.seen_at)
+INTERVAL = 2.0  # seconds between two status reports of a process
+LATE = 4.5  # after this many seconds without a report, a process may be frozen or dead
+GONE_AFTER_SECONDS = 30.0  # after this long without a report, a process counts as gone
+LIST_ENDED_PROCESSES_SECONDS = 3600.0  # a process is listed for this long after its last report
+REMEMBER_HUNG_COMMANDS_FOR = timedelta(days=1)
+KEPT = 7.0  # days after its last report until the row of a process is deleted
+OLD_PROCESSES = all_old_rows(process_table.c.seen_at)
+
+_process = process_table.c
 
 
 class Span(NamedTuple):
-    """What a process was for a time, in seconds before its last sign; `ended` is None if it is."""
+    """A period in which a process was in one condition, such as active or without the broker.
+
+    Attributes:
+        what: The condition.
+        began: The start, in seconds before the latest status report.
+        ended: The end, in seconds before that report; None if the condition still holds.
+    """
 
     what: str
     began: float
@@ -50,11 +67,23 @@ class Span(NamedTuple):
 
 @dataclass(frozen=True)
 class Sign:
-    """What a process says of itself.
+    """The status that a process reports about itself.
 
-    `held`: messages that have reached it and are not settled. `busy`: the share of its time that
-    went into batches; `waiting`: the share of that in which it did not compute. `command`: in whose
-    handler it is stuck. `uses_token`: whether it holds the broker's token while it is subscribed.
+    Attributes:
+        id: A new id for each start of a process.
+        role: `consumer` or `relay`.
+        name: The name under which the process is displayed.
+        host: The host name.
+        pid: The operating system's process id.
+        release: The version of the program.
+        is_active: Whether the process does the work of its role, and is not a standby.
+        held: The number of messages that it has received and not yet acknowledged.
+        busy: The fraction of its time that it spent on batches.
+        waiting: The fraction of the busy time in which it used no CPU.
+        spans: Its present and recent conditions.
+        command: The command in whose handler it is stuck, if any.
+        has_stopped: Whether it has shut down in an orderly way.
+        uses_token: Whether it holds the broker's token while it is subscribed.
     """
 
     id: UUID
@@ -75,9 +104,14 @@ class Sign:
 
 @dataclass(frozen=True)
 class Process(Sign):
-    """What is known of a process; `silent`: seconds since its last sign.
+    """The latest status report of a process, with its age.
 
-    `is_replaced`: since then, another one of its name has begun on its host.
+    Attributes:
+        began_at: The time of the first report.
+        seen_at: The time of the latest report.
+        hung_command: The command whose handler was hanging when the process was terminated.
+        silent: The seconds since the latest report.
+        is_replaced: Whether a process with the same name and host has started since that report.
     """
 
     began_at: datetime
@@ -88,112 +122,144 @@ class Process(Sign):
 
     @property
     def state(self) -> str:
-        if self.has_stopped or self.silent > (LATE if self.is_replaced else SILENCE):
-            return STOPPED if self.has_stopped else GONE
+        """`active`, `standby`, `stopped` or `gone`."""
+        if self.has_stopped:
+            return STOPPED
+        max_silent_seconds = LATE if self.is_replaced else GONE_AFTER_SECONDS
+        if self.silent > max_silent_seconds:
+            return GONE
         return ACTIVE if self.is_active else STANDBY
 
     @property
     def trouble(self) -> Span | None:
-        """What keeps it from working now, and for how many seconds."""
+        """The condition that keeps the process from working; `began` counts back from now."""
         if self.silent > LATE and not self.has_stopped:
             return Span(SILENT, self.silent)
-        lasting = (span for span in self.spans if span.ended is None and span.what != ACTIVE)
-        return next((Span(span.what, span.began + self.silent) for span in lasting), None)
+        for span in self.spans:
+            if span.ended is None and span.what != ACTIVE:
+                return Span(span.what, span.began + self.silent)
+        return None
 
     def __str__(self) -> str:
         return f"{self.name} (process {self.pid} on {self.host})"
 
 
-def say(database: Database, component: str, sign: Sign) -> None:
-    if sign.command and not database.is_postgresql:
-        note = json.dumps([str(sign.id), str(sign.command), sign.spans, sign.held])
-        _write(_file(database, component, "stuck"), note, os.O_TRUNC)
+def say(database: Database, component: str, report: Sign) -> None:
+    """Insert or update the row of a process with its latest status report."""
+    if report.command and not database.is_postgresql:
+        content = json.dumps([str(report.id), str(report.command), report.spans, report.held])
+        _write_status_file(_status_file(database, component, "stuck"), content, os.O_TRUNC)
     now = database.now()
-    insert = (postgresql if database.is_postgresql else sqlite).insert(table)
-    news = vars(sign) | {"spans": [*map(list, sign.spans)], "seen_at": now}
-    row = insert.values(component=component, began_at=now, **news)
-    changes = {name: insert.excluded[name] for name in news if name != "id"}
-    database.write(row.on_conflict_do_update(index_elements=["id"], set_=changes))
+    values = vars(report) | {"spans": [list(span) for span in report.spans], "seen_at": now}
+    dialect = postgresql if database.is_postgresql else sqlite
+    insert = dialect.insert(process_table).values(component=component, began_at=now, **values)
+    changes = {name: insert.excluded[name] for name in values if name != "id"}
+    database.write(insert.on_conflict_do_update(index_elements=["id"], set_=changes))
 
 
 def end_term(database: Database, component: str) -> None:
-    """Note that no consumer is active now: one that died cannot say so itself."""
-    active = table.c.component == component, table.c.role == CONSUMER, table.c.is_active
-    database.write(table.update().where(*active).values(is_active=False))
+    """Mark all consumers as not active, because a consumer that has died cannot do that itself."""
+    update = process_table.update().where(
+        _process.component == component, _process.role == CONSUMER, _process.is_active
+    )
+    database.write(update.values(is_active=False))
 
 
 def last_token(database: Database, component: str, names: Sequence[str]) -> str | None:
     """Return which of a queue's tokens the consumer took that subscribed last."""
-    query = own(table, table.c.token).where(table.c.token.in_(names))
+    query = own(process_table, _process.token).where(_process.token.in_(names))
     return next((row.token for row in database.read(query, {"component": component})), None)
 
 
-def record_token(database: Database, id: UUID, name: str, names: Sequence[str]) -> None:
+def record_token(database: Database, process_id: UUID, name: str, names: Sequence[str]) -> None:
     """Record that this consumer has taken `name`, one of its queue's tokens `names`."""
-    is_own_row = table.c.id == id
-    rows = table.update().where(is_own_row | table.c.token.in_(names))
-    database.write(rows.values(token=case((is_own_row, name))))
+    is_own_row = _process.id == process_id
+    update = process_table.update().where(is_own_row | _process.token.in_(names))
+    database.write(update.values(token=case((is_own_row, name))))
 
 
-def note_hung(database: Database, component: str, id: UUID, command_id: UUID) -> None:
-    """Note whose handler hangs in a process that is being ended."""
+def note_hung(database: Database, component: str, process_id: UUID, command_id: UUID) -> None:
+    """Record the command whose handler hangs, just before the process is terminated."""
     if not database.is_postgresql:
-        _write(_file(database, component, "hung"), f"{command_id}\n", os.O_APPEND)
+        path = _status_file(database, component, "hung")
+        _write_status_file(path, f"{command_id}\n", os.O_APPEND)
         return
-    news = {"hung_command": command_id, "seen_at": database.now()}
-    database.write(table.update().where(table.c.id == id).values(news))
+    update = process_table.update().where(_process.id == process_id)
+    database.write(update.values(hung_command=command_id, seen_at=database.now()))
 
 
 def hung_commands(database: Database, component: str) -> set[UUID]:
+    """Return the ids of the commands whose handlers have hung recently."""
     if not database.is_postgresql:
-        with driver_errors():
-            file = _file(database, component, "hung")
-            is_new = file.exists() and time() - file.stat().st_mtime < HUNG.total_seconds()
-            return set(map(UUID, file.read_text().split())) if is_new else set()
-    lately = table.c.seen_at > database.now() - HUNG
-    query = own(table, table.c.hung_command).where(table.c.hung_command.is_not(None), lately)
+        return _read_hung_commands_file(_status_file(database, component, "hung"))
+    query = own(process_table, _process.hung_command).where(
+        _process.hung_command.is_not(None),
+        _process.seen_at > database.now() - REMEMBER_HUNG_COMMANDS_FOR,
+    )
     return {row.hung_command for row in database.read(query, {"component": component})}
 
 
-def processes(database: Database, component: str, within: float = LATELY) -> list[Process]:
-    """Return who gave a sign within so many seconds, by role and name."""
+def processes(
+    database: Database, component: str, within: float = LIST_ENDED_PROCESSES_SECONDS
+) -> list[Process]:
+    """Return the processes that have reported in the last `within` seconds, by role and name."""
     now = database.now()
-    columns = [column for column in table.c if column.name not in ("component", "token")]
-    query = own(table, *columns).where(table.c.seen_at > now - timedelta(seconds=within))
-    ordered = query.order_by(table.c.role, table.c.name, table.c.began_at)
-    rows = {row.id: row._asdict() for row in database.read(ordered, {"component": component})}
+    columns = [column for column in _process if column.name not in ("component", "token")]
+    query = (
+        own(process_table, *columns)
+        .where(_process.seen_at > now - timedelta(seconds=within))
+        .order_by(_process.role, _process.name, _process.began_at)
+    )
+    rows = {row.id: row._asdict() for row in database.read(query, {"component": component})}
     if not database.is_postgresql:
-        with suppress(OSError, ValueError, KeyError):  # nobody is stuck, or it is being written
-            _add_stuck(rows, _file(database, component, "stuck"))
-    by_start = sorted(rows.values(), key=lambda row: row["began_at"])
-    newest = {(row["host"], row["name"]): row["began_at"] for row in by_start}
+        # The file is missing, is being written, or belongs to a process that is no longer listed.
+        with suppress(OSError, ValueError, KeyError):
+            _merge_stuck_report(rows, _status_file(database, component, "stuck"))
+    by_start_time = sorted(rows.values(), key=lambda row: row["began_at"])
+    latest_starts = {(row["host"], row["name"]): row["began_at"] for row in by_start_time}
     for row in rows.values():
-        row["is_replaced"] = newest[row["host"], row["name"]] > max(row["seen_at"], row["began_at"])
+        latest_start = latest_starts[row["host"], row["name"]]
+        row["is_replaced"] = latest_start > max(row["seen_at"], row["began_at"])
         row["spans"] = [Span(*span) for span in row["spans"]]
         row["silent"] = max(0.0, (now - row["seen_at"]).total_seconds())
     return [Process(**row) for row in rows.values()]
 
 
-# On SQLite, the transaction of a handler locks the whole database. So a process that is stuck in
-# one says so in files beside it, and the others can say nothing meanwhile.
+# On SQLite, a handler's transaction locks the whole database. A process that is stuck in a handler
+# therefore reports to files beside the database, and the other processes cannot report at all.
 
 
-def _file(database: Database, component: str, kind: str) -> Path:
-    return Path(f"{database.url.database}.{component}.{kind}")
+def _status_file(database: Database, component: str, suffix: str) -> Path:
+    """Return the path of a status file beside the SQLite database."""
+    return Path(f"{database.url.database}.{component}.{suffix}")
 
 
-def _write(path: Path, text: str, mode: int) -> None:
-    flags = mode | os.O_WRONLY | os.O_CREAT | os.O_NOFOLLOW | os.O_NONBLOCK
+def _write_status_file(path: Path, text: str, truncate_or_append_flag: int) -> None:
+    flags = truncate_or_append_flag | os.O_WRONLY | os.O_CREAT | os.O_NOFOLLOW | os.O_NONBLOCK
     with driver_errors(), os.fdopen(os.open(path, flags, 0o600), "w") as file:
         file.write(text)
 
 
-def _add_stuck(rows: dict[UUID, dict[str, Any]], file: Path) -> None:
-    id, command, spans, held = json.loads(file.read_text())
-    stuck, at = rows[UUID(id)], datetime.fromtimestamp(file.stat().st_mtime, UTC)
-    if stuck["seen_at"] < at:
-        locked_at = stuck["seen_at"] - timedelta(seconds=LATE)
-        for row in rows.values():
-            if locked_at < row["seen_at"] < at and not row["has_stopped"]:
-                row["seen_at"] = at
-        stuck.update(command=UUID(command), spans=spans, held=held, is_active=True)
+def _read_hung_commands_file(path: Path) -> set[UUID]:
+    """Return the command ids in the file, or an empty set if the file is missing or too old."""
+    with driver_errors():
+        if not path.exists():
+            return set()
+        if time() - path.stat().st_mtime >= REMEMBER_HUNG_COMMANDS_FOR.total_seconds():
+            return set()
+        return {UUID(line) for line in path.read_text().split()}
+
+
+def _merge_stuck_report(rows: dict[UUID, dict[str, Any]], path: Path) -> None:
+    """Update process rows with the file of a stuck process, if the file is newer than its row."""
+    process_id, command_id, spans, held = json.loads(path.read_text())
+    stuck_row = rows[UUID(process_id)]
+    reported_at = datetime.fromtimestamp(path.stat().st_mtime, UTC)
+    if stuck_row["seen_at"] >= reported_at:
+        return
+    # Processes that reported until the database was locked are presumed to be alive.
+    locked_at = stuck_row["seen_at"] - timedelta(seconds=LATE)
+    for row in rows.values():
+        if locked_at < row["seen_at"] < reported_at and not row["has_stopped"]:
+            row["seen_at"] = reported_at
+    stuck_row.update(command=UUID(command_id), spans=spans, held=held, is_active=True)

@@ -1,4 +1,4 @@
-"""Dead letters as people handle them: looked at in pages, thrown away, brought from elsewhere."""
+"""Delete dead letters in short transactions."""
 
 from collections.abc import Iterator
 
@@ -6,27 +6,48 @@ import sqlalchemy as sa
 
 from persistence.engine.database import Database
 from persistence.engine.errors import TooSlow
-from persistence.operations.groups import Selection
+from persistence.operations.selection import SelectedLetters, Selection
 from persistence.tables import dead_letters
 
-PURGED_PAGE = 2000  # letters looked at in one transaction of a purge
-
-_id, _body = dead_letters.c.id, dead_letters.c.body
+ROWS_PER_PURGE_TRANSACTION = 2000  # rows that one DELETE examines, whether they match or not
 
 
-def bites(database: Database, component: str, chosen: Selection) -> Iterator[int]:
-    """Remove these letters; give how many went in each transaction.
+def purge_in_batches(database: Database, component: str, chosen: Selection) -> Iterator[int]:
+    """Delete dead letters, in one transaction for each page of the table.
 
-    Each looks at one page of the table, a smaller one after it was too slow for the deadline.
-    Raises a `PersistenceError`; what was committed by then is gone.
+    This is a generator: nothing is deleted unless you iterate over it. After a page has exceeded
+    the database's time limit, the pages get smaller.
+
+    Args:
+        database: The component's database.
+        component: The component's name.
+        chosen: The dead letters to delete.
+
+    Yields:
+        The number of dead letters that each transaction has deleted.
+
+    Raises:
+        PersistenceError: The database failed. Earlier transactions stay committed.
+
+    Example:
+        >>> deleted = sum(purge_in_batches(database, "shop", DeadLetterSelection(kind="invalid")))
     """
-    conditions = chosen.conditions(component, database.engine.dialect)
-    size, last = PURGED_PAGE, 0
-    while ids := database.read(sa.select(_id).where(_id > last).order_by(_id).limit(size)):
-        of_page = dead_letters.delete().where(_id.between(ids[0].id, ids[-1].id), *conditions)
+    letter_id = dead_letters.c.id
+    page_size = ROWS_PER_PURGE_TRANSACTION
+    last_id = 0
+    while True:
+        next_ids = sa.select(letter_id).where(letter_id > last_id).order_by(letter_id)
+        page = database.read(next_ids.limit(page_size))
+        if not page:
+            return
+        is_on_page = letter_id.between(page[0].id, page[-1].id)
         try:
-            yield database.write(of_page)
-            last = ids[-1].id
+            conditions = SelectedLetters(database, component, chosen, is_on_page).conditions()
+            deleted_count = database.write(dead_letters.delete().where(*conditions))
         except TooSlow:
-            if (size := size // 4) == 0:
+            page_size //= 4
+            if page_size == 0:
                 raise
+        else:
+            yield deleted_count
+            last_id = page[-1].id

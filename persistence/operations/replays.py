@@ -1,8 +1,8 @@
-"""Operations, which take a while: replays of dead letters and snapshots, and what came of them."""
+"""Store the progress of long-running operations: replays of dead letters, and snapshots."""
 
 from collections import Counter
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, fields
 from datetime import datetime
 from typing import Any, NamedTuple
 from uuid import UUID
@@ -14,36 +14,60 @@ from persistence.engine.bulk import Row
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, driver_errors
 from persistence.messages.outbox import APPLIED, FAILED, REJECTED, RETRYING
+from persistence.operations import states
 from persistence.operations.snapshot_progress import Progress
-from persistence.operations.states import BROKEN_OFF, CANCELLED, NO_MORE, RUNNING
 from persistence.relay import SILENCE
 from persistence.tables import dead_letters, inbox, operation_commands, operations
 
-_sent, _letter = operation_commands.c, dead_letters.c
-_IS_SENDING = operations.c.snapshot.is_not(None), operations.c.state == RUNNING  # a snapshot
+RESULTS_PER_TRANSACTION = 500  # replayed commands whose results are counted in one transaction
 
-# The fingerprint of the newest letter that a command has left tells why it failed again.
-_failure = (
+_replayed = operation_commands.c
+_letter = dead_letters.c
+_IS_RUNNING_SNAPSHOT = (operations.c.snapshot.is_not(None), operations.c.state == states.RUNNING)
+
+# If a replayed command has failed again, its newest dead letter tells the cause.
+_latest_failure_cause = (
     select(_letter.fingerprint)
-    .where(_letter.component == bindparam("component"), _letter.command_id == _sent.command_id)
+    .where(_letter.component == bindparam("component"), _letter.command_id == _replayed.command_id)
     .order_by(_letter.id.desc())
     .limit(1)
     .label("failure")
 )
-_in_inbox = (inbox.c.component == bindparam("component")) & (inbox.c.command_id == _sent.command_id)
-# The inbox forgets after a while; what nobody has asked for until then is known no more.
-_ENDED = (
-    select(_sent.command_id, inbox.c.status, _failure)
-    .outerjoin(inbox, _in_inbox)
-    .where(_sent.operation_id == bindparam("operation"))
+_is_inbox_entry_of_command = (inbox.c.component == bindparam("component")) & (
+    inbox.c.command_id == _replayed.command_id
+)
+# The status is NULL if retention has deleted the inbox entry before the result was counted.
+_SELECT_ENDED_COMMANDS = (
+    select(_replayed.command_id, inbox.c.status, _latest_failure_cause)
+    .outerjoin(inbox, _is_inbox_entry_of_command)
+    .where(_replayed.operation_id == bindparam("operation"))
     .where(or_(inbox.c.status != RETRYING, inbox.c.status.is_(None)))
-    .limit(500)  # in one transaction
+    .limit(RESULTS_PER_TRANSACTION)
 )
 
 
 @dataclass(frozen=True)
 class Operation:
-    """`waiting`: how many were sent and have no ending yet; what was put back is only sent."""
+    """The progress of a replay of dead letters, or of a snapshot.
+
+    A replayed event or reply has no result, so it counts only as `sent`.
+
+    Attributes:
+        id: The number of the operation.
+        actor: The name of the person or program that started it.
+        selection: The criteria that it was started with, as JSON values.
+        began_at: When it started.
+        state: `running`, `done`, `stopped`, `cancelled` or `broken off`.
+        reason: Why it ended early, if it did.
+        asked: The number of dead letters to be sent.
+        sent: The number that were sent, and deleted.
+        applied: The number of sent commands that were applied.
+        rejected: The number of sent commands that the domain rejected.
+        failed_again: The number of sent commands that became dead letters again.
+        skipped: The number of dead letters that could not be sent. They are kept.
+        cancelled: The number of dead letters that the replay did not reach. They are kept.
+        waiting: The number of sent commands whose result has not been counted yet.
+    """
 
     id: int
     actor: str
@@ -61,81 +85,151 @@ class Operation:
     waiting: int
 
 
-class Replayed(NamedTuple):
-    """A command that was sent again; the fingerprint is that of the letter it was."""
+class ReplayedCommand(NamedTuple):
+    """A command that a replay has sent, and the cause (`fingerprint`) of its dead letter."""
 
     command_id: UUID
     fingerprint: str
 
 
 class Request(NamedTuple):
-    """Who gets a snapshot. All its messages have this `correlation_id` and these `headers`."""
+    """The queue that receives a snapshot, and the correlation id and headers of its messages."""
 
     queue: str
     correlation_id: str
     headers: dict[str, Any]
 
     def row(self, component: str, actor: str, command_id: UUID, kinds: Sequence[str]) -> Row:
-        """Return the operation for `begin`: the relay sends the snapshot after the commit."""
-        progress = Progress.at_start(command_id, kinds)
-        selection = {"aggregates": [*kinds], **self._asdict()}
-        row = {"component": component, "actor": actor, "selection": selection, "asked": 0}
-        return row | {"snapshot": progress.to_stored()}
+        """Build the snapshot's row for `operations`. The relay sends it after the commit."""
+        return {
+            "component": component,
+            "actor": actor,
+            "selection": {"aggregates": list(kinds), **self._asdict()},
+            "asked": 0,
+            "snapshot": Progress.at_start(command_id, kinds).to_stored(),
+        }
 
 
 class Operations:
+    """Read and update the replays and snapshots of one component.
+
+    Every method raises `PersistenceError` if the database fails.
+
+    Args:
+        database: The component's database.
+        component: The component's name.
+    """
+
     def __init__(self, database: Database, component: str) -> None:
         self._database = database
         self._component = component
 
     def begin(self, actor: str, selection: dict[str, Any], asked: int) -> int:
+        """Record the start of a replay.
+
+        Args:
+            actor: The name of the person or program that starts it.
+            selection: The criteria of the replay, as JSON values. They are only displayed.
+            asked: The number of dead letters to be sent.
+
+        Returns:
+            The id of the new operation.
+        """
         now = self._database.now()
         row = {"component": self._component, "actor": actor, "selection": selection, "asked": asked}
         with driver_errors(), self._database.engine.begin() as connection:
             return begin(connection, now, row)
 
-    def note(self, operation_id: int, **values: Any) -> None:
-        """Keep values of the row: its `state`, the `reason` for it; and that somebody is there."""
-        self._database.write(_change(operation_id, seen_at=self._database.now(), **values))
+    def update(self, operation_id: int, **values: Any) -> None:
+        """Change columns of an operation, and record that its process is still alive.
+
+        Args:
+            operation_id: The id of the operation.
+            **values: New values by column name, such as `state` and `reason`.
+        """
+        statement = _update_statement(operation_id, seen_at=self._database.now(), **values)
+        self._database.write(statement)
+
+    note = update  # an alias that existing programs use
 
     def end(self, operation_id: int, state: str, reason: str | None, skipped: int) -> None:
-        """Keep how it ended; what was neither sent nor skipped is cancelled."""
-        left = operations.c.asked - operations.c.sent - skipped
-        self.note(operation_id, state=state, reason=reason, skipped=skipped, cancelled=left)
+        """Record the end of a replay. Dead letters neither sent nor skipped count as cancelled.
+
+        Args:
+            operation_id: The id of the operation.
+            state: The final state.
+            reason: Why the replay ended early, if it did.
+            skipped: The number of dead letters that could not be sent.
+        """
+        cancelled = operations.c.asked - operations.c.sent - skipped
+        self.update(operation_id, state=state, reason=reason, skipped=skipped, cancelled=cancelled)
 
     def stop(self, operation_id: int) -> bool:
-        """Have the relay send no more of a snapshot; False if none of this number is being sent."""
-        stopped = _change(operation_id, state=CANCELLED, reason=NO_MORE)
-        return bool(self._database.write(stopped.where(*_IS_SENDING)))
+        """Cancel a snapshot, so that the relay sends no more of it.
+
+        Args:
+            operation_id: The id of the snapshot.
+
+        Returns:
+            False if no snapshot with this id is running.
+        """
+        cancel = _update_statement(
+            operation_id, state=states.CANCELLED, reason=states.REASON_CANCELLED_BY_OPERATOR
+        )
+        return bool(self._database.write(cancel.where(*_IS_RUNNING_SNAPSHOT)))
 
     def find(self, operation_id: int) -> Operation:
-        """Raises a `PersistenceError` where it is gone."""
-        operation = next(iter(self.latest(1, operation_id + 1)), None)
-        if operation is None or operation.id != operation_id:
-            raise _gone(operation_id)
-        return operation
+        """Look up one operation.
+
+        Args:
+            operation_id: The id of the operation.
+
+        Returns:
+            Its present state and counts.
+
+        Raises:
+            PersistenceError: The component has no operation with this id.
+        """
+        found = self.latest(1, before=operation_id + 1)
+        if not found or found[0].id != operation_id:
+            raise _missing_operation_error(operation_id)
+        return found[0]
 
     def latest(self, limit: int, before: int | None = None) -> list[Operation]:
-        """Return the operations, the newest first; `before`: only those of a smaller id."""
-        waiting = select(func.count()).where(_sent.operation_id == operations.c.id).label("waiting")
-        query = select(operations, waiting).where(operations.c.component == self._component)
+        """Return one page of operations.
+
+        Args:
+            limit: The maximum number of operations.
+            before: The last id of the previous page.
+
+        Returns:
+            The operations, the newest first.
+        """
+        waiting_count = select(func.count()).where(_replayed.operation_id == operations.c.id)
+        query = select(operations, waiting_count.label("waiting"))
+        query = query.where(operations.c.component == self._component)
         if before is not None:
             query = query.where(operations.c.id < before)
         rows = self._database.read(query.order_by(operations.c.id.desc()).limit(limit))
-        silent, latest = self._database.now() - SILENCE, []
-        for row in rows:
-            values = {name: getattr(row, name) for name in Operation.__dataclass_fields__}
-            # The process of a silent replay has ended; a snapshot goes on with the next relay.
-            if row.state == RUNNING and row.snapshot is None and row.seen_at < silent:
-                values["state"] = BROKEN_OFF
-            latest.append(Operation(**values))
-        return latest
+        abandoned_before = self._database.now() - SILENCE
+        return [_operation_from_row(row, abandoned_before) for row in rows]
 
     def next_snapshot(self, excluded_ids: Collection[int]) -> tuple[int, Request, Progress] | None:
-        """Return the running snapshot of which nothing was sent for the longest time."""
-        c = operations.c
-        query = select(c.id, c.selection, c.snapshot).order_by(c.seen_at, c.id).limit(1)
-        query = query.where(c.component == self._component, c.id.not_in(excluded_ids), *_IS_SENDING)
+        """Pick the running snapshot that has made no progress for the longest time.
+
+        Args:
+            excluded_ids: The ids of snapshots that must not be picked.
+
+        Returns:
+            The snapshot's id, recipient and progress, or None if no other snapshot is running.
+        """
+        query = (
+            select(operations.c.id, operations.c.selection, operations.c.snapshot)
+            .where(operations.c.component == self._component, operations.c.id.not_in(excluded_ids))
+            .where(*_IS_RUNNING_SNAPSHOT)
+            .order_by(operations.c.seen_at, operations.c.id)
+            .limit(1)
+        )
         # The relay polls this while events wait, and a transaction would add two round trips.
         with driver_errors(), self._database.autocommit_connection() as connection:
             row = connection.execute(query).first()
@@ -145,71 +239,104 @@ class Operations:
         return row.id, request, Progress.from_stored(row.snapshot, row.selection["aggregates"])
 
 
-def keep_sent(session: Session, operation_id: int, replayed: Collection[Replayed | None]) -> None:
-    """Note what is sent, in the transaction that sends it; None is what is no command."""
-    rows = [{"operation_id": operation_id, **each._asdict()} for each in replayed if each]
+def begin(connection: Connection | Session, now: datetime, row: Row) -> int:
+    """Insert a running operation in the caller's transaction, and return its id."""
+    values = row | {"began_at": now, "seen_at": now, "state": states.RUNNING}
+    insert = operations.insert().values(values).returning(operations.c.id)
+    with driver_errors():
+        return int(connection.execute(insert).scalar_one())
+
+
+def record_replayed_messages(
+    session: Session, operation_id: int, messages: Collection[ReplayedCommand | None]
+) -> None:
+    """Count messages as sent, in the transaction that sends them. None is an event or a reply."""
+    rows = [{"operation_id": operation_id, **command._asdict()} for command in messages if command]
     with driver_errors():
         if rows:
             session.execute(operation_commands.insert(), rows)
-        sent = _change(operation_id, sent=operations.c.sent + len(replayed))
-        if not session.connection().execute(sent).rowcount:
-            raise _gone(operation_id)
+        add_to_sent = _update_statement(operation_id, sent=operations.c.sent + len(messages))
+        if not session.connection().execute(add_to_sent).rowcount:
+            raise _missing_operation_error(operation_id)
 
 
-def begin(connection: Connection | Session, now: datetime, row: Row) -> int:
-    """Store a new operation, and return its number."""
-    insert = operations.insert().values(row | {"began_at": now, "seen_at": now, "state": RUNNING})
-    with driver_errors():
-        return int(connection.execute(insert.returning(operations.c.id)).scalar_one())
+def count_new_results(database: Database, component: str, operation_id: int) -> list[Any]:
+    """Add the replayed commands that have ended since the last call to an operation's counts.
 
+    Each command is counted once, even if several processes call this at the same time.
 
-def _change(operation_id: int, **values: Any) -> Update:
-    return operations.update().where(operations.c.id == operation_id).values(values)
-
-
-def _gone(operation_id: int) -> PersistenceError:
-    return PersistenceError(f"The row of operation {operation_id} is gone.")
-
-
-def settle(database: Database, component: str, operation_id: int) -> list[Any]:
-    """Note what has ended since the last time, once whoever else does; return rows of `_ENDED`."""
-    results: list[Any] = []
+    Returns:
+        A row for each counted command, with `command_id`, `status` and `failure` (the cause).
+    """
+    counted: list[Any] = []
     parameters = {"operation": operation_id, "component": component}
-    # Most times nothing has, and a write would keep others waiting.
-    while database.read(_ENDED.limit(1), parameters):
+    lock_operation = (
+        select(operations.c.id).where(operations.c.id == operation_id).with_for_update()
+    )
+    # Read first: usually no command has ended, and a write would block other processes.
+    while database.read(_SELECT_ENDED_COMMANDS.limit(1), parameters):
         with driver_errors(), database.engine.begin() as connection:
-            # Who has the operation's row settles it.
-            row = select(operations.c.id).where(operations.c.id == operation_id)
-            connection.execute(row.with_for_update())
-            ended = connection.execute(_ENDED, parameters).all()
-            command_ids = [row.command_id for row in ended]
-            settled = _sent.operation_id == operation_id, _sent.command_id.in_(command_ids)
-            connection.execute(operation_commands.delete().where(*settled))
+            connection.execute(lock_operation)
+            ended = connection.execute(_SELECT_ENDED_COMMANDS, parameters).all()
+            delete_ended = operation_commands.delete().where(
+                _replayed.operation_id == operation_id,
+                _replayed.command_id.in_([row.command_id for row in ended]),
+            )
+            connection.execute(delete_ended)
             counts = Counter(row.status for row in ended)
-            counted = {
-                "applied": operations.c.applied + counts[APPLIED],
-                "rejected": operations.c.rejected + counts[REJECTED],
-                "failed_again": operations.c.failed_again + counts[FAILED],
-            }
-            connection.execute(_change(operation_id, seen_at=database.now(), **counted))
-        results += ended
-    return results
+            add_counts = _update_statement(
+                operation_id,
+                seen_at=database.now(),
+                applied=operations.c.applied + counts[APPLIED],
+                rejected=operations.c.rejected + counts[REJECTED],
+                failed_again=operations.c.failed_again + counts[FAILED],
+            )
+            connection.execute(add_counts)
+        counted += ended
+    return counted
 
 
 def settle_all(database: Database, component: str) -> None:
-    """Do so for every operation for which nobody waits any more."""
-    unsettled = select(_sent.operation_id).distinct()
-    silent = operations.c.seen_at < database.now() - SILENCE
-    unwatched = operations.c.id.in_(unsettled), or_(operations.c.state != RUNNING, silent)
-    query = select(operations.c.id).where(operations.c.component == component, *unwatched)
+    """Update the counts of all replays that no process is watching any more.
+
+    A command can end after its replay has returned. Call this before you read the counts.
+
+    Args:
+        database: The component's database.
+        component: The component's name.
+
+    Raises:
+        PersistenceError: The database failed.
+    """
+    is_abandoned = operations.c.seen_at < database.now() - SILENCE
+    query = select(operations.c.id).where(
+        operations.c.component == component,
+        operations.c.id.in_(select(_replayed.operation_id).distinct()),
+        or_(operations.c.state != states.RUNNING, is_abandoned),
+    )
     for (operation_id,) in database.read(query):
-        settle(database, component, operation_id)
+        count_new_results(database, component, operation_id)
 
 
-from persistence.operations.states import BROKEN_OFF as BROKEN_OFF  # noqa  TEMPORARY
+def _operation_from_row(row: Any, abandoned_before: datetime) -> Operation:
+    """Convert a row. A running replay without an update since the given time is `broken off`."""
+    values = {field.name: getattr(row, field.name) for field in fields(Operation)}
+    # A replay dies with its process, whereas the next relay continues a snapshot.
+    if row.state == states.RUNNING and row.snapshot is None and row.seen_at < abandoned_before:
+        values["state"] = states.BROKEN_OFF
+    return Operation(**values)
+
+
+def _update_statement(operation_id: int, **values: Any) -> Update:
+    return operations.update().where(operations.c.id == operation_id).values(values)
+
+
+def _missing_operation_error(operation_id: int) -> PersistenceError:
+    return PersistenceError(f"The row of operation {operation_id} is gone.")
+
+
 from persistence.operations.states import CANCELLED as CANCELLED  # noqa  TEMPORARY
 from persistence.operations.states import DONE as DONE  # noqa  TEMPORARY
-from persistence.operations.states import NO_MORE as NO_MORE  # noqa  TEMPORARY
 from persistence.operations.retention import OLD_LETTERS as OLD_LETTERS  # noqa  TEMPORARY
 from persistence.operations.retention import OLD_OPERATIONS as OLD_OPERATIONS  # noqa  TEMPORARY
 from persistence.operations.states import RUNNING as RUNNING  # noqa  TEMPORARY

@@ -1,4 +1,4 @@
-"""Reads which standbys a PostgreSQL server has, and for which of them its commits wait.
+"""Read which standbys a PostgreSQL server has, and for which of them its commits wait.
 
 Only members of `pg_monitor` see the column `sync_state` of `pg_stat_replication`. Every role sees
 the names of the connections and the setting `synchronous_standby_names`, so these are compared.
@@ -64,7 +64,7 @@ class Replication:
     Attributes:
         synchronous: The standbys for which commits wait.
         standbys: The `application_name` of each connected standby.
-        other_receivers: The same of logical subscribers and backup programs.
+        other_receivers: The `application_name` of logical subscribers and backup programs.
         idle_slots: The replication slots of standbys that are not connected.
     """
 
@@ -78,7 +78,7 @@ def read_replication(database: Database) -> Replication | None:
     """Return the replication of a PostgreSQL server, or None if it is a standby itself.
 
     Raises:
-        PersistenceError: The server cannot be asked.
+        PersistenceError: The query failed.
     """
     ((setting, is_standby),) = database.read(_SETTING)
     if is_standby:

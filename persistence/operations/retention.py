@@ -1,4 +1,4 @@
-"""Operations, which take a while: replays of dead letters and snapshots, and what came of them."""
+"""The statements with which the relay deletes expired operations and dead letters."""
 
 from sqlalchemy import bindparam, exists, select
 
@@ -7,41 +7,45 @@ from persistence.operations.states import RUNNING
 from persistence.relay import Ending, old_ids
 from persistence.tables import dead_letters, operation_commands, operations
 
-_sent, _letter = operation_commands.c, dead_letters.c
-
-# Somebody may still work on what was seen lately, however short the time for which it is kept.
-_old = select(operations.c.id).where(
+# An operation that was updated recently may still be running, however short the retention time is.
+_expired_operation_ids = select(operations.c.id).where(
     operations.c.id.in_(old_ids(operations, operations.c.seen_at)),
     operations.c.seen_at < bindparam("lately"),
 )
 OLD_OPERATIONS = Ending(
     (
-        operation_commands.delete().where(_sent.operation_id.in_(_old)),
-        operations.delete().where(operations.c.id.in_(_old)).returning(operations.c.id),
+        operation_commands.delete().where(
+            operation_commands.c.operation_id.in_(_expired_operation_ids)
+        ),
+        operations.delete()
+        .where(operations.c.id.in_(_expired_operation_ids))
+        .returning(operations.c.id),
     ),
-    limit=100,  # each may have left a batch of commands
+    limit=100,  # each operation may have a whole batch of rows in `operation_commands`
 )
 
-# While somebody replays letters, none goes: only the replay knows which of them it still has to
-# send. One that is being sent at this moment is locked.
-_replaying = exists().where(
+# No dead letter is deleted during a replay, because only the replay knows which ones it still has
+# to send. A dead letter that is being sent at this moment is locked.
+_replay_is_running = exists().where(
     operations.c.component == bindparam("own"),
     operations.c.state == RUNNING,
     operations.c.snapshot.is_(None),
     operations.c.seen_at > bindparam("lately"),
 )
-_dead = (
+_letter = dead_letters.c
+_expired_letters = (
     select(_letter.id)
-    # Not the index of the component's groups: by that, all letters would be sorted each time.
-    .where(_letter.component.concat("") == bindparam("own"), ~_replaying)
+    # Avoid the index on component and fingerprint: with it, all rows would be sorted each time.
+    .where(_letter.component.concat("") == bindparam("own"), ~_replay_is_running)
     .where(_letter.died_at >= bindparam("since"), _letter.died_at < bindparam("border"))
     .order_by(_letter.died_at)
     .limit(bindparam("limit"))
     .with_for_update(skip_locked=True)
     .cte("dead")
 )
+_is_expired_letter = _letter.id.in_(select(_expired_letters.c.id))
 OLD_LETTERS = Ending(
-    (dead_letters.delete().where(_letter.id.in_(select(_dead.c.id))).returning(_letter.died_at),),
+    (dead_letters.delete().where(_is_expired_letter).returning(_letter.died_at),),
     lowest=EVER,
-    limit=100,  # each may have a megabyte
+    limit=100,  # each dead letter may be a megabyte large
 )

@@ -1,52 +1,55 @@
-"""Dead letters: which are meant, and those of one cause together, with what people have said."""
+"""Select dead letters by their attributes and by the text that they contain."""
 
-from collections.abc import Callable
-from dataclasses import dataclass
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
 from datetime import datetime
+from itertools import islice
 from typing import Any
 from uuid import UUID
 
 import sqlalchemy as sa
 
+from persistence.engine.database import Database
 from persistence.messages.dead_letters import CANCELLED
-from persistence.operations.texts import says
+from persistence.operations import paging
+from persistence.operations.texts import ColumnSearch
 from persistence.tables import dead_letter_groups, dead_letters
 
-NAMED = 10  # ids that are told, as in the audit, of those that were chosen
-LONGEST = 200  # characters of a text that was searched for
+MAX_AUDITED_IDS = 10  # of the ids that an operator names, the audit log records this many
+MAX_AUDITED_TEXT_LENGTH = 200  # characters of a search text that the audit log records
 
-_c, _group = dead_letters.c, dead_letter_groups.c
-_hold_lasts = _group.held_until.is_(None) | (_group.held_until > sa.func.current_timestamp())
-is_held = sa.and_(_group.on_hold.is_(True), _hold_lasts)
-
-# What each field asks of a letter.
-_CONDITIONS: dict[str, Callable[[sa.Dialect, Any], sa.ColumnElement[bool]]] = {
-    "ids": lambda _, ids: _c.id.in_(ids),
-    "kind": lambda _, kind: _c.kind == kind,
-    "type": lambda _, type: _c.type == type,
-    "command": lambda _, id: _c.command_id == id,
-    "group": lambda _, group: _c.fingerprint == group,
-    "since": lambda _, since: _c.died_at >= since,
-    "until": lambda _, until: _c.died_at < until,
-    "up_to": lambda _, up_to: _c.id <= up_to,
-    "after": lambda _, after: _c.id > after,
-    "aggregate": lambda dialect, id: sa.or_(  # a command has it in its body, an event beside it
-        says(dialect, _c.body, str(id)), sa.cast(_c.properties, sa.Text).contains(str(id))
-    ),
-    "text": lambda dialect, text: sa.or_(
-        *(says(dialect, column, text) for column in (_c.reason, _c.traceback, _c.body))
-    ),
-}
+_letter = dead_letters.c
+_group = dead_letter_groups.c
+_hold_has_not_expired = _group.held_until.is_(None) | (
+    _group.held_until > sa.func.current_timestamp()
+)
+GROUP_IS_ON_HOLD = sa.and_(_group.on_hold.is_(True), _hold_has_not_expired)
 
 
 @dataclass(frozen=True, kw_only=True)
 class Selection:
-    """What is left out leaves it open.
+    """A filter for dead letters. A dead letter must meet every criterion that is given.
 
-    `aggregate`: an id that stands in the body. `group`: a fingerprint. `since`, `until`: when it
-    died, the end left out. `text`: in reason, traceback or body. `up_to`: the last id that counts,
-    which keeps letters out that come later. `after`: only letters with a higher id.
-    `but_held`: not what is in a group on hold, nor, unless it is the `kind`, what was cancelled.
+    `text` and `aggregate` read each dead letter that meets the other criteria, so combine them
+    with others if there are very many.
+
+    Attributes:
+        ids: The ids of the dead letters. If it is empty, any id matches.
+        kind: The kind of failure, such as `"invalid"` or `"failed"`.
+        type: The message type, such as `"entity.Create"`.
+        aggregate: An aggregate id that appears in the body or in the properties.
+        command: The `command_id`.
+        group: The id of a group of dead letters with one cause (the column `fingerprint`).
+        since: The earliest time at which the message became a dead letter, inclusive.
+        until: The latest such time, exclusive.
+        text: A text in the reason, the traceback or the body. Case, Unicode normal form,
+            encoding and JSON escapes are ignored.
+        up_to: The highest id, inclusive. Use it to exclude dead letters that arrive later.
+        after: The lowest id, exclusive.
+        but_held: Whether to exclude groups on hold and, unless `kind` is given, cancelled commands.
+
+    Example:
+        >>> selection = DeadLetterSelection(kind="failed", text="timeout")
     """
 
     ids: tuple[int, ...] = ()
@@ -63,29 +66,146 @@ class Selection:
     but_held: bool = False
 
     def conditions(self, component: str, dialect: sa.Dialect) -> list[sa.ColumnElement[bool]]:
-        values = ((make, getattr(self, name)) for name, make in _CONDITIONS.items())
-        chosen = [make(dialect, value) for make, value in values if value not in (None, ())]
-        awake = [is_awake(component)] if self.but_held else []
-        if self.but_held and not self.kind:
-            awake.append(_c.kind != CANCELLED)
-        owner = _c.component if self.group else by_another_index(dialect, _c.component)
-        return [owner == component, *awake, *chosen]
+        """Translate the criteria into SQL conditions on the table `dead_letters`.
+
+        Args:
+            component: The name of the component that owns the dead letters.
+            dialect: The SQL dialect of the database.
+
+        Returns:
+            The conditions, all of which must be true.
+
+        Raises:
+            ValueError: `text` or `aggregate` is given. SQL cannot express these searches.
+        """
+        if _text_searches(self):
+            raise ValueError(
+                "A selection with `text` or `aggregate` cannot be expressed in SQL. Get the ids"
+                " from `DeadLetterReader.ids_in_replay_order`, and select by these."
+            )
+        if self.group:
+            conditions = [_letter.component == component]
+        else:
+            conditions = [paging.unindexed_on_sqlite(dialect, _letter.component) == component]
+        if self.but_held:
+            conditions.append(letter_is_not_on_hold(component))
+            if not self.kind:
+                conditions.append(_letter.kind != CANCELLED)
+        if self.ids not in (None, ()):
+            conditions.append(_letter.id.in_(self.ids))
+        exact_criteria = [
+            (_letter.kind, self.kind),
+            (_letter.type, self.type),
+            (_letter.command_id, self.command),
+            (_letter.fingerprint, self.group),
+        ]
+        conditions += [column == value for column, value in exact_criteria if value is not None]
+        if self.since is not None:
+            conditions.append(_letter.died_at >= self.since)
+        if self.until is not None:
+            conditions.append(_letter.died_at < self.until)
+        if self.up_to is not None:
+            conditions.append(_letter.id <= self.up_to)
+        if self.after is not None:
+            conditions.append(_letter.id > self.after)
+        return conditions
 
     def described(self) -> dict[str, Any]:
-        """Return what was chosen: of many ids the first, of a long text a part."""
-        values = {**vars(self), "ids": self.ids[:NAMED], "more_ids": len(self.ids[NAMED:])}
-        values["text"] = self.text and self.text[:LONGEST]
-        return {name: value for name, value in values.items() if value not in (None, (), False)}
+        """Summarise the criteria for the audit log.
+
+        Returns:
+            The criteria that are given, by name. A long `text` is shortened. So is a long list of
+            `ids`, and `more_ids` then counts the omitted ones.
+        """
+        criteria = dict(vars(self))
+        criteria["ids"] = self.ids[:MAX_AUDITED_IDS]
+        criteria["more_ids"] = len(self.ids[MAX_AUDITED_IDS:])
+        if self.text:
+            criteria["text"] = self.text[:MAX_AUDITED_TEXT_LENGTH]
+        return {name: value for name, value in criteria.items() if value not in (None, (), False)}
 
 
 EVERY = Selection()
+"""The selection without criteria, which matches every dead letter of a component."""
 
 
-def by_another_index(dialect: sa.Dialect, component: sa.Column[str]) -> sa.ColumnElement[str]:
-    """Return the column so that SQLite does not take its index, and sort all that it finds."""
-    return component.concat("") if dialect.name == "sqlite" else component
+def letter_is_not_on_hold(component: str | sa.BindParameter[str]) -> sa.ColumnElement[bool]:
+    """Return the SQL condition that a dead letter does not belong to a group on hold."""
+    groups_on_hold = sa.select(_group.fingerprint).where(
+        _group.component == component, GROUP_IS_ON_HOLD
+    )
+    return sa.or_(_letter.fingerprint.is_(None), _letter.fingerprint.not_in(groups_on_hold))
 
 
-def is_awake(component: str | sa.BindParameter[str]) -> sa.ColumnElement[bool]:
-    held = sa.select(_group.fingerprint).where(_group.component == component, is_held)
-    return sa.or_(_c.fingerprint.is_(None), _c.fingerprint.not_in(held))
+class SelectedLetters:
+    """The dead letters of one component that match a selection and any further SQL conditions.
+
+    This class joins the two halves of a selection: the criteria that SQL evaluates, and the text
+    searches that run in Python.
+    """
+
+    def __init__(
+        self,
+        database: Database,
+        component: str,
+        selection: Selection,
+        *further_conditions: sa.ColumnElement[bool],
+    ) -> None:
+        self._database = database
+        self._dialect = database.engine.dialect
+        self._searches = _text_searches(selection)
+        without_searches = replace(selection, text=None, aggregate=None)
+        self._sql_conditions = [
+            *without_searches.conditions(component, self._dialect),
+            *further_conditions,
+        ]
+
+    def conditions(
+        self, limit: int | None = None, *, descending: bool = False
+    ) -> list[sa.ColumnElement[bool]]:
+        """Return SQL conditions for these dead letters. A text search runs now, and yields ids.
+
+        Args:
+            limit: The LIMIT of the caller's query. A text search stops after so many matches.
+            descending: Whether the caller's query begins with the highest id.
+        """
+        if not self._searches:
+            return self._sql_conditions
+        ids = list(islice(self._ids(descending=descending), limit))
+        return [*self._sql_conditions, paging.id_is_among(self._dialect, _letter.id, ids)]
+
+    def count(self) -> int:
+        """Count these dead letters."""
+        if self._searches:
+            return sum(1 for _ in self._ids())
+        query = sa.select(sa.func.count()).select_from(dead_letters).where(*self._sql_conditions)
+        return int(self._database.read(query)[0][0])
+
+    def rows(self, *columns: Any, descending: bool = False) -> Iterator[Any]:
+        """Yield the id and the given small columns of each dead letter, ordered by id."""
+        prefilters = [search.prefilter(self._dialect) for search in self._searches]
+        query = sa.select(_letter.id, *columns).where(*self._sql_conditions, *prefilters)
+        for page in paging.read_pages(
+            self._database, query, paging.IDS_PER_PAGE, _letter.id, descending=descending
+        ):
+            rows_by_id = {row.id: row for row in page}
+            ids: Iterator[int] = iter(rows_by_id)
+            for search in self._searches:
+                ids = search.matching_ids(self._database, _letter.id, list(ids))
+            yield from (rows_by_id[letter_id] for letter_id in ids)
+
+    def _ids(self, *, descending: bool = False) -> Iterator[int]:
+        return (row.id for row in self.rows(descending=descending))
+
+
+def _text_searches(selection: Selection) -> list[ColumnSearch]:
+    """Return the criteria of a selection that need a text search."""
+    searches = []
+    if selection.aggregate is not None:
+        # A command has its aggregate's id in the body, an event has it in the properties.
+        properties = sa.cast(_letter.properties, sa.Text)
+        searches.append(ColumnSearch(str(selection.aggregate), [_letter.body, properties]))
+    if selection.text is not None:
+        columns: list[sa.ColumnElement[Any]] = [_letter.reason, _letter.traceback, _letter.body]
+        searches.append(ColumnSearch(selection.text, columns))
+    return searches

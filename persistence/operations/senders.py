@@ -1,4 +1,4 @@
-"""Commands as people ask for them: those that wait, and what the tables know of all others."""
+"""Count which senders use which version of which command type."""
 
 from collections.abc import Mapping, Sequence
 from datetime import datetime
@@ -11,10 +11,13 @@ from persistence.engine.database import Database
 from persistence.relay import all_old_rows
 from persistence.tables import senders
 
-OLD_SENDERS = all_old_rows(senders.c.last_seen)  # at once: a process tells only a few apart
+# One statement deletes all expired rows: the table is small, because a process tracks few senders.
+OLD_SENDERS = all_old_rows(senders.c.last_seen)
 
 
 class Sender(NamedTuple):
+    """The key under which commands are counted: message type, schema version and sender's name."""
+
     type: str
     version: int
     sender: str
@@ -23,20 +26,27 @@ class Sender(NamedTuple):
 def add_senders(
     database: Database, component: str, counts: Mapping[Sender, int], now: datetime
 ) -> None:
-    """Add so many commands of each, in one transaction. Raises a `PersistenceError`."""
-    seen = {"component": component, "first_seen": now, "last_seen": now}
-    ordered = sorted(counts.items())  # so that two cannot deadlock
-    rows = [{**seen, **sender._asdict(), "commands": commands} for sender, commands in ordered]
-    insert = (postgresql if database.is_postgresql else sqlite).insert(senders)
-    all_together = senders.c.commands + insert.excluded.commands
-    counting = insert.on_conflict_do_update(
+    """Add to the senders' command counts in one transaction. May raise `PersistenceError`."""
+    shared_values = {"component": component, "first_seen": now, "last_seen": now}
+    # Write the rows in a fixed order, so that two processes cannot deadlock.
+    rows = [
+        {**shared_values, **sender._asdict(), "commands": count}
+        for sender, count in sorted(counts.items())
+    ]
+    dialect = postgresql if database.is_postgresql else sqlite
+    insert = dialect.insert(senders)
+    upsert = insert.on_conflict_do_update(
         index_elements=list(senders.primary_key),
-        set_={"last_seen": insert.excluded.last_seen, "commands": all_together},
+        set_={
+            "last_seen": insert.excluded.last_seen,
+            "commands": senders.c.commands + insert.excluded.commands,
+        },
     )
-    database.write(counting, rows)
+    database.write(upsert, rows)
 
 
 def seen_senders(database: Database, component: str) -> Sequence[Any]:
+    """Return the component's rows of the table `senders`, ordered by type, version and sender."""
     columns = [column for column in senders.c if column.name != "component"]
     query = select(*columns).where(senders.c.component == component)
     return database.read(query.order_by(*senders.primary_key))

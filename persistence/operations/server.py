@@ -1,6 +1,6 @@
-"""What the database server says of itself, and what waits for the component.
+"""Inspect a PostgreSQL server for `worker doctor`: settings, transactions, sequences, table sizes.
 
-Every function here may raise a `PersistenceError`.
+Every function here may raise `PersistenceError`.
 """
 
 from collections.abc import Sequence
@@ -13,8 +13,9 @@ from persistence.columns import metadata
 from persistence.engine.database import Database
 from persistence.engine.errors import driver_errors
 
-LONG = 300.0  # seconds that a transaction may take before it keeps others' rubbish too long
-# The sequences of the tables that we see, and which share of each is `used`.
+LONG = 300.0  # seconds from which a transaction is reported, because it holds back VACUUM
+
+# The name of each visible sequence, and the fraction of its range that is `used`.
 SEQUENCES = sa.text("""
     SELECT sequencename, CAST(last_value AS float8) / max_value AS used FROM pg_sequences
     WHERE schemaname = ANY (current_schemas(false)) AND last_value IS NOT NULL ORDER BY used DESC
@@ -22,15 +23,18 @@ SEQUENCES = sa.text("""
 
 
 def settings(database: Database) -> dict[str, str]:
-    """Return settings of a PostgreSQL where a session leaves them alone, as ours do not."""
+    """Return the server's version and durability settings, without this session's overrides."""
     names = ["server_version", "synchronous_commit", "fsync", "full_page_writes"]
     query = sa.text("SELECT name, reset_val FROM pg_settings WHERE name = ANY (:names)")
     return dict(map(tuple, database.read(query, {"names": names})))
 
 
 def long_transactions(database: Database) -> Sequence[Any]:
-    """Return who has held back vacuum for long, and for how many seconds, as far as we may see."""
-    holders = sa.text("""
+    """Return a description and the age in seconds of the oldest transactions that block VACUUM.
+
+    Sessions that the database user may not see are missing.
+    """
+    query = sa.text("""
         SELECT who, CAST(lasts AS float8) FROM (
             SELECT 'session ' || pid || ' ('
                 || concat_ws(', ', usename, nullif(application_name, '')) || ')' AS who,
@@ -44,37 +48,40 @@ def long_transactions(database: Database) -> Sequence[Any]:
         ) AS holders
         WHERE lasts > :seconds ORDER BY lasts DESC LIMIT 5
     """)
-    return database.read(holders, {"seconds": LONG})
+    return database.read(query, {"seconds": LONG})
 
 
 def behind(database: Database) -> list[Any]:
-    """Return each sequence that is behind its table, with its last number and the largest id."""
-    sequences: list[Any] = []
+    """Find sequences that would repeat an id. Return each name, last value and highest used id."""
+    lagging: list[Any] = []
     with driver_errors(), database.engine.connect() as connection:
-        quoted = connection.dialect.identifier_preparer.format_table
+        quote_table = connection.dialect.identifier_preparer.format_table
         for table in metadata.sorted_tables:
-            if (key := table.autoincrement_column) is not None:
-                name = sa.func.pg_get_serial_sequence(quoted(table), key.name)
-                last = sa.func.coalesce(sa.func.pg_sequence_last_value(sa.cast(name, REGCLASS)), 0)
-                query = sa.select(name, last, sa.func.max(key)).having(sa.func.max(key) > last)
-                sequences += [row for row in connection.execute(query) if row[0]]
-    return sequences
+            id_column = table.autoincrement_column
+            if id_column is None:
+                continue
+            sequence_name = sa.func.pg_get_serial_sequence(quote_table(table), id_column.name)
+            sequence = sa.cast(sequence_name, REGCLASS)
+            last_value = sa.func.coalesce(sa.func.pg_sequence_last_value(sequence), 0)
+            highest_id = sa.func.max(id_column)
+            query = sa.select(sequence_name, last_value, highest_id).having(highest_id > last_value)
+            lagging += [row for row in connection.execute(query) if row[0]]
+    return lagging
 
 
 def rows(database: Database) -> list[Any]:
-    """Estimate the `live` and `dead` rows of our tables, and their `size` in bytes with indexes."""
-    estimates = sa.text("""
+    """Estimate the `live` and `dead` rows of each `table`, and its `size` in bytes with indexes."""
+    query = sa.text("""
         SELECT relname AS "table", n_live_tup AS live, n_dead_tup AS dead,
             pg_total_relation_size(relid) AS size FROM pg_stat_user_tables
         WHERE schemaname = ANY (current_schemas(false)) ORDER BY relname
     """)
-    return [row for row in database.read(estimates) if row.table in metadata.tables]
+    return [row for row in database.read(query) if row.table in metadata.tables]
 
 
 from persistence.operations.backlog import Backlog as Backlog  # noqa  TEMPORARY
 from persistence.operations.activity import DIED as DIED  # noqa  TEMPORARY
 from persistence.operations.activity import ENDED as ENDED  # noqa  TEMPORARY
-from persistence.operations.backlog import MOST as MOST  # noqa  TEMPORARY
 from persistence.operations.work_status import Work as Work  # noqa  TEMPORARY
 from persistence.operations.backlog import backlog as backlog  # noqa  TEMPORARY
 from persistence.operations.work_status import look_at_work as look_at_work  # noqa  TEMPORARY

@@ -14,7 +14,7 @@ MAX_SKIPPED_IDS = 100  # of each kind, in the last message of a snapshot
 
 
 class Progress(NamedTuple):
-    """How far a snapshot has come.
+    """The position of a snapshot: the aggregates already sent, and the kinds still to be sent.
 
     Attributes:
         command_id: The command that has asked for the snapshot.
@@ -22,7 +22,7 @@ class Progress(NamedTuple):
         counts: The number of aggregates that were sent, by kind.
         last_id: The highest id of the current kind that was sent or skipped.
         skipped: The number of aggregates that could not be loaded, by kind.
-        skipped_ids: The first of those, by kind.
+        skipped_ids: The ids of the first skipped aggregates, by kind.
     """
 
     command_id: UUID
@@ -34,11 +34,12 @@ class Progress(NamedTuple):
 
     @classmethod
     def at_start(cls, command_id: UUID, kinds: Sequence[str]) -> Self:
+        """Return the progress of a snapshot of which nothing has been sent."""
         return cls(command_id, list(kinds), dict.fromkeys(kinds, 0), None, {}, {})
 
     @classmethod
     def from_stored(cls, stored: Mapping[str, Any], kinds: Sequence[str]) -> Self:
-        """Read the column of a snapshot of these kinds."""
+        """Parse the column `operations.snapshot` of a snapshot of these aggregate kinds."""
         command_id = UUID(stored["command_id"])
         if "position" not in stored:  # Two passes may have missed aggregates of any kind.
             return cls.at_start(command_id, kinds)
@@ -71,7 +72,7 @@ class Progress(NamedTuple):
         }
 
     def after_page(self, sent: Sequence[UUID], skipped: Sequence[UUID]) -> Self:
-        """Return the progress behind these aggregates; if there are none, at the next kind."""
+        """Return the progress after a page of aggregates. An empty page finishes the kind."""
         if not sent and not skipped:
             return self._replace(left=self.left[1:], last_id=None)
         kind = self.left[0]

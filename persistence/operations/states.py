@@ -1,10 +1,11 @@
-"""Operations, which take a while: replays of dead letters and snapshots, and what came of them."""
+"""The states of a long-running operation: a replay of dead letters, or a snapshot."""
 
 from typing import Final
 
 RUNNING: Final = "running"
 DONE: Final = "done"
-STOPPED: Final = "stopped"  # the same failure came again
-CANCELLED: Final = "cancelled"  # somebody wanted no more
-BROKEN_OFF: Final = "broken off"  # its process has ended, nobody knows how
-NO_MORE = "Somebody wanted no more."
+STOPPED: Final = "stopped"  # a replay met the same failure again, or a snapshot cannot be delivered
+CANCELLED: Final = "cancelled"  # an operator has interrupted the operation
+BROKEN_OFF: Final = "broken off"  # the process has died, or has lost the database
+
+REASON_CANCELLED_BY_OPERATOR = "An operator cancelled it."

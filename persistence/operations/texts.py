@@ -1,105 +1,206 @@
-"""Searches for a text in whatever form it was written: case, encoding, and escapes of JSON."""
+"""Search stored values for a text, ignoring case, Unicode normal form, encoding and JSON escapes.
 
+A sender can store any bytes, so their encoding and their depth of escapes are unknown. The search
+therefore decodes a value in every plausible way, normalises each result, and compares it with the
+normalised search text. No database can do that, so the comparison runs in Python.
+"""
+
+import json
 import re
-from typing import Any
+from collections.abc import Iterator, Sequence
+from typing import Any, NamedTuple
 from unicodedata import normalize
 
 import sqlalchemy as sa
 
+from persistence.engine.database import Database
 from persistence.messages.dead_letters import with_texts
+from persistence.operations.paging import ids_in_batches
 
-FORGOTTEN = "[forgotten]"  # the triggers of the audit know this word
+FORGOTTEN = "[forgotten]"  # replaces erased text; the triggers of the audit table check for it
+MAX_ESCAPE_DEPTH = 5  # levels of JSON inside JSON strings that are decoded
+MIN_DIGITS_OF_GROUPED_NUMBER = 7  # such a number may be written in groups, like a phone number
 
-# Characters that people do not tell apart, or that programs replace.
-_ALIKE = ["iıİ", "ßẞ", "σς", "-‐‑‒–—−", "'`´ʼ‘’′", '"“”„', " \t\n\r\xa0\u2007\u2009\u202f\u3000"]  # noqa: RUF001 - they are alike
-_ESCAPES = r"[\\\0]{0,31}"  # between characters: five levels of JSON in JSON, or UTF-16
-_GROUPS = r"(?:[\\\0 ()./-]|\xc2?\xa0|u00[aA]0){0,9}"  # between those of a telephone number or id
-_LONG_NUMBER = 7  # digits, from which a text may be written in groups
-_BEGINS = r"(?:(?<![0-9A-Za-z].)|(?<=\\[bfnrt].))"  # behind the first digit of a number
+# Characters that readers do not tell apart, or that editors replace automatically.
+_EQUIVALENT_CHARACTERS = str.maketrans(
+    {"\N{LATIN SMALL LETTER DOTLESS I}": "i"}
+    | dict.fromkeys("\u2010\u2011\u2012\u2013\u2014\u2212", "-")
+    | dict.fromkeys("`\xb4\u02bc\u2018\u2019\u2032", "'")
+    | dict.fromkeys("\u201c\u201d\u201e", '"')
+)
+# The error handler `surrogateescape` turns an invalid byte into U+DC00 plus its value.
+_INVALID_BYTES_AS_LATIN_1 = {0xDC00 + byte: byte for byte in range(0x80, 0x100)}
+_CONTROL_CHARACTER_ESCAPES = {"b": "\b", "f": "\f", "n": "\n", "r": "\r", "t": "\t"}
+_UNICODE_ESCAPE = re.compile(r"\\(u[0-9a-fA-F]{4})")
+_ANY_ESCAPE = re.compile(r"\\(u[0-9a-fA-F]{4}|.)", re.DOTALL)
+_IRREGULAR_WHITESPACE = re.compile(r"\s{2,}|[^\S ]")
+_GAP_BETWEEN_DIGIT_AND_FOLDED_LETTER = re.compile(
+    r"(?<=[\xdf\u1e9e\u0130\u0131\u0307])(?=\d)|(?<=\d)(?=[\xdf\u1e9e\u0130\u0131])"
+)
+_DIGIT_GROUP_SEPARATOR = "[ ()./-]{0,9}"
 
 
-class Sought:
-    """What people know of somebody: a name, a number or an id."""
+class TextSearch:
+    """A search for a text, which may be a part of a longer word or number."""
 
     def __init__(self, text: str) -> None:
-        between = _ESCAPES
-        if len(re.findall(r"\d", text)) >= _LONG_NUMBER:
-            text, between = re.sub(r"[\s()./+-]", "", text), _GROUPS
-        pattern = _pattern(text, between)
-        # A number is neither found in a longer one, nor in an id.
-        pattern = pattern.replace(")", f"){_BEGINS}", 1) if text[:1].isdigit() else pattern
-        behind = "(?![0-9A-Za-z])" if text[-1:].isdigit() else ""
-        self._pattern = re.compile(f"(?:{pattern}){behind}".encode("latin-1"))
+        folded = _fold(text)
+        self._composed_pattern = self._compile(normalize("NFC", folded))
+        self._decomposed_pattern = self._compile(normalize("NFD", folded))
 
     def is_in(self, *values: str | bytes | None) -> bool:
-        texts = (v.encode(errors="surrogatepass") if isinstance(v, str) else v for v in values if v)
-        return any(map(self._pattern.search, texts))
+        """Return whether any of the values contains the search text."""
+        return any(
+            self._matches(unescaped)
+            for value in values
+            if value is not None
+            for decoded in _possible_decodings(value)
+            for unescaped in _possible_unescapings(decoded)
+        )
+
+    def _compile(self, normalised_text: str) -> re.Pattern[str]:
+        return re.compile(re.escape(normalised_text))
+
+    def _matches(self, text: str) -> bool:
+        folded = _fold(text)
+        composed = normalize("NFC", folded)
+        if composed == folded:
+            return bool(self._composed_pattern.search(composed))
+        # Only a text that was stored decomposed is compared that way. Decomposing all texts would
+        # find one Korean name in another, because a syllable can be the start of a longer one.
+        return bool(self._decomposed_pattern.search(normalize("NFD", folded)))
+
+
+class Sought(TextSearch):
+    """A search for a text that identifies a person: a name, a number or an id.
+
+    A number matches only as a whole, not inside a longer number or an id. A long number matches
+    however its digits are grouped.
+    """
 
     def without(self, value: Any) -> Any:
-        """Return a JSON value with `FORGOTTEN` in the place of each text that says it."""
+        """Return a JSON value in which each string with a match is replaced by `FORGOTTEN`."""
         return with_texts(value, lambda text: FORGOTTEN if self.is_in(text) else text)
 
+    def _matches(self, text: str) -> bool:
+        if super()._matches(text):
+            return True
+        if text.isascii():
+            return False
+        # Only ASCII letters and digits continue a number, but folding turns some others into ASCII.
+        separated = _GAP_BETWEEN_DIGIT_AND_FOLDED_LETTER.sub("|", text)
+        return separated != text and super()._matches(separated)
 
-def says(dialect: sa.Dialect, column: sa.ColumnElement[Any], text: str) -> sa.ColumnElement[bool]:
-    """Tell whether the text stands in a column of texts or bytes."""
-    pattern, is_text = _pattern(text), isinstance(column.type, sa.Text)
-    if dialect.name != "postgresql":
-        data = sa.cast(column, sa.LargeBinary) if is_text else column
-        return sa.func.regexp(pattern.encode("latin-1"), data, type_=sa.Boolean)
-    data = sa.func.convert_to(column, "UTF8") if is_text else column
-    written = sa.func.encode(data, "escape", type_=sa.Text)
-    # Most say nothing of it, as what has no other form tells much faster.
-    quick = sa.func.lower(sa.collate(column if is_text else written, "C"))
-    signs = sa.literal(_signs(text), sa.ARRAY(sa.Text))
-    near: list[sa.ColumnElement[bool]] = [quick.like(sa.any_(signs))]
-    if not is_text:  # JSON that escapes even letters, and UTF-16
-        near += (sa.func.bytealike(data, form) for form in (rb"%u00__\\%u00__%", b"%\0%"))
-    pattern = pattern.replace(_ESCAPES, r"\\*")
-    octal = re.sub("[\0\x80-\xff]", lambda byte: rf"\\{ord(byte[0]):03o}", pattern)
-    matches = sa.func.replace(written, r"\000", "").regexp_match(octal)
-    return sa.case((sa.or_(*near), matches), else_=False)
-
-
-def _signs(text: str) -> list[str]:
-    """Return patterns of LIKE, one of which fits to whatever says the text."""
-    folded, alike = _folded(text), "".join(_ALIKE)
-    if parts := re.findall("[a-hj-z0-9]+", folded):
-        return [f"%{'%'.join(parts)}%"]
-    letters = (c for c in folded if c.isalpha() and c == normalize("NFD", c) and c not in alike)
-    cases = {letter := next(letters, ""), letter.upper()}
-    units = {f"u{case.encode('utf-16-be').hex()[:4]}" for case in cases}
-    codes = {"%".join(f"{byte:03o}" for byte in case.encode()) for case in cases}
-    return [f"%{sign}%" for sign in cases | units | codes]
+    def _compile(self, normalised_text: str) -> re.Pattern[str]:
+        text = normalised_text
+        separator = ""
+        if len(re.findall(r"\d", text)) >= MIN_DIGITS_OF_GROUPED_NUMBER:
+            text = re.sub(r"[ ()./+-]", "", text)
+            separator = _DIGIT_GROUP_SEPARATOR
+        characters = [re.escape(character) for character in text]
+        if text[:1].isdigit():
+            # This stands behind the first digit, because `re` finds a literal prefix much faster.
+            characters[0] += "(?<![0-9A-Za-z].)"
+        if text[-1:].isdigit():
+            characters[-1] += "(?![0-9A-Za-z])"
+        return re.compile(separator.join(characters))
 
 
-def _folded(text: str) -> str:
-    return re.sub(r"\s+", " ", normalize("NFC", text.casefold())).replace("ss", "ß")
+class ColumnSearch(NamedTuple):
+    """The requirement that at least one of some text or binary columns contains a text."""
+
+    text: str
+    columns: Sequence[sa.ColumnElement[Any]]
+
+    def prefilter(self, dialect: sa.Dialect) -> sa.ColumnElement[bool]:
+        """Return a cheap SQL condition that is true for all matching rows, and for some others.
+
+        It spares PostgreSQL from sending rows of plain ASCII that cannot match. SQLite runs in
+        this process, so there is nothing to spare.
+        """
+        if dialect.name != "postgresql":
+            return sa.true()
+        ascii_words = re.findall("[a-z0-9]+", normalize("NFC", _fold(self.text)))
+        like_pattern = "%".join(["", *ascii_words, ""])
+        conditions: list[sa.ColumnElement[bool]] = []
+        for column in self.columns:
+            data = column
+            if isinstance(column.type, sa.Text):
+                data = sa.func.convert_to(column, "UTF8")
+            # This format has a backslash for each backslash, NUL and byte that is not ASCII.
+            escaped = sa.func.encode(data, "escape", type_=sa.Text)
+            conditions.append(sa.func.strpos(escaped, "\\") > 0)
+            conditions.append(sa.func.lower(sa.collate(escaped, "C")).like(like_pattern))
+        return sa.or_(*conditions)
+
+    def matching_ids(
+        self, database: Database, id_column: sa.Column[int], ids: Sequence[int]
+    ) -> Iterator[int]:
+        """Yield the ids of the rows that match, in the given order. Rows are read in batches."""
+        search = TextSearch(self.text)
+        query = sa.select(id_column, *self.columns)
+        for batch in ids_in_batches(database, ids, id_column):
+            matches = {
+                row_id
+                for row_id, *values in database.read(query.where(id_column.in_(batch)))
+                if search.is_in(*values)
+            }
+            yield from (row_id for row_id in batch if row_id in matches)
 
 
-def _pattern(text: str, between: str = _ESCAPES) -> str:
-    """Return a regular expression for bytes, each of which is written as one character."""
-    return between.join(map(_forms, _folded(text)))
+def _fold(text: str) -> str:
+    """Remove the differences of case, of whitespace, and of equivalent characters."""
+    folded = text.casefold().translate(_EQUIVALENT_CHARACTERS)
+    # Case folding turns the Turkish dotted capital I into an i with a second, combining dot.
+    folded = folded.replace("i\N{COMBINING DOT ABOVE}", "i")
+    return _IRREGULAR_WHITESPACE.sub(" ", folded)
 
 
-def _forms(character: str) -> str:
-    """Return a pattern whose parts all begin with a byte: so Python finds quickly where to look."""
-    alike = next((group for group in _ALIKE if character in group), character)
-    cases = {case for one in alike for case in (one, one.lower(), one.upper())}
-    cases |= {"ss", "sS", "Ss"} if character == "ß" else set()
-    forms = {normalize(form, case) for case in cases for form in ("NFC", "NFD")}
-    ways = {
-        way + "".join(f"{_ESCAPES}(?:{'|'.join(_written(other))})" for other in rest)
-        for begin, *rest in map(list, forms)
-        for way in _written(begin)
-    }
-    pattern = "|".join(sorted(ways))
-    return rf"(?:{pattern}|[\\]{{1,31}}[nrt]){{1,9}}" if character == " " else f"(?:{pattern})"
+def _possible_decodings(value: str | bytes) -> Iterator[str]:
+    """Yield the value as text, once for each encoding that it may have."""
+    if isinstance(value, str):
+        yield value
+        return
+    encoding = json.detect_encoding(value)
+    if not encoding.startswith("utf-8"):
+        yield value.decode(encoding, errors="replace")
+    try:
+        yield value.decode(errors="surrogatepass")
+    except UnicodeDecodeError:
+        yield value.decode(errors="surrogateescape").translate(_INVALID_BYTES_AS_LATIN_1)
+    if not value.isascii():
+        yield value.decode("latin-1")
 
 
-def _written(character: str) -> list[str]:
-    """Return a pattern for each encoding of a character, and for its escape in JSON."""
-    units = re.findall("....", character.encode("utf-16-be", "surrogatepass").hex())
-    digits = (re.sub("[a-f]", lambda d: f"[{d[0]}{d[0].upper()}]", unit) for unit in units)
-    encoded = character.encode("utf-8", "surrogatepass").decode("latin-1")
-    latin = [re.escape(character)] if "\x7f" < character <= "\xff" else []
-    return [re.escape(encoded), *latin, _ESCAPES.join(f"u{each}" for each in digits)]
+def _possible_unescapings(text: str) -> Iterator[str]:
+    """Yield the text itself, and the text after each way of removing its escapes."""
+    yield text
+    if "\0" in text:
+        # UTF-16 that was read byte by byte has a NUL beside each Latin letter.
+        text = text.replace("\0", "")
+        yield text
+    if "\\" not in text:
+        return
+    # Outside JSON a backslash can mean anything, so also try the text without backslashes.
+    yield text.replace("\\", "")
+    with_unicode_decoded, escape_count = _UNICODE_ESCAPE.subn(_escaped_character, text)
+    if escape_count:
+        yield _join_surrogate_pairs(with_unicode_decoded.replace("\\", ""))
+    for _ in range(MAX_ESCAPE_DEPTH):
+        text = _join_surrogate_pairs(_ANY_ESCAPE.sub(_escaped_character, text))
+        yield text
+        if "\\" not in text:
+            return
+
+
+def _escaped_character(escape: re.Match[str]) -> str:
+    """Return the character that a JSON escape stands for."""
+    code = escape[1]
+    if len(code) > 1:
+        return chr(int(code[1:], 16))
+    return _CONTROL_CHARACTER_ESCAPES.get(code, code)
+
+
+def _join_surrogate_pairs(text: str) -> str:
+    """Replace each UTF-16 surrogate pair by its character. JSON escapes emoji as such pairs."""
+    return text.encode("utf-16-le", "surrogatepass").decode("utf-16-le", "surrogatepass")

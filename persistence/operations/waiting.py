@@ -1,13 +1,14 @@
-"""Commands as people ask for them: those that wait, and what the tables know of all others."""
+"""List and reschedule waiting commands, which are stored in the table `retries`."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from functools import lru_cache
+from itertools import islice
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from sqlalchemy import Select, case, false, func, literal, null, or_, select
+from sqlalchemy import ColumnElement, Select, case, false, func, literal, null, or_, select
 
 from persistence.engine.bulk import OneOf
 from persistence.engine.database import Database
@@ -15,21 +16,35 @@ from persistence.engine.errors import driver_errors
 from persistence.messages import retries as waiting
 from persistence.messages.dead_letters import fingerprint
 from persistence.messages.outbox import StoredCommand
-from persistence.operations.groups import EVERY
-from persistence.operations.letters import DeadLetterViews, in_batches, pages
-from persistence.operations.texts import says
+from persistence.operations import paging
+from persistence.operations.letters import DeadLetterViews
+from persistence.operations.selection import EVERY
+from persistence.operations.texts import ColumnSearch
 from persistence.tables import NEVER, inbox, retries
 
-BATCH = 1000  # commands moved in one transaction
-ERRORS = 10_000  # the most frequent ones, which are put together to causes
-SMALL = 4096  # bytes of a body that a list reads: it has only to tell whose the command is
+COMMANDS_PER_RESCHEDULE_TRANSACTION = 1000
+MAX_GROUPED_ERRORS = 10_000  # only this many of the most frequent errors are grouped into causes
+SMALL = 4096  # a list reads bodies up to this many bytes; it needs them only for the aggregate id
+FULL_BODIES_PER_PAGE = 50  # each body may be a megabyte large
+
+_has_due_time = retries.c.due_at != NEVER
+_message_type = retries.c.properties["type"].as_string()
+_body_if_small = case((func.length(retries.c.body) <= SMALL, retries.c.body), else_=b"")
+_CAUSE_COLUMNS = (_message_type.label("type"), retries.c.reason, retries.c.error)
 
 
 class WaitingRow(NamedTuple):
-    """A command that waits, for a `reason`: a lock, another attempt, its date, or its turn.
+    """A command that is stored to be applied later.
 
-    `id`: the command's; `sent`: always 0, kept for programs that read it; `due_at`: None until its
-    turn comes; `since`: when it began to wait, with the `error` of the attempt before.
+    Attributes:
+        id: The `command_id`.
+        attempt: The number of the attempt that the command waits for.
+        reason: Why it waits: for a lock, a retry, its date, or its turn in a wait list.
+        sent: Always 0. The JSON output keeps this key for the programs that read it.
+        due_at: When the command is due; None while it waits for its turn.
+        since: When it began to wait.
+        error: The error of the previous attempt, if that one failed.
+        command: The body and the properties of the message.
     """
 
     id: UUID
@@ -43,34 +58,35 @@ class WaitingRow(NamedTuple):
 
 
 class WaitingCause(NamedTuple):
-    """Commands of one type that wait for one `reason`, with one `error` but for ids and numbers."""
+    """The waiting commands with one type, one reason, and one error apart from ids and numbers.
+
+    Attributes:
+        id: The hash of the cause.
+        type: The message type.
+        reason: Why the commands wait.
+        error: The most frequent wording of their error.
+        commands: The number of commands.
+        since: When the first of them began to wait.
+    """
 
     id: str
     type: str | None
     reason: str
     error: str | None
     commands: int
-    since: datetime  # of the first
-
-
-_has_time = retries.c.due_at != NEVER
-_ROW = (
-    *(retries.c.command_id, retries.c.attempt, retries.c.reason, literal(0)),
-    *(case((_has_time, retries.c.due_at)), inbox.c.recorded_at, retries.c.error),
-)
-_small = case((func.length(retries.c.body) <= SMALL, retries.c.body), else_=b"")
-_type = retries.c.properties["type"].as_string()
-_CAUSE = _type.label("type"), retries.c.reason, retries.c.error
-
-
-@lru_cache(ERRORS)
-def _cause(type: str | None, reason: str, error: str | None) -> str:
-    return fingerprint(reason, type, error or "", None)
+    since: datetime
 
 
 @dataclass(frozen=True)
 class Waiting:
-    """The waiting commands of one component: of a `type`, or those that failed `within` a time."""
+    """Read and reschedule the waiting commands of one component.
+
+    Attributes:
+        database: The component's database.
+        component: The component's name.
+        type: If given, only commands of this message type are read.
+        within: If given, only commands that began to wait at most this long ago are read.
+    """
 
     database: Database
     component: str
@@ -78,107 +94,180 @@ class Waiting:
     within: timedelta | None = None
 
     def soonest(self, limit: int, *, skip: int = 0, naming: str | None = None) -> list[WaitingRow]:
-        """Return what is due next, the first due first; a body that is not `SMALL` is left out.
+        """Return the commands that are due next, in that order. Large bodies are left empty.
 
-        `skip`: how many that are due before were seen already; `naming`: a text that stands
-        in the body, or their correlation id.
+        Args:
+            limit: The maximum number of commands.
+            skip: The number of commands on earlier pages.
+            naming: Only commands that have this text in the body, or as their correlation id.
         """
-        query = self._select(*_ROW, _small, retries.c.properties)
-        if naming is not None:
-            is_correlated = retries.c.properties["correlation_id"].as_string() == naming
-            has_it = says(self.database.engine.dialect, retries.c.body, naming)
-            query = query.where(or_(is_correlated, has_it))
-        return self._read(query.order_by(retries.c.due_at, retries.c.id).offset(skip).limit(limit))
+        query = self._select_commands(_body_if_small).order_by(retries.c.due_at, retries.c.id)
+        if naming is None:
+            return self._read(query.offset(skip).limit(limit))
+        row_ids = list(islice(self._row_ids_mentioning(naming), skip, skip + limit))
+        return self._read(query.where(retries.c.id.in_(row_ids)))
 
     def oldest(self) -> float | None:
-        """Return for how many seconds the one waits that has waited longest, but for a date."""
+        """Return the longest waiting time in seconds, ignoring commands that wait for a date."""
         query = self._select(func.min(inbox.c.recorded_at)).where(waiting.has_no_date)
-        ((since,),) = self.database.read(query)
-        return (self.database.now() - since).total_seconds() if since else None
+        ((waiting_since,),) = self.database.read(query)
+        if waiting_since is None:
+            return None
+        return float((self.database.now() - waiting_since).total_seconds())
 
     def count(self) -> int:
+        """Count the waiting commands."""
         query = self._select(func.count(retries.c.command_id.distinct()))
         return int(self.database.read(query)[0][0])
 
     def causes(self) -> list[WaitingCause]:
-        """Return why they wait, the most frequent cause first."""
-        c = self._select(retries.c.command_id, inbox.c.recorded_at, *_CAUSE).subquery().c
-        facts, count = (c.type, c.reason, c.error), func.count(c.command_id.distinct())
-        query = select(*facts, count, func.min(c.recorded_at)).group_by(*facts)
+        """Group the waiting commands by cause, the most frequent cause first."""
+        commands = self._select(retries.c.command_id, inbox.c.recorded_at, *_CAUSE_COLUMNS)
+        columns = commands.subquery().c
+        cause_columns = (columns.type, columns.reason, columns.error)
+        command_count = func.count(columns.command_id.distinct())
+        query = (
+            select(*cause_columns, command_count, func.min(columns.recorded_at))
+            .group_by(*cause_columns)
+            .order_by(command_count.desc(), columns.error)
+            .limit(MAX_GROUPED_ERRORS)
+        )
         causes: dict[str, WaitingCause] = {}
-        for row in self.database.read(query.order_by(count.desc(), c.error).limit(ERRORS)):
-            new = WaitingCause(_cause(*row[:3]), *row)
-            old = causes.setdefault(new.id, new._replace(commands=0))
-            number, since = old.commands + new.commands, min(old.since, new.since)
-            causes[new.id] = old._replace(commands=number, since=since)
+        for message_type, reason, error, count, since in self.database.read(query):
+            cause_id = _cause_id(message_type, reason, error)
+            known = causes.get(cause_id)
+            if known is None:
+                causes[cause_id] = WaitingCause(cause_id, message_type, reason, error, count, since)
+            else:
+                causes[cause_id] = known._replace(
+                    commands=known.commands + count, since=min(known.since, since)
+                )
         return sorted(causes.values(), key=lambda cause: -cause.commands)
 
     def find(self, command_id: UUID) -> WaitingRow | None:
-        query = self._select(*_ROW, retries.c.body, retries.c.properties).limit(1)
-        return next(iter(self._read(query.where(retries.c.command_id == command_id))), None)
+        """Return a waiting command with its whole body, or None if it is not waiting."""
+        query = self._select_commands(retries.c.body).where(retries.c.command_id == command_id)
+        return next(iter(self._read(query.limit(1))), None)
 
     def ids(self, cause: str | None = None) -> list[UUID]:
-        """Return the ids of all, or of one cause, in the order in which they began to wait."""
-        query = self._select(retries.c.command_id, *_CAUSE)
-        rows = self.database.read(query.order_by(retries.c.id))
-        ids = (id for id, *facts in rows if cause is None or _cause(*facts) == cause)
-        return list(dict.fromkeys(ids))
+        """Return the ids of all waiting commands, or of those with one cause, the oldest first."""
+        query = self._select(retries.c.command_id, *_CAUSE_COLUMNS).order_by(retries.c.id)
+        command_ids = (
+            row.command_id
+            for row in self.database.read(query)
+            if cause is None or _cause_id(row.type, row.reason, row.error) == cause
+        )
+        return list(dict.fromkeys(command_ids))
 
-    def batches(self, ids: Sequence[UUID]) -> Iterator[list[UUID]]:
-        """Give the ids in their order, so many at a time as memory can hold the commands of."""
-        of_component = retries.c.component == self.component
-        return in_batches(self.database, ids, retries.c.command_id, of_component)
+    def batches(self, command_ids: Sequence[UUID]) -> Iterator[list[UUID]]:
+        """Split command ids, in order, into batches whose bodies fit into memory together."""
+        is_own = retries.c.component == self.component
+        return paging.ids_in_batches(self.database, command_ids, retries.c.command_id, is_own)
 
     def move(self, command_ids: Sequence[UUID], to: datetime | None = None) -> set[UUID]:
-        """Have them applied then, or at once; return those that were waiting for a time.
+        """Make commands due at the given time, or now. Return the ids of those that were changed.
 
-        Who waits for a turn would lose it, and a lock nobody can put off. One that is being settled
-        at this moment is left alone: it waits no more, or anew.
+        A command that waits for its turn is not changed, because it would lose its position. One
+        that waits for a lock can be made due now, but not postponed. One that a consumer is
+        applying at this moment is skipped: it will end, or begin a new wait.
         """
-        of_component = retries.c.component == self.component
-        movable = retries.c.reason.in_((waiting.ATTEMPT, waiting.DATE)) if to else _has_time
+        if to:
+            is_movable: ColumnElement[bool] = retries.c.reason.in_((waiting.ATTEMPT, waiting.DATE))
+        else:
+            is_movable = _has_due_time
+        is_selected = waiting.unlocked(
+            retries.c.component == self.component,
+            waiting.awaited,
+            OneOf(retries.c.command_id),
+            is_movable,
+        )
         now = self.database.now()
-        then = max(to or now, now)
-        has_date = retries.c.reason == waiting.DATE
-        place = case((has_date, waiting.in_microseconds(then)), else_=retries.c.place)
-        chosen = of_component, waiting.awaited, OneOf(retries.c.command_id), movable
-        change = retries.update().where(waiting.unlocked(*chosen))
+        new_time = max(to or now, now)
         # A row that is due already keeps its time, by which dated rows are ordered in their list.
-        keeps_time = retries.c.due_at < now if then == now else false()
-        due_at = case((keeps_time, retries.c.due_at), else_=literal(then, retries.c.due_at.type))
-        due = change.values(due_at=due_at, place=place).returning(retries.c.command_id)
-        moved: set[UUID] = set()
-        for start in range(0, len(command_ids), BATCH):
+        keeps_time = retries.c.due_at < now if new_time == now else false()
+        new_due_at = literal(new_time, retries.c.due_at.type)
+        waits_for_date = retries.c.reason == waiting.DATE
+        new_place = waiting.in_microseconds(new_time)
+        update = (
+            retries.update()
+            .where(is_selected)
+            .values(
+                due_at=case((keeps_time, retries.c.due_at), else_=new_due_at),
+                place=case((waits_for_date, new_place), else_=retries.c.place),
+            )
+            .returning(retries.c.command_id)
+        )
+        moved_ids: set[UUID] = set()
+        for start in range(0, len(command_ids), COMMANDS_PER_RESCHEDULE_TRANSACTION):
+            batch = list(command_ids[start : start + COMMANDS_PER_RESCHEDULE_TRANSACTION])
             with driver_errors(), self.database.engine.begin() as connection:
-                ids = list(command_ids[start : start + BATCH])
-                moved.update(connection.execute(due, {"ids": ids}).scalars())
+                moved_ids.update(connection.execute(update, {"ids": batch}).scalars())
                 waiting.notify_consumer(connection, self.component)
-        return moved
+        return moved_ids
+
+    def _row_ids_mentioning(self, text: str) -> Iterator[int]:
+        """Yield the rows with this text in the body or as correlation id, the first due first."""
+        search = ColumnSearch(text, [retries.c.body])
+        is_correlated = retries.c.properties["correlation_id"].as_string() == text
+        query = self._select(retries.c.id, retries.c.due_at, is_correlated.label("is_correlated"))
+        query = query.where(or_(is_correlated, search.prefilter(self.database.engine.dialect)))
+        for page in paging.read_pages(
+            self.database, query, paging.IDS_PER_PAGE, retries.c.due_at, retries.c.id
+        ):
+            row_ids = [row.id for row in page]
+            matches = set(search.matching_ids(self.database, retries.c.id, row_ids))
+            yield from (row.id for row in page if row.is_correlated or row.id in matches)
 
     def _select(self, *columns: Any) -> Select[Any]:
+        """Select columns of the waiting commands, joined with their inbox entries."""
         query = select(*columns).join_from(retries, inbox, waiting.awaits)
         query = query.where(retries.c.component == self.component)
         if self.type is not None:
-            query = query.where(_type == self.type)
+            query = query.where(_message_type == self.type)
         if self.within is not None:
             query = query.where(inbox.c.recorded_at >= self.database.now() - self.within)
         return query
 
+    def _select_commands(self, body: ColumnElement[Any]) -> Select[Any]:
+        """Select the columns that `_read` expects, with the given expression as the body."""
+        return self._select(
+            retries.c.command_id,
+            retries.c.attempt,
+            retries.c.reason,
+            literal(0),
+            case((_has_due_time, retries.c.due_at)),
+            inbox.c.recorded_at,
+            retries.c.error,
+            body,
+            retries.c.properties,
+        )
+
     def _read(self, query: Select[Any]) -> list[WaitingRow]:
         return [
-            WaitingRow._make((*row, StoredCommand(body, properties)))
-            for *row, body, properties in self.database.read(query)
+            WaitingRow._make((*leading_fields, StoredCommand(body, properties)))
+            for *leading_fields, body, properties in self.database.read(query)
         ]
 
 
-def sent_again(database: Database, component: str) -> Iterator[Any]:
-    """Yield what may be sent again, in the order of ids: retries first, then dead letters.
+@lru_cache(MAX_GROUPED_ERRORS)
+def _cause_id(message_type: str | None, reason: str, error: str | None) -> str:
+    """Return the hash that waiting commands with the same cause share."""
+    return fingerprint(reason, message_type, error or "", None)
 
-    `kind`: of a dead letter, None for a retry; `body_bytes`: what came, where it may be cut.
+
+def sent_again(database: Database, component: str) -> Iterator[Any]:
+    """Yield the stored messages that may be decoded again: waiting commands, then dead letters.
+
+    Each has `id`, `body`, `properties`, `kind` and `body_bytes` (the size before any truncation).
+    The last two are None for a waiting command.
     """
-    of_letters = null().label("kind"), null().label("body_bytes")
-    query = select(retries.c.id, retries.c.body, retries.c.properties, *of_letters)
-    query = query.where(retries.c.component == component)
-    for page in pages(database, query, 50, retries.c.id):  # each row may have a megabyte
+    query = select(
+        retries.c.id,
+        retries.c.body,
+        retries.c.properties,
+        null().label("kind"),
+        null().label("body_bytes"),
+    ).where(retries.c.component == component)
+    for page in paging.read_pages(database, query, FULL_BODIES_PER_PAGE, retries.c.id):
         yield from page
     yield from DeadLetterViews(database, component).walk(EVERY)

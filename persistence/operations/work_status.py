@@ -1,166 +1,167 @@
-"""What the database server says of itself, and what waits for the component.
-
-Every function here may raise a `PersistenceError`.
-"""
+"""Collect the facts by which doctor and console judge whether a component keeps up."""
 
 from collections import Counter
-from collections.abc import Sequence
-from contextlib import suppress
 from dataclasses import dataclass
-from datetime import UTC, datetime, timedelta
-from typing import NamedTuple
-from uuid import UUID
+from datetime import datetime, timedelta
 
 import sqlalchemy as sa
 
 from persistence.engine.bulk import own
 from persistence.engine.database import Database
-from persistence.engine.errors import Conflict, Doubtful, driver_errors
+from persistence.engine.errors import driver_errors
 from persistence.engine.locks import lock
-from persistence.engine.sessions import APPLICATION
 from persistence.messages import retries as waiting
 from persistence.messages.dead_letters import CANCELLED, normal
 from persistence.messages.outbox import RETRYING, relay_name
-from persistence.operations.backlog import MOST, _count_some, _in_one_row, backlog
-from persistence.operations.groups import Group, Groups, Selection
+from persistence.operations.backlog import (
+    MAX_COUNTED_ROWS,
+    backlog,
+    select_capped_count,
+    select_in_one_row,
+)
+from persistence.operations.groups import Group, Groups
+from persistence.operations.lock_waits import (
+    BlockedWaitList,
+    LockHolder,
+    find_blocked_wait_lists,
+    find_lock_holders,
+)
 from persistence.operations.processes import Process
-from persistence.tables import MACHINERY, dead_letters, inbox, retries
+from persistence.operations.selection import Selection
+from persistence.tables import dead_letters, inbox, retries
 
-CAUSES = 3  # groups of dead letters that are named
-NEW = 600.0  # seconds that a dead letter is new, as for the alert of them
-_failed = retries.c.error.is_not(None) & (retries.c.reason == waiting.ATTEMPT)
-_MOMENTS = _in_one_row(
+MAX_REPORTED_CAUSES = 3  # groups of dead letters that the status names
+NEW_DEAD_LETTER_SECONDS = 600.0  # a dead letter counts as new for this long, as in the alert rule
+SAMPLED_RETRY_ERRORS = 200  # the most frequent error is taken from this many of the latest retries
+
+_waits_after_failure = retries.c.error.is_not(None) & (retries.c.reason == waiting.ATTEMPT)
+_SELECT_TIMES_AND_FAILURE_COUNTS = select_in_one_row(
     own(retries, sa.func.min(retries.c.due_at)),
     own(dead_letters, sa.func.max(dead_letters.c.died_at)),
     own(inbox, sa.func.min(inbox.c.recorded_at)).where(inbox.c.status != RETRYING),
     own(inbox, sa.func.max(inbox.c.recorded_at)),
-    _count_some(retries, _failed),
-    _count_some(retries, _failed, retries.c.place > sa.bindparam("minute")),
+    select_capped_count(retries, _waits_after_failure),
+    select_capped_count(retries, _waits_after_failure, retries.c.place > sa.bindparam("minute")),
 )
-_ERRORS = own(retries, retries.c.error).where(_failed).order_by(retries.c.id.desc()).limit(200)
-# Readers count only if somebody waits for them; sessions that wait themselves only if they change a
-# table, because all others queue up behind those. Our own transactions are short as a rule.
-_HOLDERS = sa.text("""
-    WITH waits AS (SELECT pid, relation, mode FROM pg_locks WHERE NOT granted)
-    SELECT pid, usename::text, application_name, xact_start, array_agg(DISTINCT relname::text),
-        backend_xid::text
-    FROM pg_locks JOIN pg_class ON pg_class.oid = relation JOIN pg_stat_activity USING (pid)
-    WHERE database = datid AND datname = current_database() AND usename IS NOT NULL
-        AND relkind IN ('r', 'p') AND relnamespace <> 'pg_catalog'::regnamespace
-        AND pg_table_is_visible(relation)
-        AND (mode <> 'AccessShareLock' OR relation IN (SELECT relation FROM waits))
-        AND pid NOT IN (SELECT pid FROM waits WHERE mode <> 'AccessExclusiveLock')
-        AND coalesce(xact_start < now() - interval '2 s', application_name NOT LIKE :ours)
-    GROUP BY pid, usename, application_name, xact_start, backend_xid::text ORDER BY xact_start, pid
-""").bindparams(ours=f"{APPLICATION} %")
-_locked = own(retries, retries.c.line).where(retries.c.reason == waiting.LOCK).correlate(None)
-_LOCKED_LINES = (
-    own(retries, retries.c.line, sa.func.count(), sa.func.min(retries.c.place))
-    .where(retries.c.line.in_(_locked))
-    .group_by(retries.c.line)
-    .order_by(sa.func.count().desc())
-    .limit(1000)
+_SELECT_LATEST_RETRY_ERRORS = (
+    own(retries, retries.c.error)
+    .where(_waits_after_failure)
+    .order_by(retries.c.id.desc())
+    .limit(SAMPLED_RETRY_ERRORS)
 )
-
-
-class Holder(NamedTuple):
-    """A session that keeps locks on tables; `since` is None if we may not see it."""
-
-    pid: int
-    user: str
-    application: str
-    since: datetime | None
-    tables: list[str]
-    transaction: str | None
-
-
-class LockedLine(NamedTuple):
-    """The commands of one aggregate, the first of which waits for a lock."""
-
-    aggregate_id: UUID
-    commands: int
-    since: datetime
-
-
-def _holders(database: Database, lines: Sequence[LockedLine]) -> list[Holder]:
-    """Return the sessions that keep locks: those on the rows of these lines, if that is known."""
-    if not database.is_postgresql:
-        return []
-    holders = [Holder(*row) for row in database.read(_HOLDERS)]
-    lockers: set[str] = set()
-    names = {name for holder in holders for name in holder.tables} - {t.name for t in MACHINERY}
-    for name in names if lines and len(holders) > 1 else ():
-        with suppress(Conflict, Doubtful), driver_errors():  # all of it is locked, or not ours
-            key = sa.Table(name, sa.MetaData(), autoload_with=database.engine).primary_key
-            for column in (column for column in key if isinstance(column.type, sa.Uuid)):
-                named = column.in_([line.aggregate_id for line in lines])
-                rows = database.read(sa.select(sa.literal_column("xmax::text")).where(named))
-                lockers.update(locker for (locker,) in rows)
-    return [holder for holder in holders if holder.transaction in lockers] or holders
 
 
 @dataclass(frozen=True)
 class Work:
-    """Counts, and ages in seconds by the database's clock; None where there is nothing."""
+    """The state of a component's work at one moment.
+
+    Ages are in seconds by the database's clock, and None if there is no such row.
+
+    Attributes:
+        outbox: The number of unsent events and replies.
+        oldest_event: The age of the oldest unsent event.
+        retries: The number of waiting commands, except those that wait for a date.
+        overdue: How long the next waiting command has been due.
+        dead_letters: The number of dead letters by kind, the most frequent kind first.
+        alerting: The number of dead letters that are neither cancelled commands nor on hold.
+        causes: The main groups of these: first those with new dead letters, then the largest.
+        new_letters: The number of new dead letters, by the id of each group that has any.
+        newest_dead_letter: The age of the newest dead letter.
+        remembered: The age of the oldest ended command in the inbox.
+        failing: The number of commands that wait for a retry after a failed attempt.
+        newly_failing: The number of these that began to wait in the last minute.
+        failure: The most frequent error among the latest of these.
+        idle: The time since the inbox last recorded a command.
+        locked: The wait lists that are blocked by a database lock.
+        holders: The database sessions that hold such locks.
+        relay_works: Whether a relay holds the relay's lock.
+        processes: The running processes, and those that have recently died.
+        at: The time of this status.
+    """
 
     outbox: int
     oldest_event: float | None
     retries: int
-    overdue: float | None  # since when the retry has been due that should go next
-    dead_letters: dict[str, int]  # by kind
-    alerting: int  # of them, those that nobody has cancelled or put on hold
-    causes: list[Group]  # of those: first by their new letters, then the largest
-    new_letters: dict[str, int]  # of the causes that have any
+    overdue: float | None
+    dead_letters: dict[str, int]
+    alerting: int
+    causes: list[Group]
+    new_letters: dict[str, int]
     newest_dead_letter: float | None
-    remembered: float | None  # how old the oldest command is that the inbox knows
-    failing: int  # of the retries, those whose attempt before has failed
-    newly_failing: int  # of those, how many came in the last minute
-    failure: str | None  # the most frequent error among the latest of them
-    idle: float | None  # since a command was last settled
-    locked: list[LockedLine]
-    holders: list[Holder]
+    remembered: float | None
+    failing: int
+    newly_failing: int
+    failure: str | None
+    idle: float | None
+    locked: list[BlockedWaitList]
+    holders: list[LockHolder]
     relay_works: bool
-    processes: list[Process]  # with those that have gone lately
+    processes: list[Process]
     at: datetime
 
     def age(self, time: datetime) -> float:
+        """Return the seconds from the given time until this status was read, at least 0."""
         return max(0.0, (self.at - time).total_seconds())
 
 
 def look_at_work(database: Database, component: str) -> Work:
-    counts, now = backlog(database, component), database.now()
-    minute = waiting.in_microseconds(now - timedelta(minutes=1))
-    parameters = {"component": component, "most": MOST, "minute": minute}
-    ((due, newest, oldest, latest, failing, newly_failing),) = database.read(_MOMENTS, parameters)
-    errors = [error for (error,) in database.read(_ERRORS, parameters)] if failing else []
-    frequency = Counter(map(normal, errors))
-    groups, lately = Groups(database, component), now - timedelta(seconds=NEW)
-    new = {g.id: g.count for g in groups.largest(CAUSES, Selection(but_held=True, since=lately))}
-    largest = {group.id: group for group in groups.largest(CAUSES, Selection(but_held=True))}
-    causes = [largest.pop(id, None) or groups.find(id) for id in new] + [*largest.values()]
-    rows = database.read(_LOCKED_LINES, parameters) if counts.waiting[waiting.LOCK] else ()
-    lines = [LockedLine(id, n, datetime.fromtimestamp((at or 0) / 1e6, UTC)) for id, n, at in rows]
+    """Read the present state of a component's work. May raise `PersistenceError`."""
+    counts = backlog(database, component)
+    now = database.now()
+    parameters = {
+        "component": component,
+        "max_rows": MAX_COUNTED_ROWS,
+        "minute": waiting.in_microseconds(now - timedelta(minutes=1)),
+    }
+    (row,) = database.read(_SELECT_TIMES_AND_FAILURE_COUNTS, parameters)
+    next_due_at, last_letter_at, first_command_at, last_command_at, failing, newly_failing = row
+    failure = _most_frequent_retry_error(database, component) if failing else None
+    causes, new_letters = _main_causes(Groups(database, component), now)
+    wait_lists = []
+    if counts.waiting[waiting.LOCK]:
+        wait_lists = find_blocked_wait_lists(database, component)
     with driver_errors(), database.autocommit_connection() as connection:
         relay_works = lock(database, connection, relay_name(component)).is_held()
-    kinds = sorted(counts.dead_letters.items(), key=lambda kind: -kind[1])
+    most_frequent_kinds = Counter(counts.dead_letters).most_common()
     return Work(
         outbox=counts.outbox_messages,
         oldest_event=None if counts.oldest_event is None else now.timestamp() - counts.oldest_event,
         retries=counts.retries,
-        overdue=due and max(0.0, (now - due).total_seconds()),
-        dead_letters={kind: count for kind, count in kinds if count},
+        overdue=next_due_at and max(0.0, (now - next_due_at).total_seconds()),
+        dead_letters={kind: count for kind, count in most_frequent_kinds if count},
         alerting=sum(count for kind, count in counts.alerting.items() if kind != CANCELLED),
-        causes=[group for group in causes if group][:CAUSES],
-        new_letters=new,
-        newest_dead_letter=newest and (now - newest).total_seconds(),
-        remembered=oldest and (now - oldest).total_seconds(),
+        causes=causes,
+        new_letters=new_letters,
+        newest_dead_letter=last_letter_at and (now - last_letter_at).total_seconds(),
+        remembered=first_command_at and (now - first_command_at).total_seconds(),
         failing=failing,
         newly_failing=newly_failing,
-        failure=max(errors, key=lambda error: frequency[normal(error)], default=None),
-        idle=latest and max(0.0, (now - latest).total_seconds()),
-        locked=lines,
-        holders=_holders(database, lines),
+        failure=failure,
+        idle=last_command_at and max(0.0, (now - last_command_at).total_seconds()),
+        locked=wait_lists,
+        holders=find_lock_holders(database, wait_lists),
         relay_works=relay_works,
         processes=counts.processes,
         at=now,
     )
+
+
+def _most_frequent_retry_error(database: Database, component: str) -> str | None:
+    """Return the most frequent error of the latest retries, ignoring ids and numbers in it."""
+    rows = database.read(_SELECT_LATEST_RETRY_ERRORS, {"component": component})
+    errors: list[str] = [error for (error,) in rows]
+    frequency = Counter(map(normal, errors))
+    return max(errors, key=lambda error: frequency[normal(error)], default=None)
+
+
+def _main_causes(groups: Groups, now: datetime) -> tuple[list[Group], dict[str, int]]:
+    """Return the dead-letter groups to report, and the count of new dead letters by group id."""
+    new_since = now - timedelta(seconds=NEW_DEAD_LETTER_SECONDS)
+    growing = groups.largest(MAX_REPORTED_CAUSES, Selection(but_held=True, since=new_since))
+    largest = groups.largest(MAX_REPORTED_CAUSES, Selection(but_held=True))
+    largest_by_id = {group.id: group for group in largest}
+    # A group in `growing` counts only its new dead letters, so get the whole group.
+    candidates = [largest_by_id.pop(group.id, None) or groups.find(group.id) for group in growing]
+    candidates += largest_by_id.values()
+    causes = [group for group in candidates if group][:MAX_REPORTED_CAUSES]
+    return causes, {group.id: group.count for group in growing}

@@ -265,7 +265,7 @@ def test_only_the_events_asked_for_are_watched(running, send):
 
 
 def test_only_so_many_are_on_their_way_at_a_time(at_rest, send, monkeypatch):
-    monkeypatch.setattr(sender, "ON_THEIR_WAY", 10)
+    monkeypatch.setattr(sender, "MAX_UNCONFIRMED_COMMANDS", 10)
     pending: list[int] = []
     publish = Publisher.publish
 

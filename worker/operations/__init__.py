@@ -1,1 +1,1 @@
-"""What people do with the component, each thing once, for command line and console."""
+"""The operator's actions and queries that the command line and the console share."""

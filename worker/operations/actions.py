@@ -1,4 +1,4 @@
-"""What people do to a component: each step is checked, written to the audit, and then done."""
+"""The actions of an operator. Each is validated, recorded in the audit log, and then run."""
 
 import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -14,44 +14,54 @@ import click
 from persistence.engine.database import Database
 from persistence.engine.errors import Collision, Conflict, PersistenceError
 from persistence.messages.dead_letters import DeadLetterView
-from persistence.operations.audit import ON_THEIR_WAY, Traces, record, user
-from persistence.operations.commands import Waiting
-from persistence.operations.groups import NAMED, Groups, Selection
-from persistence.operations.letters import DeadLetterViews, bites, import_letters
+from persistence.operations.audit import record, user
+from persistence.operations.erasure import PENDING_MESSAGE_TABLES, Traces
+from persistence.operations.groups import Groups
+from persistence.operations.importing import import_letters
+from persistence.operations.letters import DeadLetterViews
+from persistence.operations.purging import purge_in_batches
 from persistence.operations.replays import Request, begin
+from persistence.operations.selection import MAX_AUDITED_IDS, Selection
+from persistence.operations.waiting import Waiting
 from persistence.schema.history import is_no_file
 from schemas.codec import parse
 from schemas.message import Undecodable
 from worker.amqp.wire import CAUSATION_HEADER
 from worker.component import Component
-from worker.operations.letters import corrected, to_line
-from worker.operations.replaying import Replaying, Watch, replay_one
-from worker.operations.sending import cancel, cancel_at_once
+from worker.operations.correcting import corrected
+from worker.operations.json_lines import to_json_line
+from worker.operations.replaying import Replay, Watch, replay_one
+from worker.operations.waiting import cancel, cancel_at_once
 from worker.runtime.exceptions import Missing, Unusable
 from worker.runtime.logs import log
 from worker.runtime.showing import json_text, time_before
 from worker.settings import Settings
 
-LONGEST = 2000  # characters of a note
-LOOK_AGAIN = 0.5  # seconds between two looks for what the relay has sent
-SOON = 2.0  # seconds that a database gets to write down what is sent
+MAX_NOTE_LENGTH = 2000  # characters in the note or the owner of a dead-letter group
+LOOK_AGAIN = 0.5  # seconds between two checks of the relay's progress
+OPTIONAL_AUDIT_TIMEOUT_SECONDS = 2.0  # for the audit entry of an action that needs no database
 
 
 class Actions:
-    """What one person does to a component, each step written to the audit before it is done."""
+    """The actions of one operator on a component. Each is audited before it runs.
+
+    Args:
+        component: The component to act on.
+        actor: The operator's name in the audit log; by default the operating system's user.
+        reader: The database for long reads, which must not block writers.
+
+    Attributes:
+        scope: The database and the component's name, which most queries take as first arguments.
+    """
 
     def __init__(
         self, component: Component, actor: str | None = None, reader: Database | None = None
     ) -> None:
-        """`actor`: the name in the audit; the operating system's user where nothing is said.
-
-        `reader`: the database for long reads, which must not keep a writer waiting.
-        """
         self.component = component
-        self._name = component.settings.component_name
-        self.scope = component.database, self._name
+        self._component_name = component.settings.component_name
+        self.scope = (component.database, self._component_name)
         self.reader = reader or component.database
-        self.letters = DeadLetterViews(self.reader, self._name)
+        self.letters = DeadLetterViews(self.reader, self._component_name)
         self.groups = Groups(*self.scope)
         self.waiting = Waiting(*self.scope)
         self.actor = actor or user()
@@ -59,42 +69,54 @@ class Actions:
     # Dead letters
 
     def say_of_group(self, group_id: str, changes: dict[str, Any]) -> None:
-        """Keep a `note`, an `owner` (an empty text takes them away), or whether it is `on_hold`.
+        """Change the note, the owner or the hold of a group of dead letters.
 
-        `held_until`: when the hold ends, a time or a length; without it, somebody has to end it.
+        Args:
+            group_id: The id of the group.
+            changes: Any of `note` and `owner` (an empty text removes them), `on_hold`, and
+                `held_until` (a time or a duration; without it, the hold must be released by hand).
+
+        Raises:
+            Missing: The group has no dead letters.
+            Unusable: The changes are empty or invalid.
         """
-        if not (group := self.groups.find(group_id)):
+        group = self.groups.find(group_id)
+        if not group:
             raise Missing(f"There is no group {group_id} (any more).")
         if not changes:
-            raise Unusable("Say a note, an owner, or on_hold.")
+            raise Unusable("Nothing to change: give a note, an owner, or on_hold.")
         texts = {name: changes[name].strip() for name in ("note", "owner") if name in changes}
-        if long := [name for name, text in texts.items() if len(text) > LONGEST]:
-            raise Unusable(f"The {long[0]} has more than {LONGEST} characters.")
-        held = {name: value for name, value in changes.items() if name not in texts}
-        if isinstance(until := held.get("held_until"), timedelta):
-            held["held_until"] = until = self.component.database.now() + until
-        if until and not (held.get("on_hold") and until > self.component.database.now()):
+        for name, text in texts.items():
+            if len(text) > MAX_NOTE_LENGTH:
+                raise Unusable(f"The {name} has more than {MAX_NOTE_LENGTH} characters.")
+        hold = {name: value for name, value in changes.items() if name not in texts}
+        if isinstance(hold.get("held_until"), timedelta):
+            hold["held_until"] += self.component.database.now()
+        held_until = hold.get("held_until")
+        if held_until and not (hold.get("on_hold") and held_until > self.component.database.now()):
             raise Unusable("Only a hold has an end, and it has to be in the future.")
-        self.record("dead group", group=group_id, changed=sorted(texts), **held)
-        if "on_hold" in held:
-            held = {"held_until": None, "held_count": group.count} | held
-        self.groups.say(group_id, **{name: text or None for name, text in texts.items()}, **held)
+        self.record("dead group", group=group_id, changed=sorted(texts), **hold)
+        if "on_hold" in hold:
+            hold = {"held_until": None, "held_count": group.count} | hold
+        stored_texts = {name: text or None for name, text in texts.items()}
+        self.groups.annotate(group_id, **stored_texts, **hold)
 
     def replay_letter(self, letter_id: int) -> UUID | None:
-        """Send one letter again; return its command's id, if it is one. Raises `NotReplayable`."""
+        """Replay one dead letter. Return its `command_id`, or None for an event or a reply.
+
+        Raises:
+            NotReplayable: The dead letter cannot be sent, and is kept.
+        """
         self.record("dead replay", ids=[letter_id], letters=1)
         return replay_one(self.component, letter_id, self.actor)
 
     def correct(self, letter: DeadLetterView, body: bytes) -> UUID:
-        """Send a corrected body in the letter's place; return the id of the new command."""
-        corrected(self.component, letter, body)  # what could not be sent is nothing for the audit
-        try:
-            old = parse(letter.body)
-        except Undecodable:
-            old = {}
-        changed = {n for n, value in parse(body).items() if n not in old or old[n] != value}
-        names = sorted(changed - {"command_id"})  # of fields: the audit gets no contents
-        self.record("dead replay", ids=[letter.id], letters=1, corrected=names)
+        """Replace a dead letter by a new command with a corrected body. Return the command's id."""
+        # Validate first, so that a body that cannot be sent leaves no audit entry.
+        corrected(self.component, letter, body)
+        # The audit log gets the names of the fields, but never their values.
+        changed_fields = _changed_field_names(letter.body, body)
+        self.record("dead replay", ids=[letter.id], letters=1, corrected=changed_fields)
         command_id = replay_one(self.component, letter.id, self.actor, body)
         assert command_id is not None
         return command_id
@@ -102,124 +124,184 @@ class Actions:
     def replayable(
         self, selection: Selection, up_to: int | None = None
     ) -> tuple[Selection, list[int]]:
-        """Return the selection as it is now, and the letters that a replay takes, in their order.
+        """Determine which dead letters a replay of the selection would send.
 
-        What comes later is not in it. What is in a group on hold, or was cancelled, stays unless it
-        is named.
+        Groups on hold and cancelled commands are left out, unless the selection names them.
+
+        Returns:
+            The selection, limited to the dead letters that exist now (or to `up_to`), and the ids
+            in the order of sending.
         """
-        selection = replace(selection, up_to=self.letters.last() if up_to is None else up_to)
-        but_held = not (selection.ids or selection.group or selection.command)
-        return selection, self.letters.in_order(replace(selection, but_held=but_held))
+        if up_to is None:
+            up_to = self.letters.last_id()
+        selection = replace(selection, up_to=up_to)
+        is_explicit = bool(selection.ids or selection.group or selection.command)
+        ids = self.letters.ids_in_replay_order(replace(selection, but_held=not is_explicit))
+        return selection, ids
 
     def replay(
         self, selection: Selection, ids: Sequence[int], watch: Watch, rate: float | None = None
-    ) -> tuple[int, Replaying]:
-        """Begin to send letters again in batches; return the operation's number, and who does it.
+    ) -> tuple[int, Replay]:
+        """Record the start of a replay. Return its operation id, and the replay to `finish`.
 
-        `ids`: those of the `selection` that are sent; `rate`: how many a second at most.
+        Args:
+            selection: The criteria by which the dead letters were selected, for the audit log.
+            ids: The dead letters to send, in order.
+            watch: The callback that is told the progress.
+            rate: The maximum number of dead letters per second.
         """
-        described = selection.described() | ({"rate": rate} if rate else {})
-        self.record("dead replay", **described, letters=len(ids))
-        group = selection.group and self.groups.find(selection.group)
-        cause = {"cause": f"{group.type or group.kind}: {group.reason}"} if group else {}
-        replaying = Replaying(self.component, ids, watch, rate=rate)
-        return replaying.begin(self.actor, json.loads(json_text(described | cause))), replaying
+        criteria = selection.described()
+        if rate:
+            criteria["rate"] = rate
+        self.record("dead replay", **criteria, letters=len(ids))
+        group = self.groups.find(selection.group) if selection.group else None
+        if group:
+            criteria["cause"] = f"{group.type or group.kind}: {group.reason}"
+        replay = Replay(self.component, ids, watch, rate=rate)
+        operation_id = replay.begin(self.actor, _as_json_values(criteria))
+        return operation_id, replay
 
     def purge(self, selection: Selection) -> Iterator[int]:
-        """Throw letters away, those of groups on hold, too; give how many went at a time."""
+        """Delete dead letters, even those on hold. Yield the number deleted by each transaction."""
         self.record("dead purge", **selection.described(), letters=self.letters.count(selection))
-        yield from bites(*self.scope, selection)
+        yield from purge_in_batches(*self.scope, selection)
 
     def export(self, selection: Selection) -> Iterator[str]:
-        """Return the letters as lines of JSON, whole and exact; they stay."""
+        """Return dead letters as lines of JSON, complete and unmasked. They stay stored."""
         self.record("dead export", **selection.described())
-        return (f"{to_line(letter)}\n" for letter in self.letters.walk(selection))
+        return (f"{to_json_line(letter)}\n" for letter in self.letters.walk(selection))
 
-    def bring_back(self, letters: Iterable[DeadLetterView], source: str) -> tuple[int, int]:
-        self.record("dead import", file=source)
+    def bring_back(self, letters: Iterable[DeadLetterView], file_name: str) -> tuple[int, int]:
+        """Import exported dead letters. Return how many were stored, and how many were given."""
+        self.record("dead import", file=file_name)
         return import_letters(*self.scope, letters)
 
     # Snapshots
 
-    def snapshot(self, queue: str, names: Sequence[str]) -> int:
-        """Have the relay send all or the named kinds there; return the number of the operation."""
-        kinds, command_id = self.component.kinds_in_snapshots(names), uuid4()
+    def snapshot(self, queue: str, aggregate_names: Sequence[str]) -> int:
+        """Request a snapshot of the named kinds of aggregates, or of all. Return its operation id.
+
+        The relay sends the snapshot to the queue.
+        """
+        kinds = self.component.kinds_in_snapshots(aggregate_names)
+        command_id = uuid4()
         self.record("snapshot", queue=queue, aggregates=kinds)
         request = Request(queue, str(command_id), {CAUSATION_HEADER: str(command_id)})
-        row = request.row(self._name, self.actor, command_id, kinds)
+        row = request.row(self._component_name, self.actor, command_id, kinds)
         with self.component.unit_of_work() as unit:
-            number = begin(unit.session, unit.now(), row)
+            operation_id = begin(unit.session, unit.now(), row)
             unit.commit()
-        return number
+        return operation_id
 
-    # Commands that wait
+    # Waiting commands
 
     def hurry(
         self, ids: Sequence[UUID], to: datetime | timedelta | None = None, **filters: object
     ) -> list[UUID]:
-        """Have commands sent at once, or `to` a time; return those that did not wait for one."""
-        to = self.component.database.now() + to if isinstance(to, timedelta) else to
+        """Make waiting commands due now, at a time, or after a delay. Return the unchanged ids.
+
+        The `filters` by which the ids were selected are only recorded in the audit log.
+        """
+        if isinstance(to, timedelta):
+            to = self.component.database.now() + to
         action = "waiting move" if to else "waiting now"
         self.record(action, to=to, **filters, ids=ids, commands=len(ids))
-        moved = self.waiting.move(ids, to)
-        return [command_id for command_id in ids if command_id not in moved]
+        moved_ids = self.waiting.move(ids, to)
+        return [command_id for command_id in ids if command_id not in moved_ids]
 
     def cancel(self, ids: Sequence[UUID], **filters: object) -> list[UUID]:
-        """End commands as failed, many in a transaction; return those that did not wait."""
-        self.record("waiting cancel", **filters, ids=ids, commands=len(ids))
-        left: list[UUID] = []
-        for batch in self.waiting.batches(ids):
-            ended: set[UUID] = set()
-            with suppress(Collision, Conflict):  # a consumer is in the way: then one by one
-                ended = cancel_at_once(self.component, batch)
-            left += [one for one in batch if one not in ended and not cancel(self.component, one)]
-        return left
+        """End waiting commands as failed, in batches. Return the ids that were not waiting.
 
-    # One person
-
-    def forget(self, traces: Traces, rows: Mapping[str, int], seconds: float) -> int:
-        """Erase what our tables say of somebody; return how many messages are still to be sent.
-
-        Commands that wait are cancelled, and who waits for their outcome is told. The relay gets
-        so many `seconds` to send what is on its way; if it needs longer, nothing else is done.
-        `rows`: how many, by table; the audit has no more of it.
+        The `filters` by which the ids were selected are only recorded in the audit log.
         """
-        self.record("forget", rows=dict(rows))
-        if ids := traces.waiting():
-            self.cancel(ids)
-        deadline = monotonic() + seconds
-        while (unsent := traces.count(ON_THEIR_WAY).total()) and monotonic() < deadline:
-            sleep(LOOK_AGAIN)
-        if not unsent:
-            traces.erase()
-        return unsent
+        self.record("waiting cancel", **filters, ids=ids, commands=len(ids))
+        not_waiting: list[UUID] = []
+        for batch in self.waiting.batches(ids):
+            cancelled_ids: set[UUID] = set()
+            # If a consumer is working on one of the commands, they are cancelled one by one below.
+            with suppress(Collision, Conflict):
+                cancelled_ids = cancel_at_once(self.component, batch)
+            for command_id in batch:
+                if command_id not in cancelled_ids and not cancel(self.component, command_id):
+                    not_waiting.append(command_id)
+        return not_waiting
 
-    def record(self, action: str, **asked: Any) -> None:
-        """Write down what is asked for; of many ids the first."""
-        parameters = {name: value for name, value in asked.items() if value is not None}
-        if "ids" in parameters:
-            parameters["ids"] = parameters["ids"][:NAMED]
-        record(*self.scope, self.actor, action, json.loads(json_text(parameters)))
+    # Personal data
+
+    def forget(self, personal_data: Traces, row_counts: Mapping[str, int], seconds: float) -> int:
+        """Erase the data of one person from the component's own tables.
+
+        Waiting commands are cancelled first, and their senders get the outcome. Everything else is
+        erased only after the relay has sent the messages that mention the person.
+
+        Args:
+            personal_data: The rows that mention the person.
+            row_counts: Their number by table. The audit log records nothing else of the request.
+            seconds: How long to wait for the relay.
+
+        Returns:
+            The number of messages that are still unsent. Unless it is 0, nothing was erased.
+        """
+        self.record("forget", rows=dict(row_counts))
+        waiting_ids = personal_data.waiting_command_ids()
+        if waiting_ids:
+            self.cancel(waiting_ids)
+        deadline = monotonic() + seconds
+        while unsent_count := personal_data.count(PENDING_MESSAGE_TABLES).total():
+            if monotonic() >= deadline:
+                return unsent_count
+            sleep(LOOK_AGAIN)
+        personal_data.erase()
+        return 0
+
+    def record(self, action: str, **parameters: Any) -> None:
+        """Add an audit entry. Parameters that are None are omitted, and `ids` is shortened."""
+        given = {name: value for name, value in parameters.items() if value is not None}
+        if "ids" in given:
+            given["ids"] = given["ids"][:MAX_AUDITED_IDS]
+        record(*self.scope, self.actor, action, _as_json_values(given))
 
 
 def chosen(database: Database, ids: tuple[int, ...] = (), **options: Any) -> Selection:
-    """Return what the options choose; times are counted back from the database's now."""
-    if options["text"] == "":  # a variable that is not set, and would choose everything
+    """Build a dead-letter selection from options. Durations count back from the database's time."""
+    # An empty text is probably an unset shell variable, and would select every dead letter.
+    if options["text"] == "":
         raise click.UsageError("--text is empty.")
     for name in ("since", "until"):
-        options[name] = options[name] and time_before(database.now(), options[name])
+        if options[name]:
+            options[name] = time_before(database.now(), options[name])
     return Selection(ids=ids, **options)
 
 
 def record_if_reachable(
     settings: Settings, action: str, parameters: dict[str, Any], actor: str
 ) -> None:
-    """Write down what needs no database, where one can be reached; nothing waits for it long."""
-    with Database(settings.database_url, SOON) as database:
+    """Audit an action that needs no database. If the database fails or is slow, only log that."""
+    with Database(settings.database_url, OPTIONAL_AUDIT_TIMEOUT_SECONDS) as database:
         if is_no_file(database):
             return
-        values = {name: value for name, value in parameters.items() if value not in (None, ())}
+        given = {name: value for name, value in parameters.items() if value not in (None, ())}
         try:
-            record(database, settings.component_name, actor, action, json.loads(json_text(values)))
+            record(database, settings.component_name, actor, action, _as_json_values(given))
         except PersistenceError as error:
             log.info("this is not in the audit", action=action, actor=actor, error=str(error))
+
+
+def _changed_field_names(old_body: bytes, new_body: bytes) -> list[str]:
+    """Return the fields that the new body adds or changes, except for `command_id`."""
+    try:
+        old_fields = parse(old_body)
+    except Undecodable:
+        old_fields = {}
+    changed = {
+        name
+        for name, value in parse(new_body).items()
+        if name not in old_fields or old_fields[name] != value
+    }
+    return sorted(changed - {"command_id"})
+
+
+def _as_json_values(values: dict[str, Any]) -> dict[str, Any]:
+    """Convert UUIDs, times and similar values, so that a JSON column can store them."""
+    converted: dict[str, Any] = json.loads(json_text(values))
+    return converted

@@ -1,6 +1,7 @@
-"""Dead letters: read by today's decoder, written as lines of JSON, and corrected."""
+"""Build a new command from a dead letter and a corrected body."""
 
 from dataclasses import replace
+from typing import Any
 from uuid import uuid4
 
 from persistence.messages.dead_letters import DeadLetterView
@@ -10,7 +11,7 @@ from worker.amqp.wire import UNREADABLE
 from worker.component import Component
 from worker.consumer.decoding import Decoded
 from worker.consumer.headers import schema_version
-from worker.operations.decoding import read_letter
+from worker.operations.decoding import decode_for_replay
 from worker.relay.unsendable import SENT_AS
 from worker.runtime.exceptions import NotReplayable
 from worker.runtime.showing import json_text
@@ -19,25 +20,54 @@ from worker.runtime.showing import json_text
 def corrected(
     component: Component, letter: DeadLetterView, body: bytes
 ) -> tuple[DeadLetterView, Decoded]:
-    """Return the letter with this body and a new id, and its command. Raises `NotReplayable`."""
+    """Validate a corrected body for a dead letter. Nothing is stored or sent.
+
+    To send the correction, pass the body to `replay_dead_letter`.
+
+    Args:
+        component: The component that owns the dead letter.
+        letter: The dead letter of a command.
+        body: The corrected JSON body.
+
+    Returns:
+        A copy of the dead letter with this body and a new `command_id`, and the decoded command.
+
+    Raises:
+        NotReplayable: The dead letter is no command, the body is invalid, or the original sender
+            may not send the command.
+    """
     if SENT_AS in letter.properties:
         raise NotReplayable("It was an event or a reply; only a command can be corrected.")
     try:
-        content = parse(body)
+        fields = parse(body)
     except Undecodable as error:
         raise NotReplayable(str(error)) from error
     command_id = str(uuid4())
     version = schema_version(letter.properties.get("headers", {}))
-    id_name = component.codec.command_id_name(letter.type or "", version)
-    encoded = json_text({**content, id_name: command_id}).encode()
-    # What was said of the old body goes, and that its headers could not be decoded.
-    old = {n: v for n, v in letter.properties.items() if not n.startswith("content_")}
-    old["headers"] = {n: v for n, v in old.get("headers", {}).items() if n != UNREADABLE}
-    before = old.get("correlation_id") or (letter.command_id and str(letter.command_id))
-    properties = {**old, "message_id": command_id} | ({"correlation_id": before} if before else {})
-    new = replace(letter, body=encoded, body_bytes=len(encoded), properties=properties)
-    received = read_letter(component, new)
-    assert received is not None
-    if received.fault:  # of the team's own classes, which no attempt would mend
-        raise NotReplayable(f"{type(received.fault).__name__}: {received.fault}")
-    return new, received
+    command_id_field = component.codec.command_id_name(letter.type or "", version)
+    new_body = json_text({**fields, command_id_field: command_id}).encode()
+    new_letter = replace(
+        letter,
+        body=new_body,
+        body_bytes=len(new_body),
+        properties=_properties_of_correction(letter, command_id),
+    )
+    decoded = decode_for_replay(component, new_letter)
+    assert decoded is not None
+    if decoded.fault:  # The project's own classes have raised it, so no attempt could succeed.
+        raise NotReplayable(f"{type(decoded.fault).__name__}: {decoded.fault}")
+    return new_letter, decoded
+
+
+def _properties_of_correction(letter: DeadLetterView, new_command_id: str) -> dict[str, Any]:
+    """Return the AMQP properties for the command that replaces a dead letter."""
+    # The content type and encoding, and the mark for undecodable headers, describe the old message.
+    properties = {
+        name: value for name, value in letter.properties.items() if not name.startswith("content_")
+    }
+    headers = properties.get("headers", {})
+    properties["headers"] = {name: value for name, value in headers.items() if name != UNREADABLE}
+    properties["message_id"] = new_command_id
+    if not properties.get("correlation_id") and letter.command_id:
+        properties["correlation_id"] = str(letter.command_id)
+    return properties

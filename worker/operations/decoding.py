@@ -1,4 +1,4 @@
-"""Dead letters: read by today's decoder, written as lines of JSON, and corrected."""
+"""Decode stored commands with the present schemas, and check whether they may be replayed."""
 
 from collections.abc import Hashable
 
@@ -16,13 +16,17 @@ from worker.settings import NOT_ALLOWED
 
 
 def read_stored(component: Component, command: StoredCommand) -> Decoded:
-    """Read a command as the consumers would, who may read more than a release before could."""
+    """Decode a stored command as a consumer of this release would."""
     decoder = Decoder(component.codec, component.settings.max_message_bytes)
     return decoder.decode(from_store(command))
 
 
-def read_letter(component: Component, letter: DeadLetterView) -> Decoded | None:
-    """Return the command, None for an event or a reply. Raises `NotReplayable` for all else."""
+def decode_for_replay(component: Component, letter: DeadLetterView) -> Decoded | None:
+    """Return the command in a dead letter, or None if it holds an unsendable event or reply.
+
+    Raises:
+        NotReplayable: The body is truncated or undecodable, or its sender may not send it.
+    """
     if not letter.is_whole:
         raise NotReplayable(
             "Only the beginning of its body was kept; its sender must send it anew,"
@@ -30,30 +34,44 @@ def read_letter(component: Component, letter: DeadLetterView) -> Decoded | None:
         )
     if SENT_AS in letter.properties:
         return None
-    result = read_stored(component, StoredCommand(letter.body, letter.properties))
-    type, user = result.message.type or "", result.message.user_id
-    if result.is_event:  # which a release before took for a command
-        raise NotReplayable("It is an event of some component, and no command.")
-    if letter.kind == NOT_ALLOWED and type == CancelCommand.__name__:
-        way_out = f"Use `{program()} waiting cancel` yourself."
-        raise NotReplayable(f"Its sender may not cancel that command. {way_out}")
-    why = component.why_not_allowed(type, user)
-    # Earlier releases have kept no user of a command that they had tried again.
-    if why and (user or len(letter.attempts) < 2):
-        way_out = "Name the user in ALLOWED_SENDERS, or send the command yourself."
-        raise NotReplayable(f"Its sender may not send it: {why} {way_out}")
-    if isinstance(result.fault, Undecodable):
-        raise NotReplayable(f"It still cannot be read ({result.fault.kind}): {result.fault.reason}")
-    return result
+    decoded = read_stored(component, StoredCommand(letter.body, letter.properties))
+    if decoded.is_event:  # An earlier release has mistaken the event for a command.
+        raise NotReplayable("It is an event of some component, not a command.")
+    _check_sender(component, letter, decoded)
+    fault = decoded.fault
+    if isinstance(fault, Undecodable):
+        raise NotReplayable(f"It still cannot be read ({fault.kind}): {fault.reason}")
+    return decoded
 
 
 def owner_of(component: Component, letter: DeadLetterView) -> Hashable:
-    """Return whose letter it is: those of one aggregate shall keep their order."""
+    """Return a key that the dead letters of one aggregate share, so a replay keeps their order.
+
+    The key is the aggregate's name and id for a command, and the aggregate's id for an event. If
+    the aggregate is unknown, it is the id of the dead letter.
+    """
     try:
-        received = read_letter(component, letter)
+        decoded = decode_for_replay(component, letter)
     except NotReplayable:
         return letter.id
-    if received is None:
+    if decoded is None:
         return letter.properties.get("aggregate_id") or letter.id
-    owner = component.owner(received.command)
-    return (owner.name, component.aggregate_id(received.command)) if owner else letter.id
+    aggregate = component.owner(decoded.command)
+    if not aggregate:
+        return letter.id
+    return aggregate.name, component.aggregate_id(decoded.command)
+
+
+def _check_sender(component: Component, letter: DeadLetterView, decoded: Decoded) -> None:
+    """Raise `NotReplayable` if the original sender is not allowed to send this command."""
+    message_type = decoded.message.type or ""
+    user = decoded.message.user_id
+    if letter.kind == NOT_ALLOWED and message_type == CancelCommand.__name__:
+        remedy = f"Use `{program()} waiting cancel` yourself."
+        raise NotReplayable(f"Its sender may not cancel that command. {remedy}")
+    refusal = component.why_not_allowed(message_type, user)
+    # Earlier releases did not keep the user of a command that they had retried.
+    user_was_lost = not user and len(letter.attempts) >= 2
+    if refusal and not user_was_lost:
+        remedy = "Name the user in ALLOWED_SENDERS, or send the command yourself."
+        raise NotReplayable(f"Its sender may not send it: {refusal} {remedy}")

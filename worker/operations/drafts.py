@@ -1,4 +1,4 @@
-"""Commands as any other program sends them, what becomes of each, and an end for the unwanted."""
+"""Validate a command that an operator has entered, before it is sent."""
 
 import json
 from collections.abc import Collection
@@ -11,7 +11,15 @@ from schemas.message import Undecodable
 
 
 class Draft(NamedTuple):
-    """A command to be sent. `content`: what its body says. `line`: its place in the input."""
+    """A validated command that is ready to be sent.
+
+    Attributes:
+        type: The message type.
+        version: The schema version.
+        command_id: The id of the command.
+        content: The fields of the body.
+        line: The number of the input line that the command was read from.
+    """
 
     type: str
     version: int
@@ -21,30 +29,45 @@ class Draft(NamedTuple):
 
 
 def draft(
-    codec: Codec, type: str, content: dict[str, Any], version: int = 1, typed: Collection[str] = ()
+    codec: Codec,
+    message_type: str,
+    content: dict[str, Any],
+    version: int = 1,
+    typed: Collection[str] = (),
 ) -> Draft:
-    """Return the command, with an id where it has none; raise `Undecodable` if it is no command.
+    """Validate the fields of a command, and generate its `command_id` if it has none.
 
-    `typed`: fields that a person has typed as text. What the schema refuses as text is read as
-    JSON: `quantity=3`, `paid=true`.
+    Args:
+        codec: The component's codec.
+        message_type: The type of the command.
+        content: The fields of the body.
+        version: The schema version.
+        typed: The names of the fields that were entered as plain text. If the schema refuses such
+            a text, it is parsed as JSON, so that `quantity=3` and `paid=true` work.
+
+    Raises:
+        Undecodable: The fields are no valid command of this type.
     """
-    content = {codec.command_id_name(type, version): str(uuid4()), **content}
+    content = {codec.command_id_name(message_type, version): str(uuid4()), **content}
     try:
-        command = codec.decode(type, content, version)
+        command = codec.decode(message_type, content, version)
     except Undecodable as error:
-        wrong = {name.partition(".")[0] for name in error.errors}
-        if again := wrong & content.keys() & {*typed}:
-            read = {name: json_or_text(content[name]) for name in again}
-            return draft(codec, type, content | read, version, {*typed} - wrong)
-        raise
+        invalid_fields = {path.partition(".")[0] for path in error.errors}
+        fields_to_parse = invalid_fields & content.keys() & set(typed)
+        if not fields_to_parse:
+            raise
+        parsed = {name: json_or_text(content[name]) for name in fields_to_parse}
+        return draft(codec, message_type, content | parsed, version, set(typed) - invalid_fields)
     except Exception as error:  # the command's own class can raise anything
         raise Undecodable("invalid", f"The program can make no command of it: {error}") from error
-    return Draft(type, version, str(command.command_id), content)
+    return Draft(message_type, version, str(command.command_id), content)
 
 
 def json_or_text(text: str | bytes) -> Any:
-    """Return what JSON says, and all else as text, which a schema refuses in words of its own."""
+    """Parse JSON. Return invalid JSON as a string, so that a schema can report its own error."""
     try:
         return json.loads(text, parse_float=read_float, parse_constant=str)
     except (ValueError, RecursionError):
-        return text if isinstance(text, str) else text.decode(errors="backslashreplace")
+        if isinstance(text, str):
+            return text
+        return text.decode(errors="backslashreplace")

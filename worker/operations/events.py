@@ -1,4 +1,4 @@
-"""Commands as any other program sends them, what becomes of each, and an end for the unwanted."""
+"""Filter events and outcomes, and convert them for display."""
 
 from collections.abc import Collection
 from typing import Any
@@ -8,18 +8,25 @@ from persistence.messages.outbox import OutgoingMessage
 from worker.amqp.wire import Message, printable
 from worker.operations.drafts import json_or_text
 
-Event = Message | OutgoingMessage  # as the broker or a table has it
+Event = Message | OutgoingMessage  # an event that was received from the broker or read from a table
 
 
 def is_of_interest(
     event: Event, types: Collection[str], aggregate: UUID | None, correlation: str | None
 ) -> bool:
-    of_type = not types or event.type in types
-    of_aggregate = aggregate is None or event.headers.get("aggregate-id") == str(aggregate)
-    return of_type and of_aggregate and correlation in {None, event.correlation_id}
+    """Return whether an event passes the filters for type, aggregate id and correlation id.
+
+    A filter that is empty or None lets every event pass.
+    """
+    if types and event.type not in types:
+        return False
+    if aggregate is not None and event.headers.get("aggregate-id") != str(aggregate):
+        return False
+    return correlation is None or correlation == event.correlation_id
 
 
 def content_of(event: Event) -> dict[str, Any]:
+    """Return an event or an outcome as a dict for display, with its body parsed."""
     return {
         "type": event.type,
         "message_id": event.message_id,

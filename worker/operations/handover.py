@@ -1,23 +1,42 @@
-"""What has happened: to a command or an aggregate, and to the component since some time."""
+"""List the recent incidents of a component, for the next person on call."""
 
 from collections.abc import Iterator, Sequence
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
 from persistence.engine.database import Database
-from persistence.operations import processes
-from persistence.operations.audit import READ, AuditEntries
-from persistence.operations.groups import Group, Groups, Selection
-from persistence.operations.processes import ACTIVE, FROZEN, GONE, LATE, NO_DATABASE, Process
+from persistence.operations.audit import READ, AuditEntries, AuditEntry
+from persistence.operations.groups import Group, Groups
+from persistence.operations.processes import (
+    ACTIVE,
+    FROZEN,
+    GONE,
+    LATE,
+    NO_DATABASE,
+    Process,
+    processes,
+)
+from persistence.operations.selection import Selection
 from worker.runtime.showing import counted, length
 
-SHIFT = timedelta(hours=12)  # how far a handover looks back, unless somebody says
-MOST = 200  # causes, and entries of the audit, in a handover
-_PARAMETERS = "group", "letters", "commands", "type", "queue"  # those without words of senders
+SHIFT = timedelta(hours=12)  # how far back a handover report looks by default
+MAX_INCIDENTS_PER_SOURCE = 200  # the limit for dead-letter groups, and for audit entries
+
+# These audit parameters contain no text from senders, so every user may see them.
+_SHOWN_AUDIT_PARAMETERS = ("group", "letters", "commands", "type", "queue")
+_PROCESSES_PAGE = "/processes"
 
 
 class Incident(NamedTuple):
-    """Something for the next one on call. `page`: of the console. `reason`: words of senders."""
+    """One line of a handover report.
+
+    Attributes:
+        at: When the incident began.
+        kind: The category, such as `outage`, `new cause` or `action`.
+        what: A description without text from senders.
+        page: The path of the console page that has the details.
+        reason: The reason of a dead letter. It can contain text from senders.
+    """
 
     at: datetime
     kind: str
@@ -26,55 +45,100 @@ class Incident(NamedTuple):
     reason: str = ""
 
 
+class _ProcessOutage(NamedTuple):
+    """A period in which one process could not work."""
+
+    condition: str
+    began_at: datetime
+    ended_at: datetime
+    process_name: str
+
+
 def handover(database: Database, component: str, since: datetime) -> list[Incident]:
-    """Return the causes that are on hold, and then what has happened since, the newest first."""
-    known = processes.processes(database, component, (database.now() - since).total_seconds())
+    """Return the dead-letter groups on hold, then the incidents since a time, the newest first."""
+    recent_processes = processes(database, component, (database.now() - since).total_seconds())
+    incidents = list(_outage_incidents(recent_processes, since))
+    for process in recent_processes:
+        incidents += [incident for incident in _start_and_end(process) if incident.at >= since]
+
     groups = Groups(database, component)
-    incidents = list(_outages(known, since))
-    incidents += [incident for one in known for incident in _life(one) if incident.at >= since]
-    for recent in groups.largest(MOST, Selection(since=since)):
-        is_new = (whole := groups.find(recent.id)) and whole.first_at >= since
+    for recent in groups.largest(MAX_INCIDENTS_PER_SOURCE, Selection(since=since)):
+        whole_group = groups.find(recent.id)
+        is_new = whole_group is not None and whole_group.first_at >= since
         kind = "new cause" if is_new else "known cause"
-        incidents.append(_of_cause(recent, kind, f", {recent.kind} {recent.type or ''}".rstrip()))
-    for entry in AuditEntries(database, component, since=since).newest(MOST, but=READ):
-        counts = (f"{n} {entry.parameters[n]}" for n in _PARAMETERS if n in entry.parameters)
-        what = ", ".join([f"{entry.actor} ran `{entry.action}`", *counts])
-        incidents.append(Incident(entry.at, "action", what, f"/audit?before={entry.id + 1}"))
-    holds = [_of_cause(g, "hold", f" {g.hold}, owner {g.owner or 'nobody'}") for g in groups.held()]
+        details = f", {recent.kind} {recent.type or ''}".rstrip()
+        incidents.append(_group_incident(recent, kind, details))
+
+    audit_log = AuditEntries(database, component, since=since)
+    for entry in audit_log.newest(MAX_INCIDENTS_PER_SOURCE, excluded_action=READ):
+        incidents.append(_audit_incident(entry))
+
+    holds = [
+        _group_incident(group, "hold", f" {group.hold}, owner {group.owner or 'nobody'}")
+        for group in groups.held()
+    ]
     return holds + sorted(incidents, key=lambda incident: incident.at, reverse=True)
 
 
-def _of_cause(group: Group, kind: str, details: str) -> Incident:
-    what = counted(group.count, "dead letter") + details
-    return Incident(group.first_at, kind, what, f"/groups/{group.id}", group.reason)
+def _group_incident(group: Group, kind: str, details: str) -> Incident:
+    """Describe a group of dead letters as an incident."""
+    description = counted(group.count, "dead letter") + details
+    return Incident(group.first_at, kind, description, f"/groups/{group.id}", group.reason)
 
 
-def _life(one: Process) -> Iterator[Incident]:
-    yield Incident(one.began_at, "process", f"{one} started, release {one.release}", "/processes")
-    if one.has_stopped:
-        yield Incident(one.seen_at, "process", f"{one} stopped", "/processes")
-    elif one.state == GONE:
-        what = f"{one} died or froze, holding {counted(one.held, 'message')}"
-        yield Incident(one.seen_at, "death", what, "/processes")
+def _audit_incident(entry: AuditEntry) -> Incident:
+    """Describe an operator's action as an incident."""
+    parts = [f"{entry.actor} ran `{entry.action}`"]
+    for name in _SHOWN_AUDIT_PARAMETERS:
+        if name in entry.parameters:
+            parts.append(f"{name} {entry.parameters[name]}")
+    return Incident(entry.at, "action", ", ".join(parts), f"/audit?before={entry.id + 1}")
 
 
-def _outages(known: Sequence[Process], since: datetime) -> Iterator[Incident]:
-    """Give each time in which processes could not work; what overlaps is one."""
-    spans: list[tuple[str, datetime, datetime, str]] = []
-    for one in known:
-        # Work is left out, and so is what only follows from being frozen or without the database.
-        gaps = [span for span in one.spans if span.what in (FROZEN, NO_DATABASE)]
-        others = [s for s in one.spans if all(abs(s.began - gap.began) > LATE for gap in gaps)]
-        for what, *seconds_ago in (span for span in gaps + others if span.what != ACTIVE):
-            began, ended = (one.seen_at - timedelta(seconds=ago or 0) for ago in seconds_ago)
-            spans.append((what, began, ended, one.name))
-    spans.sort()
-    while spans:
-        what, began, ended, name = spans.pop(0)
-        names = {name}
-        while spans and spans[0][0] == what and spans[0][1] <= ended:
-            _, _, end, name = spans.pop(0)
-            ended, names = max(ended, end), names | {name}
-        if ended >= since:
-            who, duration = ", ".join(sorted(names)), length((ended - began).total_seconds())
-            yield Incident(began, "outage", f"{who}: {what} for {duration}", "/processes")
+def _start_and_end(process: Process) -> Iterator[Incident]:
+    """Yield the start of a process and, if it has ended, its shutdown or crash."""
+    description = f"{process} started, release {process.release}"
+    yield Incident(process.began_at, "process", description, _PROCESSES_PAGE)
+    if process.has_stopped:
+        yield Incident(process.seen_at, "process", f"{process} stopped", _PROCESSES_PAGE)
+    elif process.state == GONE:
+        description = f"{process} died or froze, holding {counted(process.held, 'message')}"
+        yield Incident(process.seen_at, "death", description, _PROCESSES_PAGE)
+
+
+def _outage_incidents(recent_processes: Sequence[Process], since: datetime) -> Iterator[Incident]:
+    """Yield the outages of the processes. Overlapping ones with the same condition are merged."""
+    outages = sorted(outage for process in recent_processes for outage in _outages_of(process))
+    while outages:
+        first = outages.pop(0)
+        ended_at = first.ended_at
+        names = {first.process_name}
+        while (
+            outages and outages[0].condition == first.condition and outages[0].began_at <= ended_at
+        ):
+            overlapping = outages.pop(0)
+            ended_at = max(ended_at, overlapping.ended_at)
+            names.add(overlapping.process_name)
+        if ended_at >= since:
+            duration = length((ended_at - first.began_at).total_seconds())
+            description = f"{', '.join(sorted(names))}: {first.condition} for {duration}"
+            yield Incident(first.began_at, "outage", description, _PROCESSES_PAGE)
+
+
+def _outages_of(process: Process) -> Iterator[_ProcessOutage]:
+    """Yield the periods in which a process could not work.
+
+    A condition that began together with a freeze or a database outage is only a consequence of
+    that, and is left out.
+    """
+    root_causes = [span for span in process.spans if span.what in (FROZEN, NO_DATABASE)]
+    independent = [
+        span
+        for span in process.spans
+        if all(abs(span.began - cause.began) > LATE for cause in root_causes)
+    ]
+    for span in root_causes + independent:
+        if span.what != ACTIVE:
+            began_at = process.seen_at - timedelta(seconds=span.began)
+            ended_at = process.seen_at - timedelta(seconds=span.ended or 0)
+            yield _ProcessOutage(span.what, began_at, ended_at, process.name)

@@ -1,103 +1,160 @@
-"""What has happened: to a command or an aggregate, and to the component since some time."""
+"""Report the history of a command, or find commands by aggregate id, correlation id or text."""
 
 import re
 from collections.abc import Iterator, Sequence
-from contextlib import suppress
 from typing import Any
 from uuid import UUID
 
 from persistence.engine.database import Database
 from persistence.messages.dead_letters import DeadLetterView
 from persistence.messages.outbox import FAILED
-from persistence.operations.commands import CAUSE, SEARCHED, Commands, KnownCommand, Waiting
-from persistence.operations.groups import Selection
+from persistence.operations.commands import CAUSATION_ID_HEADER, SEARCHED, Commands, KnownCommand
 from persistence.operations.letters import DeadLetterViews
+from persistence.operations.selection import Selection
 from persistence.operations.texts import Sought
+from persistence.operations.waiting import Waiting
 from worker.component import Component
-from worker.operations.sending import OF_LETTERS, SHOWN, content_of, described
+from worker.operations.events import content_of
+from worker.operations.waiting import described
 from worker.settings import NOT_ALLOWED, Settings
 
-_IDS = re.compile(rb"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}", re.IGNORECASE)
+SHOWN = 50  # the maximum length of each list in a report: dead letters, events, commands
+OF_LETTERS = ("id", "died_at", "kind", "reason", "type")  # the fields of a listed dead letter
+
+_UUID_PATTERN = re.compile(rb"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}", re.IGNORECASE)
 
 
-def what_became(component: Component, database: Database, sought: str) -> dict[str, Any]:
-    """Return the `state` of the command with this id, and all that is known of it.
+def what_became(component: Component, read_database: Database, id_or_text: str) -> dict[str, Any]:
+    """Report the `state` of the command with this id, with its outcome, events and dead letters.
 
-    Where there is none, `commands` and `dead_letters` are those of the aggregate, correlation id or
-    other text that is meant. `database`: to read.
+    If there is no such command, the argument is taken for an aggregate id, a correlation id or any
+    text. The report's `commands` and `dead_letters` then list the matches.
     """
-    scope = database, component.settings.component_name
-    commands, queue, views = Commands(*scope), Waiting(*scope), DeadLetterViews(*scope)
-    known, row, events, letters, others = None, None, [], [], list[KnownCommand]()
-    id = None
-    with suppress(ValueError):
-        id = UUID(sought)
-    if id:
-        sought = str(id)
-        letters = views.newest(Selection(command=id), SHOWN)
-        if known := commands.find(id):
-            row = queue.find(id)
-            events = commands.unsent_events(CAUSE, id, SHOWN)
-        elif letters and letters[0].kind == NOT_ALLOWED:  # the inbox does not know those
-            known = KnownCommand(id, FAILED, letters[0].died_at, 1)
-    if not (known or letters):
-        letters = views.newest(Selection(text=sought, after=views.last() - SEARCHED), SHOWN)
-        letters = [one for one in letters if id or _says(sought, one.reason, one.body)]
-        others = [*_waiting(component, queue, sought, id), *_ended(commands, letters, sought, id)]
+    component_name = component.settings.component_name
+    commands = Commands(read_database, component_name)
+    waiting_commands = Waiting(read_database, component_name)
+    letter_reader = DeadLetterViews(read_database, component_name)
+    uuid = _parse_uuid(id_or_text)
+    text = str(uuid) if uuid else id_or_text
+
+    command = None
+    waiting_command = None
+    unsent_events = []
+    letters = []
+    if uuid:
+        letters = letter_reader.newest(Selection(command=uuid), SHOWN)
+        command = commands.find(uuid)
+        if command:
+            waiting_command = waiting_commands.find(uuid)
+            unsent_events = commands.unsent_events(CAUSATION_ID_HEADER, uuid, SHOWN)
+        elif letters and letters[0].kind == NOT_ALLOWED:
+            # The inbox does not record a command that its sender was not allowed to send.
+            command = KnownCommand(uuid, FAILED, letters[0].died_at, attempt=1)
+
+    matches: list[KnownCommand] = []
+    if not command and not letters:
+        letters = _search_dead_letters(letter_reader, text, uuid)
+        matches += _search_waiting_commands(component, waiting_commands, text, uuid)
+        matches += _search_ended_commands(commands, letters, text, uuid)
+
     return {
-        **_content(known or KnownCommand(sought)),
-        "waiting": row and described(component, row),
-        "unsent_events": list(map(content_of, events)),
-        "dead_letters": [{n: getattr(letter, n) for n in OF_LETTERS} for letter in letters],
-        "commands": list(map(_content, others)),
+        **_describe_command(command or KnownCommand(text)),
+        "waiting": described(component, waiting_command) if waiting_command else None,
+        "unsent_events": [content_of(event) for event in unsent_events],
+        "dead_letters": [
+            {name: getattr(letter, name) for name in OF_LETTERS} for letter in letters
+        ],
+        "commands": [_describe_command(match) for match in matches],
     }
 
 
-def _says(text: str, *values: str | bytes) -> bool:
-    """Tell whether the text stands there, and not by chance as a part of an id."""
-    encoded = (v if isinstance(v, bytes) else v.encode(errors="surrogatepass") for v in values)
-    return Sought(text).is_in(*(_IDS.sub(b" ", value) for value in encoded))
-
-
-def _waiting(
-    component: Component, queue: Waiting, text: str, id: UUID | None
-) -> Iterator[KnownCommand]:
-    for row in queue.soonest(SHOWN, naming=text):
-        is_named = text == row.command.properties.get("correlation_id")
-        # Each body may have a megabyte: one is read at a time. Other ids in it mean others.
-        if not is_named and (whole := queue.find(row.id)):
-            is_its = id and id == described(component, whole)["aggregate_id"]
-            is_named = is_its or (not id and _says(text, whole.command.body))
-        if is_named:
-            yield KnownCommand(row.id, "waiting", row.since, row.attempt)
-
-
-def _ended(
-    commands: Commands, letters: Sequence[DeadLetterView], text: str, id: UUID | None
-) -> list[KnownCommand]:
-    """Return those whose outcome names the text, or that left these letters; the newest first."""
-    ended = {}
-    for one in commands.naming(SHOWN, text, is_id=bool(id)):
-        outcome = one.outcome
-        if id or (outcome and (text == outcome.correlation_id or _says(text, outcome.body))):
-            ended[one.id] = one
-    for command_id in {letter.command_id for letter in letters} - ended.keys():
-        if command_id and (known := commands.find(command_id)) and known.state == FAILED:
-            ended[command_id] = known
-    return sorted(ended.values(), key=lambda one: one.at or 0, reverse=True)
-
-
-def _content(known: KnownCommand) -> dict[str, Any]:
-    return {**known._asdict(), "outcome": known.outcome and content_of(known.outcome)}
-
-
 def why_unknown(settings: Settings) -> str:
+    """Return the explanation that is shown when no command has the given id."""
     return (
         f"No command with this id waits, or has ended in the last {settings.inbox_retention_days}"
-        " days. It may still be in the queue or with a consumer, or it never arrived. Who may see"
-        f" bodies also finds the latest {SEARCHED:,} commands by an aggregate, a correlation id, or"
-        " a text in their outcome or dead letter."
+        " days. It may still be in the queue or with a consumer, or it never arrived. Users who may"
+        f" see bodies can also search the latest {SEARCHED:,} commands for an aggregate id, a"
+        " correlation id, or a text in their outcome or dead letter."
     )
+
+
+def _parse_uuid(text: str) -> UUID | None:
+    try:
+        return UUID(text)
+    except ValueError:
+        return None
+
+
+def _contains_outside_uuids(text: str, *values: str | bytes) -> bool:
+    """Return whether a value contains the text, ignoring accidental matches inside UUIDs."""
+    search = Sought(text)
+    for value in values:
+        data = value if isinstance(value, bytes) else value.encode(errors="surrogatepass")
+        if search.is_in(_UUID_PATTERN.sub(b" ", data)):
+            return True
+    return False
+
+
+def _search_dead_letters(
+    reader: DeadLetterViews, text: str, uuid: UUID | None
+) -> list[DeadLetterView]:
+    """Return the recent dead letters that contain the text. `uuid` is the text, if it is a UUID."""
+    letters = reader.newest(Selection(text=text, after=reader.last_id() - SEARCHED), SHOWN)
+    if uuid:
+        return letters
+    return [
+        letter for letter in letters if _contains_outside_uuids(text, letter.reason, letter.body)
+    ]
+
+
+def _search_waiting_commands(
+    component: Component, waiting_commands: Waiting, text: str, uuid: UUID | None
+) -> Iterator[KnownCommand]:
+    """Yield the waiting commands that have this correlation id, aggregate id or text."""
+    for candidate in waiting_commands.soonest(SHOWN, naming=text):
+        match = KnownCommand(candidate.id, "waiting", candidate.since, candidate.attempt)
+        if text == candidate.command.properties.get("correlation_id"):
+            yield match
+            continue
+        # Read one body at a time, because each may be a megabyte large.
+        with_body = waiting_commands.find(candidate.id)
+        if with_body is None:
+            continue
+        if uuid:
+            # A body can also contain the ids of other aggregates.
+            if uuid == described(component, with_body)["aggregate_id"]:
+                yield match
+        elif _contains_outside_uuids(text, with_body.command.body):
+            yield match
+
+
+def _search_ended_commands(
+    commands: Commands, letters: Sequence[DeadLetterView], text: str, uuid: UUID | None
+) -> list[KnownCommand]:
+    """Return the commands with the text in their outcome, and those of the given dead letters."""
+    matches = {}
+    for command in commands.search_outcomes(SHOWN, text, is_id=bool(uuid)):
+        if uuid or _outcome_mentions(command, text):
+            matches[command.id] = command
+    for command_id in {letter.command_id for letter in letters} - matches.keys():
+        failed = commands.find(command_id) if command_id else None
+        if failed and failed.state == FAILED:
+            matches[failed.id] = failed
+    return sorted(matches.values(), key=lambda command: command.at or 0, reverse=True)
+
+
+def _outcome_mentions(command: KnownCommand, text: str) -> bool:
+    """Return whether the command's outcome has the text as correlation id or in its body."""
+    outcome = command.outcome
+    if outcome is None:
+        return False
+    return text == outcome.correlation_id or _contains_outside_uuids(text, outcome.body)
+
+
+def _describe_command(command: KnownCommand) -> dict[str, Any]:
+    """Return a command's state and outcome as a dict for display."""
+    outcome = content_of(command.outcome) if command.outcome else None
+    return {**command._asdict(), "outcome": outcome}
 
 
 from worker.operations.handover import SHIFT as SHIFT  # noqa  TEMPORARY

@@ -1,4 +1,4 @@
-"""Dead letters: read by today's decoder, written as lines of JSON, and corrected."""
+"""Convert dead letters to and from the JSON Lines of `worker dead export` and `import`."""
 
 import json
 import re
@@ -12,50 +12,90 @@ from persistence.messages.dead_letters import DeadLetterView
 from worker.runtime.exceptions import Unusable
 from worker.runtime.showing import json_text
 
-_NO_TEXT = re.compile("[\0\ud800-\udfff]")  # a database would refuse all letters beside it
-_KINDS: dict[str, Any] = {  # of the fields that JSON has as they are
-    name: getattr(kind, "__origin__", kind)
-    for name, kind in get_type_hints(DeadLetterView).items()
+# The database refuses NUL and lone surrogates, which would fail the whole batch of an import.
+_UNSTORABLE_CHARACTER = re.compile("[\0\ud800-\udfff]")
+# The type of each field of a dead letter that needs no conversion from JSON.
+_PLAIN_FIELD_TYPES: dict[str, Any] = {
+    name: getattr(annotation, "__origin__", annotation)
+    for name, annotation in get_type_hints(DeadLetterView).items()
     if name not in ("command_id", "body", "died_at", "fingerprint")
 }
 
 
-def to_line(letter: DeadLetterView) -> str:
-    """Return one line; a body that is no text is in base 64."""
-    content = asdict(letter)
-    body = content.pop("body")
+def to_json_line(letter: DeadLetterView) -> str:
+    """Serialise a dead letter without loss, as `worker dead export` does.
+
+    Args:
+        letter: The dead letter.
+
+    Returns:
+        A JSON object on one line, without a newline. A body that is not UTF-8 is in `body_base64`.
+    """
+    fields = asdict(letter)
+    body = fields.pop("body")
     try:
-        content["body"] = body.decode()
+        fields["body"] = body.decode()
     except UnicodeDecodeError:
-        content["body_base64"] = b64encode(body).decode()
-    return json_text(content)
+        fields["body_base64"] = b64encode(body).decode()
+    return json_text(fields)
 
 
 def from_line(line: str) -> DeadLetterView:
-    """Return the letter; its id is that of the place where it was. Raises `Unusable`."""
+    """Parse one line of an export.
+
+    Args:
+        line: A JSON object, as `to_json_line` returns it.
+
+    Returns:
+        The dead letter, with the id that it had in the database from which it was exported.
+
+    Raises:
+        Unusable: The line is not JSON, or a field is missing or invalid.
+    """
     try:
-        content = json.loads(line)
-        # What an earlier release has exported lacks newer fields, which have a default.
-        kinds = {n: k for n, k in _KINDS.items() if n in content or not hasattr(DeadLetterView, n)}
-        for name, kind in kinds.items():
-            if not isinstance(content[name], kind):
-                raise TypeError(f"its {name} is a {type(content[name]).__name__}")
-            if isinstance(content[name], str) and _NO_TEXT.search(content[name]):
-                raise ValueError(f"its {name} has a character that no text can hold")
-        if not 0 <= content["body_bytes"] < 2**31:
-            raise ValueError(f"its body_bytes are {content['body_bytes']}")
-        died_at = datetime.fromisoformat(content["died_at"])
-        if died_at.tzinfo is None:
-            raise ValueError(f"its died_at has no time zone: {died_at}")
-        died_at.astimezone(UTC)  # raises what is out of the range of times
-        coded = content.get("body_base64")
+        fields = json.loads(line)
+        plain_fields = _validate_plain_fields(fields)
         return DeadLetterView(
-            command_id=UUID(content["command_id"]) if content["command_id"] else None,
-            died_at=died_at,
-            body=content["body"].encode() if coded is None else b64decode(coded, validate=True),
-            **{name: content[name] for name in kinds},
+            died_at=_parse_died_at(fields["died_at"]),
+            command_id=UUID(fields["command_id"]) if fields["command_id"] else None,
+            body=_parse_body(fields),
+            **plain_fields,
         )
     except KeyError as error:
         raise Unusable(f"it has no {error.args[0]}") from error
     except (ValueError, TypeError, AttributeError, RecursionError, OverflowError) as error:
         raise Unusable(str(error)) from error
+
+
+def _validate_plain_fields(fields: dict[str, Any]) -> dict[str, Any]:
+    """Check and return those fields of an exported dead letter that need no conversion."""
+    plain_fields = {}
+    for name, expected_type in _PLAIN_FIELD_TYPES.items():
+        # An export of an earlier release lacks the newer fields, which have a default.
+        if name not in fields and hasattr(DeadLetterView, name):
+            continue
+        value = fields[name]
+        if not isinstance(value, expected_type):
+            raise TypeError(f"its {name} is a {type(value).__name__}")
+        if isinstance(value, str) and _UNSTORABLE_CHARACTER.search(value):
+            raise ValueError(f"its {name} has a character that no text column can store")
+        plain_fields[name] = value
+    if not 0 <= fields["body_bytes"] < 2**31:
+        raise ValueError(f"its body_bytes are {fields['body_bytes']}, which is out of range")
+    return plain_fields
+
+
+def _parse_died_at(text: str) -> datetime:
+    died_at = datetime.fromisoformat(text)
+    if died_at.tzinfo is None:
+        raise ValueError(f"its died_at has no time zone: {died_at}")
+    died_at.astimezone(UTC)  # raises OverflowError if the time is out of range in UTC
+    return died_at
+
+
+def _parse_body(fields: dict[str, Any]) -> bytes:
+    body_base64 = fields.get("body_base64")
+    if body_base64 is not None:
+        return b64decode(body_base64, validate=True)
+    body: bytes = fields["body"].encode()
+    return body

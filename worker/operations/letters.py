@@ -1,5 +1,9 @@
-"""Dead letters: read by today's decoder, written as lines of JSON, and corrected."""
+"""Summarise dead letters for display: their content, their impact, and a replay's dry run."""
 
+from worker.operations.correcting import corrected as corrected  # noqa  TEMPORARY
+from worker.operations.json_lines import from_line as from_line  # noqa  TEMPORARY
+from worker.operations.decoding import owner_of as owner_of  # noqa  TEMPORARY
+from worker.operations.decoding import read_stored as read_stored  # noqa  TEMPORARY
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import asdict, dataclass
@@ -9,65 +13,101 @@ from uuid import UUID
 from persistence.messages.dead_letters import DeadLetterView
 from persistence.operations.letters import DeadLetterViews
 from worker.component import Component
-from worker.operations.decoding import owner_of, read_letter
+from worker.operations.decoding import decode_for_replay, owner_of  # noqa: F811
 from worker.runtime.exceptions import Missing, NotReplayable
+
+MAX_LISTED_AGGREGATES = 3
+MAX_LISTED_SENDERS = 5
 
 
 @dataclass
-class Preview:
-    """What a replay would send, and why it would leave the others."""
+class ReplayPreview:
+    """The result of a replay's dry run.
+
+    Attributes:
+        readable: The number of dead letters that can be decoded and sent.
+        left: The reason why each other dead letter cannot be sent, by its id.
+        reasons: Each distinct reason with its number of dead letters, the most frequent first.
+    """
 
     readable: int
     left: dict[int, str]
-    reasons: list[tuple[str, int]]  # each with its number of letters, the most frequent first
+    reasons: list[tuple[str, int]]
 
 
-class Hit(NamedTuple):
-    """Whom dead letters hit: aggregates (the most hit with kind, id and number), and senders."""
+class DeadLetterImpact(NamedTuple):
+    """The aggregates and senders that some dead letters affect.
+
+    Attributes:
+        aggregates: The number of affected aggregates.
+        most_hit: The name, id and dead-letter count of the most affected aggregates.
+        senders: The name and dead-letter count of the most affected senders.
+    """
 
     aggregates: int
     most_hit: list[tuple[str, UUID, int]]
     senders: list[tuple[str, int]]
 
 
-def find_letter(views: DeadLetterViews, letter_id: int) -> DeadLetterView:
-    if letter := views.find(letter_id):
-        return letter
-    raise Missing(f"There is no dead letter {letter_id}.")
+def find_letter(reader: DeadLetterViews, letter_id: int) -> DeadLetterView:
+    """Return the dead letter with this id, or raise `Missing`."""
+    letter = reader.find(letter_id)
+    if letter is None:
+        raise Missing(f"There is no dead letter {letter_id}.")
+    return letter
 
 
-def hit_by(component: Component, letters: Iterable[DeadLetterView]) -> Hit:
-    owners, senders = Counter[Any](), Counter[str]()
+def hit_by(component: Component, letters: Iterable[DeadLetterView]) -> DeadLetterImpact:
+    """Count the aggregates and the senders that these dead letters affect."""
+    aggregate_counts = Counter[Any]()
+    sender_counts = Counter[str]()
     for letter in letters:
-        if isinstance(owner := owner_of(component, letter), tuple):
-            owners[owner] += 1
-        if sender := letter.properties.get("user_id") or letter.properties.get("app_id"):
-            senders[str(sender)] += 1
-    most_hit = [(*owner, count) for owner, count in owners.most_common(3)]
-    return Hit(len(owners), most_hit, senders.most_common(5))
+        aggregate_key = owner_of(component, letter)
+        if isinstance(aggregate_key, tuple):
+            aggregate_counts[aggregate_key] += 1
+        sender = letter.properties.get("user_id") or letter.properties.get("app_id")
+        if sender:
+            sender_counts[str(sender)] += 1
+    most_affected = aggregate_counts.most_common(MAX_LISTED_AGGREGATES)
+    return DeadLetterImpact(
+        aggregates=len(aggregate_counts),
+        most_hit=[(name, aggregate_id, count) for (name, aggregate_id), count in most_affected],
+        senders=sender_counts.most_common(MAX_LISTED_SENDERS),
+    )
 
 
-def preview(component: Component, views: DeadLetterViews, ids: Sequence[int]) -> Preview:
-    left = dict.fromkeys(ids, "There is no such dead letter.")
-    for letter in views.these(ids):
+def preview(component: Component, views: DeadLetterViews, ids: Sequence[int]) -> ReplayPreview:
+    """Check which dead letters the present schemas and sender rules accept. Nothing is sent.
+
+    Args:
+        component: The component that owns the dead letters.
+        views: The reader of its dead letters.
+        ids: The ids of the dead letters.
+
+    Returns:
+        The number that a replay could send, and the reasons why it would skip the others.
+
+    Raises:
+        PersistenceError: The database failed.
+    """
+    skip_reasons = dict.fromkeys(ids, "There is no such dead letter.")
+    for letter in views.find_many(ids):
         try:
-            read_letter(component, letter)
-            del left[letter.id]
+            decode_for_replay(component, letter)
         except NotReplayable as error:
-            left[letter.id] = str(error)
-    return Preview(len({*ids}) - len(left), left, Counter(left.values()).most_common())
+            skip_reasons[letter.id] = str(error)
+        else:
+            del skip_reasons[letter.id]
+    return ReplayPreview(
+        readable=len(set(ids)) - len(skip_reasons),
+        left=skip_reasons,
+        reasons=Counter(skip_reasons.values()).most_common(),
+    )
 
 
 def content(letter: DeadLetterView) -> dict[str, Any]:
+    """Return a dead letter as a dict for display, with its body as text."""
     values = asdict(letter)
-    group, body = values.pop("fingerprint"), letter.body.decode(errors="backslashreplace")
-    return {**values, "group": group, "body": body}
-
-
-from worker.operations.json_lines import _KINDS as _KINDS  # noqa  TEMPORARY
-from worker.operations.correcting import corrected as corrected  # noqa  TEMPORARY
-from worker.operations.json_lines import from_line as from_line  # noqa  TEMPORARY
-from worker.operations.decoding import owner_of as owner_of  # noqa  TEMPORARY
-from worker.operations.decoding import read_letter as read_letter  # noqa  TEMPORARY
-from worker.operations.decoding import read_stored as read_stored  # noqa  TEMPORARY
-from worker.operations.json_lines import to_line as to_line  # noqa  TEMPORARY
+    values["group"] = values.pop("fingerprint")
+    values["body"] = letter.body.decode(errors="backslashreplace")
+    return values

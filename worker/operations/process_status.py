@@ -1,19 +1,38 @@
-"""What has happened: to a command or an aggregate, and to the component since some time."""
+"""Describe a consumer or relay process for the command line and the console."""
 
 from typing import Any
 
-from persistence.operations import processes
-from persistence.operations.processes import ACTIVE, GONE, Process
+from persistence.operations.processes import ACTIVE, GONE, STOPPED, Process
 
 
-def describe_process(one: Process) -> dict[str, Any]:
-    """Return a process as people look at it: `doing` says at what it has been, for `seconds`."""
-    terms = (span for span in one.spans if span.what == ACTIVE and span.ended is None)
-    term = next(terms, None) if one.is_active else None
-    doing, seconds = one.state, term.began + one.silent if term else None
-    if one.state in (processes.STOPPED, GONE):
-        seconds = one.silent
-    elif one.trouble:
-        doing, seconds, _ = one.trouble
-    facts = "id", "name", "role", "state", "held", "command", "host", "pid", "release", "began_at"
-    return {name: getattr(one, name) for name in facts} | {"doing": doing, "seconds": seconds}
+def describe_process(process: Process) -> dict[str, Any]:
+    """Return a process as a dict for display, with its condition (`doing`) and its `seconds`."""
+    condition, seconds = _present_condition(process)
+    return {
+        "id": process.id,
+        "name": process.name,
+        "role": process.role,
+        "state": process.state,
+        "held": process.held,
+        "command": process.command,
+        "host": process.host,
+        "pid": process.pid,
+        "release": process.release,
+        "began_at": process.began_at,
+        "doing": condition,
+        "seconds": seconds,
+    }
+
+
+def _present_condition(process: Process) -> tuple[str, float | None]:
+    """Return the state or the trouble of a process, and its duration in seconds if known."""
+    if process.state in (STOPPED, GONE):
+        return process.state, process.silent
+    trouble = process.trouble
+    if trouble:
+        return trouble.what, trouble.began
+    if process.is_active:
+        for span in process.spans:
+            if span.what == ACTIVE and span.ended is None:
+                return process.state, span.began + process.silent
+    return process.state, None

@@ -1,34 +1,41 @@
-"""Dead letters are sent again: one, or many in batches that wait for each other."""
+"""Split the dead letters of a replay into batches that keep the order of each aggregate."""
 
 from collections import deque
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 
-LOOK_AHEAD = 1000  # letters that are looked at for a batch of as many aggregates
+# A batch is closed after this many dead letters were postponed because their aggregate is in it.
+MAX_POSTPONED_PER_BATCH = 1000
 
-Owners = Callable[[Sequence[int]], Mapping[int, Hashable]]
+# Returns, for the ids of some dead letters, a key that identifies the aggregate of each.
+AggregateKeyLookup = Callable[[Sequence[int]], Mapping[int, Hashable]]
 
 
-def batches(ids: Sequence[int], owners: Owners, sizes: Iterable[int]) -> Iterator[list[int]]:
-    """Give the ids in their order, in batches in which no aggregate comes twice.
+def plan_batches(
+    letter_ids: Sequence[int], look_up_keys: AggregateKeyLookup, batch_sizes: Iterable[int]
+) -> Iterator[list[int]]:
+    """Yield the ids in order, in batches that have at most one dead letter of each aggregate.
 
-    A batch is waited for before the next is sent, so that what was first is applied first,
-    whichever consumers take it. `owners` tells of some letters whose they are.
+    A replay waits for each batch before it sends the next one. The commands of an aggregate are
+    therefore applied in order, whichever consumers take them.
     """
-    left, seen = deque(ids), deque[tuple[int, Hashable]]()
-    for size in sizes:
-        taken: dict[Hashable, int] = {}
-        behind: list[tuple[int, Hashable]] = []
-        while len(taken) < size and len(behind) < LOOK_AHEAD and (seen or left):
-            if not seen:
-                more = [left.popleft() for _ in range(min(size, len(left)))]
-                owner_by_id = owners(more)
-                seen.extend((each, owner_by_id.get(each, each)) for each in more)
-            letter_id, owner = seen.popleft()
-            if owner in taken:
-                behind.append((letter_id, owner))
+    unread_ids = deque(letter_ids)
+    candidates = deque[tuple[int, Hashable]]()
+    for size in batch_sizes:
+        batch_by_aggregate: dict[Hashable, int] = {}
+        postponed: list[tuple[int, Hashable]] = []
+        while len(batch_by_aggregate) < size and len(postponed) < MAX_POSTPONED_PER_BATCH:
+            if not candidates:
+                if not unread_ids:
+                    break
+                next_ids = [unread_ids.popleft() for _ in range(min(size, len(unread_ids)))]
+                keys = look_up_keys(next_ids)
+                candidates.extend((next_id, keys.get(next_id, next_id)) for next_id in next_ids)
+            letter_id, aggregate_key = candidates.popleft()
+            if aggregate_key in batch_by_aggregate:
+                postponed.append((letter_id, aggregate_key))
             else:
-                taken[owner] = letter_id
-        if not taken:
+                batch_by_aggregate[aggregate_key] = letter_id
+        if not batch_by_aggregate:
             return
-        seen.extendleft(reversed(behind))
-        yield list(taken.values())
+        candidates.extendleft(reversed(postponed))
+        yield list(batch_by_aggregate.values())

@@ -1,6 +1,6 @@
-"""Dead letters are sent again: one, or many in batches that wait for each other."""
+"""Replay dead letters: a single one at once, or many in growing batches."""
 
-from collections.abc import Callable, Hashable, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from itertools import chain, repeat
 from time import monotonic, sleep
@@ -9,131 +9,241 @@ from uuid import UUID
 
 from persistence.engine.errors import PersistenceError
 from persistence.messages.outbox import FAILED
-from persistence.operations import replays
-from persistence.operations.groups import Selection
+from persistence.operations import states
 from persistence.operations.letters import DeadLetterViews
+from persistence.operations.replays import Operation, Operations, count_new_results
+from persistence.operations.selection import Selection
 from worker.component import Component
-from worker.operations.letters import owner_of
-from worker.operations.replay_batches import batches
-from worker.operations.resending import Sending
+from worker.operations.decoding import owner_of
+from worker.operations.replay_batches import plan_batches
+from worker.operations.resending import DeadLetterResender
 from worker.runtime.exceptions import NotReplayable, Stopped
 
-SIZES = 1, 2, 5, 20, 50, 200, 500  # of the batches; the last again and again
-FIRST_LOOK, LAST_LOOK = 0.01, 0.25  # seconds between looks for what came of a batch
-TOUCH = 20.0  # seconds after which the operation's row hears that somebody is there
-# Hears of each change, and now and then; `quiet`: seconds since the last one. May raise `Stopped`.
-Watch = Callable[[replays.Operation, float], None]
+REPLAY_BATCH_SIZES = (1, 2, 5, 20, 50, 200, 500)  # the last size is used for all further batches
+# The interval at which a replay polls for the results of a batch grows between these limits.
+MIN_POLL_INTERVAL_SECONDS = 0.01
+MAX_POLL_INTERVAL_SECONDS = 0.25
+KEEPALIVE_INTERVAL_SECONDS = 20.0  # a waiting replay updates its row, or it would seem abandoned
+
+# Called with a replay's progress and the seconds since its last change. May raise `Stopped`.
+Watch = Callable[[Operation, float], None]
 
 
-class Replaying:
-    """One operation: these letters and no others, whatever comes in meanwhile."""
+class Replay:
+    """Send a fixed list of dead letters again, in growing batches.
+
+    Each batch is sent when all commands of the previous one have ended, so a consumer must be
+    running. Each command gets one attempt. The replay stops when a known failure occurs again.
+
+    Args:
+        component: The component that owns the dead letters.
+        ids: The ids of the dead letters in the order of sending, as
+            `DeadLetterReader.ids_in_replay_order` returns them.
+        watch: Called after each change, and regularly while the replay waits, with the
+            `Operation` and the seconds since the last change. It can raise `KeyboardInterrupt`
+            to cancel the replay.
+        rate: The maximum number of dead letters per second.
+
+    Attributes:
+        left: Why dead letters could not be sent, by their id. These are kept.
+
+    Example:
+        >>> replay = Replay(component, ids, watch=lambda operation, idle_seconds: None)
+        >>> replay.run(actor="ann", selection={"kind": "failed"}).state
+        'done'
+    """
 
     def __init__(
         self, component: Component, ids: Sequence[int], watch: Watch, *, rate: float | None = None
     ) -> None:
-        """`ids` in the order in which they are to be sent; `rate`: how many a second at most."""
         self._component = component
-        self._scope = component.database, component.settings.component_name
-        self._letters = DeadLetterViews(*self._scope)
-        self._operations = replays.Operations(*self._scope)
-        self._ids = ids
-        self._watch = watch
-        self._rate = rate
-        self._causes: set[str] = set()  # of letters that were sent, or failed again
-        self.left: dict[int, str] = {}  # letters that could not be sent, and why
-        self._id = 0
+        self._component_name = component.settings.component_name
+        self._letters = DeadLetterViews(component.database, self._component_name)
+        self._operations = Operations(component.database, self._component_name)
+        self._letter_ids = ids
+        self._report_progress = watch
+        self._max_per_second = rate
+        self._known_causes: set[str] = set()  # of the sent dead letters, and of new failures
+        self._operation_id = 0
+        self.left: dict[int, str] = {}
 
-    def run(self, actor: str, selection: dict[str, Any]) -> replays.Operation:
+    def run(self, actor: str, selection: dict[str, Any]) -> Operation:
+        """Run the whole replay: `begin`, and then `finish`.
+
+        Args:
+            actor: The name of the person or program that starts the replay.
+            selection: A description of the dead letters, as JSON values. It is only displayed.
+
+        Returns:
+            The final state and counts.
+
+        Raises:
+            PersistenceError: The database failed.
+        """
         self.begin(actor, selection)
         return self.finish()
 
     def begin(self, actor: str, selection: dict[str, Any]) -> int:
-        """Return the number of the operation. `selection`: what was chosen, to be told later."""
-        self._id = self._operations.begin(actor, selection, len(self._ids))
-        return self._id
+        """Record the replay as running. Nothing is sent until `finish` is called.
 
-    def finish(self) -> replays.Operation:
-        """Replay to the end, to the same failure, Ctrl-C or `Stopped`. What was sent stays sent."""
+        Args:
+            actor: The name of the person or program that starts the replay.
+            selection: A description of the dead letters, as JSON values. It is only displayed.
+
+        Returns:
+            The id of the operation.
+
+        Raises:
+            PersistenceError: The database failed.
+        """
+        self._operation_id = self._operations.begin(actor, selection, len(self._letter_ids))
+        return self._operation_id
+
+    def finish(self) -> Operation:
+        """Send batches until all are sent, a known failure recurs, or the replay is cancelled.
+
+        Batches that were sent are never taken back.
+
+        Returns:
+            The final state and counts.
+
+        Raises:
+            PersistenceError: The database failed. The state is then `broken off`.
+        """
+        state: str = states.DONE
+        reason = None
         try:
-            state, reason = replays.DONE, None
-            if cause := self._send_batches():
-                newest = self._letters.newest(Selection(group=cause), 1)
-                example = "".join(f": {letter.reason}" for letter in newest)
-                state = replays.STOPPED
-                reason = f"The same failure came again, that of group {cause}{example}"
+            recurring_cause = self._send_batches()
+            if recurring_cause:
+                state = states.STOPPED
+                reason = self._explain_stop(recurring_cause)
         except (KeyboardInterrupt, Stopped):
-            state, reason = replays.CANCELLED, replays.NO_MORE
+            state = states.CANCELLED
+            reason = states.REASON_CANCELLED_BY_OPERATOR
         except PersistenceError as error:
-            with suppress(PersistenceError):  # the first one says more; the row shows its age
-                self._operations.end(self._id, replays.BROKEN_OFF, str(error), len(self.left))
+            # The first error is more useful. If this fails too, the row's age shows the state.
+            with suppress(PersistenceError):
+                self._record_end(states.BROKEN_OFF, str(error))
             raise
-        self._operations.end(self._id, state, reason, len(self.left))
-        return self._operations.find(self._id)
+        self._record_end(state, reason)
+        return self._operations.find(self._operation_id)
+
+    def _record_end(self, state: str, reason: str | None) -> None:
+        self._operations.end(self._operation_id, state, reason, skipped=len(self.left))
+
+    def _explain_stop(self, cause: str) -> str:
+        """Return the message for a replay that was stopped by a recurring failure."""
+        message = f"The same failure came again, that of group {cause}"
+        newest = self._letters.newest(Selection(group=cause), 1)
+        if newest:
+            message += f": {newest[0].reason}"
+        return message
 
     def _send_batches(self) -> str | None:
-        """Return the fingerprint of the failure that came again, None at the end."""
-        started, count = monotonic(), 0
-        most = max(1, int(self._rate)) if self._rate else SIZES[-1]
-        sizes = (min(size, most) for size in chain(SIZES, repeat(SIZES[-1])))
-        # Each is tried once: it has had its attempts, and whoever waits shall know soon.
-        made = self._component.settings.max_attempts - 1
-        sending = Sending(self._component, self._id, made, left=self.left)
-        for ids in batches(self._ids, self._owners, sizes):
-            if self._rate:
-                sleep(max(0, started + count / self._rate - monotonic()))
-            count += len(ids)
-            for batch in self._letters.batches(ids):
-                self._causes |= {command.fingerprint for command in sending.send(batch)}
-            self._operations.note(self._id, skipped=len(self.left))
-            if cause := self._repeated():
-                return cause
+        """Send the batches one after another. Return the cause if a known failure stops them."""
+        started_at = monotonic()
+        letter_count = 0
+        # Each command gets one attempt: it has had its retries, and the operator is waiting.
+        resender = DeadLetterResender(
+            self._component,
+            self._operation_id,
+            used_attempts=self._component.settings.max_attempts - 1,
+            skip_reasons=self.left,
+        )
+        for batch in plan_batches(self._letter_ids, self._aggregate_keys, self._batch_sizes()):
+            if self._max_per_second:
+                send_at = started_at + letter_count / self._max_per_second
+                sleep(max(0, send_at - monotonic()))
+            letter_count += len(batch)
+            for ids_of_transaction in self._letters.batches(batch):
+                commands = resender.send(ids_of_transaction)
+                self._known_causes.update(command.fingerprint for command in commands)
+            self._operations.update(self._operation_id, skipped=len(self.left))
+            recurring_cause = self._wait_for_batch()
+            if recurring_cause:
+                return recurring_cause
         return None
 
-    def _owners(self, ids: Sequence[int]) -> Mapping[int, Hashable]:
-        return {letter.id: owner_of(self._component, letter) for letter in self._letters.these(ids)}
+    def _batch_sizes(self) -> Iterator[int]:
+        """Yield the growing batch sizes without end. No batch exceeds the rate per second."""
+        max_size = REPLAY_BATCH_SIZES[-1]
+        if self._max_per_second:
+            max_size = max(1, int(self._max_per_second))
+        for size in chain(REPLAY_BATCH_SIZES, repeat(REPLAY_BATCH_SIZES[-1])):
+            yield min(size, max_size)
 
-    def _repeated(self) -> str | None:
-        """Wait until a batch has ended; return the fingerprint of a failure that came again."""
-        repeated, pause = None, FIRST_LOOK
-        changed = touched = monotonic()
+    def _aggregate_keys(self, letter_ids: Sequence[int]) -> Mapping[int, Hashable]:
+        """Return a key that identifies the aggregate of each of these dead letters."""
+        letters = self._letters.find_many(letter_ids)
+        return {letter.id: owner_of(self._component, letter) for letter in letters}
+
+    def _wait_for_batch(self) -> str | None:
+        """Wait until all sent commands have ended. Return the cause if a known failure recurred."""
+        recurring_cause = None
+        poll_interval = MIN_POLL_INTERVAL_SECONDS
+        last_change_at = monotonic()
+        last_keepalive_at = last_change_at
         while True:
-            operation = self._operations.find(self._id)
-            self._watch(operation, monotonic() - changed)
+            operation = self._operations.find(self._operation_id)
+            self._report_progress(operation, monotonic() - last_change_at)
             if not operation.waiting:
-                return repeated
-            if ended := replays.settle(*self._scope, self._id):
-                for failure in filter(None, (row.failure for row in ended if row.status == FAILED)):
-                    repeated = failure if failure in self._causes else repeated
-                    self._causes.add(failure)
-                changed, pause = monotonic(), FIRST_LOOK
+                return recurring_cause
+            results = count_new_results(
+                self._component.database, self._component_name, self._operation_id
+            )
+            if results:
+                recurring_cause = self._remember_failures(results) or recurring_cause
+                last_change_at = monotonic()
+                poll_interval = MIN_POLL_INTERVAL_SECONDS
                 continue
-            sleep(pause)
-            pause = min(pause * 1.5, LAST_LOOK)
-            if monotonic() - touched > TOUCH:
-                self._operations.note(self._id)
-                touched = monotonic()
+            sleep(poll_interval)
+            poll_interval = min(poll_interval * 1.5, MAX_POLL_INTERVAL_SECONDS)
+            if monotonic() - last_keepalive_at > KEEPALIVE_INTERVAL_SECONDS:
+                self._operations.update(self._operation_id)
+                last_keepalive_at = monotonic()
+
+    def _remember_failures(self, results: Sequence[Any]) -> str | None:
+        """Add the causes of failed commands to the known ones. Return one that was known before."""
+        recurring_cause = None
+        for result in results:
+            if result.status == FAILED and result.failure:
+                if result.failure in self._known_causes:
+                    recurring_cause = result.failure
+                self._known_causes.add(result.failure)
+        return recurring_cause
 
 
 def replay_one(
     component: Component, letter_id: int, actor: str, body: bytes | None = None
 ) -> UUID | None:
-    """Send one letter again, and wait for nothing; the operation tells later what came of it.
+    """Send one dead letter again, without waiting for its result.
 
-    An event or a reply goes back to the outbox, behind what is there. `body`: a corrected one,
-    which goes as a new command; the old one has failed, and that stands. Return the command's id.
-    Raises `NotReplayable` where that could not succeed; the letter stays then.
+    A command gets up to `MAX_ATTEMPTS`, and its result is counted in a new `Operation`. An event
+    or a reply returns to the end of the outbox.
+
+    Args:
+        component: The component that owns the dead letter.
+        letter_id: The id of the dead letter.
+        actor: The name of the person or program that replays it.
+        body: A corrected JSON body. It is sent with a new `command_id`, and the old command
+            remains failed.
+
+    Returns:
+        The `command_id` that was sent, or None for an event or a reply.
+
+    Raises:
+        NotReplayable: The dead letter does not exist, or cannot be sent and is kept.
+        PersistenceError: The database failed.
     """
-    operations = replays.Operations(component.database, component.settings.component_name)
-    selection = {"ids": [letter_id]} | ({"corrected": True} if body is not None else {})
-    sending = Sending(component, operations.begin(actor, selection, asked=1), body=body)
-    commands = sending.send([letter_id])
-    why = sending.left.get(letter_id)
-    operations.end(sending.operation_id, replays.DONE, why, skipped=len(sending.left))
-    if why is not None:
-        raise NotReplayable(why)
+    operations = Operations(component.database, component.settings.component_name)
+    selection: dict[str, Any] = {"ids": [letter_id]}
+    if body is not None:
+        selection["corrected"] = True
+    operation_id = operations.begin(actor, selection, asked=1)
+    resender = DeadLetterResender(component, operation_id, corrected_body=body)
+    commands = resender.send([letter_id])
+    skip_reason = resender.skip_reasons.get(letter_id)
+    operations.end(operation_id, states.DONE, skip_reason, skipped=len(resender.skip_reasons))
+    if skip_reason is not None:
+        raise NotReplayable(skip_reason)
     return commands[0].command_id if commands else None
-
-
-from worker.operations.replay_batches import LOOK_AHEAD as LOOK_AHEAD  # noqa  TEMPORARY
-from worker.operations.resending import Sending as Sending  # noqa  TEMPORARY
-from worker.operations.replay_batches import batches as batches  # noqa  TEMPORARY

@@ -1,4 +1,4 @@
-"""Dead letters are sent again: one, or many in batches that wait for each other."""
+"""Turn dead letters back into waiting commands or outbox messages, in one transaction."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
@@ -7,104 +7,123 @@ from persistence.engine.errors import Collision
 from persistence.messages.dead_letters import DeadLetterView, fingerprint
 from persistence.messages.inbox import InboxEntry
 from persistence.messages.outbox import FAILED, ORIGIN_HEADER, RETRYING
-from persistence.operations import replays
-from persistence.operations.letters import origin
+from persistence.operations.letters import origin_header_for
+from persistence.operations.replays import ReplayedCommand, record_replayed_messages
 from persistence.unit_of_work import UnitOfWork
 from worker.amqp import wire
 from worker.component import Component
 from worker.consumer.decoding import Decoded
 from worker.consumer.older_releases import has_digest
 from worker.consumer.wait_lists import wait_list_key
-from worker.operations.letters import corrected, read_letter
+from worker.operations.correcting import corrected
+from worker.operations.decoding import decode_for_replay
 from worker.relay.unsendable import put_back
 from worker.runtime.exceptions import NotReplayable
 
 
 @dataclass(frozen=True)
-class Sending:
-    """Sends letters. `made`: how many attempts count as made; `body`: a corrected one.
+class DeadLetterResender:
+    """Send dead letters again for one replay, and delete those that were sent.
 
-    `left`: the letters that could not be sent, and why.
+    Attributes:
+        component: The component that owns the dead letters.
+        operation_id: The id of the replay.
+        used_attempts: How many of its `MAX_ATTEMPTS` each command counts as having used.
+        corrected_body: A body that replaces the stored one.
+        skip_reasons: Collects why dead letters could not be sent, by their id.
     """
 
     component: Component
     operation_id: int
-    made: int = 0
-    body: bytes | None = None
-    left: dict[int, str] = field(default_factory=dict)
+    used_attempts: int = 0
+    corrected_body: bytes | None = None
+    skip_reasons: dict[int, str] = field(default_factory=dict)
 
-    def send(self, letter_ids: Sequence[int]) -> list[replays.Replayed]:
-        """Send letters together, or singly after a collision; return those that are commands."""
+    def send(self, letter_ids: Sequence[int]) -> list[ReplayedCommand]:
+        """Send dead letters together or, after a collision, one by one. Return the commands."""
         try:
-            return self._transaction(letter_ids)
+            return self._send_in_one_transaction(letter_ids)
         except Collision:
             if len(letter_ids) == 1:
-                return self._transaction(letter_ids)  # which reads what that one has left
+                # The second try sees the changes of the transaction that it collided with.
+                return self._send_in_one_transaction(letter_ids)
             return [command for letter_id in letter_ids for command in self.send([letter_id])]
 
-    def _transaction(self, letter_ids: Sequence[int]) -> list[replays.Replayed]:
-        read: dict[int, tuple[DeadLetterView, Decoded | None]] = {}
-        sent: dict[int, replays.Replayed | None] = {}
-        left: dict[int, str] = {}
+    def _send_in_one_transaction(self, letter_ids: Sequence[int]) -> list[ReplayedCommand]:
+        prepared: dict[int, tuple[DeadLetterView, Decoded | None]] = {}
+        sent: dict[int, ReplayedCommand | None] = {}
+        skip_reasons: dict[int, str] = {}
         with self.component.unit_of_work() as unit:
             letters = unit.dead_letters.lock(letter_ids)
             for letter_id in letter_ids:
+                if letter_id not in letters:
+                    skip_reasons[letter_id] = f"There is no dead letter {letter_id}."
+                    continue
                 try:
-                    if not (letter := letters.get(letter_id)):
-                        raise NotReplayable(f"There is no dead letter {letter_id}.")
-                    if self.body is None:
-                        read[letter_id] = letter, read_letter(self.component, letter)
-                    else:
-                        read[letter_id] = corrected(self.component, letter, self.body)
+                    prepared[letter_id] = self._correct_and_decode(letters[letter_id])
                 except NotReplayable as error:
-                    left[letter_id] = str(error)
-            unit.inbox.read([r.command_id for _, r in read.values() if r and r.command_id])
-            for letter_id, (letter, received) in read.items():
+                    skip_reasons[letter_id] = str(error)
+            commands = [decoded for _, decoded in prepared.values() if decoded]
+            unit.inbox.read([command.command_id for command in commands if command.command_id])
+            for letter_id, (letter, decoded) in prepared.items():
                 try:
-                    sent[letter_id] = self._send(unit, letter, received)
+                    sent[letter_id] = self._enqueue(unit, letter, decoded)
                 except NotReplayable as error:
-                    left[letter_id] = str(error)
+                    skip_reasons[letter_id] = str(error)
             if sent:
                 unit.dead_letters.remove(sent)
-                replays.keep_sent(unit.session, self.operation_id, sent.values())
+                record_replayed_messages(unit.session, self.operation_id, sent.values())
                 unit.commit()
-        self.left.update(left)
+        self.skip_reasons.update(skip_reasons)
         return [command for command in sent.values() if command]
 
-    def _send(
-        self, unit: UnitOfWork, letter: DeadLetterView, received: Decoded | None
-    ) -> replays.Replayed | None:
-        """Let a command wait as one that is due; put an event or a reply into the outbox."""
-        if received is None:
+    def _correct_and_decode(self, letter: DeadLetterView) -> tuple[DeadLetterView, Decoded | None]:
+        """Return the dead letter as it will be sent, and its command if it holds one."""
+        if self.corrected_body is None:
+            return letter, decode_for_replay(self.component, letter)
+        return corrected(self.component, letter, self.corrected_body)
+
+    def _enqueue(
+        self, unit: UnitOfWork, letter: DeadLetterView, decoded: Decoded | None
+    ) -> ReplayedCommand | None:
+        """Store a command as waiting and due now, or put an event or a reply into the outbox."""
+        if decoded is None:
             put_back(unit, letter.type or "", letter.body, letter.properties)
             return None
-        # The number of the attempt goes on from the last one. If it began again at 1, an old copy
-        # of the command that is still in a queue would pass for the new attempt.
-        entry = _opened(unit, received)
-        marks = {
+        # The attempt numbers continue. If they began again at 1, an old copy of the command that
+        # is still in a queue would be mistaken for the new attempt.
+        entry = _inbox_entry_for_next_attempt(unit, decoded)
+        headers = {
             wire.ATTEMPT_HEADER: entry.attempt,
-            wire.FIRST_HEADER: entry.attempt - self.made,  # from which MAX_ATTEMPTS counts
+            wire.FIRST_HEADER: entry.attempt - self.used_attempts,  # MAX_ATTEMPTS counts from here
             wire.HISTORY_HEADER: "",
-            ORIGIN_HEADER: origin(letter),
+            ORIGIN_HEADER: origin_header_for(letter),
         }
         unit.inbox.record(entry)
-        command = received.message.stored(**marks)
-        key = wait_list_key(self.component, received)  # It joins its aggregate's wait list now.
-        unit.retries.add(command, unit.now(), entry.command_id, entry.attempt, joins=key)
-        # An older release has written no fingerprint.
-        cause = letter.kind, letter.type, letter.reason, letter.traceback
-        return replays.Replayed(entry.command_id, letter.fingerprint or fingerprint(*cause))
+        command = decoded.message.stored(**headers)
+        wait_list = wait_list_key(self.component, decoded)
+        unit.retries.add(command, unit.now(), entry.command_id, entry.attempt, joins=wait_list)
+        cause = letter.fingerprint
+        if not cause:  # An older release has stored the dead letter.
+            cause = fingerprint(letter.kind, letter.type, letter.reason, letter.traceback)
+        return ReplayedCommand(entry.command_id, cause)
 
 
-def _opened(unit: UnitOfWork, received: Decoded) -> InboxEntry:
-    """Return the inbox entry of a command that waits for its next attempt."""
-    assert received.command_id is not None  # where there is none, the fault said so
-    entry = unit.inbox.get(received.command_id)
-    if entry is None:  # forgotten by now
-        return InboxEntry(received.command_id, received.digest, RETRYING, 1, None)
+def _inbox_entry_for_next_attempt(unit: UnitOfWork, decoded: Decoded) -> InboxEntry:
+    """Build the inbox entry that reopens a failed command.
+
+    Raises:
+        NotReplayable: The command is not in the state `failed`, or its id has another content.
+    """
+    assert decoded.command_id is not None  # A command without an id would not have been decoded.
+    entry = unit.inbox.get(decoded.command_id)
+    if entry is None:  # Retention has deleted the entry.
+        return InboxEntry(decoded.command_id, decoded.digest, RETRYING, 1, None)
     if entry.status != FAILED:
-        raise NotReplayable(f"The command {entry.command_id} is {entry.status}; that stands.")
-    if not has_digest(received, entry.digest):
+        raise NotReplayable(
+            f"The command {entry.command_id} is {entry.status}; only a failed one can be replayed."
+        )
+    if not has_digest(decoded, entry.digest):
         raise NotReplayable(
             f"Another content came first as the command {entry.command_id};"
             " this one must be sent under a command_id of its own."

@@ -1,116 +1,9 @@
-"""Commands as any other program sends them, what becomes of each, and an end for the unwanted."""
-
-from collections import deque
-from collections.abc import Callable
-from dataclasses import dataclass
-
-from domain.messages import CommandFailed, CommandRejected
-from persistence.config.project import program
-from worker.amqp.broker import Broker
-from worker.amqp.channels import Publisher, Sending
-from worker.amqp.topology import PRECONDITION_FAILED
-from worker.amqp.wire import DIRECT_REPLY, Message, properties_of_new_command
-from worker.operations.drafts import Draft
-from worker.runtime.exceptions import BrokerUnavailable, QueueMissing
-from worker.runtime.showing import json_text
-
-ON_THEIR_WAY = 1000  # commands that may wait for the broker's confirm at a time
-SHOWN = 50  # dead letters, events or other commands that are told of a command
-OF_LETTERS = "id", "died_at", "kind", "reason", "type"
-FULL = "the broker refused it; the queue may be full"
-
-
-def is_refusal(outcome: Message) -> bool:
-    return outcome.type in {CommandRejected.__name__, CommandFailed.__name__}
-
-
-@dataclass(eq=False)
-class Sender:
-    """Sends commands to one queue, many on their way at a time."""
-
-    _broker: Broker
-    _queue: str
-    # Hears whether the broker has taken a command, in the order of sending.
-    _settled: Callable[[Draft, bool], None]
-    # Hears of the outcome, once; nobody is asked for any without it.
-    _answered: Callable[[Draft, Message], None] | None = None
-
-    def __post_init__(self) -> None:
-        self.open: dict[str, Draft] = {}  # by id, those of which something is still to be heard
-        self._on_their_way: deque[tuple[Draft, Sending]] = deque()
-        self._user = self._broker.user
-        self._is_known = False  # whether the broker takes what we send in this user's name
-        self._publisher = self._opened()
-
-    def _opened(self) -> Publisher:
-        publisher = Publisher(self._broker)
-        publisher.wait(lambda: publisher.ready)
-        if self._answered:
-            publisher.hear_replies(self._hear)
-        return publisher
-
-    def _hear(self, outcome: Message) -> None:
-        command = self.open.pop(str(outcome.headers.get("causation-id")), None)
-        if command and self._answered:
-            self._answered(command, outcome)
-
-    def send(self, command: Draft) -> None:
-        """Hand a command over; raise `QueueMissing` once one was found to have no queue."""
-        if self._publisher.pending >= ON_THEIR_WAY:
-            self._publisher.wait(lambda: self._publisher.pending <= ON_THEIR_WAY // 2)
-        self.open[command.command_id] = command
-        sending = self._publish(command) if self._is_known else self._publish_first(command)
-        self._on_their_way.append((command, sending))
-        self._settle()
-
-    def _publish(self, command: Draft) -> Sending:
-        reply_to = DIRECT_REPLY if self._answered else None
-        properties = properties_of_new_command(
-            command.type, command.command_id, command.version, reply_to, self._user
-        )
-        body = json_text(command.content).encode()
-        return self._publisher.publish("", self._queue, body, properties)
-
-    def _publish_first(self, command: Draft) -> Sending:
-        """Send without a user if the broker knows us by another name: a token may have one."""
-        sending = self._publish(command)
-        try:
-            self._publisher.wait(lambda: not self._publisher.pending)
-        except BrokerUnavailable as error:
-            if error.code != PRECONDITION_FAILED or "user_id" not in str(error):
-                raise
-            self._user, self._publisher = None, self._opened()
-            sending = self._publish(command)
-        self._is_known = True
-        return sending
-
-    def finish(self) -> None:
-        self._publisher.wait(lambda: not self._publisher.pending)
-        self._settle()
-
-    def step(self, seconds: float) -> None:
-        self._broker.step(seconds)
-        if self._publisher.error:
-            raise self._publisher.error
-        self._settle()
-
-    def _settle(self) -> None:
-        """Look at the first ones, as far as the broker has said something of them."""
-        waiting = self._on_their_way
-        while waiting and (waiting[0][1].confirmed or waiting[0][1].nacked):
-            command, sending = waiting.popleft()
-            if sending.returned:
-                raise QueueMissing(
-                    f"There is no queue {self._queue} on this broker. Is COMPONENT_NAME right,"
-                    f" and has the worker been started, or `{program()} declare`?"
-                )
-            if sending.nacked or not self._answered:
-                self.open.pop(command.command_id, None)
-            self._settled(command, not sending.nacked)
-
+"""Publish commands to the broker as any other program would, and receive their outcomes."""
 
 from worker.operations.drafts import Draft as Draft  # noqa  TEMPORARY
 from worker.operations.events import Event as Event  # noqa  TEMPORARY
+from worker.operations.history import OF_LETTERS as OF_LETTERS  # noqa  TEMPORARY
+from worker.operations.history import SHOWN as SHOWN  # noqa  TEMPORARY
 from worker.operations.waiting import cancel as cancel  # noqa  TEMPORARY
 from worker.operations.waiting import cancel_at_once as cancel_at_once  # noqa  TEMPORARY
 from worker.operations.events import content_of as content_of  # noqa  TEMPORARY
@@ -119,3 +12,131 @@ from worker.operations.drafts import draft as draft  # noqa  TEMPORARY
 from worker.operations.events import is_of_interest as is_of_interest  # noqa  TEMPORARY
 from worker.operations.drafts import json_or_text as json_or_text  # noqa  TEMPORARY
 from worker.operations.waiting import why_left as why_left  # noqa  TEMPORARY
+from collections import deque
+from collections.abc import Callable
+
+from domain.messages import CommandFailed, CommandRejected
+from persistence.config.project import program
+from worker.amqp.broker import Broker
+from worker.amqp.channels import Publisher, Sending
+from worker.amqp.topology import PRECONDITION_FAILED
+from worker.amqp.wire import DIRECT_REPLY, Message, properties_of_new_command
+from worker.operations.drafts import Draft  # noqa: F811
+from worker.runtime.exceptions import BrokerUnavailable, QueueMissing
+from worker.runtime.showing import json_text
+
+MAX_UNCONFIRMED_COMMANDS = 1000  # sending pauses while this many await the broker's confirm
+FULL = "the broker refused it; the queue may be full"
+
+
+def is_refusal(outcome: Message) -> bool:
+    """Return whether an outcome says that its command was rejected or has failed."""
+    return outcome.type in {CommandRejected.__name__, CommandFailed.__name__}
+
+
+class Sender:
+    """Publish commands to one queue, without waiting for the confirm of each.
+
+    Args:
+        broker: The connection to the broker.
+        queue: The name of the command queue.
+        on_confirm: Called with each command and whether the broker accepted it, in sending order.
+        on_outcome: Called once with each command and its outcome. Without it, no reply is asked.
+
+    Attributes:
+        open: The commands whose confirm or outcome is still expected, by their id.
+    """
+
+    def __init__(
+        self,
+        broker: Broker,
+        queue: str,
+        on_confirm: Callable[[Draft, bool], None],
+        on_outcome: Callable[[Draft, Message], None] | None = None,
+    ) -> None:
+        self._broker = broker
+        self._queue = queue
+        self._on_confirm = on_confirm
+        self._on_outcome = on_outcome
+        self.open: dict[str, Draft] = {}
+        self._unconfirmed: deque[tuple[Draft, Sending]] = deque()
+        self._user_id = broker.user
+        self._is_user_id_checked = False
+        self._publisher = self._open_publisher()
+
+    def send(self, command: Draft) -> None:
+        """Publish a command. Raise `QueueMissing` if the broker has returned any command."""
+        if self._publisher.pending >= MAX_UNCONFIRMED_COMMANDS:
+            self._publisher.wait(lambda: self._publisher.pending <= MAX_UNCONFIRMED_COMMANDS // 2)
+        self.open[command.command_id] = command
+        if self._is_user_id_checked:
+            publication = self._publish(command)
+        else:
+            publication = self._publish_and_check_user_id(command)
+        self._unconfirmed.append((command, publication))
+        self._report_confirms()
+
+    def finish(self) -> None:
+        """Wait until the broker has confirmed or refused every command."""
+        self._publisher.wait(lambda: not self._publisher.pending)
+        self._report_confirms()
+
+    def step(self, seconds: float) -> None:
+        """Process confirms and outcomes from the broker, waiting at most this long for any."""
+        self._broker.step(seconds)
+        if self._publisher.error:
+            raise self._publisher.error
+        self._report_confirms()
+
+    def _open_publisher(self) -> Publisher:
+        publisher = Publisher(self._broker)
+        publisher.wait(lambda: publisher.ready)
+        if self._on_outcome:
+            publisher.hear_replies(self._receive_outcome)
+        return publisher
+
+    def _receive_outcome(self, outcome: Message) -> None:
+        command = self.open.pop(str(outcome.headers.get("causation-id")), None)
+        if command and self._on_outcome:
+            self._on_outcome(command, outcome)
+
+    def _publish(self, command: Draft) -> Sending:
+        reply_to = DIRECT_REPLY if self._on_outcome else None
+        properties = properties_of_new_command(
+            command.type, command.command_id, command.version, reply_to, self._user_id
+        )
+        body = json_text(command.content).encode()
+        return self._publisher.publish("", self._queue, body, properties)
+
+    def _publish_and_check_user_id(self, command: Draft) -> Sending:
+        """Publish the first command. If the broker refuses its `user_id`, omit that from now on.
+
+        After a login with a token, the broker may know the user by another name than the URL has.
+        """
+        publication = self._publish(command)
+        try:
+            self._publisher.wait(lambda: not self._publisher.pending)
+        except BrokerUnavailable as error:
+            if error.code != PRECONDITION_FAILED or "user_id" not in str(error):
+                raise
+            self._publisher = self._open_publisher()
+            self._user_id = None
+            publication = self._publish(command)
+        self._is_user_id_checked = True
+        return publication
+
+    def _report_confirms(self) -> None:
+        """Call `on_confirm` for the oldest commands, up to the first without a broker's answer."""
+        while self._unconfirmed:
+            command, publication = self._unconfirmed[0]
+            if not (publication.confirmed or publication.nacked):
+                return
+            self._unconfirmed.popleft()
+            if publication.returned:
+                raise QueueMissing(
+                    f"There is no queue {self._queue} on this broker. Check COMPONENT_NAME, and"
+                    f" start the worker or run `{program()} declare` to create the queue."
+                )
+            if publication.nacked or not self._on_outcome:
+                self.open.pop(command.command_id, None)
+            self._on_confirm(command, not publication.nacked)

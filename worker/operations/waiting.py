@@ -1,4 +1,4 @@
-"""Commands as any other program sends them, what becomes of each, and an end for the unwanted."""
+"""Describe and cancel waiting commands."""
 
 from collections.abc import Sequence
 from contextlib import suppress
@@ -8,51 +8,57 @@ from uuid import UUID
 from domain.exceptions import DomainError
 from persistence.engine.errors import Collision
 from persistence.messages.retries import TURN
-from persistence.operations.commands import WaitingRow
+from persistence.operations.waiting import WaitingRow
 from worker.component import Component
 from worker.consumer.builtin import BuiltinHandlers
 from worker.consumer.recorder import Recorder
-from worker.operations.letters import read_stored
+from worker.operations.decoding import read_stored
 
-ROUNDS = 5  # for a command that fails again each time that we would cancel it
+MAX_CANCEL_ATTEMPTS = 5  # a cancellation is repeated if it collides with a consumer's attempt
 
 
 def described(component: Component, row: WaitingRow) -> dict[str, Any]:
-    """Return a waiting command as people look at it, with its type, and whose it is."""
+    """Return a waiting command as a dict for display, with its type and its aggregate's id."""
     values = row._asdict()
-    received = read_stored(component, values.pop("command"))
-    # None where the schemas cannot read the command, or a list left out its body.
-    aggregate_id = component.aggregate_id(received.command)
-    return {"id": row.id, "type": received.message.type, "aggregate_id": aggregate_id, **values}
+    decoded = read_stored(component, values.pop("command"))
+    # This is None if the schemas cannot decode the command, or if a list has omitted its body.
+    aggregate_id = component.aggregate_id(decoded.command)
+    return {"id": row.id, "type": decoded.message.type, "aggregate_id": aggregate_id, **values}
 
 
 def why_left(row: WaitingRow | None) -> str:
+    """Explain why a command was not rescheduled or cancelled, in words that follow its id."""
     if row is None:
         return "does not wait (any more)"
-    return "waits behind another command" if row.reason == TURN else "cannot be moved"
+    if row.reason == TURN:
+        return "waits behind another command"
+    return "cannot be moved"
 
 
 def cancel(component: Component, command_id: UUID) -> bool:
-    """End a waiting command as failed, with a dead letter; False if it does not wait (any more).
+    """End a waiting command as failed, with a dead letter. Return False if it is not waiting.
 
-    Who settles it first, this or a consumer that has the attempt, wins. A copy of the attempt that
-    is in the queue is a duplicate from then on.
+    If a consumer is applying the command, the transaction that commits first wins. After the
+    cancellation, a copy of the command that is still in the queue counts as a duplicate.
     """
-    for _ in range(ROUNDS):
-        with suppress(Collision):  # it has failed once more, or ended
+    for _ in range(MAX_CANCEL_ATTEMPTS):
+        with suppress(Collision):  # A consumer's attempt has just failed, or has ended the command.
             return bool(cancel_at_once(component, [command_id]))
-    raise Collision(f"The command {command_id} is being settled again and again.")
+    raise Collision(
+        f"The command {command_id} was not cancelled, because a consumer keeps retrying it."
+        " Try again."
+    )
 
 
-def cancel_at_once(component: Component, ids: Sequence[UUID]) -> set[UUID]:
-    """Cancel commands in one transaction; return those that were waiting."""
-    ended = set()
+def cancel_at_once(component: Component, command_ids: Sequence[UUID]) -> set[UUID]:
+    """Cancel commands in one transaction. Return the ids of those that were waiting."""
+    cancelled_ids = set()
     with component.unit_of_work() as unit:
         handlers = BuiltinHandlers(unit, component, Recorder(unit, component))
-        unit.inbox.read(ids)
-        for command_id in ids:
+        unit.inbox.read(command_ids)
+        for command_id in command_ids:
             with suppress(DomainError):
                 handlers.cancel(command_id)
-                ended.add(command_id)
+                cancelled_ids.add(command_id)
         unit.commit()
-    return ended
+    return cancelled_ids

@@ -9,7 +9,8 @@ from sqlalchemy.exc import DBAPIError
 
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
-from persistence.operations.audit import OLD_ENTRIES, AuditEntries, Traces, keep_for, record
+from persistence.operations.audit import OLD_ENTRIES, AuditEntries, keep_for, record
+from persistence.operations.erasure import Traces
 from persistence.relay import RelaySession
 from persistence.schema.migrating import migrate
 from worker.consumer.outcomes import reason_of

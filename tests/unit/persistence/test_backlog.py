@@ -9,9 +9,10 @@ from persistence.engine.database import Database
 from persistence.messages.dead_letters import KINDS, dead_letters
 from persistence.messages.outbox import outbox
 from persistence.messages.retries import ATTEMPT, DATE, LOCK, TURN, retries
-from persistence.operations import server as module
+from persistence.operations import backlog as module
+from persistence.operations.backlog import backlog
 from persistence.operations.groups import Groups
-from persistence.operations.server import backlog, look_at_work
+from persistence.operations.work_status import look_at_work
 
 NOW = datetime.now(UTC)
 
@@ -86,7 +87,7 @@ def test_what_another_component_has_is_not_ours(database):
 
 
 def test_a_look_ends_at_so_many_rows(database, monkeypatch):
-    monkeypatch.setattr(module, "MOST", 2)
+    monkeypatch.setattr(module, "MAX_COUNTED_ROWS", 2)
     store(database, outbox, *[message(1)] * 3)
     store(database, retries, *[RETRY] * 3)
     store(database, dead_letters, *[letter("crash")] * 3)

@@ -23,13 +23,12 @@ from persistence.messages.dead_letters import (
     fingerprint,
 )
 from persistence.messages.outbox import ORIGIN_HEADER, DeadLetter, StoredCommand
-from persistence.operations import letters as reading
-from persistence.operations.groups import EVERY, Groups, Selection
-from persistence.operations.letters import (
-    PURGED_PAGE,
-    DeadLetterViews,
-    import_letters,
-)
+from persistence.operations import paging
+from persistence.operations.groups import Groups
+from persistence.operations.importing import import_letters
+from persistence.operations.letters import DeadLetterViews
+from persistence.operations.purging import ROWS_PER_PURGE_TRANSACTION, purge_in_batches
+from persistence.operations.selection import EVERY, Selection
 from persistence.unit_of_work import UnitOfWork
 from tests.support.component import rows
 
@@ -49,7 +48,7 @@ def keep(
 
 
 def purge(database: Database, component: str, chosen: Selection) -> int:
-    return sum(reading.bites(database, component, chosen))
+    return sum(purge_in_batches(database, component, chosen))
 
 
 def left(database: Database) -> list[tuple[str, str]]:
@@ -75,7 +74,7 @@ def test_where_there_are_none_none_are_purged(database):
 
 
 @pytest.fixture
-def bites(database: Database) -> list[int]:
+def deletions(database: Database) -> list[int]:
     """How many letters each statement has removed."""
     removed: list[int] = []
 
@@ -87,18 +86,18 @@ def bites(database: Database) -> list[int]:
     return removed
 
 
-def test_many_are_purged_in_bites_each_in_a_transaction_of_its_own(database, bites):
+def test_many_are_purged_in_batches_each_in_a_transaction_of_its_own(database, deletions):
     commits: list[object] = []
     event.listen(database.engine, "commit", commits.append)
-    keep(database, [31] * (2 * PURGED_PAGE + 1))
+    keep(database, [31] * (2 * ROWS_PER_PURGE_TRANSACTION + 1))
     del commits[:]
-    assert purge(database, "tests", Selection(until=NOW)) == 2 * PURGED_PAGE + 1
-    assert bites == [PURGED_PAGE, PURGED_PAGE, 1]
+    assert purge(database, "tests", Selection(until=NOW)) == 2 * ROWS_PER_PURGE_TRANSACTION + 1
+    assert deletions == [ROWS_PER_PURGE_TRANSACTION, ROWS_PER_PURGE_TRANSACTION, 1]
     assert len(commits) == 3
 
 
 def test_after_a_transaction_that_is_too_slow_the_next_are_smaller(postgresql):
-    keep(postgresql, [31] * PURGED_PAGE)
+    keep(postgresql, [31] * ROWS_PER_PURGE_TRANSACTION)
     with postgresql.engine.begin() as connection:
         connection.exec_driver_sql(
             "CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS"
@@ -106,16 +105,16 @@ def test_after_a_transaction_that_is_too_slow_the_next_are_smaller(postgresql):
             "CREATE TRIGGER slow BEFORE DELETE ON dead_letters FOR EACH ROW EXECUTE FUNCTION slow()"
         )
     with Database(postgresql.url.render_as_string(hide_password=False), 1.5) as impatient:
-        purged = list(reading.bites(impatient, "tests", OLD))
-    assert sum(purged) == PURGED_PAGE
-    assert max(purged) < PURGED_PAGE
+        purged = list(purge_in_batches(impatient, "tests", OLD))
+    assert sum(purged) == ROWS_PER_PURGE_TRANSACTION
+    assert max(purged) < ROWS_PER_PURGE_TRANSACTION
 
 
-def test_many_that_stay_end_no_purge_before_its_last_letter(database, bites):
-    keep(database, [0] * (2 * PURGED_PAGE))
+def test_many_that_stay_end_no_purge_before_its_last_letter(database, deletions):
+    keep(database, [0] * (2 * ROWS_PER_PURGE_TRANSACTION))
     keep(database, [31])
     assert purge(database, "tests", OLD) == 1
-    assert bites == [0, 0, 1]
+    assert deletions == [0, 0, 1]
 
 
 def test_a_letter_dies_by_the_database_s_clock(database, monkeypatch):
@@ -215,8 +214,8 @@ def test_pages_go_from_the_newest_to_the_oldest(database):
     assert [letter.id for letter in (*first, *second)] == ids[::-1]
 
 
-def test_a_walk_meets_every_letter_in_bites(database, monkeypatch):
-    monkeypatch.setattr(reading, "PAGE", 2)
+def test_a_walk_meets_every_letter_in_batches(database, monkeypatch):
+    monkeypatch.setattr(paging, "MAX_ROWS_PER_BATCH", 2)
     ids = [store(database) for _ in range(5)]
     assert [letter.id for letter in views(database).walk(EVERY)] == ids
 
@@ -229,7 +228,7 @@ def test_what_comes_later_is_not_chosen(database):
 
 
 def test_letters_are_in_the_order_in_which_their_commands_were_first_tried(database, monkeypatch):
-    monkeypatch.setattr(reading, "_KEYS", 2)
+    monkeypatch.setattr(paging, "IDS_PER_PAGE", 2)
 
     def at(minutes: int) -> str:
         return (NOW + timedelta(minutes=minutes)).isoformat(timespec="milliseconds")
@@ -350,7 +349,7 @@ def test_a_bite_on_sqlite_begins_where_the_last_one_ended(migrated_sqlite_url):
 
 
 def test_as_many_letters_are_read_at_a_time_as_memory_can_hold(database, monkeypatch):
-    monkeypatch.setattr(reading, "BATCH_BYTES", 10)
+    monkeypatch.setattr(paging, "BATCH_BYTES", 10)
     with UnitOfWork(database, "tests") as unit:
         for size in (4, 6, 1, 20, 3):
             unit.dead_letters.add(DeadLetter("crash", "r", StoredCommand(b"x" * size, {})))

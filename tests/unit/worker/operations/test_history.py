@@ -142,7 +142,7 @@ def test_a_next_try_in_months_has_its_date(database):
         assert f"in 90 days, on {date:%Y-%m-%d}" in client.get("/waiting", headers=HTML).text
 
 
-def night(database: Database) -> None:
+def incidents(database: Database) -> None:
     """An old cause that is put on hold, a new one, a death, and an outage that two have seen."""
     bury(database, wrong())
     database.write(dead_letters.update().values(died_at=database.now() - timedelta(days=2)))
@@ -163,7 +163,7 @@ def night(database: Database) -> None:
 
 
 def test_the_handover_has_holds_outages_deaths_causes_and_actions_by_either_door(database):
-    night(database)
+    incidents(database)
     assert worker("dead", "list").exit_code == 0  # a look is no action
     printed = json.loads(worker("handover", "--json").stdout)
     with console(database) as client:
@@ -181,7 +181,7 @@ def test_the_handover_has_holds_outages_deaths_causes_and_actions_by_either_door
 
 
 def test_the_handover_begins_at_the_chosen_time_and_keeps_the_words_of_senders(database):
-    night(database)
+    incidents(database)
     with console(database, READER) as client:
         head = {"authorization": f"Bearer {READER.secret}"}
         shown = client.get("/handover?since=5m", headers=head).json()["incidents"]

@@ -17,7 +17,9 @@ from worker.amqp.wire import Message
 from worker.cli.sending import _draft_or_sentence
 from worker.composition import catalogue
 from worker.operations import sending
-from worker.operations.sending import Draft, Sender, draft, is_of_interest, is_refusal
+from worker.operations.drafts import Draft, draft
+from worker.operations.events import is_of_interest
+from worker.operations.sending import Sender, is_refusal
 
 
 def test_a_command_without_an_id_gets_one():

@@ -19,9 +19,9 @@ from persistence.messages.dead_letters import dead_letters
 from persistence.messages.inbox import Inbox, inbox
 from persistence.messages.outbox import outbox
 from persistence.messages.retries import retries
-from persistence.operations import letters
-from persistence.operations.commands import BATCH, Waiting
-from persistence.operations.groups import EVERY, Selection
+from persistence.operations import paging
+from persistence.operations.selection import EVERY, Selection
+from persistence.operations.waiting import COMMANDS_PER_RESCHEDULE_TRANSACTION, Waiting
 from persistence.unit_of_work import UnitOfWork
 from tests.support.component import component, rows
 from tests.support.deferring import defer
@@ -32,10 +32,10 @@ from worker.consumer.batch import BatchProcessor
 from worker.consumer.decoding import Decoded
 from worker.operations.actions import Actions
 from worker.operations.replaying import replay_one
-from worker.operations.sending import cancel, described
+from worker.operations.waiting import cancel, described
 
 
-class World:
+class WaitingScenario:
     """A component whose handler has a bug until it is mended."""
 
     def __init__(self, database: Database) -> None:
@@ -67,167 +67,167 @@ class World:
 
 
 @pytest.fixture
-def world(database: Database) -> World:
-    return World(database)
+def scenario(database: Database) -> WaitingScenario:
+    return WaitingScenario(database)
 
 
-def test_a_waiting_command_is_described(world):
-    before = world.database.now()
+def test_a_waiting_command_is_described(scenario):
+    before = scenario.database.now()
     content = create()
-    received = world.failed(body=content)
-    (row,) = world.waiting.soonest(10)
-    seen = SimpleNamespace(**described(world.component, row))
+    received = scenario.failed(body=content)
+    (row,) = scenario.waiting.soonest(10)
+    seen = SimpleNamespace(**described(scenario.component, row))
     expected = (received.command_id, CREATE, UUID(content["thing_id"]), 2, 0)
     assert (seen.id, seen.type, seen.aggregate_id, seen.attempt, seen.sent) == expected
     assert seen.error == "RuntimeError: the handler has a bug"
-    assert before <= seen.since <= world.database.now() < seen.due_at
+    assert before <= seen.since <= scenario.database.now() < seen.due_at
 
 
-def test_what_today_s_schemas_cannot_read_is_described_too(world):
-    received = world.failed()
-    with world.database.engine.begin() as connection:
+def test_what_today_s_schemas_cannot_read_is_described_too(scenario):
+    received = scenario.failed()
+    with scenario.database.engine.begin() as connection:
         connection.execute(retries.update().values(body=b"{}"))
-    (row,) = world.waiting.soonest(10)
-    seen = SimpleNamespace(**described(world.component, row))
+    (row,) = scenario.waiting.soonest(10)
+    seen = SimpleNamespace(**described(scenario.component, row))
     assert (seen.id, seen.aggregate_id) == (received.command_id, None)
 
 
-def test_the_first_due_comes_first(world):
-    first, second = world.failed(), world.failed()
-    with world.database.engine.begin() as connection:
+def test_the_first_due_comes_first(scenario):
+    first, second = scenario.failed(), scenario.failed()
+    with scenario.database.engine.begin() as connection:
         late = retries.update().where(retries.c.command_id == first.command_id)
         connection.execute(late.values(due_at=datetime(2100, 1, 1, tzinfo=UTC)))
-    assert world.listed() == [second.command_id, first.command_id]
-    assert [row.id for row in world.waiting.soonest(1)] == [second.command_id]
+    assert scenario.listed() == [second.command_id, first.command_id]
+    assert [row.id for row in scenario.waiting.soonest(1)] == [second.command_id]
 
 
-def test_commands_of_one_type_are_listed(world):
-    world.bug = False
+def test_commands_of_one_type_are_listed(scenario):
+    scenario.bug = False
     thing_id = uuid4()
-    world.processor.apply([read(CREATE, create(thing_id))])
-    world.bug = True
-    world.failed()
-    updating = world.failed(UPDATE, update(thing_id))
-    assert world.listed(type=UPDATE) == [updating.command_id]
-    assert replace(world.waiting, type=UPDATE).ids() == [updating.command_id]
+    scenario.processor.apply([read(CREATE, create(thing_id))])
+    scenario.bug = True
+    scenario.failed()
+    updating = scenario.failed(UPDATE, update(thing_id))
+    assert scenario.listed(type=UPDATE) == [updating.command_id]
+    assert replace(scenario.waiting, type=UPDATE).ids() == [updating.command_id]
 
 
-def test_commands_that_failed_lately_are_listed(world):
-    old, new = world.failed(), world.failed()
-    with world.database.engine.begin() as connection:
+def test_commands_that_failed_lately_are_listed(scenario):
+    old, new = scenario.failed(), scenario.failed()
+    with scenario.database.engine.begin() as connection:
         of_old = inbox.update().where(inbox.c.command_id == old.command_id)
-        connection.execute(of_old.values(recorded_at=world.database.now() - timedelta(hours=2)))
-    assert world.listed(within=timedelta(hours=1)) == [new.command_id]
-    assert set(world.listed(within=timedelta(hours=3))) == {old.command_id, new.command_id}
+        connection.execute(of_old.values(recorded_at=scenario.database.now() - timedelta(hours=2)))
+    assert scenario.listed(within=timedelta(hours=1)) == [new.command_id]
+    assert set(scenario.listed(within=timedelta(hours=3))) == {old.command_id, new.command_id}
 
 
-def test_what_has_ended_waits_no_more_though_its_row_is_left(world):
-    received = world.failed()
-    with world.database.engine.begin() as connection:
+def test_what_has_ended_waits_no_more_though_its_row_is_left(scenario):
+    received = scenario.failed()
+    with scenario.database.engine.begin() as connection:
         connection.execute(inbox.update().values(status="applied"))
-    assert (world.listed(), world.waiting.ids()) == ([], [])
-    assert world.waiting.move([received.command_id]) == set()
+    assert (scenario.listed(), scenario.waiting.ids()) == ([], [])
+    assert scenario.waiting.move([received.command_id]) == set()
 
 
-def test_the_commands_of_another_component_are_not_seen(world):
-    received = world.failed()
-    other = Waiting(world.database, "another")
+def test_the_commands_of_another_component_are_not_seen(scenario):
+    received = scenario.failed()
+    other = Waiting(scenario.database, "another")
     assert (other.soonest(10), other.ids()) == ([], [])
     assert other.move([received.command_id]) == set()
 
 
-def test_a_hurried_command_is_due_at_once(world):
-    received, patient = world.failed(), world.failed()
-    assert world.due() == []
-    assert world.waiting.move([received.command_id, uuid4()]) == {received.command_id}
-    assert [sent.command_id for sent in world.due()] == [received.command_id]
-    assert patient.command_id in world.listed()
+def test_a_hurried_command_is_due_at_once(scenario):
+    received, patient = scenario.failed(), scenario.failed()
+    assert scenario.due() == []
+    assert scenario.waiting.move([received.command_id, uuid4()]) == {received.command_id}
+    assert [sent.command_id for sent in scenario.due()] == [received.command_id]
+    assert patient.command_id in scenario.listed()
 
 
-def test_a_hurried_command_is_applied_as_its_next_attempt(world):
-    received = world.failed()
-    world.waiting.move([received.command_id])
-    world.bug = False
-    assert world.processor.apply(world.due()) == {"applied": 1}
+def test_a_hurried_command_is_applied_as_its_next_attempt(scenario):
+    received = scenario.failed()
+    scenario.waiting.move([received.command_id])
+    scenario.bug = False
+    assert scenario.processor.apply(scenario.due()) == {"applied": 1}
 
 
 @pytest.fixture
-def kinds(world: World) -> dict[str, UUID]:
+def kinds(scenario: WaitingScenario) -> dict[str, UUID]:
     """Let a command wait for each of the four reasons."""
     thing = uuid4()
     dated, locked, behind = (
         read(UPDATE, update(thing), headers=headers) for headers in ({"x-delay": 10**7}, {}, {})
     )
-    world.processor.apply([dated])
+    scenario.processor.apply([dated])
     for one in (locked, behind):
-        defer(world.processor, one)
-    found = {"attempt": world.failed(), "date": dated, "lock": locked, "turn": behind}
+        defer(scenario.processor, one)
+    found = {"attempt": scenario.failed(), "date": dated, "lock": locked, "turn": behind}
     return {reason: received.command_id for reason, received in found.items()}
 
 
-def test_each_is_listed_with_its_reason_and_who_waits_for_a_turn_without_a_time(world, kinds):
-    found = world.waiting.soonest(10)
+def test_each_is_listed_with_its_reason_and_who_waits_for_a_turn_without_a_time(scenario, kinds):
+    found = scenario.waiting.soonest(10)
     assert {row.reason: row.id for row in found} == kinds
     assert [row.reason for row in found if row.due_at is None] == ["turn"]
 
 
-def test_who_waits_for_a_turn_keeps_it(world, kinds):
-    assert world.waiting.move([*kinds.values()]) == {*kinds.values()} - {kinds["turn"]}
-    assert kinds["turn"] not in {sent.command_id for sent in world.due()}
+def test_who_waits_for_a_turn_keeps_it(scenario, kinds):
+    assert scenario.waiting.move([*kinds.values()]) == {*kinds.values()} - {kinds["turn"]}
+    assert kinds["turn"] not in {sent.command_id for sent in scenario.due()}
 
 
-def test_a_date_and_an_attempt_can_be_moved_and_a_lock_cannot(world, kinds):
-    later = world.database.now() + timedelta(days=400)
-    assert world.waiting.move([*kinds.values()], later) == {kinds["date"], kinds["attempt"]}
-    moved = {row.id for row in world.waiting.soonest(10) if row.due_at == later}
+def test_a_date_and_an_attempt_can_be_moved_and_a_lock_cannot(scenario, kinds):
+    later = scenario.database.now() + timedelta(days=400)
+    assert scenario.waiting.move([*kinds.values()], later) == {kinds["date"], kinds["attempt"]}
+    moved = {row.id for row in scenario.waiting.soonest(10) if row.due_at == later}
     assert moved == {kinds["date"], kinds["attempt"]}
 
 
-def test_a_time_in_the_past_is_now(world, kinds):
-    world.waiting.move([kinds["date"]], datetime(2000, 1, 1, tzinfo=UTC))
-    assert (found := world.waiting.find(kinds["date"])) is not None
+def test_a_time_in_the_past_is_now(scenario, kinds):
+    scenario.waiting.move([kinds["date"]], datetime(2000, 1, 1, tzinfo=UTC))
+    assert (found := scenario.waiting.find(kinds["date"])) is not None
     assert found.due_at is not None
     assert found.due_at.year > 2000
-    assert [sent.command_id for sent in world.due()] == [kinds["date"]]
+    assert [sent.command_id for sent in scenario.due()] == [kinds["date"]]
 
 
-def test_what_an_older_release_has_sent_can_be_moved(world):
-    received = world.failed()
-    with world.database.engine.begin() as connection:
+def test_what_an_older_release_has_sent_can_be_moved(scenario):
+    received = scenario.failed()
+    with scenario.database.engine.begin() as connection:
         connection.execute(retries.update().values(sends=1))
     later = datetime(2100, 1, 1, tzinfo=UTC)
-    assert world.waiting.move([received.command_id], later) == {received.command_id}
+    assert scenario.waiting.move([received.command_id], later) == {received.command_id}
 
 
-def test_more_than_a_bite_are_hurried(world):
-    received = world.failed()
-    ids = [uuid4() for _ in range(BATCH)] + [received.command_id]
-    assert world.waiting.move(ids) == {received.command_id}
+def test_more_than_a_bite_are_hurried(scenario):
+    received = scenario.failed()
+    ids = [uuid4() for _ in range(COMMANDS_PER_RESCHEDULE_TRANSACTION)] + [received.command_id]
+    assert scenario.waiting.move(ids) == {received.command_id}
 
 
 def test_what_somebody_settles_is_not_waited_for(postgresql):
-    world = World(postgresql)
-    received = world.failed()
+    scenario = WaitingScenario(postgresql)
+    received = scenario.failed()
     with (
         Database(postgresql.url.render_as_string(hide_password=False)) as other,
         other.engine.begin() as connection,
     ):
         connection.execute(text("SELECT 1 FROM retries FOR UPDATE"))
-        assert world.waiting.move([received.command_id]) == set()
+        assert scenario.waiting.move([received.command_id]) == set()
 
 
-def test_a_cancelled_command_ends_as_failed(world):
-    received = world.failed()
-    assert world.cancel(received)
-    (entry,) = rows(world.database, inbox)
+def test_a_cancelled_command_ends_as_failed(scenario):
+    received = scenario.failed()
+    assert scenario.cancel(received)
+    (entry,) = rows(scenario.database, inbox)
     assert (entry["status"], entry["attempt"], entry["digest"]) == ("failed", 2, received.digest)
-    assert (rows(world.database, retries), world.listed()) == ([], [])
+    assert (rows(scenario.database, retries), scenario.listed()) == ([], [])
 
 
-def test_the_dead_letter_of_a_cancelled_command_has_its_last_error_and_its_attempts(world):
-    received = world.failed()
-    world.cancel(received)
-    (letter,) = rows(world.database, dead_letters)
+def test_the_dead_letter_of_a_cancelled_command_has_its_last_error_and_its_attempts(scenario):
+    received = scenario.failed()
+    scenario.cancel(received)
+    (letter,) = rows(scenario.database, dead_letters)
     assert (letter["kind"], letter["command_id"], letter["type"]) == (
         "cancelled",
         received.command_id,
@@ -238,101 +238,101 @@ def test_the_dead_letter_of_a_cancelled_command_has_its_last_error_and_its_attem
     assert (letter["body"], len(letter["attempts"])) == (received.message.body, 1)
 
 
-def test_a_replay_of_all_leaves_out_what_somebody_has_cancelled(world):
-    world.cancel(world.failed())
-    actions = Actions(world.component, "ann")
+def test_a_replay_of_all_leaves_out_what_somebody_has_cancelled(scenario):
+    scenario.cancel(scenario.failed())
+    actions = Actions(scenario.component, "ann")
     chosen = EVERY, Selection(kind="failed"), Selection(kind="cancelled")
     assert [len(actions.replayable(each)[1]) for each in chosen] == [0, 0, 1]
 
 
-def test_everybody_hears_of_it_and_who_asked_but_not_what_the_error_was(world):
-    received = world.failed(reply_to="sender")
-    world.cancel(received)
-    announced, reply = rows(world.database, outbox)
+def test_everybody_hears_of_it_and_who_asked_but_not_what_the_error_was(scenario):
+    received = scenario.failed(reply_to="sender")
+    scenario.cancel(received)
+    announced, reply = rows(scenario.database, outbox)
     assert (announced["type"], announced["reply_to"]) == ("CommandFailed", None)
     assert (reply["type"], reply["reply_to"]) == ("CommandFailed", "sender")
     assert '"cancelled"' in announced["body"]
     assert "bug" not in announced["body"]
 
 
-def test_a_sender_that_asks_again_gets_the_outcome(world):
-    received = world.failed()
-    world.cancel(received)
+def test_a_sender_that_asks_again_gets_the_outcome(scenario):
+    received = scenario.failed()
+    scenario.cancel(received)
     again = received._replace(message=received.message._replace(reply_to="sender"))
-    assert world.processor.apply([again]) == {"duplicate": 1}
-    assert rows(world.database, outbox)[-1]["reply_to"] == "sender"
+    assert scenario.processor.apply([again]) == {"duplicate": 1}
+    assert rows(scenario.database, outbox)[-1]["reply_to"] == "sender"
 
 
-def test_a_cancelled_command_that_a_consumer_has_read_is_not_applied(world):
-    received = world.failed()
-    world.waiting.move([received.command_id])
-    (in_queue,) = world.due()
-    world.cancel(received)
-    world.bug = False
-    assert world.processor.apply([in_queue]) == {}  # Its row is gone.
+def test_a_cancelled_command_that_a_consumer_has_read_is_not_applied(scenario):
+    received = scenario.failed()
+    scenario.waiting.move([received.command_id])
+    (in_queue,) = scenario.due()
+    scenario.cancel(received)
+    scenario.bug = False
+    assert scenario.processor.apply([in_queue]) == {}  # Its row is gone.
     for copy in (received, in_queue._replace(row=None)):
-        assert world.processor.apply([copy]) == {"duplicate": 1}
-        assert world.processor.fail([copy]) == {"duplicate": 1}
+        assert scenario.processor.apply([copy]) == {"duplicate": 1}
+        assert scenario.processor.fail([copy]) == {"duplicate": 1}
 
 
-def test_a_cancelled_command_can_be_replayed(world):
-    world.cancel(world.failed())
-    (letter,) = rows(world.database, dead_letters)
-    replay_one(world.component, letter["id"], "ann")
-    world.bug = False
-    assert world.processor.apply(world.due()) == {"applied": 1}
+def test_a_cancelled_command_can_be_replayed(scenario):
+    scenario.cancel(scenario.failed())
+    (letter,) = rows(scenario.database, dead_letters)
+    replay_one(scenario.component, letter["id"], "ann")
+    scenario.bug = False
+    assert scenario.processor.apply(scenario.due()) == {"applied": 1}
 
 
-def test_what_today_s_schemas_cannot_read_can_be_cancelled(world):
-    received = world.failed()
-    with world.database.engine.begin() as connection:
+def test_what_today_s_schemas_cannot_read_can_be_cancelled(scenario):
+    received = scenario.failed()
+    with scenario.database.engine.begin() as connection:
         connection.execute(retries.update().values(body=b"{}"))
-    assert world.cancel(received)
-    (entry,) = rows(world.database, inbox)
+    assert scenario.cancel(received)
+    (entry,) = rows(scenario.database, inbox)
     assert (entry["status"], entry["digest"]) == ("failed", received.digest)
-    (letter,), (told,) = rows(world.database, dead_letters), rows(world.database, outbox)
+    (letter,), (told,) = rows(scenario.database, dead_letters), rows(scenario.database, outbox)
     assert letter["command_id"] == received.command_id
     assert told["headers"]["causation-id"] == str(received.command_id)
 
 
-def test_what_does_not_wait_is_not_cancelled(world):
-    world.bug = False
+def test_what_does_not_wait_is_not_cancelled(scenario):
+    scenario.bug = False
     received = read(CREATE, create())
-    world.processor.apply([received])
-    before = rows(world.database, inbox)
-    assert not world.cancel(received)
-    assert (rows(world.database, inbox), rows(world.database, dead_letters)) == (before, [])
+    scenario.processor.apply([received])
+    before = rows(scenario.database, inbox)
+    assert not scenario.cancel(received)
+    assert (rows(scenario.database, inbox), rows(scenario.database, dead_letters)) == (before, [])
 
 
-def ended(world: World, commands: Sequence[Decoded]) -> list[bool]:
+def ended(scenario: WaitingScenario, commands: Sequence[Decoded]) -> list[bool]:
     """Cancel these; return whether each of them still waited."""
     ids = [command.command_id for command in commands]
-    left = Actions(world.component, "ann").cancel(ids)
+    left = Actions(scenario.component, "ann").cancel(ids)
     return [command_id not in left for command_id in ids]
 
 
-def test_many_are_cancelled_in_one_transaction(world):
-    commands = [world.failed(reply_to="sender") for _ in range(4)]
+def test_many_are_cancelled_in_one_transaction(scenario):
+    commands = [scenario.failed(reply_to="sender") for _ in range(4)]
     stranger = read(CREATE, create())
     commit = UnitOfWork.commit
     with patch.object(UnitOfWork, "commit", autospec=True, side_effect=commit) as commits:
-        assert ended(world, [*commands, stranger]) == [True] * 4 + [False]
+        assert ended(scenario, [*commands, stranger]) == [True] * 4 + [False]
     assert commits.call_count <= 2  # one for them, one for a second look at the stranger
-    assert {entry["status"] for entry in rows(world.database, inbox)} == {"failed"}
-    assert [letter["kind"] for letter in rows(world.database, dead_letters)] == ["cancelled"] * 4
-    assert len(rows(world.database, outbox)) == 8
+    assert {entry["status"] for entry in rows(scenario.database, inbox)} == {"failed"}
+    assert [letter["kind"] for letter in rows(scenario.database, dead_letters)] == ["cancelled"] * 4
+    assert len(rows(scenario.database, outbox)) == 8
 
 
-def test_large_ones_are_cancelled_a_few_at_a_time(world, monkeypatch):
-    commands = [world.failed() for _ in range(3)]
-    monkeypatch.setattr(letters, "BATCH_BYTES", 2 * len(commands[0].message.body))
+def test_large_ones_are_cancelled_a_few_at_a_time(scenario, monkeypatch):
+    commands = [scenario.failed() for _ in range(3)]
+    monkeypatch.setattr(paging, "BATCH_BYTES", 2 * len(commands[0].message.body))
     ids = [command.command_id for command in commands]
-    assert list(world.waiting.batches(ids)) == [ids[:2], ids[2:]]
+    assert list(scenario.waiting.batches(ids)) == [ids[:2], ids[2:]]
 
 
 @pytest.mark.parametrize("error", [Collision, Conflict])
-def test_many_that_are_in_the_way_of_a_consumer_are_cancelled_one_after_the_other(world, error):
-    commands = [world.failed() for _ in range(3)]
+def test_many_that_are_in_the_way_of_a_consumer_are_cancelled_one_after_the_other(scenario, error):
+    commands = [scenario.failed() for _ in range(3)]
     write, errors = UnitOfWork.write, iter([error("deadlock detected")])
 
     def write_later(unit: UnitOfWork) -> None:
@@ -341,13 +341,13 @@ def test_many_that_are_in_the_way_of_a_consumer_are_cancelled_one_after_the_othe
         write(unit)
 
     with patch.object(UnitOfWork, "write", write_later):
-        assert ended(world, commands) == [True] * 3
+        assert ended(scenario, commands) == [True] * 3
     assert next(errors, None) is None
 
 
 def test_one_that_ends_meanwhile_costs_the_others_nothing(postgresql):
-    world = World(postgresql)
-    commands = [world.failed() for _ in range(3)]
+    scenario = WaitingScenario(postgresql)
+    commands = [scenario.failed() for _ in range(3)]
     ids, read_inbox = iter([commands[1].command_id]), Inbox.read
     with Database(postgresql.url.render_as_string(hide_password=False)) as other:
 
@@ -357,15 +357,15 @@ def test_one_that_ends_meanwhile_costs_the_others_nothing(postgresql):
             return found
 
         with patch.object(Inbox, "read", before_another_ends_it):
-            assert ended(world, commands) == [True, False, True]
+            assert ended(scenario, commands) == [True, False, True]
     assert len(rows(postgresql, dead_letters)) == 3
 
 
 def test_a_consumer_that_has_it_first_wins(postgresql):
-    world = World(postgresql)
-    received = world.failed()
-    world.waiting.move([received.command_id])
-    world.bug = False
+    scenario = WaitingScenario(postgresql)
+    received = scenario.failed()
+    scenario.waiting.move([received.command_id])
+    scenario.bug = False
     write, cancelled = UnitOfWork.write, []
     elsewhere = component(Database(postgresql.url.render_as_string(hide_password=False)))
     person = Thread(target=lambda: cancelled.append(cancel(elsewhere, received.command_id)))
@@ -381,7 +381,7 @@ def test_a_consumer_that_has_it_first_wins(postgresql):
         write(unit)
 
     with patch.object(UnitOfWork, "write", while_a_person_cancels):
-        assert world.processor.apply(world.due()) == {"applied": 1}
+        assert scenario.processor.apply(scenario.due()) == {"applied": 1}
     person.join()
     elsewhere.database.dispose()
     assert cancelled == [False]

@@ -1,4 +1,4 @@
-"""Each thing that people do has the same effect and the same audit row by both of its doors.
+"""Each action has the same effect and audit entry on the command line and in the console.
 
 The table of docs/console.md lists them: a row without a test here fails, and so does the reverse.
 """

@@ -6,13 +6,17 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from worker.operations import replaying
+from worker.operations import replay_batches
 
 
 def batches(owners: Sequence[int], sizes: Sequence[int]) -> list[list[int]]:
     """Return the batches; the nth letter belongs to the nth owner."""
     ids = range(len(owners))
-    return list(replaying.batches(ids, lambda some: {i: ("owner", owners[i]) for i in some}, sizes))
+    return list(
+        replay_batches.plan_batches(
+            ids, lambda some: {i: ("owner", owners[i]) for i in some}, sizes
+        )
+    )
 
 
 def test_letters_of_different_aggregates_go_side_by_side_in_their_order():
@@ -37,12 +41,12 @@ def test_each_goes_once_and_none_before_an_earlier_one_of_its_aggregate(owners, 
 
 
 def test_no_more_than_so_many_are_looked_at_for_one_batch(monkeypatch: pytest.MonkeyPatch):
-    monkeypatch.setattr(replaying, "LOOK_AHEAD", 5)
+    monkeypatch.setattr(replay_batches, "MAX_POSTPONED_PER_BATCH", 5)
     asked: list[int] = []
 
     def owners(ids: Sequence[int]) -> dict[int, str]:
         asked.extend(ids)
         return dict.fromkeys(ids, "the same")
 
-    assert next(replaying.batches(range(100), owners, [2])) == [0]
+    assert next(replay_batches.plan_batches(range(100), owners, [2])) == [0]
     assert len(asked) < 10

@@ -1,0 +1,44 @@
+"""The public module `worker.api`, and its example in the docs."""
+
+import re
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+import worker
+from tests.support.messages import update
+from tests.support.replay_scenario import World
+from worker import api
+
+PAGE = (Path(__file__).parents[4] / "docs" / "dead-letters.md").read_text()
+
+
+def test_the_example_replays_the_dead_letters_that_mention_a_timeout(database, monkeypatch):
+    scenario = World(database)
+    scenario.failed(1)
+    (thing_id,) = scenario.things(1)
+    scenario.broken[thing_id] = RuntimeError("Timeout of the tax service")
+    scenario.fail([update(thing_id, "x")])
+    scenario.broken.clear()
+    printed: list[str] = []
+
+    def print_and_consume(line: str) -> None:
+        printed.append(line)
+        scenario.consume()
+
+    monkeypatch.setattr(worker, "read_settings", lambda: scenario.component.settings)
+    monkeypatch.setattr(worker, "compose", lambda settings: scenario.component)
+    (example,) = re.findall(r"```python\n(.*?)```", PAGE, re.DOTALL)
+    namespace: dict[str, Any] = {"__name__": "__main__", "print": print_and_consume}
+    exec(example, namespace)
+
+    assert printed[0] == "1 of 1 sent"
+    assert printed[-1] == "done: 1 applied, 0 failed again"
+    assert scenario.views.count(api.DeadLetterSelection()) == 1
+
+
+@pytest.mark.parametrize("name", api.__all__)
+def test_a_public_name_is_documented(name):
+    assert getattr(api, name).__doc__
+    assert f"`{name}`" in PAGE

@@ -1,0 +1,52 @@
+"""Inspect, replay, purge, export and import dead letters from a Python program.
+
+These are the operations behind `worker dead`. Unlike the command line and the console, they write
+no entry to the audit log.
+
+Example:
+    >>> component = compose(read_settings())
+    >>> reader = DeadLetterReader(component.database, component.settings.component_name)
+    >>> ids = reader.ids_in_replay_order(DeadLetterSelection(kind="failed"))
+    >>> replay = Replay(component, ids, watch=lambda operation, idle_seconds: None)
+    >>> operation = replay.run(actor="nightly job", selection={"kind": "failed"})
+"""
+
+from persistence.messages.dead_letters import DeadLetterView
+from persistence.operations.groups import Group as DeadLetterGroup
+from persistence.operations.groups import Groups as DeadLetterGroups
+from persistence.operations.importing import import_letters as import_dead_letters
+from persistence.operations.letters import DeadLetterViews as DeadLetterReader
+from persistence.operations.purging import purge_in_batches
+from persistence.operations.replays import Operation
+from persistence.operations.replays import Operations as OperationStore
+from persistence.operations.replays import settle_all as update_replay_counts
+from persistence.operations.selection import Selection as DeadLetterSelection
+from worker.operations.correcting import corrected as with_corrected_body
+from worker.operations.json_lines import from_line as from_json_line
+from worker.operations.json_lines import to_json_line
+from worker.operations.letters import ReplayPreview
+from worker.operations.letters import preview as preview_replay
+from worker.operations.replaying import Replay
+from worker.operations.replaying import replay_one as replay_dead_letter
+from worker.runtime.exceptions import NotReplayable
+
+__all__ = [
+    "DeadLetterGroup",
+    "DeadLetterGroups",
+    "DeadLetterReader",
+    "DeadLetterSelection",
+    "DeadLetterView",
+    "NotReplayable",
+    "Operation",
+    "OperationStore",
+    "Replay",
+    "ReplayPreview",
+    "from_json_line",
+    "import_dead_letters",
+    "preview_replay",
+    "purge_in_batches",
+    "replay_dead_letter",
+    "to_json_line",
+    "update_replay_counts",
+    "with_corrected_body",
+]
