@@ -46,7 +46,7 @@ _SELECT_BLOCKED_WAIT_LISTS = (
 )
 
 
-class LockHolder(NamedTuple):
+class Holder(NamedTuple):
     """A PostgreSQL session that holds locks on tables or rows.
 
     Attributes:
@@ -83,13 +83,11 @@ def find_blocked_wait_lists(database: Database, component: str) -> list[BlockedW
     ]
 
 
-def find_lock_holders(
-    database: Database, wait_lists: Sequence[BlockedWaitList]
-) -> list[LockHolder]:
+def find_lock_holders(database: Database, wait_lists: Sequence[BlockedWaitList]) -> list[Holder]:
     """Return the sessions that block these wait lists or, if that is unknown, all lock holders."""
     if not database.is_postgresql:
         return []
-    holders = [LockHolder(*row) for row in database.read(_SELECT_LOCK_HOLDERS)]
+    holders = [Holder(*row) for row in database.read(_SELECT_LOCK_HOLDERS)]
     if not wait_lists or len(holders) <= 1:
         return holders
     locked_tables = {name for holder in holders for name in holder.tables}

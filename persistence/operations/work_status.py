@@ -22,7 +22,7 @@ from persistence.operations.backlog import (
 from persistence.operations.groups import Group, Groups
 from persistence.operations.lock_waits import (
     BlockedWaitList,
-    LockHolder,
+    Holder,
     find_blocked_wait_lists,
     find_lock_holders,
 )
@@ -94,7 +94,7 @@ class Work:
     failure: str | None
     idle: float | None
     locked: list[BlockedWaitList]
-    holders: list[LockHolder]
+    holders: list[Holder]
     relay_works: bool
     processes: list[Process]
     at: datetime
