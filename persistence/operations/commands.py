@@ -147,3 +147,5 @@ from persistence.operations.senders import add_senders as add_senders  # noqa  T
 from persistence.operations.senders import seen_senders as seen_senders  # noqa  TEMPORARY
 from persistence.tables import senders as senders  # noqa  TEMPORARY
 from persistence.operations.waiting import sent_again as sent_again  # noqa  TEMPORARY
+from persistence.operations.waiting import WaitingCause as WaitingCause  # noqa  TEMPORARY
+from persistence.operations.waiting import WaitingRow as WaitingRow  # noqa  TEMPORARY

@@ -66,7 +66,7 @@ class Holder(NamedTuple):
     transaction: str | None
 
 
-class BlockedWaitList(NamedTuple):
+class LockedLine(NamedTuple):
     """The number of an aggregate's waiting commands, the first of which waits for a lock."""
 
     aggregate_id: UUID
@@ -74,16 +74,16 @@ class BlockedWaitList(NamedTuple):
     since: datetime
 
 
-def find_blocked_wait_lists(database: Database, component: str) -> list[BlockedWaitList]:
+def find_blocked_wait_lists(database: Database, component: str) -> list[LockedLine]:
     """Return the wait lists that are blocked by a database lock, the longest first."""
     rows = database.read(_SELECT_BLOCKED_WAIT_LISTS, {"component": component})
     return [
-        BlockedWaitList(aggregate_id, count, datetime.fromtimestamp((microseconds or 0) / 1e6, UTC))
+        LockedLine(aggregate_id, count, datetime.fromtimestamp((microseconds or 0) / 1e6, UTC))
         for aggregate_id, count, microseconds in rows
     ]
 
 
-def find_lock_holders(database: Database, wait_lists: Sequence[BlockedWaitList]) -> list[Holder]:
+def find_lock_holders(database: Database, wait_lists: Sequence[LockedLine]) -> list[Holder]:
     """Return the sessions that block these wait lists or, if that is unknown, all lock holders."""
     if not database.is_postgresql:
         return []

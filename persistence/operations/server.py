@@ -87,3 +87,4 @@ from persistence.operations.backlog import backlog as backlog  # noqa  TEMPORARY
 from persistence.operations.work_status import look_at_work as look_at_work  # noqa  TEMPORARY
 from persistence.operations.activity import past as past  # noqa  TEMPORARY
 from persistence.operations.lock_waits import Holder as Holder  # noqa  TEMPORARY
+from persistence.operations.lock_waits import LockedLine as LockedLine  # noqa  TEMPORARY

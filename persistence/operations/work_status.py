@@ -21,8 +21,8 @@ from persistence.operations.backlog import (
 )
 from persistence.operations.groups import Group, Groups
 from persistence.operations.lock_waits import (
-    BlockedWaitList,
     Holder,
+    LockedLine,
     find_blocked_wait_lists,
     find_lock_holders,
 )
@@ -93,7 +93,7 @@ class Work:
     newly_failing: int
     failure: str | None
     idle: float | None
-    locked: list[BlockedWaitList]
+    locked: list[LockedLine]
     holders: list[Holder]
     relay_works: bool
     processes: list[Process]

@@ -160,3 +160,4 @@ def _describe_command(command: KnownCommand) -> dict[str, Any]:
 from worker.operations.handover import SHIFT as SHIFT  # noqa  TEMPORARY
 from worker.operations.process_status import describe_process as describe_process  # noqa  TEMPORARY
 from worker.operations.handover import handover as handover  # noqa  TEMPORARY
+from worker.operations.handover import Incident as Incident  # noqa  TEMPORARY
