@@ -2,6 +2,7 @@
 
 import gc
 import shutil
+import signal
 from collections.abc import Callable, Generator, Iterator
 from contextlib import ExitStack, closing
 from math import ceil
@@ -43,7 +44,14 @@ _BROKER = pytest.StashKey[SharedBroker]()
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Give each test process its own ports: one that is free now is bound only seconds later."""
+    """Register a mark, and prepare signals and ports for the processes that tests start."""
+    config.addinivalue_line(
+        "markers", "new_processes: tests how processes begin or end, so `system` forks none"
+    )
+    # A shell ignores SIGINT in a background job, and the processes under test would inherit that.
+    if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
+        signal.signal(signal.SIGINT, signal.default_int_handler)
+    # Each test process has its own ports, because a free port is bound only seconds later.
     if worker := getattr(config, "workerinput", None):
         number, count = int(worker["workerid"].removeprefix("gw")), worker["workercount"]
         processes.LISTENING_PORTS = processes.LISTENING_PORTS[number % count :: count + 1]

@@ -5,7 +5,7 @@ import os
 import pytest
 
 from tests.chaos.mutants import MUTANTS
-from tests.support import warm
+from tests.support import interpreter
 from tests.support.kill_points import CONSUMER_POINTS, MIGRATION_POINTS, RELAY_POINTS
 
 KILL_POINTS = {**CONSUMER_POINTS, **RELAY_POINTS, **MIGRATION_POINTS}
@@ -20,5 +20,5 @@ def test_the_method_of_a_kill_point_exists(point: str) -> None:
 @pytest.mark.slow
 def test_every_mutant_finds_the_attributes_that_it_replaces() -> None:
     script = "from tests.chaos.mutants import MUTANTS\nfor mutant in MUTANTS.values(): mutant()"
-    process = warm.script(f"{script}\nprint(len(MUTANTS))", os.environ)
+    process = interpreter.script(f"{script}\nprint(len(MUTANTS))", os.environ)
     assert process.stdout.strip() == str(len(MUTANTS)), process.stderr

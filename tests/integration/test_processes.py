@@ -18,10 +18,10 @@ from sqlalchemy import make_url
 
 from persistence.engine.database import Database
 from persistence.engine.locks import lock
-from tests.support import parent, warm
 from tests.support.checker import check
 from tests.support.foreign import Sent, create, update
 from tests.support.health import get
+from tests.support.interpreter import worker_error
 from tests.support.pipes import fill
 from tests.support.postgresql import CLEANER, PostgreSQLServer
 from tests.support.proxy import Proxy
@@ -30,22 +30,14 @@ from tests.support.waiting import wait_for
 from worker.dev.processes import free_port
 from worker.runtime.watchdog import HUNG, Child
 
-
-@pytest.fixture
-def new_processes(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Start each process as everybody does, and none as a fork."""
-    monkeypatch.setattr(warm, "can_be", lambda *_: False)
-
-
-# For what depends on how a process begins.
-from_the_start = pytest.mark.usefixtures("new_processes")
+pytestmark = pytest.mark.new_processes
 
 
 def children_of(pid: int) -> list[int]:
     children = subprocess.run(
-        ["ps", "--ppid", str(pid), "-o", "pid=,comm="], capture_output=True, text=True, check=False
+        ["ps", "--ppid", str(pid), "-o", "pid="], capture_output=True, text=True, check=False
     ).stdout
-    return [int(line.split()[0]) for line in children.splitlines() if parent.NAME not in line]
+    return [int(child) for child in children.split()]
 
 
 def alive(pid: int) -> bool:
@@ -128,7 +120,6 @@ def inner(pid: int) -> int:
 @pytest.mark.parametrize(
     ("command", "code"), [("run", 0), ("consume", 0), ("relay", 0), ("migrate", 143)]
 )
-@from_the_start
 def test_a_stop_in_the_first_moment_ends_at_once(
     system: System, command: str, code: int, module: str
 ) -> None:
@@ -138,7 +129,6 @@ def test_a_stop_in_the_first_moment_ends_at_once(
     assert process.log() == ""
 
 
-@from_the_start
 def test_what_our_parent_has_done_with_signals_changes_nothing(system: System) -> None:
     supervisor = system.start("run", module="tests.support.deaf")
     wait_for(lambda: '"relaying"' in supervisor.log(), "the relay")
@@ -155,7 +145,6 @@ def listens_to(pid: int, number: int) -> bool:
 
 
 @as_process_1_too
-@from_the_start
 def test_a_migration_that_waits_for_its_turn_ends_at_once(system: System, module: str) -> None:
     database = Database(system.database_url)
     ours = "datname = current_database() AND backend_type = 'client backend'"  # no autovacuum
@@ -229,7 +218,6 @@ def broken_log(request: pytest.FixtureRequest) -> Path:
 
 
 @pytest.mark.long
-@from_the_start
 def test_a_log_that_takes_nothing_costs_nothing(system: System, broken_log: Path) -> None:
     supervisor = system.start("run", output=broken_log, LOG_LEVEL="debug")
     wait_for(lambda: len(children_of(supervisor.pid)) == 2, "a consumer and a relay")
@@ -285,7 +273,6 @@ def test_commands_that_come_one_by_one_leave_no_lines_of_their_own(system: Syste
     assert told.count("summary") < 5
 
 
-@from_the_start
 def test_a_thread_of_a_handler_keeps_no_process_that_has_drained(system: System) -> None:
     thing = str(uuid4())
     system.sender().send([create(thing), update(thing, "thread")])
@@ -295,7 +282,6 @@ def test_a_thread_of_a_handler_keeps_no_process_that_has_drained(system: System)
     assert "in the middle of something" not in consumer.log()
 
 
-@from_the_start
 def test_a_process_that_a_handler_forks_does_not_go_on_with_our_work(system: System) -> None:
     thing = str(uuid4())
     system.sender().send([create(thing), update(thing, "fork"), *(create() for _ in range(10))])
@@ -427,21 +413,11 @@ def test_each_child_of_run_says_once_and_by_its_name_that_the_broker_is_away(
     assert {line["event"] for line in told} == {"the broker is away", "stopped"}
 
 
-def fails(*arguments: str, **settings: str) -> str:
-    """Run a command of the worker that must fail, and return its single line of error."""
-    ours = {"AGGREGATES": "tests.sample.things", "DATABASE_URL": "", "PYTHONWARNINGS": "error"}
-    environment = {**os.environ, **ours, **settings}
-    result = warm.run(["worker", *arguments], environment, seconds=60)
-    assert result.returncode == 1, result
-    assert len(result.stderr.strip().splitlines()) == 1, result.stderr
-    return result.stderr
-
-
 @pytest.mark.slow
 def test_every_command_refuses_a_wrong_setting_in_one_line() -> None:
-    assert '"BATCH_SIZE"' in fails("consume", BATCH_SIZE="many")
-    assert '"AMQP_URL"' in fails("run", AMQP_URL="http://x")
-    assert "secret" not in fails("migrate", DATABASE_URL="mysql://root:secret@h/x")
+    assert '"BATCH_SIZE"' in worker_error("consume", BATCH_SIZE="many")
+    assert '"AMQP_URL"' in worker_error("run", AMQP_URL="http://x")
+    assert "secret" not in worker_error("migrate", DATABASE_URL="mysql://root:secret@h/x")
 
 
 @pytest.mark.slow
@@ -449,7 +425,7 @@ def test_every_command_refuses_a_wrong_setting_in_one_line() -> None:
 def test_run_refuses_the_ports_of_another_one_before_it_starts_anybody(host: str) -> None:
     with socket.create_server(("127.0.0.1", 0)) as taken:
         port = taken.getsockname()[1]
-        said = fails("run", HTTP_HOST=host, HTTP_PORT=str(port))
+        said = worker_error("run", HTTP_HOST=host, HTTP_PORT=str(port))
         assert f"{host}:{port} cannot be used" in said
 
 
@@ -458,7 +434,7 @@ def test_a_database_that_is_behind_is_refused_with_the_way_out(
     postgresql_database: str, amqp_url: str, command: str
 ) -> None:
     arguments = {"show": ["show", str(uuid4())], "dead": ["dead", "list"]}.get(command, [command])
-    error = fails(*arguments, DATABASE_URL=postgresql_database, AMQP_URL=amqp_url)
+    error = worker_error(*arguments, DATABASE_URL=postgresql_database, AMQP_URL=amqp_url)
     assert "behind" in error
     assert "python -m worker migrate" in error
 
@@ -468,24 +444,24 @@ def test_a_database_that_cannot_hold_every_text_is_refused_in_one_line(
     postgresql_server: PostgreSQLServer, amqp_url: str, command: str
 ) -> None:
     with postgresql_server.database(encoding="SQL_ASCII") as url:
-        said = fails(command, DATABASE_URL=url, AMQP_URL=amqp_url)
+        said = worker_error(command, DATABASE_URL=url, AMQP_URL=amqp_url)
     assert "encoding is SQL_ASCII" in said
 
 
 @pytest.mark.slow
 def test_people_get_a_sentence_when_the_broker_is_away() -> None:
     url = f"amqp://guest:guest@127.0.0.1:{free_port()}/%2F"
-    assert "Connection refused" in fails("send", "thing.Create", AMQP_URL=url)
-    assert "Connection refused" in fails("declare", AMQP_URL=url)
+    assert "Connection refused" in worker_error("send", "thing.Create", AMQP_URL=url)
+    assert "Connection refused" in worker_error("declare", AMQP_URL=url)
 
 
 def test_people_get_a_sentence_for_a_command_that_is_none(system: System) -> None:
     settings = {"AMQP_URL": system.amqp_url, "COMPONENT_NAME": system.name}
-    assert "unknown-type" not in fails("send", "thing.Destroy", **settings)
-    assert "value: Missing data" in fails(
+    assert "unknown-type" not in worker_error("send", "thing.Destroy", **settings)
+    assert "value: Missing data" in worker_error(
         "send", "thing.UpdateValue", f"thing_id={uuid4()}", **settings
     )
-    assert "no queue" in fails(
+    assert "no queue" in worker_error(
         "send", "thing.Create", AMQP_URL=system.amqp_url, COMPONENT_NAME=f"x{uuid4().hex[:8]}"
     )
 
@@ -497,7 +473,6 @@ def test_a_queue_with_other_arguments_is_refused_with_a_sentence(system: System)
     assert "Traceback" not in consumer.log()
 
 
-@from_the_start
 def test_watch_and_send_and_show_work_together(either_system: System) -> None:
     system = either_system
     watch = system.start("watch")
@@ -510,3 +485,6 @@ def test_watch_and_send_and_show_work_together(either_system: System) -> None:
     assert '"value": "grün"' in system.call("show", thing)
     watch.signal(signal.SIGINT)
     assert watch.wait() == 0
+
+
+fails = worker_error  # noqa  TEMPORARY

@@ -4,7 +4,7 @@ import json
 import re
 from pathlib import Path
 
-from tests.support import warm
+from tests.support import interpreter
 from tests.support.project import environment
 from tests.support.shop import ORDER, Shop
 
@@ -86,7 +86,7 @@ class ChangingShop:
             DATABASE_URL=url,
             AMQP_URL="amqp://127.0.0.1:1/",  # No test here gets as far as the broker.
         )
-        done = warm.run(words, variables, self.folder, seconds=60)
+        done = interpreter.run(words, variables, self.folder, seconds=60)
         return done.returncode, done.stdout + done.stderr
 
     def run(self, url: str, *words: str) -> str:

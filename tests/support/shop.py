@@ -3,7 +3,7 @@
 from pathlib import Path
 from shutil import copytree
 
-from tests.support import warm
+from tests.support import interpreter
 from tests.support.project import PACKAGES, ROOT, environment
 
 ORDER = "shop/domain/order.py"
@@ -45,7 +45,7 @@ class Shop:
 
 
 def _run(folder: Path, *words: str, **variables: str) -> str:
-    done = warm.run(words, environment(**variables), folder)
+    done = interpreter.run(words, environment(**variables), folder)
     assert done.returncode == 0, done.stdout + done.stderr
     return done.stdout
 
