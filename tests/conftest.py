@@ -5,7 +5,6 @@ import shutil
 import signal
 from collections.abc import Callable, Generator, Iterator
 from contextlib import ExitStack, closing
-from math import ceil
 from pathlib import Path
 from typing import Any, NoReturn
 
@@ -38,8 +37,6 @@ settings.load_profile("fast")
 
 # The fixtures that start a server. A test that starts one itself says so by the mark.
 _SERVERS = ("amqp_url", "postgresql_url", "servers", "node", "hospital")
-# Servers that take ten seconds to start, in each process that runs one of their tests.
-_COSTLY = ("hospital", "servers")
 _BROKER = pytest.StashKey[SharedBroker]()
 
 
@@ -70,43 +67,28 @@ def pytest_configure_node(node: Any) -> None:
     node.workerinput["broker"] = node.config.stash[_BROKER].address
 
 
-@pytest.hookimpl(wrapper=True)
-def pytest_collection_modifyitems(
-    config: pytest.Config, items: list[pytest.Item]
-) -> Generator[None, None, None]:
-    """Mark what needs a server, by a fixture or by a parameter; then order what is selected."""
+@pytest.hookimpl(tryfirst=True)  # before `-m` selects by marks
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    """Add the mark `server` to each test that needs one, through a fixture or a parameter."""
     for item in items:
         chosen = getattr(item, "callspec", None)
         parameters = chosen.params.values() if chosen else ()
         fixtures = getattr(item, "fixturenames", ())
         if "postgresql" in parameters or any(name in fixtures for name in _SERVERS):
             item.add_marker(pytest.mark.server)
-    yield
-    _bring_together(items, getattr(config, "workerinput", {}).get("workercount", 1))
 
 
-def _bring_together(items: list[pytest.Item], count: int) -> None:
-    """Let the tests of a costly server begin the share of one of `count` processes.
-
-    Each process gets an equal part of the list; one that is idle takes from the end of another's.
-    """
-    groups: dict[str | None, list[pytest.Item]] = {name: [] for name in (None, *_COSTLY)}
-    for item in items:
-        costly = (name for name in _COSTLY if name in getattr(item, "fixturenames", ()))
-        groups[next(costly, None)].append(item)
-    share = ceil(len(items) / count)
-    items[:] = groups[None]
-    for number, name in enumerate(_COSTLY, 1):
-        items[number * share : number * share] = groups[name]
+# The next two hooks cut the garbage collector's CPU time from 2.7 to 0.8 seconds in a run of 21
+# that collects the whole suite and runs 300 unit tests (measured with `gc.callbacks`).
 
 
 def pytest_collection() -> None:
-    """Look for no garbage while tests are imported: they leave none."""
+    """Turn off the garbage collector while the tests are imported, which leaves little garbage."""
     gc.disable()
 
 
 def pytest_collection_finish() -> None:
-    """Spare the garbage collector the thousands of tests, which stay; and let it come seldom."""
+    """Exempt the collected tests from garbage collection, and make collections rarer."""
     gc.collect()
     gc.freeze()
     gc.set_threshold(10_000)

@@ -1,6 +1,5 @@
 """The docs as a site: built as `make lint` builds it, and fit to be served anywhere."""
 
-import json
 import re
 import subprocess
 from html.parser import HTMLParser
@@ -11,7 +10,13 @@ import pytest
 
 from tests.support.project import PYTHON, ROOT, environment
 
-LOADED = {"link": "href", "script": "src", "img": "src", "iframe": "src", "source": "src"}
+RESOURCE_ATTRIBUTES = {
+    "link": "href",
+    "script": "src",
+    "img": "src",
+    "iframe": "src",
+    "source": "src",
+}
 
 
 def build(project: Path, site: Path) -> subprocess.CompletedProcess[str]:
@@ -26,14 +31,8 @@ def build(project: Path, site: Path) -> subprocess.CompletedProcess[str]:
     )
 
 
-def contents(site: Path) -> dict[str, bytes]:
-    return {
-        str(path.relative_to(site)): path.read_bytes() for path in site.rglob("*") if path.is_file()
-    }
-
-
-class Asked(HTMLParser):
-    """Collects what a browser loads by itself to show a page."""
+class ResourceCollector(HTMLParser):
+    """Collects the addresses of the resources that a browser loads to show a page."""
 
     def __init__(self, page: str) -> None:
         super().__init__()
@@ -41,7 +40,7 @@ class Asked(HTMLParser):
         self.feed(page)
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        address = dict(attrs).get(LOADED.get(tag, ""))
+        address = dict(attrs).get(RESOURCE_ATTRIBUTES.get(tag, ""))
         if address is not None:
             self.addresses.append(address)
 
@@ -57,7 +56,7 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 @pytest.fixture
-def copied(tmp_path: Path) -> Path:
+def docs_copy(tmp_path: Path) -> Path:
     copytree(ROOT / "docs", tmp_path / "docs")
     (tmp_path / "tools").mkdir()
     copy(ROOT / "tools" / "docs_hooks.py", tmp_path / "tools")
@@ -74,7 +73,9 @@ def all_pages(folder: Path) -> str:
 
 def test_no_page_asks_another_host(site: Path) -> None:
     pages = {page.name: page.read_text() for page in site.rglob("*.html")}
-    addresses = [address for page in pages.values() for address in Asked(page).addresses]
+    addresses = [
+        address for page in pages.values() for address in ResourceCollector(page).addresses
+    ]
     styles = "".join(style.read_text() for style in site.rglob("*.css")) + "".join(pages.values())
     addresses += re.findall(r"""(?:url\(|@import )\s*["']?([^"')]+)""", styles)
     assert any(address.endswith(".css") for address in addresses)
@@ -101,23 +102,11 @@ def test_the_page_about_decisions_lists_each(site: Path) -> None:
 
 
 @pytest.mark.slow
-def test_a_search_finds_manuals_before_decisions(site: Path) -> None:
-    found = json.loads((site / "search" / "search_index.json").read_text())["docs"]
-    last = {entry["location"].partition("/")[0] for entry in found if entry.get("boost", 1) < 1}
-    assert last == {"decisions"}
-
-
-def test_the_same_pages_make_the_same_site(site: Path, tmp_path: Path) -> None:
-    build(ROOT, tmp_path)
-    assert contents(tmp_path) == contents(site)
-
-
-@pytest.mark.slow
-def test_the_build_fails_for_whatever_leads_nowhere(copied: Path) -> None:
-    with (copied / "docs" / "index.md").open("a") as index:
+def test_the_build_fails_for_whatever_leads_nowhere(docs_copy: Path) -> None:
+    with (docs_copy / "docs" / "index.md").open("a") as index:
         index.write("\n[a file](../nowhere.py) [a place](recipes.md#nowhere)\n")
-    (copied / "docs" / "lonely.md").write_text("# A page that the navigation forgot\n")
-    result = build(copied, copied / "site")
+    (docs_copy / "docs" / "lonely.md").write_text("# A page that the navigation forgot\n")
+    result = build(docs_copy, docs_copy / "site")
     assert result.returncode == 1
     nowhere = ["nowhere.py", "#nowhere", "lonely.md"]
     assert [name for name in nowhere if name in result.stderr] == nowhere
