@@ -1,4 +1,4 @@
-"""Servers and databases for every test that asks for them; what nobody asks for is not started."""
+"""Fixtures for servers and databases. A server starts only when a test needs it."""
 
 import gc
 import shutil
@@ -36,7 +36,7 @@ settings.register_profile(
 settings.load_profile("fast")
 
 # The fixtures that start a server. A test that starts one itself says so by the mark.
-_SERVERS = ("amqp_url", "postgresql_url", "servers", "node", "hospital")
+_SERVER_FIXTURES = ("amqp_url", "postgresql_url", "servers", "node", "hospital")
 _BROKER = pytest.StashKey[SharedBroker]()
 
 
@@ -56,7 +56,7 @@ def pytest_configure(config: pytest.Config) -> None:
 
 @pytest.hookimpl(optionalhook=True)
 def pytest_xdist_setupnodes(config: pytest.Config, specs: list[Any]) -> None:
-    """Have the process that leads the others keep their broker, on ports that none of them has."""
+    """Let the xdist controller own the shared broker, on ports that no xdist worker uses."""
     processes.LISTENING_PORTS = processes.LISTENING_PORTS[len(specs) :: len(specs) + 1]
     config.stash[_BROKER] = SharedBroker()
     config.add_cleanup(config.stash[_BROKER].close)
@@ -74,7 +74,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
         chosen = getattr(item, "callspec", None)
         parameters = chosen.params.values() if chosen else ()
         fixtures = getattr(item, "fixturenames", ())
-        if "postgresql" in parameters or any(name in fixtures for name in _SERVERS):
+        if "postgresql" in parameters or any(name in fixtures for name in _SERVER_FIXTURES):
             item.add_marker(pytest.mark.server)
 
 
@@ -97,29 +97,29 @@ def pytest_collection_finish() -> None:
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object]:
-    """See to it that no server is started by a test without the mark."""
+    """Fail a test that starts a server without having the mark `server`."""
     with pytest.MonkeyPatch.context() as patch:
         if not item.get_closest_marker("server"):
-            patch.setattr(ServerProcess, "__init__", _refuse)
+            patch.setattr(ServerProcess, "__init__", _refuse_to_start_server)
         return (yield)
 
 
 @pytest.fixture(autouse=True)
-def logs_as_they_were(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    """Take back what a command line of a test has set up for its logs; no logger remembers it."""
+def restore_log_configuration(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
+    """Undo a test's configuration of structlog, and keep loggers from caching it."""
     before, configure = structlog.get_config(), structlog.configure
 
-    def forgettable(**given: Any) -> None:
+    def configure_without_cache(**given: Any) -> None:
         configure(**given | {"cache_logger_on_first_use": False})
 
-    monkeypatch.setattr(structlog, "configure", forgettable)
+    monkeypatch.setattr(structlog, "configure", configure_without_cache)
     yield
     configure(**before)
 
 
 @pytest.fixture(autouse=True)
-def secrets_as_they_were(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Forget the passwords that a test has read: they are masked wherever they stand."""
+def restore_masked_secrets(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Forget the passwords that a test has read, or they would be masked in later tests' output."""
     monkeypatch.setattr(masking, "_own", dict(masking._own))
 
 
@@ -230,7 +230,7 @@ def postgresql(migrated_postgresql_url: str) -> Iterator[Database]:
 def sqlite(migrated_sqlite_url: str) -> Iterator[Database]:
     database = Database(migrated_sqlite_url)
     share_compiled(database.engine)
-    event.listen(database.engine, "connect", _write_at_leisure)
+    event.listen(database.engine, "connect", _turn_off_fsync)
     yield database
     database.dispose()
 
@@ -254,10 +254,10 @@ def _migrate(url: str) -> None:
     database.dispose()
 
 
-def _write_at_leisure(connection: Any, _: object) -> None:
-    """Wait for no disk: what becomes of a file when the power fails is not tried in one process."""
+def _turn_off_fsync(connection: Any, _: object) -> None:
+    """Do not wait for the disk, because these tests simulate no power failure."""
     connection.execute("PRAGMA synchronous = OFF")
 
 
-def _refuse(*_: object) -> NoReturn:
+def _refuse_to_start_server(*_: object) -> NoReturn:
     raise AssertionError("A test that starts a server has the mark `server`.")

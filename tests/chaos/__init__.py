@@ -1,1 +1,1 @@
-"""Faults from outside against processes as in production, and a count of what they cost."""
+"""Chaos tests: inject faults into a running component, then check its guarantees."""

@@ -1,4 +1,4 @@
-"""Faults one after the other, under load; then the count."""
+"""Inject faults one after another under load, then check the guarantees."""
 
 import random
 from collections import Counter

@@ -1,4 +1,4 @@
-"""Everything that a chaos run has on stage: servers, proxies, processes, traffic."""
+"""The environment of a chaos run: servers, proxies, processes and traffic."""
 
 import os
 import signal

@@ -1,5 +1,4 @@
-# This goes with the sample aggregate.
-"""The programs `send` and `follow` while they, their queues, the component and the broker go."""
+"""The examples `send` and `follow` survive the loss of processes, queues and the broker."""
 
 from collections.abc import Iterator
 from pathlib import Path

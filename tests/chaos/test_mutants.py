@@ -1,4 +1,4 @@
-"""The checker catches every kind of harm, and finds none where nothing was taken out."""
+"""The checker detects every mutant, and reports nothing for the unchanged worker."""
 
 from collections.abc import Callable
 from uuid import uuid4

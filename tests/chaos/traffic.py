@@ -1,4 +1,4 @@
-"""Other people's programs, in plain pika, that survive what the faults do to the broker."""
+"""A sender and a subscriber in plain pika that survive faults of the broker."""
 
 import json
 import random

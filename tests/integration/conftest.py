@@ -9,23 +9,26 @@ from tools.servers import install_programs, server_folder
 
 __all__ = ["either_system", "make_system", "system"]
 
-# These servers end when their process leaves this package: they are busy even without work.
+# These servers have package scope because they use CPU even while they are idle.
 
 
 @pytest.fixture(scope="package")
 def hospital() -> Iterator[Hospital]:
-    with open_hospital() as it:
-        yield it
+    """A RabbitMQ with the management API."""
+    with open_hospital() as broker:
+        yield broker
 
 
 @pytest.fixture
 def ward(hospital: Hospital) -> Iterator[Hospital]:
+    """The same broker; the queues of the test's components are deleted afterwards."""
     with hospital.visit():
         yield hospital
 
 
 @pytest.fixture(scope="package")
 def servers() -> Iterator[Servers]:
+    """A RabbitMQ and a PostgreSQL that accept only TLS."""
     install_programs()
     with server_folder("tls") as folder:
         both = Servers(folder)

@@ -1,4 +1,4 @@
-"""Faults at the length and the size at which they were met first, with the settings as given."""
+"""Slow handlers, slow rows and long lock waits, at full size and with the default timeouts."""
 
 import re
 from collections.abc import Iterator

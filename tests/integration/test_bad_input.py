@@ -1,4 +1,4 @@
-"""Thousands of messages that are none, among as many good ones, at full load."""
+"""Thousands of invalid messages among as many valid commands, at full load."""
 
 import os
 import random

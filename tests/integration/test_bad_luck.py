@@ -1,4 +1,4 @@
-"""Commands that fail: bugs, refusals of the database, and poison."""
+"""Commands that fail through bugs, refused statements or crashes, and undeliverable replies."""
 
 import json
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""Two people change one thing from the same version, and one of them is told."""
+"""Of two commands that expect the same version of an aggregate, one is rejected."""
 
 from collections import defaultdict
 from itertools import chain, zip_longest

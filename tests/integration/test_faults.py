@@ -1,4 +1,4 @@
-"""The faults with which examples/faults.py passes events on."""
+"""examples/faults.py repeats, reorders and drops events, so that a subscriber can be tested."""
 
 import subprocess
 from collections.abc import Iterator

@@ -1,4 +1,4 @@
-"""What other people's programs see, through plain pika and the wire format alone."""
+"""The wire format, as senders and subscribers in plain pika see it."""
 
 import json
 import random

@@ -1,4 +1,4 @@
-"""Processes that die at the worst moment, aimed, not random."""
+"""Processes that are killed at chosen points, where a crash is most dangerous."""
 
 from collections.abc import Callable
 from pathlib import Path

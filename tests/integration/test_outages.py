@@ -1,4 +1,4 @@
-"""Servers that go away, fill up or fall silent: it costs time, nothing else."""
+"""Unreachable, full or unresponsive servers delay commands, but none is lost."""
 
 import signal
 import socket
@@ -38,7 +38,7 @@ def wait_until_not_ready(port: int, reason: str, seconds: float) -> None:
     wait_for(says_so, f"503 {reason}", seconds)
 
 
-class Rig:
+class ProxiedSystem:
     """A component under load, with a proxy before each of its servers; senders do without."""
 
     def __init__(self, system: System, broker: Proxy, database: Proxy) -> None:
@@ -102,17 +102,17 @@ class Rig:
 
 
 @pytest.fixture
-def rig(system: System) -> Iterator[Rig]:
+def proxied(system: System) -> Iterator[ProxiedSystem]:
     amqp_port = make_url(system.amqp_url).port
     database_port = make_url(system.database_url).port
     assert amqp_port is not None
     assert database_port is not None
     with closing(Proxy(amqp_port)) as broker, closing(Proxy(database_port)) as database:
-        rig = Rig(system, broker, database)
-        rig.wait_until_ready()
-        rig.send(200)
-        rig.wait_until_settled()
-        yield rig
+        proxied = ProxiedSystem(system, broker, database)
+        proxied.wait_until_ready()
+        proxied.send(200)
+        proxied.wait_until_settled()
+        yield proxied
 
 
 def lines(process: Process, words: str) -> int:
@@ -121,23 +121,23 @@ def lines(process: Process, words: str) -> int:
 
 @pytest.mark.long
 @pytest.mark.parametrize("server", ["broker", "database"])
-def test_an_outage_costs_time_only(rig: Rig, server: str) -> None:
-    proxy: Proxy = getattr(rig, server)
-    rig.send(500)
+def test_an_outage_costs_time_only(proxied: ProxiedSystem, server: str) -> None:
+    proxy: Proxy = getattr(proxied, server)
+    proxied.send(500)
     proxy.down()
     assert proxy.cut > 0
-    for process in (rig.consumer, rig.relay):
+    for process in (proxied.consumer, proxied.relay):
         process.wait_for_log(f"the {server} is away")
-    rig.wait_until_not_ready()
+    proxied.wait_until_not_ready()
     gauge = {"broker": "broker_connected", "database": "database_available"}[server]
-    assert [metric(port, gauge) for port in rig.ports] == [0, 0]
-    rig.send(100)
+    assert [metric(port, gauge) for port in proxied.ports] == [0, 0]
+    proxied.send(100)
     proxy.up()
-    rig.wait_until_settled()
-    rig.wait_until_ready()
-    rig.check()
+    proxied.wait_until_settled()
+    proxied.wait_until_ready()
+    proxied.check()
     counter = {"broker": "broker_reconnects_total", "database": "database_errors_total"}[server]
-    for process, port in zip((rig.consumer, rig.relay), rig.ports, strict=True):
+    for process, port in zip((proxied.consumer, proxied.relay), proxied.ports, strict=True):
         assert lines(process, f"the {server} is away") == 1
         assert lines(process, f"the {server} is back") == 1
         assert metric(port, gauge) == 1
@@ -146,123 +146,129 @@ def test_an_outage_costs_time_only(rig: Rig, server: str) -> None:
 
 @pytest.mark.long
 @pytest.mark.parametrize("server", ["broker", "database"])
-def test_silence_is_noticed(rig: Rig, server: str) -> None:
-    proxy: Proxy = getattr(rig, server)
+def test_silence_is_noticed(proxied: ProxiedSystem, server: str) -> None:
+    proxy: Proxy = getattr(proxied, server)
     proxy.silent()
-    rig.send(100)
+    proxied.send(100)
     began = monotonic()
-    rig.wait_until_not_ready()
-    available = [metric(port, "database_available") for port in rig.ports]
+    proxied.wait_until_not_ready()
+    available = [metric(port, "database_available") for port in proxied.ports]
     assert available == [server != "database"] * 2
-    for process in (rig.consumer, rig.relay):
+    for process in (proxied.consumer, proxied.relay):
         process.wait_for_log(f"the {server} is away", 60)
     assert proxy.swallowed > 0
     assert monotonic() - began < 10 * HEARTBEAT
     proxy.up()
-    rig.wait_until_settled()
-    rig.wait_until_ready()
-    rig.check()
+    proxied.wait_until_settled()
+    proxied.wait_until_ready()
+    proxied.check()
 
 
 @pytest.mark.long
-def test_a_broker_that_blocks_us_makes_us_wait(rig: Rig) -> None:
-    rig.broker.tell(Method(0, Connection.Blocked("low on memory")).marshal())
-    rig.wait_until_not_ready(*["the broker blocks our connection"] * 2)
-    assert [metric(port, "broker_blocked") for port in rig.ports] == [1, 1]
-    rig.broker.tell(Method(0, Connection.Unblocked()).marshal())
-    rig.wait_until_ready()
-    assert [metric(port, "broker_blocked") for port in rig.ports] == [0, 0]
-    rig.check()
+def test_a_broker_that_blocks_us_makes_us_wait(proxied: ProxiedSystem) -> None:
+    proxied.broker.tell(Method(0, Connection.Blocked("low on memory")).marshal())
+    proxied.wait_until_not_ready(*["the broker blocks our connection"] * 2)
+    assert [metric(port, "broker_blocked") for port in proxied.ports] == [1, 1]
+    proxied.broker.tell(Method(0, Connection.Unblocked()).marshal())
+    proxied.wait_until_ready()
+    assert [metric(port, "broker_blocked") for port in proxied.ports] == [0, 0]
+    proxied.check()
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("server", ["broker", "database"])
-def test_connections_reset_in_the_middle_cost_nothing(rig: Rig, server: str) -> None:
-    proxy: Proxy = getattr(rig, server)
-    sender = Thread(target=rig.send, args=(1500,))
+def test_connections_reset_in_the_middle_cost_nothing(proxied: ProxiedSystem, server: str) -> None:
+    proxy: Proxy = getattr(proxied, server)
+    sender = Thread(target=proxied.send, args=(1500,))
     sender.start()
     for expected in range(1, 6):
-        wait_for(lambda: len(rig.subscriber.heard) > 200 + 100 * expected, "some more events")  # noqa: B023
+        wait_for(lambda: len(proxied.subscriber.heard) > 200 + 100 * expected, "some more events")  # noqa: B023
         before = proxy.cut
         wait_for(lambda: proxy.reset() or proxy.cut > before, "a connection to cut")  # type: ignore[func-returns-value]  # noqa: B023
     sender.join()
-    rig.wait_until_settled()
-    rig.check()
+    proxied.wait_until_settled()
+    proxied.check()
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("server", ["broker", "database"])
-def test_connections_torn_in_the_middle_of_a_frame_cost_nothing(rig: Rig, server: str) -> None:
-    proxy: Proxy = getattr(rig, server)
-    sender = Thread(target=rig.send, args=(1500,))
+def test_connections_torn_in_the_middle_of_a_frame_cost_nothing(
+    proxied: ProxiedSystem, server: str
+) -> None:
+    proxy: Proxy = getattr(proxied, server)
+    sender = Thread(target=proxied.send, args=(1500,))
     sender.start()
     for expected in range(1, 6):
-        wait_for(lambda: rig.subscriber.distinct() > 200 + 200 * expected, "some more events")  # noqa: B023
+        wait_for(lambda: proxied.subscriber.distinct() > 200 + 200 * expected, "some more events")  # noqa: B023
         wait_for(lambda: proxy.tear() or proxy.torn >= expected, "a torn connection")  # type: ignore[func-returns-value]  # noqa: B023
     sender.join()
-    rig.wait_until_settled()
-    rig.check()
+    proxied.wait_until_settled()
+    proxied.check()
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("done", [True, False], ids=["done", "not done"])
-def test_a_commit_with_an_unknown_result_is_settled_once(rig: Rig, done: bool) -> None:
-    rig.database.lose_commits(5, done=done)
-    rig.send(1000)
-    wait_for(lambda: rig.database.lost_commits == 5, "five commits without an answer")
-    rig.wait_until_settled()
-    rig.check()
-    assert rig.consumer.stop() == 0  # it says then what it did
-    assert ('"duplicate"' in rig.consumer.log()) == done, "the inbox tells what became of it"
+def test_a_commit_with_an_unknown_result_is_settled_once(
+    proxied: ProxiedSystem, done: bool
+) -> None:
+    proxied.database.lose_commits(5, done=done)
+    proxied.send(1000)
+    wait_for(lambda: proxied.database.lost_commits == 5, "five commits without an answer")
+    proxied.wait_until_settled()
+    proxied.check()
+    assert proxied.consumer.stop() == 0  # it says then what it did
+    assert ('"duplicate"' in proxied.consumer.log()) == done, "the inbox tells what became of it"
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("server", ["broker", "database"])
-def test_a_slow_server_is_no_fault(rig: Rig, server: str) -> None:
-    proxy: Proxy = getattr(rig, server)
+def test_a_slow_server_is_no_fault(proxied: ProxiedSystem, server: str) -> None:
+    proxy: Proxy = getattr(proxied, server)
     proxy.slow()
-    rig.send(50)
-    rig.wait_until_settled()
+    proxied.send(50)
+    proxied.wait_until_settled()
     proxy.up()
-    rig.check()
+    proxied.check()
 
 
-def test_a_queue_that_is_deleted_is_made_again(rig: Rig) -> None:
-    rig.system.delete_queue()
-    rig.wait_until_not_ready("the broker does not have us")
-    rig.consumer.wait_for_log("cancelled our consumer")
-    rig.wait_until_ready()
-    wait_for(rig.system.queue_exists, "the queue")
-    rig.send(50)
-    rig.wait_until_settled()
-    rig.check()
+def test_a_queue_that_is_deleted_is_made_again(proxied: ProxiedSystem) -> None:
+    proxied.system.delete_queue()
+    proxied.wait_until_not_ready("the broker does not have us")
+    proxied.consumer.wait_for_log("cancelled our consumer")
+    proxied.wait_until_ready()
+    wait_for(proxied.system.queue_exists, "the queue")
+    proxied.send(50)
+    proxied.wait_until_settled()
+    proxied.check()
 
 
 @pytest.mark.parametrize("server", ["broker", "database"])
-def test_a_stop_during_an_outage_ends_in_time_and_loses_nothing(rig: Rig, server: str) -> None:
-    proxy: Proxy = getattr(rig, server)
+def test_a_stop_during_an_outage_ends_in_time_and_loses_nothing(
+    proxied: ProxiedSystem, server: str
+) -> None:
+    proxy: Proxy = getattr(proxied, server)
     proxy.down()
-    rig.send(50)
-    for process in (rig.consumer, rig.relay):
+    proxied.send(50)
+    for process in (proxied.consumer, proxied.relay):
         process.wait_for_log(f"the {server} is away")
-    for process in (rig.consumer, rig.relay):
+    for process in (proxied.consumer, proxied.relay):
         process.signal(signal.SIGTERM)
-    assert rig.consumer.wait(40) == 0
-    assert rig.relay.wait(40) == 0
+    assert proxied.consumer.wait(40) == 0
+    assert proxied.relay.wait(40) == 0
     proxy.up()
-    rig.system.work()
-    rig.wait_until_settled()
-    assert check(rig.system, rig.sent, rig.subscriber.heard).problems == []
+    proxied.system.work()
+    proxied.wait_until_settled()
+    assert check(proxied.system, proxied.sent, proxied.subscriber.heard).problems == []
 
 
 @pytest.mark.long
-def test_rows_locked_for_long_cost_time_only(rig: Rig) -> None:
-    with rig.system.locked("sample_things"):
-        rig.send(50)
-        rig.consumer.wait_for_log("the database is away", 60)
-        assert get(rig.ports[0], "/readyz")[0] == 503
-    rig.wait_until_settled()
-    rig.check()
+def test_rows_locked_for_long_cost_time_only(proxied: ProxiedSystem) -> None:
+    with proxied.system.locked("sample_things"):
+        proxied.send(50)
+        proxied.consumer.wait_for_log("the database is away", 60)
+        assert get(proxied.ports[0], "/readyz")[0] == 503
+    proxied.wait_until_settled()
+    proxied.check()
 
 
 def test_everything_is_away_at_the_start(
@@ -278,124 +284,132 @@ def test_everything_is_away_at_the_start(
     ):
         broker.down()
         database.down()
-        rig = Rig(system, broker, database)
-        rig.consumer.wait_for_log("the database is away")
+        proxied = ProxiedSystem(system, broker, database)
+        proxied.consumer.wait_for_log("the database is away")
         database.up()
-        rig.consumer.wait_for_log("the broker is away")
+        proxied.consumer.wait_for_log("the broker is away")
         broker.up()
-        rig.send(50)
-        rig.wait_until_settled()
-        rig.check()
+        proxied.send(50)
+        proxied.wait_until_settled()
+        proxied.check()
 
 
-def test_a_long_outage_gives_deliveries_back_once_and_takes_them_again(rig: Rig) -> None:
-    assert rig.consumer.stop() == 0
-    rig.consumer = rig.start_consumer(module="tests.support.impatient")
-    rig.consumer.wait_for_log("consuming")
-    rig.database.down()
-    rig.send(100)
-    rig.consumer.wait_for_log("gave back what was delivered")
-    wait_for(lambda: rig.system.waiting() == 100, "everything back in the queue")
-    assert get(rig.ports[0], "/readyz")[0] == 503
-    rig.database.up()
-    rig.wait_until_settled()
-    rig.check()
-    assert lines(rig.consumer, "gave back") == 1
+def test_a_long_outage_gives_deliveries_back_once_and_takes_them_again(
+    proxied: ProxiedSystem,
+) -> None:
+    assert proxied.consumer.stop() == 0
+    proxied.consumer = proxied.start_consumer(module="tests.support.impatient")
+    proxied.consumer.wait_for_log("consuming")
+    proxied.database.down()
+    proxied.send(100)
+    proxied.consumer.wait_for_log("gave back what was delivered")
+    wait_for(lambda: proxied.system.waiting() == 100, "everything back in the queue")
+    assert get(proxied.ports[0], "/readyz")[0] == 503
+    proxied.database.up()
+    proxied.wait_until_settled()
+    proxied.check()
+    assert lines(proxied.consumer, "gave back") == 1
 
 
-def test_a_command_whose_table_is_locked_for_long_goes_back_once_and_is_applied(rig: Rig) -> None:
-    start_impatient(rig)
-    with rig.system.locked("sample_things"):
-        rig.send(1)
-        rig.consumer.wait_for_log("gave back what was delivered")
-        hold(8, lambda: lines(rig.consumer, "gave back what was delivered") == 1)
-    rig.wait_until_settled()
-    rig.check()
+def test_a_command_whose_table_is_locked_for_long_goes_back_once_and_is_applied(
+    proxied: ProxiedSystem,
+) -> None:
+    start_with_short_timeouts(proxied)
+    with proxied.system.locked("sample_things"):
+        proxied.send(1)
+        proxied.consumer.wait_for_log("gave back what was delivered")
+        hold(8, lambda: lines(proxied.consumer, "gave back what was delivered") == 1)
+    proxied.wait_until_settled()
+    proxied.check()
 
 
-def start_impatient(rig: Rig) -> None:
-    assert rig.consumer.stop() == 0
-    rig.consumer = rig.start_consumer(module="tests.support.impatient")
-    rig.consumer.wait_for_log('"consuming"')  # it is ready before, while it waits for the queue
-    rig.wait_until_ready()
+def start_with_short_timeouts(proxied: ProxiedSystem) -> None:
+    assert proxied.consumer.stop() == 0
+    proxied.consumer = proxied.start_consumer(module="tests.support.impatient")
+    proxied.consumer.wait_for_log('"consuming"')  # it is ready before, while it waits for the queue
+    proxied.wait_until_ready()
 
 
 @pytest.mark.parametrize("seconds", [5, pytest.param(90, marks=pytest.mark.long)])
 def test_a_database_that_only_reads_is_away_until_a_new_session_may_write(
-    rig: Rig, seconds: float
+    proxied: ProxiedSystem, seconds: float
 ) -> None:
-    start_impatient(rig)
-    with rig.system.only_reading():
-        rig.send(20)
-        wait_for(lambda: metric(rig.ports[0], "oldest_waiting_command_seconds") > 0, "an age")
-        rig.wait_until_not_ready("the database is not usable", "the database is not usable")
-        hold(seconds, lambda: get(rig.ports[0], "/readyz")[0] == 503)
-        assert "read-only" in rig.consumer.log()
-        assert lines(rig.consumer, "gave back what was delivered") == 1
-    rig.wait_until_settled()
-    rig.wait_until_ready()
-    rig.check()
-    assert lines(rig.consumer, '"event": "the database is away"') == 1
-    assert lines(rig.consumer, '"the database is back"') == 1
+    start_with_short_timeouts(proxied)
+    with proxied.system.only_reading():
+        proxied.send(20)
+        wait_for(lambda: metric(proxied.ports[0], "oldest_waiting_command_seconds") > 0, "an age")
+        proxied.wait_until_not_ready("the database is not usable", "the database is not usable")
+        hold(seconds, lambda: get(proxied.ports[0], "/readyz")[0] == 503)
+        assert "read-only" in proxied.consumer.log()
+        assert lines(proxied.consumer, "gave back what was delivered") == 1
+    proxied.wait_until_settled()
+    proxied.wait_until_ready()
+    proxied.check()
+    assert lines(proxied.consumer, '"event": "the database is away"') == 1
+    assert lines(proxied.consumer, '"the database is back"') == 1
 
 
-def test_nothing_is_taken_again_before_the_work_that_failed_would_pass(rig: Rig) -> None:
-    with rig.system.locked("inbox"):
-        rig.send(1)
-        rig.wait_until_not_ready("the database does not take our work")
-        rig.consumer.wait_for_log("the database is away")
-        rig.broker.reset()  # as a broker does that has waited too long for an ack
-        rig.consumer.wait_for_log("the broker is away")
-        hold(5, lambda: get(rig.ports[0], "/readyz")[0] == 503)
-        assert lines(rig.consumer, '"consuming"') == 1
-    rig.wait_until_settled()
-    rig.check()
-    assert lines(rig.consumer, '"event": "the database is away"') == 1
-    assert lines(rig.consumer, '"the database is back"') == 1
+def test_nothing_is_taken_again_before_the_work_that_failed_would_pass(
+    proxied: ProxiedSystem,
+) -> None:
+    with proxied.system.locked("inbox"):
+        proxied.send(1)
+        proxied.wait_until_not_ready("the database does not take our work")
+        proxied.consumer.wait_for_log("the database is away")
+        proxied.broker.reset()  # as a broker does that has waited too long for an ack
+        proxied.consumer.wait_for_log("the broker is away")
+        hold(5, lambda: get(proxied.ports[0], "/readyz")[0] == 503)
+        assert lines(proxied.consumer, '"consuming"') == 1
+    proxied.wait_until_settled()
+    proxied.check()
+    assert lines(proxied.consumer, '"event": "the database is away"') == 1
+    assert lines(proxied.consumer, '"the database is back"') == 1
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("consumers", [1, 2])
-def test_one_locked_row_delays_only_its_own_commands(rig: Rig, consumers: int) -> None:
+def test_one_locked_row_delays_only_its_own_commands(
+    proxied: ProxiedSystem, consumers: int
+) -> None:
     for _ in range(consumers - 1):
-        rig.consumers.append(rig.system.start("consume", **rig.behind))
-    with rig.system.locked_row("sample_things", rig.things[0]):
-        done = rig.subscriber.distinct()
-        rig.send(200)  # ten of them for the locked one
-        wait_for(lambda: rig.subscriber.distinct() >= done + 190, "the neighbours", 15)
+        proxied.consumers.append(proxied.system.start("consume", **proxied.behind))
+    with proxied.system.locked_row("sample_things", proxied.things[0]):
+        done = proxied.subscriber.distinct()
+        proxied.send(200)  # ten of them for the locked one
+        wait_for(lambda: proxied.subscriber.distinct() >= done + 190, "the neighbours", 15)
         waiting = "a command waits for a lock"
-        wait_for(lambda: any(waiting in c.log() for c in rig.consumers), waiting)
-        wait_for(lambda: rig.system.count("retries") == 10, "a line of ten")
-    wait_for(lambda: rig.subscriber.distinct() >= done + 200, "the others", 10)
-    rig.wait_until_settled()
-    rig.check()
+        wait_for(lambda: any(waiting in c.log() for c in proxied.consumers), waiting)
+        wait_for(lambda: proxied.system.count("retries") == 10, "a line of ten")
+    wait_for(lambda: proxied.subscriber.distinct() >= done + 200, "the others", 10)
+    proxied.wait_until_settled()
+    proxied.check()
 
 
-def test_a_database_that_is_slow_with_each_row_gets_small_batches(rig: Rig) -> None:
-    rig.system.execute(
+def test_a_database_that_is_slow_with_each_row_gets_small_batches(proxied: ProxiedSystem) -> None:
+    proxied.system.execute(
         "CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS"
         " $$ BEGIN PERFORM pg_sleep(0.1); RETURN NEW; END $$;"
         " CREATE TRIGGER slow BEFORE INSERT ON inbox FOR EACH ROW EXECUTE FUNCTION slow()"
     )
-    rig.send(80)  # 8 seconds of sleep: five for a full batch, more than the deadline
-    rig.wait_until_settled(30)
-    rig.check()
-    assert rig.system.count("retries") == 0
+    proxied.send(80)  # 8 seconds of sleep: five for a full batch, more than the deadline
+    proxied.wait_until_settled(30)
+    proxied.check()
+    assert proxied.system.count("retries") == 0
 
 
 @pytest.mark.long
-def test_half_requests_to_the_health_port_cost_the_commands_nothing(rig: Rig) -> None:
-    prlimit(rig.consumer.pid, RLIMIT_NOFILE, (1024, 1024))
+def test_half_requests_to_the_health_port_cost_the_commands_nothing(proxied: ProxiedSystem) -> None:
+    prlimit(proxied.consumer.pid, RLIMIT_NOFILE, (1024, 1024))
     ours, most = getrlimit(RLIMIT_NOFILE)
     with ExitStack() as stack:
         stack.callback(setrlimit, RLIMIT_NOFILE, (ours, most))
         setrlimit(RLIMIT_NOFILE, (most, most))  # for our side of them
         for _ in range(1021):
-            half = stack.enter_context(socket.create_connection(("127.0.0.1", rig.ports[0])))
+            half = stack.enter_context(socket.create_connection(("127.0.0.1", proxied.ports[0])))
             half.sendall(b"GET /li")
-        rig.broker.reset()  # a new connection needs a descriptor
-        rig.consumer.wait_for_log("the broker is away")
-        rig.send(50)
-        rig.wait_until_settled()
-        assert get(rig.ports[0], "/livez")[0] == 200
-    rig.check()
+        proxied.broker.reset()  # a new connection needs a descriptor
+        proxied.consumer.wait_for_log("the broker is away")
+        proxied.send(50)
+        proxied.wait_until_settled()
+        assert get(proxied.ports[0], "/livez")[0] == 200
+    proxied.check()

@@ -1,4 +1,4 @@
-"""The processes themselves: how they start, stop, restart, and what they say of themselves."""
+"""How the processes start, stop and restart, and what their logs and endpoints report."""
 
 import json
 import os
@@ -22,6 +22,7 @@ from tests.support.checker import check
 from tests.support.foreign import Sent, create, update
 from tests.support.health import get
 from tests.support.interpreter import worker_error
+from tests.support.interpreter import worker_error as fails  # noqa  TEMPORARY
 from tests.support.pipes import fill
 from tests.support.postgresql import CLEANER, PostgreSQLServer
 from tests.support.proxy import Proxy
@@ -485,6 +486,3 @@ def test_watch_and_send_and_show_work_together(either_system: System) -> None:
     assert '"value": "grün"' in system.call("show", thing)
     watch.signal(signal.SIGINT)
     assert watch.wait() == 0
-
-
-fails = worker_error  # noqa  TEMPORARY

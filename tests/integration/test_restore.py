@@ -1,4 +1,4 @@
-"""The database of a while ago comes back while the broker has gone on, as the docs describe it."""
+"""Restoring an older backup of the database while the broker keeps its state."""
 
 import os
 import re
@@ -16,7 +16,7 @@ from tests.support.waiting import wait_for
 _DOCUMENTED = re.findall(r"^    (pg_\w+ .*)$", (ROOT / "docs/operations.md").read_text(), re.M)
 
 
-class Story:
+class RestoreScenario:
     """Commands before the backup, commands after it, and commands that nobody has taken yet."""
 
     def __init__(self, system: System) -> None:
@@ -68,25 +68,25 @@ class Story:
 def test_a_restored_database_lacks_what_came_since_and_doubles_nothing(
     system: System, tmp_path: Path
 ) -> None:
-    story = Story(system)
-    story.until_the_backup()
+    scenario = RestoreScenario(system)
+    scenario.until_the_backup()
     _run("pg_dump", system, tmp_path)
-    story.after_the_backup()
-    before = ids(story.journal)
+    scenario.after_the_backup()
+    before = ids(scenario.journal)
     _run("pg_restore", system, tmp_path)
     system.call("migrate")
-    story.start()
-    wait_for(lambda: story.queued[0].command_id in story.known(), "what was in the queue")
+    scenario.start()
+    wait_for(lambda: scenario.queued[0].command_id in scenario.known(), "what was in the queue")
 
-    lost = {command.command_id for command in story.all()} - story.known()
-    assert lost == {command.command_id for command in story.since}
-    assert lost <= {event.headers["causation-id"] for event in story.journal.heard}
-    wait_for(lambda: len(story.journal.heard) == 9, "repeats of the outbox, and one event")
-    assert len(ids(story.journal) - before) == 1
+    lost = {command.command_id for command in scenario.all()} - scenario.known()
+    assert lost == {command.command_id for command in scenario.since}
+    assert lost <= {event.headers["causation-id"] for event in scenario.journal.heard}
+    wait_for(lambda: len(scenario.journal.heard) == 9, "repeats of the outbox, and one event")
+    assert len(ids(scenario.journal) - before) == 1
 
-    answers = story.send_again()
+    answers = scenario.send_again()
     assert answers.count("CommandRejected") == 1
-    assert len(story.known()) == len(story.all()) == system.count("inbox")
+    assert len(scenario.known()) == len(scenario.all()) == system.count("inbox")
     assert system.query("SELECT version FROM sample_things ORDER BY version") == [(1,), (5,)]
     assert system.count("dead_letters") == 0
 

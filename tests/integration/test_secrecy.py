@@ -1,4 +1,4 @@
-"""What a sender wrote is in our tables, and shown to the role `bodies`: it is nowhere else."""
+"""Message contents appear only in the tables, and to console users with the role `bodies`."""
 
 import json
 from collections.abc import Callable
@@ -9,10 +9,10 @@ import httpx
 import pytest
 
 from persistence.engine.database import Database
-from tests.integration.test_traces import TRACE, collector
 from tests.support.foreign import Sent, create, update
 from tests.support.health import get
 from tests.support.retrying import make_due
+from tests.support.span_collector import TRACE, collector
 from tests.support.system import System
 from tests.support.waiting import wait_for
 from worker.console.server import PAGES

@@ -1,4 +1,4 @@
-"""Subscribers that join late get the present state of all aggregates, and nobody else does."""
+"""A late subscriber gets a snapshot of all aggregates, and other subscribers do not."""
 
 import json
 from functools import partial

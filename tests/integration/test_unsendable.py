@@ -1,4 +1,4 @@
-"""Rows that cannot go out: they are set aside, and what waits behind them goes on."""
+"""Outbox rows that cannot be published are set aside, and do not block later rows."""
 
 import json
 import signal

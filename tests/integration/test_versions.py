@@ -1,4 +1,4 @@
-"""After a deploy, with real processes and a real broker: what was sent in version 1 is applied."""
+"""Commands sent in version 1 are still applied after a release has added newer versions."""
 
 import json
 from typing import Any

@@ -1,1 +1,1 @@
-"""Aggregates for the tests of the machinery, which do not need the sample of the house."""
+"""Aggregates for the tests of the framework, independent of the sample aggregate `entity`."""

@@ -1,4 +1,4 @@
-"""An account in one module, right in everything: tests make one mistake each in its text."""
+"""A valid aggregate in one module. Tests introduce mistakes by editing its source."""
 
 import sys
 from dataclasses import dataclass, field

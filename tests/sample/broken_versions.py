@@ -1,4 +1,4 @@
-"""Things whose messages were changed as one should not, for the check to find."""
+"""Messages with incompatible changes, which the contract check must find."""
 
 from dataclasses import replace
 

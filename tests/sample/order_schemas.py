@@ -1,4 +1,4 @@
-"""Orders on the wire."""
+"""The message schemas of orders."""
 
 from schemas.fields import Integer, Text, Uuid
 from schemas.message import CommandSchema, EventSchema

@@ -1,4 +1,4 @@
-"""A thing with a value: the least that an aggregate can be. Standard library only."""
+"""A minimal aggregate with one value. It imports only the standard library and `domain`."""
 
 from dataclasses import dataclass, field
 from typing import NewType

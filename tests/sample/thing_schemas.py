@@ -1,4 +1,4 @@
-"""Things on the wire."""
+"""The message schemas of things."""
 
 from schemas.fields import Text, Uuid
 from schemas.fields.base import said

@@ -1,4 +1,4 @@
-"""How things are kept: columns only, as most aggregates are."""
+"""The table of things."""
 
 from sqlalchemy import CheckConstraint, Column, Integer, MetaData, Table, Text, Uuid
 

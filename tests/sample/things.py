@@ -1,4 +1,4 @@
-"""What most tests of the machinery work with: `AGGREGATES=tests.sample.things`."""
+"""The aggregate that most tests use: `AGGREGATES=tests.sample.things`."""
 
 from sqlalchemy import Engine
 

@@ -1,4 +1,4 @@
-"""Other people's senders that speak AMQP 1.0, by Node's library: RabbitMQ does from 4.0 on."""
+"""Send commands over AMQP 1.0 with a Node library. RabbitMQ accepts that from version 4.0 on."""
 
 import json
 import subprocess

@@ -1,4 +1,4 @@
-"""Where aggregates are kept in tests: `worker.testing` has it, for every team."""
+"""Re-export the repository backends of `worker.testing`, and open a database read-only."""
 
 from persistence.engine.database import Database
 from worker.testing.fixtures import (
@@ -22,5 +22,5 @@ __all__ = [
 
 
 def reading(database: Database) -> Database:
-    """Return the same database as the query side sees it; dispose of it."""
+    """Open the same database read-only. The caller must dispose of it."""
     return Database(database.url.render_as_string(hide_password=False), read_only=True)

@@ -1,4 +1,4 @@
-"""Messages that no sender should send, each with the kind of dead letter that must come of it."""
+"""Invalid messages, each with the kind of dead letter that it must become."""
 
 import json
 import random
@@ -14,7 +14,7 @@ MAX_MESSAGE_BYTES = 20_000  # to run the worker with
 
 @dataclass(frozen=True)
 class Bad:
-    """A message as raw as pika lets us send it."""
+    """An invalid message, in the raw form that pika sends."""
 
     kind: str
     body: bytes
@@ -22,7 +22,7 @@ class Bad:
 
 
 def bad_message(source: random.Random) -> Bad:
-    """Return one at random."""
+    """Return a random invalid message."""
     return source.choice(_MAKERS)(source)
 
 
@@ -119,7 +119,7 @@ def _wrong_property(source: random.Random) -> Bad:
 
 
 def odd_headers(source: random.Random) -> dict[str, Any]:
-    """Return headers that pika itself cannot decode: a time after the end of time."""
+    """Return headers that pika cannot decode, because a timestamp is out of range."""
     return {RAW: b"\x01aT" + struct.pack(">Q", source.randrange(2**41, 2**63))}
 
 

@@ -1,6 +1,6 @@
-"""A release whose upcaster can be seen at work: `AGGREGATES=tests.support.capitals`.
+"""Aggregates with an upcaster whose effect is visible, for the setting `AGGREGATES`.
 
-Values are in capitals since version 2 of the command.
+Values are in upper case since version 2 of the command.
 """
 
 from dataclasses import replace

@@ -1,4 +1,4 @@
-"""Certificates of an authority of a test's own."""
+"""Issue TLS certificates from a certificate authority that a test creates."""
 
 import shutil
 from datetime import UTC, datetime

@@ -1,4 +1,4 @@
-"""Did the component keep its promises? Asked of the wire and the tables, not of its code."""
+"""Check the delivery and ordering guarantees, using only received messages and table rows."""
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
@@ -11,7 +11,7 @@ from tests.support.system import System
 
 @dataclass
 class Report:
-    """What went wrong, one line each; nothing if every promise was kept."""
+    """The violated guarantees, one line each; empty if there are none."""
 
     lost: list[str] = field(default_factory=list)
     doubled: list[str] = field(default_factory=list)

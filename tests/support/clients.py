@@ -20,7 +20,7 @@ Table = dict[str, tuple[int, str | None]]  # version and value of each entity, b
 
 
 class Client:
-    """A program that runs, or has run. In Python, any warning ends it."""
+    """A running or finished example program. Python programs treat warnings as errors."""
 
     def __init__(self, program: str, folder: Path, environment: dict[str, str]) -> None:
         self._folder = folder
@@ -51,7 +51,7 @@ class Client:
         return (self._folder / "complaints").read_text()
 
     def wait_until_done(self, seconds: float = 60) -> None:
-        """Fail, with what it complained of, if it does not end well in time."""
+        """Fail with the error output unless the program exits successfully in time."""
         try:
             code = self._popen.wait(seconds)
         except subprocess.TimeoutExpired:
@@ -137,7 +137,7 @@ class Clients:
 
 @contextmanager
 def clients_of(system: System, folder: Path) -> Iterator[Clients]:
-    """Yield what makes clients; end those that still run."""
+    """Yield a factory of clients, and kill those that still run afterwards."""
     clients = Clients(system, folder)
     try:
         yield clients
@@ -149,6 +149,6 @@ def clients_of(system: System, folder: Path) -> Iterator[Clients]:
 
 
 def table_of(system: System) -> Table:
-    """Return what the component has."""
+    """Return the entities in the component's table."""
     rows = system.query("SELECT CAST(id AS text), version, value FROM entities")
     return {str(id): (version, value) for id, version, value in rows}  # type: ignore[misc]  # rows of any table

@@ -1,4 +1,4 @@
-"""A component put together for a test, with handlers that can be made to fail."""
+"""Compose a component in the test's process, with handlers that can be made to fail."""
 
 from collections.abc import Callable
 from copy import copy

@@ -1,4 +1,4 @@
-"""A console on a database of a test's own, asked without a network."""
+"""Run the console on a test's database, with a test client or as a server."""
 
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
@@ -74,13 +74,13 @@ def console(
 
 
 def bury(database: Database, body: Any, type: str = "thing.UpdateValue") -> int:
-    """Let a message become a dead letter; return its number."""
+    """Store a message as a dead letter, and return the id of the dead letter."""
     BatchProcessor(component(database)).apply([read(type, body)])
     return DeadLetterViews(database, "tests").newest(EVERY, 1)[0].id
 
 
 def wrong(**fields: Any) -> dict[str, Any]:
-    """Return the body of a command that no schema takes."""
+    """Return a command body that fails validation."""
     return {"command_id": str(uuid4()), "thing_id": str(uuid4()), "value": 7, **fields}
 
 

@@ -1,4 +1,4 @@
-"""A copy of the repository, in which a test may do what a reader of the documentation does."""
+"""Copy the repository, so that a test can follow the documentation in the copy."""
 
 import re
 import shutil

@@ -1,4 +1,4 @@
-"""A worker whose parent has blocked signals, and will not hear how children end."""
+"""Run the worker with stop signals blocked and SIGCHLD ignored, as a parent may leave them."""
 
 import signal
 

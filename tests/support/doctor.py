@@ -1,4 +1,4 @@
-"""Somebody who asks the doctor, and a broker that can be made ill."""
+"""Helpers for tests of `worker doctor`, and a RabbitMQ that tests may misconfigure."""
 
 import json
 from collections.abc import Iterator
@@ -27,7 +27,7 @@ _SOON = {  # milliseconds
 
 
 class Hospital:
-    """A RabbitMQ whose users and policies are ours to set, by its management API."""
+    """A RabbitMQ node whose users and policies tests set through the management API."""
 
     def __init__(self, node: RabbitMQNode, port: int) -> None:
         self.node = node
@@ -58,7 +58,7 @@ class Hospital:
         urlopen(request, timeout=10).close()
 
     def user(self, configure: str = ".*", write: str = ".*", read: str = ".*") -> str:
-        """Add a user with these rights; return the broker's URL for him."""
+        """Add a user with these permissions, and return the broker's URL for that user."""
         name = f"u{uuid4().hex[:10]}"
         self.put(f"users/{name}", {"password": "s3cret", "tags": ""})
         rights = {"configure": configure, "write": write, "read": read}
@@ -108,7 +108,7 @@ def declare_by_hand(who: Settings, **options: Any) -> None:
 
 
 def told(who: Settings, *words: str) -> list[Finding]:
-    """Return the findings that are not well and say all these words."""
+    """Return the findings that report a problem and contain all these words."""
     bad = [f for f in examine(who).findings if f.state != "ok"]
     return [f for f in bad if all(word in f"{f.sentence} {f.way_out}" for word in words)]
 

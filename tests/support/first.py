@@ -1,6 +1,6 @@
-"""A worker as process 1, as it is in a container: `python -m tests.support.first consume`.
+"""Run the worker as process 1, as in a container.
 
-Process 1 does not get a signal that it has no handler for.
+Process 1 does not receive a signal for which it has no handler.
 """
 
 import os

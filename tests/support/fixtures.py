@@ -1,3 +1,5 @@
+"""Fixtures that provide a component with real processes."""
+
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
 from pathlib import Path

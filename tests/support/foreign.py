@@ -1,6 +1,6 @@
-"""Other people's programs: a sender and a subscriber, written from the public interface.
+"""A sender and a subscriber in plain pika, written from the documented wire format.
 
-Nothing of ours is imported here, and nothing is known of tables or classes.
+They import nothing from the component, and know neither its tables nor its classes.
 """
 
 import json
@@ -57,7 +57,7 @@ def cancel(command: Sent) -> Sent:
 
 
 def unattended(url: str) -> pika.URLParameters:
-    """Return what connects for good: nobody answers heartbeats while a test waits for others."""
+    """Return connection parameters without heartbeats, which a waiting test cannot answer."""
     parameters = pika.URLParameters(url)
     parameters.heartbeat = 0
     return parameters

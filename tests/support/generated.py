@@ -1,4 +1,4 @@
-"""Values made of JSON Schemas: hypothesis_jsonschema, made to fit the hypothesis at hand."""
+"""Generate values from JSON Schemas, adapting hypothesis_jsonschema to the installed hypothesis."""
 
 import json
 from typing import Any
@@ -11,7 +11,7 @@ from schemas.fields.text import STORABLE
 
 
 def from_schema(schema: dict[str, Any]) -> st.SearchStrategy[Any]:
-    """Return what makes such values; the pattern of texts is one that it is quick with."""
+    """Return a strategy for values of this schema, with a text pattern that generates quickly."""
     quick, ours = (json.dumps(pattern) for pattern in (r"^[^\x00]*$", STORABLE))
     return hypothesis_jsonschema.from_schema(json.loads(json.dumps(schema).replace(ours, quick)))
 

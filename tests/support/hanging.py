@@ -12,7 +12,7 @@ from worker.cli import main, processes
 
 
 def arm() -> None:
-    """Let the handler hang where the environment says so."""
+    """Make the handler hang at the update that `HANG_AT` names."""
     update, updates = Thing.update, count(1)
 
     def hang(self: Thing, value: str) -> Thing.Updated:

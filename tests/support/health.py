@@ -1,4 +1,4 @@
-"""What a probe sees of a process."""
+"""Read the health and metrics endpoints of a process."""
 
 import re
 import urllib.error
@@ -7,7 +7,7 @@ from math import nan
 
 
 def get(port: int, path: str) -> tuple[int, str]:
-    """Return status and body; status 0 while nobody listens."""
+    """Return the status and body of a GET request; the status is 0 if the port is closed."""
     try:
         with urllib.request.urlopen(f"http://127.0.0.1:{port}{path}", timeout=10) as answer:
             return answer.status, answer.read().decode()
@@ -19,7 +19,7 @@ def get(port: int, path: str) -> tuple[int, str]:
 
 
 def metric(port: int, name: str, labels: str = "") -> float:
-    """Return what a process shows, added up; NaN where it shows nothing."""
+    """Return the sum of a metric's samples, or NaN if the process reports none."""
     line = re.compile(rf"^component_{name}\{{[^}}]*{labels}[^}}]*\}} (\S+)$", re.MULTILINE)
     found = line.findall(get(port, "/metrics")[1])
     return sum(map(float, found)) if found else nan

@@ -1,4 +1,4 @@
-"""A worker to which 2 seconds are long: outages, silence and what is said each minute."""
+"""Run the worker with its timeouts and logging intervals cut to a few seconds."""
 
 from persistence.engine import locks
 from worker.cli import main

@@ -1,4 +1,4 @@
-"""A project of a team's own, in an environment where pip has installed the component."""
+"""Create a project in a virtual environment in which pip has installed the component."""
 
 import json
 import os
@@ -31,7 +31,7 @@ EDITS = {
 
 
 def repository(folder: Path) -> Path:
-    """Return a repository that has us as we are now."""
+    """Return a git repository with the current state of this checkout."""
     source = folder / "source"
     source.mkdir()
     copy_repository(source)
@@ -41,7 +41,7 @@ def repository(folder: Path) -> Path:
 
 
 def commit(folder: Path) -> str:
-    """Commit all that is there, were it nothing new; return the commit."""
+    """Commit all files, even if none has changed, and return the commit."""
     author = "-c", "user.name=team", "-c", "user.email=author@team.test"
     run(folder, "git", "add", "--all")
     run(folder, "git", *author, "commit", "--allow-empty", "--message", "as it is")
@@ -63,7 +63,7 @@ def built(source: Path, kind: str) -> Path:
 
 
 def run(folder: Path, *command: str, **settings: str) -> str:
-    """Return what a command printed that went well; it knows nothing of this repository."""
+    """Run a command that must succeed, isolated from this checkout; return its output."""
     known = {**environment(**settings), "PYTHONWARNINGS": ""}
     del known["PYTHONPATH"]
     done = subprocess.run(

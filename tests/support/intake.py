@@ -1,4 +1,4 @@
-"""An intake without a broker."""
+"""A fake intake that delivers messages without a broker."""
 
 from collections import deque
 from collections.abc import Sequence

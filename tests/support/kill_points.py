@@ -55,7 +55,7 @@ class _Fuse:
 
 
 def arm(point: str, fuse: _Fuse) -> None:
-    """Put the fuse before or after the method that the point names."""
+    """Make the process kill itself before or after the kill point's method."""
     owner, name, when = {**CONSUMER_POINTS, **RELAY_POINTS, **MIGRATION_POINTS}[point]
     method: Callable[..., Any] = getattr(owner, name)
 

@@ -1,4 +1,4 @@
-"""A repository without any database: `worker.testing` has it, for every team."""
+"""Re-export the in-memory repository of `worker.testing`."""
 
 from worker.testing import MemoryRepository
 

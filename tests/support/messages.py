@@ -1,4 +1,4 @@
-"""Messages as a sender would publish them."""
+"""Build command messages as a sender would publish them."""
 
 import json
 from functools import cache

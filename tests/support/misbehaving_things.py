@@ -1,6 +1,6 @@
-"""Things that misbehave as `tests.support.misbehaving` has it, for `AGGREGATES`.
+"""The aggregate of `tests.support.misbehaving`, for the setting `AGGREGATES`.
 
-So do the processes that `run` starts, too: they are always those of the worker itself.
+Use it with `run`, whose child processes always run the module `worker`.
 """
 
 from tests.sample.thing import CommandHandler, UpdateValue

@@ -1,6 +1,6 @@
-"""What senders in all languages usually get wrong, and what they must be told.
+"""Common mistakes of senders, and the reason that the component must give for each.
 
-Seen with real libraries; the reason must say what to change to somebody who knows no Python.
+All occur with real client libraries. A reason must make sense without knowledge of Python.
 """
 
 import base64

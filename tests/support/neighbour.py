@@ -1,4 +1,4 @@
-"""Another team's program, as docs/security.md lets it be."""
+"""A client of another service, with the broker permissions that docs/security.md gives it."""
 
 import json
 from typing import Any
@@ -13,7 +13,7 @@ QUEUES = "shop.replies", "shop.events"
 
 
 class Shop:
-    """A neighbour, as docs/security.md lets one be: it sends, is answered and subscribes."""
+    """A client that sends commands, receives replies and subscribes to events."""
 
     def __init__(self, url: str) -> None:
         self._connection = pika.BlockingConnection(pika.URLParameters(url))
@@ -40,7 +40,7 @@ class Shop:
         return got[1].type, got[1].headers
 
     def refuses(self, method: str, *arguments: Any) -> str:
-        """Return why the broker does not let us do this."""
+        """Call a channel method that the broker must refuse, and return the broker's reason."""
         channel = self._connection.channel()
         channel.confirm_delivery()
         with pytest.raises(pika.exceptions.ChannelClosedByBroker) as error:

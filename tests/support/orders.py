@@ -55,7 +55,7 @@ def _mischievous(aggregate: Aggregate, mischief: Mischief) -> Aggregate:
 
 
 class World:
-    """Such a component at work on a database, as its batches settle what comes."""
+    """A component with orders and things that applies batches to a database."""
 
     def __init__(self, database: Database, **changes: Any) -> None:
         metadata.create_all(database.engine)
@@ -70,7 +70,7 @@ class World:
         metadata.drop_all(self.database.engine)
 
     def apply(self, *messages: Message) -> Counter[str]:
-        """Settle these, which arrive together; return how they ended."""
+        """Apply these messages as one batch, and count them by result."""
         intake = FakeIntake()
         intake.waiting += [Delivery(n, False, one) for n, one in enumerate(messages, 1)]
         sizer = BatchSizer(1000, 10)

@@ -1,4 +1,4 @@
-"""Pipes that nobody reads."""
+"""Fill a pipe, so that the next write to it blocks."""
 
 import os
 
@@ -6,7 +6,7 @@ import pytest
 
 
 def fill(writer: int) -> None:
-    """Write until not one more byte has room."""
+    """Write to a pipe until it is full."""
     os.set_blocking(writer, False)
     try:
         while True:

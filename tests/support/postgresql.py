@@ -1,3 +1,5 @@
+"""Create, clean and drop the PostgreSQL databases of tests."""
+
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any

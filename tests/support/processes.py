@@ -1,4 +1,4 @@
-"""What a process may say of itself."""
+"""A sample of the status record that a process stores about itself."""
 
 from uuid import UUID
 

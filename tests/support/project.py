@@ -1,3 +1,5 @@
+"""The paths of this checkout, and a clean environment for the processes that tests start."""
+
 import os
 import sys
 from pathlib import Path
@@ -8,7 +10,7 @@ PYTHON = sys.executable
 
 
 def environment(**variables: str) -> dict[str, str]:
-    """Return an environment for a process of ours: the system's, and only these settings."""
+    """Return a minimal environment for a child process, with these variables added."""
     kept = {"PATH", "HOME", "LANG", "LC_ALL", "TMPDIR", "COVERAGE_PROCESS_START"}
     kept |= {name for name in os.environ if name.startswith("COVERAGE_")}
     inherited = {name: value for name, value in os.environ.items() if name in kept}

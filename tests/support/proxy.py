@@ -1,4 +1,4 @@
-"""A TCP proxy between us and a server, that misbehaves on demand."""
+"""A TCP proxy that injects network faults between the component and a server."""
 
 import selectors
 import socket
@@ -63,11 +63,11 @@ class Proxy:
             self._cut_all()
 
     def silent(self) -> None:
-        """Take everything and pass nothing on, while every connection stays open."""
+        """Keep all connections open, but forward nothing."""
         self._mode = "silent"
 
     def slow(self) -> None:
-        """Pass on a little at a time."""
+        """Forward data in small, delayed pieces."""
         self._mode = "slow"
 
     def reset(self) -> None:
@@ -96,7 +96,7 @@ class Proxy:
             self._doomed = set(self._pairs)
 
     def tell(self, data: bytes) -> None:
-        """Say something to every client in the server's name; only while the server is quiet."""
+        """Send bytes to every client as if from the server, which must be idle."""
         with self._lock:
             for client in self._clients & set(self._pairs):
                 client.sendall(data)

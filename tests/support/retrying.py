@@ -1,4 +1,4 @@
-"""What a consumer reads of the waiting commands, at once: no test waits until they are due."""
+"""Make waiting commands due and read them, so that no test waits for a retry delay."""
 
 from datetime import UTC, datetime, timedelta
 
@@ -12,7 +12,7 @@ LONG_AGO = datetime(2000, 1, 1, tzinfo=UTC)  # by every clock: ours and the data
 
 
 def make_due(database: Database) -> None:
-    """Let the time of every command have come that waits for one."""
+    """Make the waiting commands due now."""
     with database.engine.begin() as connection:
         has_time = retries.c.due_at < NEVER
         a_moment_ago = database.now() - timedelta(seconds=1)

@@ -1,4 +1,4 @@
-"""A component on a real database that is fed with batches, without a broker or a loop."""
+"""Apply batches of commands to a real database, without a broker or a consumer loop."""
 
 import json
 from collections import Counter
@@ -32,7 +32,7 @@ class NotToday(DomainError):
 
 
 class World:
-    """A component with its database, fed with batches."""
+    """A batch processor on a real database, with methods to inspect its tables."""
 
     def __init__(self, database: Database) -> None:
         self.database = database
@@ -62,7 +62,7 @@ class World:
         return (found[0]["value"], found[0]["version"]) if found else None
 
     def known(self, received: Decoded) -> dict[str, Any] | None:
-        """Return what the inbox knows of a command."""
+        """Return the command's inbox row, or None."""
         found = [
             row for row in rows(self.database, inbox) if row["command_id"] == received.command_id
         ]
@@ -101,7 +101,7 @@ def failing(*values: str) -> Sabotage:
 
 
 def waiting(world: World, **properties: Any) -> Decoded:
-    """Let a command fail for a first time; the bug is mended then."""
+    """Return a command that has failed once and whose next attempt will succeed."""
     received = read(UPDATE, update(world.thing(), "bug"), **properties)
     world.sabotage(failing("bug"))
     assert world.apply(received) == {"retrying": 1}
@@ -114,5 +114,5 @@ def unwritable(unit: UnitOfWork) -> None:
 
 
 def copy(received: Decoded, **properties: Any) -> Decoded:
-    """Return the command as somebody sends it again."""
+    """Return a duplicate of the command, as if it were sent again."""
     return read(UPDATE, received.message.body, **properties)

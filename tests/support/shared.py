@@ -1,4 +1,4 @@
-"""One RabbitMQ for all test processes: each would take ten seconds to start one of its own."""
+"""Share one RabbitMQ among the xdist workers, because starting one takes ten seconds."""
 
 import socket
 from contextlib import ExitStack, suppress
@@ -10,7 +10,7 @@ from traceback import format_exc
 
 
 class SharedBroker:
-    """Lives in the process that leads the others; starts the broker when the first one asks."""
+    """Runs in the xdist controller, and starts the broker at the first request for its URL."""
 
     def __init__(self) -> None:
         self._stack = ExitStack()
@@ -46,7 +46,7 @@ class SharedBroker:
 
 
 def shared_url(address: str) -> str:
-    """Return the URL of the broker, once it is there."""
+    """Return the shared broker's URL, waiting until it has started."""
     answer = _ask(address)
     assert answer.startswith("amqp"), answer
     return answer

@@ -1,4 +1,4 @@
-"""A project of one's own, run by Python on the folders of its packages and of the component's."""
+"""Create and run a generated project, `shop`, from source folders and without installing it."""
 
 from pathlib import Path
 from shutil import copytree
@@ -10,7 +10,7 @@ ORDER = "shop/domain/order.py"
 
 
 class Shop:
-    """`folder`: of the project, which has an aggregate `order`. `settings`: its environment."""
+    """A project in `folder` with an aggregate `order`; `settings` is its environment."""
 
     def __init__(self, folder: Path, **settings: str) -> None:
         self.folder = folder
@@ -18,7 +18,7 @@ class Shop:
 
     @classmethod
     def begin(cls, parent: Path) -> "Shop":
-        """Make it by the commands that everybody uses."""
+        """Create the project with `worker init` and `new aggregate`."""
         component = "--component", "https://git.test/ddd-component"
         _run(parent, "worker", "init", "shop", *component, PYTHONPATH=str(ROOT))
         shop = cls(parent / "shop")
@@ -33,7 +33,7 @@ class Shop:
         return f"{component}:{self.folder}"
 
     def run(self, *words: str) -> str:
-        """Run a command of the project, and return what it said."""
+        """Run a command of the project, and return its output."""
         return _run(self.folder, "shop", *words, PYTHONPATH=self.path(), **self._settings)
 
     def add(self, field: str, *, before: str = "version: int = 0") -> None:

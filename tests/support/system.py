@@ -1,4 +1,4 @@
-"""The component under test, as real processes with names of its own."""
+"""Run the component under test as real processes, with its own queue and exchange."""
 
 import os
 import signal
@@ -158,15 +158,12 @@ class System:
         return self._processes[-1]
 
     def work(self, **settings: str) -> "Process":
-        """Start a relay and a consumer, as `run` does, which watches them, too; return the second.
-
-        So two processes are started where `run` has three.
-        """
+        """Start a relay and a consumer without the supervisor of `run`; return the consumer."""
         self.start("relay", **settings)
         return self.start("consume", **settings)
 
     def stop(self, role: str) -> None:
-        """Let the processes of this role finish what they have."""
+        """Stop the processes of this role gracefully."""
         for process in self._processes:
             if process.role == role and process.code is None:
                 assert process.stop() == 0, process.log()
@@ -191,7 +188,7 @@ class System:
         return str(answer.method.queue)
 
     def replies(self) -> Subscriber:
-        """Return what listens on a queue for replies."""
+        """Return a subscriber with its own reply queue."""
         return self._closing.enter_context(closing(Subscriber(self.amqp_url)))
 
     def query(self, sql: str, **parameters: object) -> list[tuple[object, ...]]:
@@ -232,13 +229,13 @@ class System:
             wait_for(taken, f"{type} in {queue}")
 
     def take_and_die(self, queue: str) -> None:
-        """Take the message that a queue has, and let go of it as a consumer that dies does."""
+        """Receive a message and disconnect without acknowledging it, like a crashing consumer."""
         with pika.BlockingConnection(pika.URLParameters(self.amqp_url)) as connection:
             channel = connection.channel()
             wait_for(lambda: channel.basic_get(queue)[0], f"a message in {queue}")
 
     def replay_the_dead_letter(self) -> None:
-        """Wait for the only one, and replay it."""
+        """Wait for the only dead letter, and replay it."""
         wait_for(lambda: self.count("dead_letters"), "the dead letter")
         ((letter_id,),) = self.query("SELECT id FROM dead_letters")
         self.call("dead", "replay", str(letter_id))
@@ -270,7 +267,7 @@ class System:
             return False
 
     def has_consumer(self, queue: str) -> bool:
-        """Tell whether somebody consumes from a queue; nobody does from one that is not there."""
+        """Return whether the queue exists and has a consumer."""
         try:
             with pika.BlockingConnection(pika.URLParameters(self.amqp_url)) as connection:
                 answer = connection.channel().queue_declare(queue, passive=True)

@@ -1,4 +1,4 @@
-"""Commands of a sender that never waits for an outcome, and the consumers that take them."""
+"""Send a steady stream of commands, and observe the consumers that apply them."""
 
 from collections.abc import Iterable, Sequence
 from uuid import uuid4
@@ -12,7 +12,7 @@ from worker.dev.processes import free_port
 
 
 class Traffic:
-    """Changes of some things; each command that is sent well has to take effect in its order."""
+    """Sends updates to several things, and checks that they are applied in order."""
 
     def __init__(self, system: System, things: int = 20) -> None:
         self._system = system
@@ -28,7 +28,7 @@ class Traffic:
         self._sender.send(commands)
 
     def send_bad(self, command: Sent) -> None:
-        """Send what is to end as a dead letter."""
+        """Send a message that must become a dead letter."""
         self._sender.send([command])
 
     def change(self, times: int, value: str | None = None) -> None:
@@ -41,7 +41,7 @@ class Traffic:
         )
 
     def settle(self, dead: Sequence[Sent] = (), seconds: float = 60) -> None:
-        """Wait until nothing moves any more; assert that all took effect, and in its order."""
+        """Wait until all work is done, and assert that every command was applied in order."""
         system, all_sent = self._system, len(self.sent) + len(dead)
         wait_for(lambda: self.subscriber.distinct() >= all_sent, "all events", seconds)
         wait_for(lambda: system.waiting() == 0, "an empty queue")
@@ -53,7 +53,7 @@ class Traffic:
 def start_consumers(
     system: System, count: int = 2, module: str = "worker", **settings: str
 ) -> list[Process]:
-    """Start consumers that say what they do, and return when all are there, working or not."""
+    """Start consumers that log each batch, and wait until each is active or on standby."""
     ports = [free_port() for _ in range(count)]
     told = {"LOG_LEVEL": "debug", **settings}
     consumers = [

@@ -1,4 +1,4 @@
-"""Triggers, as both databases know them."""
+"""Create triggers that skip or refuse writes, on PostgreSQL and on SQLite."""
 
 from sqlalchemy import text
 
@@ -6,7 +6,7 @@ from persistence.engine.database import Database
 
 
 def leave_out(database: Database, change: str, when: str = "true") -> None:
-    """Have the database leave out, in silence, the rows of a change for which `when` holds."""
+    """Make the database silently skip the rows of a write for which `when` holds."""
     _make(database, change, when, "RETURN NULL", "IGNORE")
 
 

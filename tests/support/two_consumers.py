@@ -1,4 +1,4 @@
-"""Two consumers that take the same waiting command."""
+"""Make two consumers take the same waiting command."""
 
 from pathlib import Path
 

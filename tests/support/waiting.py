@@ -1,4 +1,4 @@
-"""Waiting for a condition, with a deadline: never for a time."""
+"""Wait for a condition with a deadline, instead of sleeping."""
 
 from collections.abc import Callable
 from time import monotonic, sleep

@@ -1,4 +1,4 @@
-"""A command's whole way by a broker and real processes; `worker.testing` has the short one."""
+"""A variant of `worker.testing.Wire` that goes through a broker and real processes."""
 
 from typing import Any
 

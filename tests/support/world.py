@@ -1,4 +1,4 @@
-"""What a scenario has done so far: `worker.testing` has it, for every team."""
+"""Re-export the scenario state of `worker.testing`."""
 
 from worker.testing import World
 

@@ -1,4 +1,4 @@
-"""What `deploy/` and docker-compose.yml say, next to what the processes need."""
+"""The files in `deploy/` and docker-compose.yml agree with the needs of the processes."""
 
 import json
 import re

@@ -1,4 +1,4 @@
-"""What `make check` leaves out says so."""
+"""A test that starts a server must have the mark `server`."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""What several users of one machine share where servers are installed."""
+"""The cache of server packages, which several users of one machine share."""
 
 import tempfile
 from queue import Queue

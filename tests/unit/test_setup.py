@@ -1,4 +1,4 @@
-"""What a fresh clone installs, and what is seen of it."""
+"""tools/setup.sh: the packages that it installs in a fresh clone, and its output."""
 
 import os
 import re

@@ -1,4 +1,4 @@
-"""The docs as a site: built as `make lint` builds it, and fit to be served anywhere."""
+"""The documentation site builds without warnings, and loads nothing from other hosts."""
 
 import re
 import subprocess

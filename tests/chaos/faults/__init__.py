@@ -1,4 +1,4 @@
-"""What is done to the component. Every fault proves that it happened, or fails the run."""
+"""The faults of a chaos run. Each verifies that it happened, or fails the run."""
 
 from tests.chaos.faults import clusters, network, processes, servers
 from tests.chaos.faults.fault import Fault

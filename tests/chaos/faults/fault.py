@@ -1,4 +1,4 @@
-"""One kind of harm."""
+"""The description of one injectable fault."""
 
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -1,4 +1,4 @@
-"""What lies between us and the servers."""
+"""Faults of the network between the component and its servers."""
 
 import random
 

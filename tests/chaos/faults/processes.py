@@ -1,4 +1,4 @@
-"""Processes that die, anywhere or where it hurts most, and one that hangs."""
+"""Faults of the component's processes: kills, freezes, deployments and hanging handlers."""
 
 import random
 import signal
