@@ -25,6 +25,6 @@ def main() -> None:
     try:
         cli(prog_name=program(), obj=begin)
     except Exception as error:
-        from worker.cli.common import fail  # noqa: PLC0415
+        from worker.cli.errors import fail  # noqa: PLC0415
 
         fail(error, is_ours=is_ours)

@@ -103,14 +103,14 @@ cli = Group(
 )
 click.custom_version_option(versions, help="Print the version.", is_eager=False)(cli)
 
-cli["showing.doctor"] = command(
+cli["doctor.doctor"] = command(
     "Look at everything, and say what is wrong. Exits with 1 if something is, 2 if unknown.",
     as_json,
     printed("definitions", "rabbitmqctl import_definitions"),
     printed("topology-operator", "RabbitMQ's Topology Operator"),
 )
-cli["showing.processes"] = command("List consumers and relays, with what each is at.", as_json)
-cli["showing.handover"] = command(
+cli["on_call.processes"] = command("List consumers and relays, with what each is at.", as_json)
+cli["on_call.handover"] = command(
     "Tell the next one on call what has happened. That is outages, deaths, causes, actions, holds.",
     Option(["--since"], type=PAST, help="8h, or a time in UTC such as 18:00; else 12h."),
     as_json,
@@ -125,13 +125,13 @@ dead["dead.show"] = command(
     Argument(["letter_id"], type=int),
     *acting_and_json,
 )
-dead["dead.groups"] = command(
+dead["dead_groups.groups"] = command(
     "List the causes of dead letters, the most frequent first.",
     *letter_filters,
     Option(["--not-held", "but_held"], is_flag=True, help="But what is on hold or cancelled."),
     *listed,
 )
-dead["dead.group"] = command(
+dead["dead_groups.group"] = command(
     "Annotate, assign or hold a cause, and show it. END of a hold: 8h, 3d or a time in UTC.",
     Argument(["group_id"], metavar="GROUP"),
     Option(["--note"], help="What is known of the cause; an empty text deletes it."),
@@ -140,7 +140,7 @@ dead["dead.group"] = command(
     Option(["--hold/--release", "on_hold"], default=None, help="Hold: no alerts, until END."),
     *acting_and_json,
 )
-dead["dead.replay"] = command(
+dead["dead_replay.replay"] = command(
     """Send the commands of dead letters again.
 
     They keep their command_id. Several are sent in batches of 1, 2, 5, 20, 50 … in their original
@@ -156,7 +156,7 @@ dead["dead.replay"] = command(
     Option(["--edit"], is_flag=True, help="Correct the body in $EDITOR, and send that."),
     *yes_and_acting,
 )
-dead["dead.operations"] = command("List replays and snapshots, the newest first.", *in_pages)
+dead["operations.operations"] = command("List replays and snapshots, the newest first.", *in_pages)
 dead["dead.purge"] = command(
     "Delete dead letters: old ones, or those with these ids.",
     *letter_choice,
@@ -164,50 +164,50 @@ dead["dead.purge"] = command(
     Option(["--all", "any_age"], is_flag=True, help="Of any age."),
     *yes_and_acting,
 )
-dead["dead.export"] = command(
+dead["dead_export.export"] = command(
     "Write dead letters as JSON lines, whole and exact; they stay. The file is for you alone.",
     *letter_filters,
     Option(["--output"], type=click.File("w", "utf-8", lazy=True), default="-", help="A file."),
     acting,
 )
-dead["dead.import"] = command(
+dead["dead_export.import"] = command(
     "Store what `dead export` has written. FILE may be - for standard input.",
     Argument(["source"], type=click.File("rb"), metavar="FILE"),
     acting,
 )
 
 cli["waiting"] = waiting = Group(help="Commands that wait, and why.")
-waiting["showing.list"] = command(
+waiting["waiting.list"] = command(
     "List the commands that wait, the first due first.", *command_filters, *listed, acting
 )
-waiting["showing.groups"] = command(
+waiting["waiting.groups"] = command(
     "List the causes of waiting commands, the most frequent first.", *command_filters, *listed
 )
-waiting["showing.now"] = command(
+waiting["waiting.now"] = command(
     "Have commands sent at once. Those that wait for their turn follow the others.", *command_choice
 )
-waiting["showing.move"] = command(
+waiting["waiting.move"] = command(
     "Have commands sent at another time. They must wait for a date or another attempt.",
     Option(["--to"], type=MOMENT, required=True, help="A time in UTC: 2026-12-24T18:00, or in 2h."),
     *command_choice,
 )
-waiting["showing.cancel"] = command(
+waiting["waiting.cancel"] = command(
     "End commands as failed. Each becomes a dead letter, and its sender hears of it.",
     *command_choice,
 )
 
-cli["showing.command"] = command(
+cli["command_status.command"] = command(
     "Tell what became of a command. ID may also be an aggregate's, a correlation id, or a text.",
     Argument(["sought"], metavar="ID"),
     *acting_and_json,
 )
-cli["showing.show"] = command(
+cli["show.show"] = command(
     "Print an aggregate as the query side sees it. TYPE is needed where there are several.",
     Argument(["type"], nargs=-1, metavar="[TYPE]"),
     Argument(["aggregate_id"], type=click.UUID, metavar="ID"),
     *acting_and_json,
 )
-cli["showing.watch"] = command(
+cli["watch.watch"] = command(
     "Print events as they are published, until Ctrl-C.",
     Option(["--type", "types"], multiple=True, help="Only events of this type, or of these."),
     Option(["--aggregate"], type=click.UUID, metavar="ID", help="Only those of this aggregate."),
@@ -231,7 +231,7 @@ cli["sending.send"] = command(
     *acting_and_json,
 )
 
-cli["dead.snapshot"] = command(
+cli["snapshot.snapshot"] = command(
     """Send the present state of aggregates to a queue.
 
     It is for a subscriber that has missed events: see docs/wire-format.md. Without AGGREGATE, all
@@ -243,14 +243,14 @@ cli["dead.snapshot"] = command(
 )
 
 cli["audit"] = audit = Group(help="What people have done, by whom, when and with which parameters.")
-audit["showing.list"] = command(
+audit["audit.list"] = command(
     "List what was done or read, the newest first.",
     Option(["--by"], metavar="NAME", help="Only of this person, or user of the system."),
     Option(["--action"], help="Only actions that begin so: read, dead, dead purge."),
     Option(["--since"], type=PAST, help="Only since: 8h, or a time in UTC such as 18:00."),
     *in_pages,
 )
-audit["showing.export"] = command("Print everything that was done as JSON lines, the oldest first.")
+audit["audit.export"] = command("Print everything that was done as JSON lines, the oldest first.")
 
 cli["processes.run"] = command(
     "Run consumers and a relay, and start again what dies.",
@@ -259,7 +259,7 @@ cli["processes.run"] = command(
 cli["processes.console"] = command(
     "Serve pages that show and mend the component, until Ctrl-C. Needs the extra `console`."
 )
-cli["processes.migrate"] = command("Bring the database schema up to date.", acting)
+cli["migrate.migrate"] = command("Bring the database schema up to date.", acting)
 cli["verifying.verify"] = command(
     """Check that the stored aggregates fit their classes.
 
@@ -269,7 +269,7 @@ cli["verifying.verify"] = command(
     Argument(["names"], nargs=-1, metavar="[AGGREGATE]..."),
     as_json,
 )
-cli["processes.declare"] = command(
+cli["declare.declare"] = command(
     "Declare queues and exchange. Publishers may then come before the worker.", acting
 )
 cli["processes.consume"] = command("Take commands from the queue and apply them.", *supervised)
@@ -284,7 +284,7 @@ cli["processes.dev"] = command(
     """,
     Option(["--trial"], is_flag=True, hidden=True),  # by which it looks at what was saved
 )
-cli["showing.forget"] = command(
+cli["forget.forget"] = command(
     """Erase what the component's tables say of one person.
 
     Whatever has this text or id in it is found, in any case. Ids, digests and states of commands
@@ -301,7 +301,7 @@ cli["showing.forget"] = command(
 
 def describe(**options: Any) -> None:
     if click.get_current_context().invoked_subcommand is None:
-        call("sending", "catalog", **options)
+        call("catalog", "catalog", **options)
 
 
 cli["catalog"] = catalog = Group(
@@ -313,7 +313,7 @@ cli["catalog"] = catalog = Group(
     callback=describe,
     invoke_without_command=True,
 )
-catalog["sending.check"] = command(
+catalog["catalog.check"] = command(
     """Compare the messages with released contracts.
 
     These are FILES, or all of contract/*.json. Exits with 1 where others' programs would break.
@@ -322,7 +322,7 @@ catalog["sending.check"] = command(
     Argument(["files"], nargs=-1, type=click.Path(path_type=Path)),
     Option(["--live"], is_flag=True, help="Also count what waits and cannot be read."),
 )
-catalog["sending.senders"] = command(
+catalog["catalog.senders"] = command(
     "Tell who has sent which version of which command. A sender is an app_id, else a user_id.",
     as_json,
 )

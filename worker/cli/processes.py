@@ -10,23 +10,18 @@ from functools import partial
 import click
 
 from persistence.engine.database import Database
-from persistence.engine.errors import MigrationMissing, StorageUnavailable
-from persistence.operations.audit import keep_for, record
+from persistence.engine.errors import StorageUnavailable
 from persistence.operations.processes import CONSUMER, RELAY
-from persistence.schema import migrating
-from persistence.schema.history import require_additions, revisions
 from persistence.schema.number_check import check_number_columns, guard_number_columns
 from worker.amqp import topology
-from worker.cli.common import actor_name, extra, prepare, reading
-from worker.cli.verifying import warn_about_stored_aggregates
-from worker.composition import check_classes, compose
+from worker.cli.extras import extra
+from worker.cli.migrate import migrate
+from worker.cli.resources import prepare, reading
+from worker.composition import compose
 from worker.consumer.consumer import Consumer
-from worker.consumer.outcomes import IN_DEV
-from worker.operations.actions import record_if_reachable
 from worker.relay.relay import Relay
 from worker.runtime.exceptions import BrokerUnavailable, SettingsError
 from worker.runtime.health import Health, listen, require_schema, serve
-from worker.runtime.logs import log
 from worker.runtime.metrics import BACKLOG_DEADLINE, BacklogMetrics, Metrics
 from worker.runtime.presence import DEADLINE, Presence
 from worker.runtime.stop import StopFlag, leave_threads
@@ -36,42 +31,6 @@ from worker.settings import Settings
 
 LAST_PORT = 65535
 READY_DEADLINE = 5.0  # seconds that the database has to answer who asks whether we are ready
-
-
-def migrate() -> None:
-    settings, actor = prepare(), actor_name()
-    check_classes(settings)
-    tell = partial(log.warning, "a migration waits for another session")
-    with settings.open_database() as database:
-        before = sorted(revisions(database))
-        if IN_DEV:
-            require_additions(database)
-        try:
-            is_ours = migrating.migrate(database, tell)
-        except MigrationMissing:
-            compose(settings)  # which names a column that no class has
-            raise
-        if is_ours:
-            keep_for(database, settings.audit_retention_days)
-        now = sorted(revisions(database))
-        if before != now:  # only now the audit is sure to be there
-            record(database, settings.component_name, actor, "migrate", {"from": before, "to": now})
-        check_number_columns(database)
-    with settings.open_database(read_only=True) as reader:
-        warn_about_stored_aggregates(reader)
-    state = "up to date" if is_ours else "newer than this program, which is fine"
-    click.echo(f"The database schema is {state} (at {', '.join(now)}).")
-
-
-def declare() -> None:
-    settings, actor = prepare(), actor_name()
-    if settings.declare:
-        record_if_reachable(settings, "declare", {}, actor)
-    with settings.open_broker("declare") as broker:
-        topology.declare(broker, settings)
-    names = f"{settings.command_queue} and {settings.event_exchange}"
-    checked = f"Checked {names}; DECLARE is false, so nothing was declared."
-    click.echo(f"Declared {names}." if settings.declare else checked)
 
 
 def run(consumers: int) -> None:

@@ -10,7 +10,9 @@ from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.schema.number_check import check_number_columns
 from worker.aggregate_entry import Aggregate
-from worker.cli.common import is_for_people, option, prepare, reading
+from worker.cli.common import is_for_people
+from worker.cli.resources import prepare, reading
+from worker.cli.shared_options import option
 from worker.composition import aggregates_of_environment, compose
 from worker.runtime.logs import log
 from worker.runtime.showing import counted, harmless, json_text

@@ -1,49 +1,21 @@
 """Servers and workers as processes that never outlive us, and the ports they listen on."""
 
 import os
-import random
 import signal
-import socket
 import subprocess
 import sys
 import threading
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, nullcontext, suppress
 from pathlib import Path
 from time import monotonic, sleep
 from types import FrameType
 from typing import Any, NoReturn
 
-from worker.runtime.exceptions import UserError
-
-LOOPBACK = "127.0.0.1"
-
-# Below the range that systems take outgoing ports from: a client that keeps reconnecting to a
-# server that is down would otherwise now and then take the server's own port, or reach itself.
-LISTENING_PORTS = range(15_000, 32_000)
+from worker.dev.errors import ServerFailed as ServerFailed  # noqa  TEMPORARY
 
 WORKER = (sys.executable, "-m", "worker")
 LONGEST = 120  # seconds that a command may take
-
-
-class ServerFailed(UserError):
-    """A server, or a command of the worker, has failed; the message says why."""
-
-
-def is_free(port: int) -> bool:
-    """Tell whether nobody listens on this port of the loopback interface."""
-    with socket.socket() as probe, suppress(OSError):
-        probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        probe.bind((LOOPBACK, port))
-        return True
-    return False
-
-
-def free_port(wishes: Iterable[int] = ()) -> int:
-    for port in (*wishes, *random.sample(LISTENING_PORTS, 100)):
-        if is_free(port):
-            return port
-    raise ServerFailed("No free port was found on 127.0.0.1.")
 
 
 class ServerProcess(subprocess.Popen[bytes]):
@@ -184,3 +156,8 @@ def worker(environment: Mapping[str, str], *arguments: str) -> str:
 def start(command: str, environment: Mapping[str, str], log: Path | None = None) -> ServerProcess:
     """Start a command that goes on; it drains and ends with us, at the latest."""
     return ServerProcess([*WORKER, command], log, environment, last_signal=signal.SIGTERM)
+
+
+from worker.dev.ports import LISTENING_PORTS as LISTENING_PORTS  # noqa  TEMPORARY
+from worker.dev.ports import LOOPBACK as LOOPBACK  # noqa  TEMPORARY
+from worker.dev.ports import free_port as free_port  # noqa  TEMPORARY

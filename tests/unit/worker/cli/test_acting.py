@@ -8,7 +8,7 @@ import pytest
 from persistence.engine.database import Database
 from persistence.operations.audit import AuditEntries, record
 from tests.support.command_line import worker
-from worker.cli import cli, common
+from worker.cli import actor, cli
 
 WRITING = [
     *("migrate", "declare", "send", "waiting now", "waiting cancel", "forget"),
@@ -20,7 +20,7 @@ WRITING = [
 def of_the_image(monkeypatch, migrated_sqlite_url):
     monkeypatch.setenv("DATABASE_URL", migrated_sqlite_url)
     monkeypatch.setenv("COMPONENT_NAME", "tests")
-    monkeypatch.setattr(common, "user", lambda: "component")
+    monkeypatch.setattr(actor, "user", lambda: "component")
     return migrated_sqlite_url
 
 
@@ -51,9 +51,9 @@ def test_the_name_that_was_said_stands_in_the_audit(of_the_image):
 def test_a_person_whose_user_is_everybodys_is_asked_for_a_name(
     of_the_image, monkeypatch, everybody
 ):
-    monkeypatch.setattr(common, "user", lambda: everybody)
+    monkeypatch.setattr(actor, "user", lambda: everybody)
     terminal = SimpleNamespace(isatty=lambda: True)
-    monkeypatch.setattr(common, "sys", SimpleNamespace(stderr=terminal))
+    monkeypatch.setattr(actor, "sys", SimpleNamespace(stderr=terminal))
     result = worker("dead", "purge", "--all", "--yes")
     assert result.exit_code == 0  # as before there was the option
     assert "--as NAME" in result.stderr

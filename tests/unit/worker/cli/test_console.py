@@ -9,7 +9,7 @@ import pytest
 
 from persistence.engine.database import Database
 from tests.support.command_line import worker
-from worker.dev.processes import free_port
+from worker.dev.ports import free_port
 from worker.runtime.exceptions import SettingsError
 
 

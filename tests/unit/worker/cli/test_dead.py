@@ -30,7 +30,8 @@ from tests.support.project import PYTHON, ROOT, environment
 from tests.support.triggers import refuse
 from worker.cli import cli, common
 from worker.cli import dead as commands
-from worker.cli.dead import sparkline, watching
+from worker.cli.dead_groups import sparkline
+from worker.cli.operations import watching
 from worker.consumer.batch import BatchProcessor
 from worker.runtime.exceptions import Stopped
 

@@ -9,7 +9,7 @@ from click.testing import Result
 from tests.support.command_line import worker
 from tests.support.component import settings
 from worker.amqp.declarations import declarations
-from worker.cli import showing as cli
+from worker.cli import doctor as cli
 from worker.doctor.report import WORK, Report
 
 ESCAPE = "\x1b[31m"

@@ -7,8 +7,8 @@ from time import process_time
 
 import pytest
 
-from worker.cli import sending
-from worker.cli.sending import coming, lines_of
+from worker.cli import input_lines
+from worker.cli.input_lines import coming, lines_of
 
 MOST = 100
 
@@ -26,7 +26,7 @@ def never() -> None:
 
 @pytest.mark.parametrize("chunk", [1, 3, 65536])
 def test_lines_are_numbered_and_empty_ones_left_out(pipe, monkeypatch, chunk):
-    monkeypatch.setattr(sending, "CHUNK", chunk)
+    monkeypatch.setattr(input_lines, "CHUNK", chunk)
     os.write(pipe[1], b"one\n\n \ntwo\r\nthree")
     os.close(pipe[1])
     assert list(lines_of(coming(pipe[0], never), MOST)) == [

@@ -7,7 +7,7 @@ import pytest
 from schemas.message import Undecodable
 from tests.support.messages import CREATE, codec, message
 from worker.amqp.wire import Message
-from worker.cli.sending import Talk
+from worker.cli.send_report import Talk
 from worker.operations.sending import Draft, draft
 from worker.runtime.exceptions import BrokerUnavailable
 

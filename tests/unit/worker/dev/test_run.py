@@ -7,8 +7,8 @@ import pytest
 
 from tests.support.project import PYTHON, ROOT, environment
 from tests.support.waiting import wait_for
-from worker.dev import processes, run
-from worker.dev.processes import ServerFailed
+from worker.dev import processes, reloading, run
+from worker.dev.errors import ServerFailed
 
 KILLED = """
 import os, signal, sys
@@ -45,12 +45,12 @@ class Stage:
         self._trials, self._ready, self._changes = iter(trials), iter(ready), changes
         monkeypatch.setattr(processes, "worker", self._try)
         monkeypatch.setattr(processes, "start", self._start)
-        monkeypatch.setattr(run, "is_ready", lambda _: next(self._ready, True))
-        monkeypatch.setattr(run, "revisions", lambda _: self.revisions)
+        monkeypatch.setattr(reloading, "is_ready", lambda _: next(self._ready, True))
+        monkeypatch.setattr(reloading, "revisions", lambda _: self.revisions)
 
     def keep_running(self):
         with pytest.raises(KeyboardInterrupt):
-            run.keep_running(self._given(), [{}, {}], ["health"], "Welcome")
+            reloading.keep_running(self._given(), [{}, {}], ["health"], "Welcome")
 
     def _given(self):
         for change in self._changes:
@@ -122,7 +122,7 @@ def test_a_worker_that_ends_by_itself_at_first_is_an_error(monkeypatch):
     stage = Stage(monkeypatch, [set()], ready=[False])
     stage.running = False
     with pytest.raises(ServerFailed, match="its last lines say why"):
-        run.keep_running(iter([set()]), [{}, {}], ["health"], "Welcome")
+        reloading.keep_running(iter([set()]), [{}, {}], ["health"], "Welcome")
 
 
 def test_all_starts_anew_once_somebody_has_applied_the_migration_that_waited(monkeypatch, capsys):

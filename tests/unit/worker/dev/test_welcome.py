@@ -5,7 +5,7 @@ import os
 import pytest
 
 from tests.sample.things import AGGREGATES
-from worker.dev.run import lines_to_try
+from worker.dev.welcome import lines_to_try
 
 
 @pytest.mark.usefixtures("unset")
