@@ -15,7 +15,7 @@ from tests.support.system import Process, System, running_system
 from tests.support.waiting import wait_for
 from tools.packages import install_rabbitmq
 
-PATIENCE = 120  # seconds: each step starts processes
+TIMEOUT_SECONDS = 120  # seconds: each step starts processes
 HANDLER = "domain/entity.py"
 
 
@@ -34,11 +34,11 @@ def clone(tmp_path: Path) -> Path:
 
 def start(system: System, clone: Path, **settings: str) -> Process:
     process = system.start("dev", root=clone, **settings)
-    process.wait_for_log("relaying", PATIENCE)
+    process.wait_for_log("relaying", TIMEOUT_SECONDS)
     return process
 
 
-def left(system: System, clone: Path) -> list[str]:
+def remaining_processes(system: System, clone: Path) -> list[str]:
     """Return what runs in the clone or with the settings of this system, servers included."""
     found, setting = [], f"COMPONENT_NAME={system.name}".encode()
     for path in Path("/proc").glob("[0-9]*"):
@@ -50,7 +50,7 @@ def left(system: System, clone: Path) -> list[str]:
 
 
 def workers(system: System, clone: Path) -> list[str]:
-    return [name for name in left(system, clone) if name.startswith("python")]
+    return [name for name in remaining_processes(system, clone) if name.startswith("python")]
 
 
 def test_a_saved_change_answers_the_next_command_and_a_mistake_costs_nothing(
@@ -69,18 +69,18 @@ def test_a_saved_change_answers_the_next_command_and_a_mistake_costs_nothing(
     handler = clone / HANDLER
     right = handler.read_text().replace("(command.value)", "(command.value.upper())")
     handler.write_text(right)
-    process.wait_for_log("Started anew with entity.py", PATIENCE)
+    process.wait_for_log("Restarted with entity.py", TIMEOUT_SECONDS)
     assert answer("UpdateValue", "value=loud") == "LOUD"
 
     handler.write_text(f"{right}\ndef broken(:\n")
     line = len(right.splitlines()) + 2
-    process.wait_for_log(f"There is a syntax error in {handler}, line {line}: ", PATIENCE)
+    process.wait_for_log(f"There is a syntax error in {handler}, line {line}: ", TIMEOUT_SECONDS)
     handler.write_text(f"{right}\nforgotten()\n")
     process.wait_for_log(
-        f"{handler}, line {line}: NameError: name 'forgotten' is not defined.", PATIENCE
+        f"{handler}, line {line}: NameError: name 'forgotten' is not defined.", TIMEOUT_SECONDS
     )
     assert answer("UpdateValue", "value=still") == "STILL"
-    assert process.log().count("Started anew") == 1
+    assert process.log().count("Restarted") == 1
 
     assert len(workers(system, clone)) == 5  # with `run`, a consumer, a relay and the console
     process.signal(signal.SIGINT)
@@ -107,7 +107,7 @@ def test_a_new_migration_is_applied_before_the_component_starts_anew(
 ) -> None:
     process = start(system, clone)
     (clone / "persistence/migrations/versions/0999_table.py").write_text(MIGRATION)
-    process.wait_for_log("Started anew with 0999_table.py", PATIENCE)
+    process.wait_for_log("Restarted with 0999_table.py", TIMEOUT_SECONDS)
     assert system.count("made_while_it_runs") == 0
     assert process.stop() == 0
 
@@ -120,7 +120,7 @@ def test_nothing_is_left_of_it_and_of_the_broker_that_it_has_started(
 ) -> None:
     install_rabbitmq()
     process = start(system, clone, AMQP_URL="")
-    assert "epmd" in " ".join(left(system, clone))
+    assert "epmd" in " ".join(remaining_processes(system, clone))
     process.signal(number)
     process.wait()
-    wait_for(lambda: not left(system, clone), "the end of all processes")
+    wait_for(lambda: not remaining_processes(system, clone), "the end of all processes")

@@ -1,4 +1,4 @@
-"""The command line: `python -m worker …`, or that of a project."""
+"""The entry point of the command line: `python -m worker`, or the script of a project."""
 
 import signal
 import sys
@@ -6,25 +6,31 @@ import sys
 from persistence.config.project import program
 from worker.cli.commands import cli
 
-OURS = ("migrate", "declare", "run", "consume", "relay")  # a log is all that they say
+# These commands run unattended, and their output is a log. People or scripts read the others.
+SERVICE_COMMANDS = ("migrate", "declare", "run", "consume", "relay")
 
 
 def main() -> None:
-    """Run the command line; what a person can mend is told in one sentence."""
-    is_ours = sys.argv[1:2] in ([name] for name in OURS)
-    if not is_ours:
+    """Run the command line, and report an expected error as one message without a traceback."""
+    is_service = len(sys.argv) > 1 and sys.argv[1] in SERVICE_COMMANDS
+    if not is_service:
         signal.signal(signal.SIGINT, signal.default_int_handler)
 
-    def begin() -> None:
-        from worker.runtime.logs import take_over  # noqa: PLC0415 - `--help` needs neither
+    def set_up_process() -> None:
+        """Set up the output streams and the signal handlers, just before a command runs."""
+        # Imported here, because `--help` needs neither.
+        from worker.runtime.logs import take_over  # noqa: PLC0415
         from worker.runtime.watchdog import show_stacks_on_signals  # noqa: PLC0415
 
-        take_over(output=is_ours)  # what a person asks for is worth waiting until it is read
+        # A service drops output rather than block on a slow reader. Other commands must not.
+        take_over(output=is_service)
         show_stacks_on_signals()
 
     try:
-        cli(prog_name=program(), obj=begin)
+        cli(prog_name=program(), obj=set_up_process)
     except Exception as error:
-        from worker.cli.errors import fail  # noqa: PLC0415
+        from worker.cli.errors import exit_with_error, sentence  # noqa: PLC0415
 
-        fail(error, is_ours=is_ours)
+        if is_service and sentence(error) is None:
+            raise  # a bug: its traceback belongs in the service's log
+        exit_with_error(error)

@@ -1,33 +1,49 @@
-"""The name under which the audit records a command."""
+"""Identifies the user of the command line for the audit log, and records their reads."""
 
 import sys
 
 import click
 
 from persistence.operations.audit import READ, user
-from worker.cli.shared_options import option
+from worker.cli.shared_options import shared_option
 from worker.operations.actions import record_if_reachable
 from worker.settings import read_settings
 
-OF_ALL = "component"  # the user of our image and of our systemd units
+# The operating system user in the Docker image and in the systemd units.
+SERVICE_ACCOUNT_NAME = "component"
 
 
 def actor_name() -> str:
-    """Return who acts: the name behind --as, else the operating system's user."""
-    actor: str | None = option("actor")
-    if actor is not None:
-        if not actor.strip():
-            raise click.UsageError("--as is empty: give your name.")
-        return actor.strip()
-    account = user()  # in a container, it is nobody's own
-    # A program has no terminal, and reads no hint.
-    if sys.stderr.isatty() and (account == OF_ALL or " " in account):  # a number without a name
-        click.echo(f"The audit names you {account!r}; --as NAME says more.", err=True)
+    """Return the name for the audit log: the value of `--as`, or the operating system user."""
+    given_name: str | None = shared_option("actor")
+    if given_name is not None:
+        if not given_name.strip():
+            raise click.UsageError("--as must not be empty. Give your name.")
+        return given_name.strip()
+    account = user()
+    # The hint is for people. A script has no terminal.
+    if sys.stderr.isatty() and _is_shared_account(account):
+        click.echo(
+            f"The audit log will record you as {account!r}. Use --as NAME to give your own name.",
+            err=True,
+        )
     return account
 
 
-def record_look(**what: object) -> None:
-    """Write to the audit that somebody is shown what senders wrote, and by which command."""
+def _is_shared_account(account: str) -> bool:
+    """Return whether an operating system user identifies no person, as is usual in a container."""
+    has_only_a_number = " " in account  # such as "user 10001"
+    return account == SERVICE_ACCOUNT_NAME or has_only_a_number
+
+
+def record_read_access(**shown_items: object) -> None:
+    """Record in the audit log that the running command shows the content of messages.
+
+    Args:
+        **shown_items: The ids or filters that identify the content, such as `letters=[1, 2]`.
+    """
     context = click.get_current_context()
-    page = context.command_path.removeprefix(context.find_root().command_path).strip()
-    record_if_reachable(read_settings(), READ, {"page": page, **what}, actor_name())
+    program_name = context.find_root().command_path
+    command_name = context.command_path.removeprefix(program_name).strip()
+    parameters = {"page": command_name, **shown_items}
+    record_if_reachable(read_settings(), READ, parameters, actor_name())

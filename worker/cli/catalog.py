@@ -1,4 +1,4 @@
-"""`catalog`."""
+"""The `catalog` commands: describe the messages, check their compatibility, list their senders."""
 
 from datetime import UTC, datetime
 from pathlib import Path
@@ -7,51 +7,68 @@ import click
 
 from persistence.config.project import program
 from persistence.operations.commands import seen_senders
-from worker.cli.common import show_list
-from worker.cli.extras import extra
-from worker.cli.resources import prepare, reading
+from worker.cli import common
+from worker.cli.extras import require_extra
+from worker.cli.resources import open_read_only_database, prepare
 from worker.composition import compose
 from worker.contract.check import check, read_accepted, read_released, unreadable
-from worker.runtime.showing import harmless, json_text
+from worker.runtime.showing import counted, harmless, json_text
 
-CONTRACTS = Path("contract")
+CONTRACT_FOLDER = Path("contract")
 
-
-def catalog(html: bool, release: str) -> None:
-    document = extra("catalog", "worker.contract.document").document(compose(prepare()), release)
-    if html:
-        click.echo(extra("catalog", "worker.contract.page").page(document))
-    else:
-        click.echo(json_text(document, indent=2))
+_SENDER_COLUMNS = ("type", "version", "sender", "first_seen", "last_seen", "commands")
 
 
-def catalog_check(files: tuple[Path, ...], live: bool) -> None:
+def print_catalog(html: bool, release: str) -> None:
+    """Print the AsyncAPI document of the component's messages, as JSON or as an HTML page."""
+    with require_extra("catalog"):
+        from worker.contract.document import document  # noqa: PLC0415
+
+    catalog = document(compose(prepare()), release)
+    if not html:
+        click.echo(json_text(catalog, indent=2))
+        return
+    with require_extra("catalog"):
+        from worker.contract.page import page  # noqa: PLC0415
+
+    click.echo(page(catalog))
+
+
+def check_released_contracts(files: tuple[Path, ...], live: bool) -> None:
+    """Compare the current messages with released contracts, and fail on breaking changes."""
     component = compose(prepare())
-    released = read_released(files or sorted(CONTRACTS.glob("*.json")))
+    released = read_released(files or sorted(CONTRACT_FOLDER.glob("*.json")))
     if not released:
         click.echo(
-            "There is no released contract to compare with. Record one:"
+            "There is no released contract to compare with. To record one, run:"
             f" {program()} catalog --release 1.0.0 > contract/1.0.0.json"
         )
-    now = extra("catalog", "worker.contract.document").document(component, "this")
-    accepted = read_accepted(CONTRACTS / "accepted.toml")
-    report = check(now, released, accepted, datetime.now(UTC).date())
-    broken = [*report.broken]
+    with require_extra("catalog"):
+        from worker.contract.document import document  # noqa: PLC0415
+
+    current = document(component, "this")
+    accepted = read_accepted(CONTRACT_FOLDER / "accepted.toml")
+    report = check(current, released, accepted, datetime.now(UTC).date())
+    breaking_changes = list(report.broken)
     if live:
-        with reading(component.settings) as (database, _):
-            counts = unreadable(component, database)
-        broken += [f"error: {count} {what}" for what, count in counts.items()]
-    for sentence in (*report.told, *broken):
-        click.echo(harmless(sentence), err=sentence in broken)
-    if broken:
-        raise click.ClickException(f"{len(broken)} changes would break others: docs/changes.md.")
+        with open_read_only_database(component.settings) as (database, _):
+            undecodable_counts = unreadable(component, database)
+        for description, count in undecodable_counts.items():
+            breaking_changes.append(f"error: {count} {description}")
+
+    for line in (*report.told, *breaking_changes):
+        click.echo(harmless(line), err=line in breaking_changes)
+    if breaking_changes:
+        raise click.ClickException(
+            f"Found {counted(len(breaking_changes), 'breaking change')}. See docs/changes.md."
+        )
     if released:
-        click.echo(f"The messages fit what was released: {', '.join(released)}.")
+        click.echo(f"The messages are compatible with: {', '.join(released)}.")
 
 
-def catalog_senders() -> None:
-    with reading() as scope:
-        rows = seen_senders(*scope)
+def list_senders() -> None:
+    """Print the senders that were seen for each command type and schema version."""
+    with open_read_only_database() as (database, component_name):
+        rows = seen_senders(database, component_name)
     items = [{"id": f"{row.type}/{row.version}/{row.sender}", **row._asdict()} for row in rows]
-    columns = ("type", "version", "sender", "first_seen", "last_seen", "commands")
-    show_list(items, columns, "No command has come yet.")
+    common.print_list(items, _SENDER_COLUMNS, "No commands have been received yet.")

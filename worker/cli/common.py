@@ -1,4 +1,4 @@
-"""What the commands share: settings and logs, who acts, a database that fits, lists and bars."""
+"""Prints the output of commands: tables and progress bars on a terminal, and JSON elsewhere."""
 
 import sys
 from collections.abc import Callable, Iterator, Sequence
@@ -13,102 +13,146 @@ from rich.progress import BarColumn, Progress, TextColumn, TimeElapsedColumn
 from rich.table import Table
 from rich.text import Text
 
-from worker.cli.shared_options import option
+from worker.cli.shared_options import is_json_requested
 from worker.runtime.showing import harmless, json_text
 
-LEAST = 28  # characters that a text gets in a table, or as many as it has
-GAP = 2  # between two columns of a table
+MIN_TRUNCATED_COLUMN_CHARACTERS = 28
+COLUMN_GAP_CHARACTERS = 2
+MAX_LISTED_PROBLEMS = 10  # a command prints only this many of its problems individually
 
-# Whatever FORCE_COLOR says: what is no terminal is read by programs.
+# Takes the amount of work done, the total amount if it is known, and a text to show.
+UpdateProgress = Callable[[int, int | None, object], None]
+
+# FORCE_COLOR is ignored: output that does not go to a terminal is read by programs.
 console = Console(force_terminal=bool(sys.stdout and sys.stdout.isatty()))
 
 
-def is_for_people() -> bool:
-    return console.is_terminal and not option("as_json")
+def is_human_output() -> bool:
+    """Return whether to format the output for a person: on a terminal, and without `--json`."""
+    return console.is_terminal and not is_json_requested()
 
 
-def show_list(items: Sequence[dict[str, Any]], columns: Sequence[str], empty: str) -> None:
-    """Print the items: one JSON array, or a table on a terminal, or else JSON lines.
+def print_list(items: Sequence[dict[str, Any]], columns: Sequence[str], empty_text: str) -> None:
+    """Print items as a table on a terminal, as a JSON array with `--json`, or as JSON lines.
 
-    `columns`: what of each item a table has, by its name in the JSON, the most important first:
-    what has no room is left out, as is what no item has.
+    Args:
+        items: The items, as they appear in JSON.
+        columns: The keys to show in the table, most important first. A column is omitted if it
+            does not fit, or if it is empty for all items.
+        empty_text: The text to show instead of an empty table.
     """
-    if is_for_people():
-        console.print(_table(items, columns) if items else empty)
+    if is_human_output():
+        console.print(_build_table(items, columns) if items else empty_text)
+    elif is_json_requested():
+        click.echo(json_text(items, indent=2))
     else:
-        for document in [items] if option("as_json") else items:
-            click.echo(json_text(document, indent=2 if option("as_json") else None))
+        for item in items:
+            click.echo(json_text(item))
 
 
-def _table(items: Sequence[dict[str, Any]], columns: Sequence[str]) -> Table:
-    """Return a line for each item; long texts end with an ellipsis, ids are whole."""
-    table = Table(box=None, pad_edge=False, padding=(0, GAP, 0, 0), header_style="dim")
-    room = console.width
-    shown: list[list[str]] = []
+def _build_table(items: Sequence[dict[str, Any]], columns: Sequence[str]) -> Table:
+    """Build a table with one line for each item. Long texts are truncated, but ids never are."""
+    table = Table(
+        box=None, pad_edge=False, padding=(0, COLUMN_GAP_CHARACTERS, 0, 0), header_style="dim"
+    )
+    remaining_width = console.width
+    cells_by_column: list[list[str]] = []
     for name in columns:
-        cells, head = [in_words(item[name]) for item in items], name.replace("_", " ")
-        width = max(map(cell_len, (head, *cells)))
-        is_whole = width <= LEAST or name == "id"
-        least = width if is_whole else LEAST
-        if not any(item[name] for item in items) or (shown and least > room):
+        if not any(item[name] for item in items):
             continue
-        room -= least + GAP
-        side: JustifyMethod = "right" if isinstance(items[0][name], int) else "left"
-        table.add_column(head, justify=side, no_wrap=is_whole)
-        shown.append(cells)
-    for row in zip(*shown, strict=True):
-        # As it is: brackets are no markup in a sender's text.
+        heading = name.replace("_", " ")
+        cells = [format_value(item[name]) for item in items]
+        full_width = max(cell_len(text) for text in (heading, *cells))
+        keeps_full_width = full_width <= MIN_TRUNCATED_COLUMN_CHARACTERS or name == "id"
+        required_width = full_width if keeps_full_width else MIN_TRUNCATED_COLUMN_CHARACTERS
+        # The first column is shown even if it does not fit.
+        if cells_by_column and required_width > remaining_width:
+            continue
+        remaining_width -= required_width + COLUMN_GAP_CHARACTERS
+        alignment: JustifyMethod = "right" if isinstance(items[0][name], int) else "left"
+        table.add_column(heading, justify=alignment, no_wrap=keeps_full_width)
+        cells_by_column.append(cells)
+    for row in zip(*cells_by_column, strict=True):
+        # `Text` keeps rich from reading brackets in a sender's text as markup.
         table.add_row(*(Text(cell, no_wrap=True, overflow="ellipsis") for cell in row))
     return table
 
 
-def show_one(item: Any, facts: dict[str, Any]) -> None:
-    """Print one thing: as JSON, or to people its facts, whole, each of which begins a line."""
-    if not is_for_people():
-        click.echo(json_text(item, indent=2 if option("as_json") else None))
+def print_item(item: Any, fields: dict[str, Any]) -> None:
+    """Print one item as JSON or, on a terminal, as a list of its fields.
+
+    Args:
+        item: The item, as it appears in JSON.
+        fields: The values to show on a terminal, by name. They are not truncated.
+    """
+    if not is_human_output():
+        click.echo(json_text(item, indent=2 if is_json_requested() else None))
         return
-    table = Table.grid(padding=(0, 2, 0, 0))
-    for name, value in facts.items():
-        if value is None or isinstance(value, datetime):
-            text = value.isoformat(" ", "seconds") if value else "-"
-        else:
-            text = harmless(value if isinstance(value, str) else json_text(value).strip('"'))
-        table.add_row(Text(name.replace("_", " "), "dim"), Text(text, overflow="fold"))
+    table = Table.grid(padding=(0, COLUMN_GAP_CHARACTERS, 0, 0))
+    for name, value in fields.items():
+        label = Text(name.replace("_", " "), "dim")
+        table.add_row(label, Text(_format_in_full(value), overflow="fold"))
     console.print(table)
 
 
-def in_words(value: Any) -> str:
+def _format_in_full(value: Any) -> str:
+    """Format a field's value without abbreviating it. Control characters are escaped."""
+    if value is None:
+        return "-"
     if isinstance(value, datetime):
-        now, time = datetime.now(UTC), value.astimezone(UTC)
-        day = "%m-%d %H:%M" if time.year == now.year else "%Y-%m-%d %H:%M"
-        return time.strftime("%H:%M:%S" if time.date() == now.date() else day)
+        return value.isoformat(" ", "seconds")
+    if isinstance(value, str):
+        return harmless(value)
+    return harmless(json_text(value).strip('"'))
+
+
+def format_value(value: Any) -> str:
+    """Format a value as one short line for a table cell. Control characters are escaped."""
+    if value is None:
+        return "-"
+    if isinstance(value, datetime):
+        return _format_short_time(value)
     if isinstance(value, dict):
-        parts = (f"{name.replace('_', ' ')} {in_words(part)}" for name, part in value.items())
+        parts = (f"{name.replace('_', ' ')} {format_value(part)}" for name, part in value.items())
         return ", ".join(parts)
     if isinstance(value, list):
-        return " ".join(map(in_words, value))
-    return "-" if value is None else harmless(str(value))
+        return " ".join(map(format_value, value))
+    return harmless(str(value))
+
+
+def _format_short_time(time: datetime) -> str:
+    """Format a time in UTC, omitting the date if it is today and the year if it is this year."""
+    now = datetime.now(UTC)
+    time = time.astimezone(UTC)
+    if time.date() == now.date():
+        return time.strftime("%H:%M:%S")
+    if time.year == now.year:
+        return time.strftime("%m-%d %H:%M")
+    return time.strftime("%Y-%m-%d %H:%M")
 
 
 @contextmanager
-def progress(screen: Console) -> Iterator[Callable[[int, int | None, object], None]]:
-    """Give what shows how much is done, of how much, and what is told of it: to people alone."""
-    columns = BarColumn(), TextColumn("{task.description}", markup=False), TimeElapsedColumn()
+def progress_bar(target: Console) -> Iterator[UpdateProgress]:
+    """Show a progress bar if the console is a terminal, and yield a function that updates it."""
     with Progress(
-        *columns,
-        console=screen,
-        disable=not screen.is_terminal,
+        BarColumn(),
+        TextColumn("{task.description}", markup=False),
+        TimeElapsedColumn(),
+        console=target,
+        disable=not target.is_terminal,
         transient=True,
-        redirect_stdout=False,  # which may be a file
+        redirect_stdout=False,  # standard output may be a file while the bar is on a terminal
         redirect_stderr=False,
     ) as bar:
         task = bar.add_task("", total=None)
-        yield lambda done, total, text: bar.update(
-            task, completed=done, total=total, description=str(text)
-        )
+
+        def update(completed: int, total: int | None, description: object) -> None:
+            bar.update(task, completed=completed, total=total, description=str(description))
+
+        yield update
 
 
-from worker.cli.resources import prepare as prepare  # noqa  TEMPORARY
-from worker.cli.shared_options import require_yes as require_yes  # noqa  TEMPORARY
 from worker.cli.errors import sentence as sentence  # noqa  TEMPORARY
 from worker.cli.extras import EXTRAS as EXTRAS  # noqa  TEMPORARY
+from worker.cli.resources import prepare as prepare  # noqa  TEMPORARY
+from worker.cli.shared_options import require_yes as require_yes  # noqa  TEMPORARY

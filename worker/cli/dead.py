@@ -1,4 +1,4 @@
-"""`dead …`: looking at dead letters, sending them again, deleting them, keeping them."""
+"""`dead list`, `dead show` and `dead purge`: lists, shows and deletes dead letters."""
 
 from dataclasses import replace
 from datetime import timedelta
@@ -9,65 +9,90 @@ import click
 from rich.text import Text
 
 from persistence.config.project import program
+from persistence.operations.groups import Selection
 from persistence.operations.letters import DeadLetterViews
 from worker.cli import common
-from worker.cli.actor import record_look
-from worker.cli.commands import OLD
-from worker.cli.common import is_for_people, show_list
-from worker.cli.resources import acting, reading
+from worker.cli.actor import record_read_access
+from worker.cli.commands.dead import DEFAULT_PURGE_AGE_DAYS
+from worker.cli.resources import open_actions, open_read_only_database
 from worker.cli.shared_options import require_yes
 from worker.operations import letters
-from worker.operations.actions import chosen
+from worker.operations.actions import Actions, chosen
 from worker.operations.sending import OF_LETTERS
 from worker.runtime.showing import counted, pretty
 
-PARTS = "errors", "attempts", "traceback", "properties", "body"  # of a letter: each has its lines
-LISTED = 10  # reasons, or letters, that are listed one by one
-BREATH = 5.0  # seconds of a purge without a word
+PURGE_PROGRESS_INTERVAL_SECONDS = 5.0
+# `dead show` prints each of these fields as a section with its own heading.
+_MULTILINE_FIELDS = ("errors", "attempts", "traceback", "properties", "body")
 
 
-def dead_list(limit: int, before: int | None, **options: Any) -> None:
-    with reading() as (database, name):
-        page = DeadLetterViews(database, name).newest(chosen(database, **options), limit, before)
+def list_dead_letters(limit: int, before: int | None, **filters: Any) -> None:
+    """Print one page of the dead letters that match the filters, newest first."""
+    with open_read_only_database() as (database, component_name):
+        selection = chosen(database, **filters)
+        page = DeadLetterViews(database, component_name).newest(selection, limit, before)
     if page:
-        record_look(letters=[letter.id for letter in page])
-    show_list(list(map(letters.content, page)), OF_LETTERS, "No dead letters.")
-    if is_for_people() and page:
-        more = f" Older ones: --before {page[-1].id}." if len(page) == limit else ""
-        common.console.print(f"Details: {program()} dead show ID.{more}", style="dim")
+        record_read_access(letters=[letter.id for letter in page])
+    items = [letters.content(letter) for letter in page]
+    common.print_list(items, OF_LETTERS, "No dead letters.")
+    if page and common.is_human_output():
+        hint = f"Details: {program()} dead show ID."
+        if len(page) == limit:
+            hint += f" Next page: --before {page[-1].id}."
+        common.console.print(hint, style="dim")
 
 
-def dead_show(letter_id: int) -> None:
-    with reading() as scope:
-        letter = letters.find_letter(DeadLetterViews(*scope), letter_id)
-    record_look(letters=[letter.id])
+def show_dead_letter(letter_id: int) -> None:
+    """Print all fields of one dead letter."""
+    with open_read_only_database() as (database, component_name):
+        letter = letters.find_letter(DeadLetterViews(database, component_name), letter_id)
+    record_read_access(letters=[letter.id])
     item = letters.content(letter)
-    common.show_one(item, {name: value for name, value in item.items() if name not in PARTS})
-    cut = "" if letter.is_whole else f", the first {len(letter.body)} bytes"
-    for name in PARTS if is_for_people() else ():
-        if item[name]:
-            title = f"\n{name.capitalize()}{cut if name == 'body' else ''}"
-            common.console.print(title, style="bold")
-            common.console.print(Text(pretty(item[name]).rstrip()), soft_wrap=True)
+    short_fields = {name: value for name, value in item.items() if name not in _MULTILINE_FIELDS}
+    common.print_item(item, short_fields)
+    if not common.is_human_output():
+        return
+    for name in _MULTILINE_FIELDS:
+        if not item[name]:
+            continue
+        heading = name.capitalize()
+        if name == "body" and not letter.is_whole:
+            heading += f", the first {len(letter.body)} bytes"
+        common.console.print(f"\n{heading}", style="bold")
+        common.console.print(Text(pretty(item[name]).rstrip()), soft_wrap=True)
 
 
-def dead_purge(ids: tuple[int, ...], days: int | None, any_age: bool, **options: Any) -> None:
-    if any_age and days is not None:
-        raise click.UsageError("--all is for letters of any age, --older-than for old ones.")
-    with acting() as actions:
+def purge_dead_letters(
+    ids: tuple[int, ...], older_than_days: int | None, any_age: bool, **filters: Any
+) -> None:
+    """Delete the selected dead letters, after asking for confirmation."""
+    if any_age and older_than_days is not None:
+        raise click.UsageError("--all and --older-than cannot be used together.")
+    if older_than_days is None and not any_age and not ids:
+        older_than_days = DEFAULT_PURGE_AGE_DAYS
+    with open_actions() as actions:
         database = actions.component.database
-        selection = replace(chosen(database, ids, **options), up_to=actions.letters.last())
-        if not (any_age or (ids and days is None)):
-            old = database.now() - timedelta(OLD if days is None else days)
-            selection = replace(selection, until=min(old, selection.until or old))
-        if count := actions.letters.count(selection):
-            require_yes(f"Delete {counted(count, 'dead letter')}?")
-        purged, reported_at = 0, monotonic()
-        try:
-            for deleted in actions.purge(selection):
-                purged += deleted
-                if monotonic() > reported_at + BREATH:
-                    reported_at = monotonic()
-                    click.echo(f"Purged {purged:,} of {count:,} so far.", err=True)
-        finally:
-            click.echo(f"Purged {purged} dead letters.")
+        selection = chosen(database, ids, **filters)
+        # Exclude dead letters that are stored while the user reads the question.
+        selection = replace(selection, up_to=actions.letters.last())
+        if older_than_days is not None:
+            cutoff = database.now() - timedelta(days=older_than_days)
+            selection = replace(selection, until=min(cutoff, selection.until or cutoff))
+        total = actions.letters.count(selection)
+        if total:
+            require_yes(f"Delete {counted(total, 'dead letter')}?")
+        _purge_with_progress(actions, selection, total)
+
+
+def _purge_with_progress(actions: Actions, selection: Selection, total: int) -> None:
+    """Delete dead letters, and print how many were deleted, even if the purge fails midway."""
+    purged_count = 0
+    reported_at = monotonic()
+    try:
+        for deleted_count in actions.purge(selection):
+            purged_count += deleted_count
+            if monotonic() > reported_at + PURGE_PROGRESS_INTERVAL_SECONDS:
+                reported_at = monotonic()
+                click.echo(f"Purged {purged_count:,} of {total:,} so far.", err=True)
+    finally:
+        click.echo(f"Purged {purged_count} dead letters.")

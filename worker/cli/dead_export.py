@@ -1,4 +1,4 @@
-"""`dead export`."""
+"""`dead export` and `dead import`: copies dead letters to and from a file of JSON lines."""
 
 from collections.abc import Iterator
 from contextlib import suppress
@@ -9,48 +9,71 @@ from typing import IO, Any
 import click
 
 from persistence.messages.dead_letters import DeadLetterView
-from worker.cli.dead import LISTED
-from worker.cli.input_lines import CHUNK, lines_of
-from worker.cli.resources import acting
+from worker.cli import common
+from worker.cli.input_lines import READ_CHUNK_BYTES, numbered_lines
+from worker.cli.resources import open_actions
 from worker.operations import letters
 from worker.operations.actions import chosen
 from worker.runtime.exceptions import Unusable
 from worker.runtime.showing import counted, harmless
 
-ESCAPED = 6  # bytes of an exported line for one of a body, at most
-BESIDE = 2**20  # bytes of such a line for all else: more than AMQP and our own limits allow
+# One byte of a body takes at most six bytes in an exported line, as in "\u0000".
+MAX_JSON_BYTES_PER_BODY_BYTE = 6
+# The room for all other fields of a line. It is more than AMQP and the component's limits allow.
+MAX_METADATA_BYTES = 2**20
 
 
-def dead_export(output: IO[str], **options: Any) -> None:
-    """Its owner alone may read `output`, which is opened, and emptied, once it is written to."""
-    with acting() as actions:
-        lines, path = actions.export(chosen(actions.reader, **options)), Path(output.name)
-        with suppress(OSError):  # somebody else's; what cannot be written at all is told below
-            if output.name != "-":
-                path.touch(0o600)
-            if path.is_file():
-                path.chmod(0o600)
+def export_dead_letters(output: IO[str], **filters: Any) -> None:
+    """Write the dead letters that match the filters as JSON lines.
+
+    Args:
+        output: A lazy file, which is opened and truncated only when it is first used for writing.
+        **filters: The options that select dead letters.
+    """
+    with open_actions() as actions:
+        lines = actions.export(chosen(actions.reader, **filters))
+        _restrict_to_owner(output.name)
         output.writelines(lines)
 
 
-def dead_import(source: IO[bytes]) -> None:
-    wrong: list[str] = []
-    with acting() as actions:
-        most = ESCAPED * actions.component.settings.max_message_bytes + BESIDE
-        stored, seen = actions.bring_back(_letters(source, most, wrong), source.name)
-    already = f"{seen - stored} of {seen} were there already"
-    click.echo(f"Imported {counted(stored, 'dead letter')}; {already}.")
-    for sentence in wrong[:LISTED]:
-        click.echo(harmless(sentence), err=True)
-    if wrong:
-        raise click.ClickException(f"Lines that are no dead letter: {len(wrong)}.")
+def _restrict_to_owner(file_name: str) -> None:
+    """Create the output file if necessary, and let only its owner read it."""
+    path = Path(file_name)
+    # The file may belong to another user. If it is not writable either, writing reports that.
+    with suppress(OSError):
+        if file_name != "-":
+            path.touch(0o600)
+        if path.is_file():
+            path.chmod(0o600)
 
 
-def _letters(source: IO[bytes], most: int, wrong: list[str]) -> Iterator[DeadLetterView]:
-    for number, line in lines_of(iter(partial(source.read, CHUNK), b""), most):
+def import_dead_letters(source: IO[bytes]) -> None:
+    """Store the dead letters of an exported file, and report the lines that are invalid."""
+    problems: list[str] = []
+    with open_actions() as actions:
+        max_body_bytes = actions.component.settings.max_message_bytes
+        max_line_bytes = MAX_JSON_BYTES_PER_BODY_BYTE * max_body_bytes + MAX_METADATA_BYTES
+        dead_letters = _parse_dead_letters(source, max_line_bytes, problems)
+        stored_count, valid_count = actions.bring_back(dead_letters, source.name)
+    click.echo(
+        f"Imported {counted(stored_count, 'dead letter')};"
+        f" {valid_count - stored_count} of {valid_count} already existed."
+    )
+    for problem in problems[: common.MAX_LISTED_PROBLEMS]:
+        click.echo(harmless(problem), err=True)
+    if problems:
+        raise click.ClickException(f"Skipped {counted(len(problems), 'invalid line')}.")
+
+
+def _parse_dead_letters(
+    source: IO[bytes], max_line_bytes: int, problems: list[str]
+) -> Iterator[DeadLetterView]:
+    """Yield the dead letter of each valid line, and add a message to `problems` for the others."""
+    chunks = iter(partial(source.read, READ_CHUNK_BYTES), b"")
+    for line_number, line in numbered_lines(chunks, max_line_bytes):
         try:
-            if len(line) > most:
-                raise Unusable(f"it has more than {most} bytes (see MAX_MESSAGE_BYTES)")
+            if len(line) > max_line_bytes:
+                raise Unusable(f"it has more than {max_line_bytes} bytes (see MAX_MESSAGE_BYTES)")
             yield letters.from_line(line.decode())
         except (Unusable, UnicodeDecodeError) as error:
-            wrong.append(f"Line {number} is no dead letter: {error}.")
+            problems.append(f"Line {line_number} is not a valid dead letter: {error}.")

@@ -1,4 +1,4 @@
-"""`dead groups`."""
+"""`dead groups` and `dead group`: lists, shows and annotates the causes of dead letters."""
 
 from dataclasses import asdict
 from typing import Any
@@ -7,57 +7,97 @@ import click
 
 from persistence.operations.groups import Group, Selection
 from worker.cli import common
-from worker.cli.common import is_for_people, show_list
-from worker.cli.resources import acting
-from worker.cli.shared_options import option
+from worker.cli.resources import open_actions
+from worker.cli.shared_options import is_json_requested
 from worker.operations import letters
 from worker.operations.actions import chosen
 
-COLUMNS_OF_GROUPS = "id", "count", "first_at", "last_at", "letter", "cause", "remarks", "last_day"
-FACTS_OF_GROUP = (
-    *("id", "count", "kind", "type", "reason", "first_at", "last_at", "last_day", "samples"),
-    *("aggregates", "most_hit", "senders", "hold", "owner", "note"),
+# The affected aggregates and senders of a cause are counted in its newest dead letters only.
+MAX_SAMPLED_DEAD_LETTERS = 100
+
+_LIST_COLUMNS = ("id", "count", "first_at", "last_at", "letter", "cause", "remarks", "last_day")
+_DETAIL_FIELDS = (
+    "id",
+    "count",
+    "kind",
+    "type",
+    "reason",
+    "first_at",
+    "last_at",
+    "last_day",
+    "samples",
+    "aggregates",
+    "most_hit",
+    "senders",
+    "hold",
+    "owner",
+    "note",
 )
-LOOKED_AT = 100  # letters of a group, the newest, for whom it hits
-_BARS = "▁▂▃▄▅▆▇█"
+_SPARKLINE_BARS = "▁▂▃▄▅▆▇█"
 
 
-def dead_groups(limit: int, **options: Any) -> None:
-    with acting(is_audited=False) as actions:
-        groups = actions.groups.largest(limit, chosen(actions.component.database, **options))
-    items = list(map(_for_people if is_for_people() else asdict, groups))
-    show_list(items, COLUMNS_OF_GROUPS, "No dead letters.")
+def list_causes(limit: int, **filters: Any) -> None:
+    """Print the causes of the dead letters that match the filters, most frequent first."""
+    with open_actions(is_audited=False) as actions:
+        selection = chosen(actions.component.database, **filters)
+        groups = actions.groups.largest(limit, selection)
+    if common.is_human_output():
+        items = [_terminal_fields(group) for group in groups]
+    else:
+        items = [asdict(group) for group in groups]
+    common.print_list(items, _LIST_COLUMNS, "No dead letters.")
 
 
-def dead_group(group_id: str, **options: Any) -> None:
-    remarks = {name: value for name, value in options.items() if value is not None}
-    with acting(is_audited=bool(remarks)) as actions:
-        if remarks:
-            actions.say_of_group(group_id, remarks)
-        if not (group := actions.groups.find(group_id)):
-            raise click.ClickException(f"There is no group {group_id}; see `dead groups`.")
-        latest = actions.letters.newest(Selection(group=group_id), LOOKED_AT)
-        hit = letters.hit_by(actions.component, latest)
-    most_hit = {str(aggregate_id): count for _, aggregate_id, count in hit.most_hit}
-    details = hit._asdict() | {"most_hit": most_hit, "senders": dict(hit.senders)}
-    values = _for_people(group) | details
-    facts = {name: common.in_words(values[name]) for name in FACTS_OF_GROUP if values[name]}
-    item = asdict(group) | details
-    common.show_one([item] if option("as_json") else item, facts)
+def annotate_and_show_cause(group_id: str, **annotations: Any) -> None:
+    """Store the given note, owner or hold of a cause, and then print the cause."""
+    changes = {name: value for name, value in annotations.items() if value is not None}
+    with open_actions(is_audited=bool(changes)) as actions:
+        if changes:
+            actions.say_of_group(group_id, changes)
+        group = actions.groups.find(group_id)
+        if not group:
+            raise click.ClickException(
+                f"There is no group {group_id}. Run `dead groups` to list the groups."
+            )
+        sample = actions.letters.newest(Selection(group=group_id), MAX_SAMPLED_DEAD_LETTERS)
+        affected = letters.hit_by(actions.component, sample)
+
+    impact = affected._asdict()
+    impact["most_hit"] = {str(aggregate_id): count for _, aggregate_id, count in affected.most_hit}
+    impact["senders"] = dict(affected.senders)
+    values = _terminal_fields(group) | impact
+    fields = {name: common.format_value(values[name]) for name in _DETAIL_FIELDS if values[name]}
+    item = asdict(group) | impact
+    # With --json, the output is an array, like that of `dead groups`.
+    common.print_item([item] if is_json_requested() else item, fields)
 
 
-def _for_people(group: Group) -> dict[str, Any]:
+def _terminal_fields(group: Group) -> dict[str, Any]:
+    """Return the fields of a cause, with the summaries that only a terminal shows."""
+    trend = group.trend
+    halved_trend = [sum(trend[start : start + 2]) for start in range(0, len(trend), 2)]
+    cause = f"{group.reason} ({group.kind} {group.type or '-'})"
+    if group.on_hold:
+        cause = f"on hold: {cause}"
+    remarks = [text for text in (group.hold, group.owner, group.note) if text]
     return {
         **asdict(group),
-        "last_day": sparkline([sum(group.trend[n : n + 2]) for n in range(0, len(group.trend), 2)]),
+        "last_day": sparkline(halved_trend),
         "letter": group.samples[0],
         "hold": group.hold,
-        "cause": f"{'on hold: ' * group.on_hold}{group.reason} ({group.kind} {group.type or '-'})",
-        "remarks": "; ".join(filter(None, (group.hold, group.owner, group.note))),
+        "cause": cause,
+        "remarks": "; ".join(remarks),
     }
 
 
 def sparkline(counts: list[int]) -> str:
-    """Return a bar for each count; what is not 0 can be seen."""
-    most = max(*counts, 1)
-    return "".join(" " if not n else _BARS[(n * len(_BARS) - 1) // most] for n in counts)
+    """Draw one bar character for each count. Zero is a space; any other count is visible."""
+    highest_count = max(*counts, 1)
+    characters = []
+    for count in counts:
+        if count:
+            level = (count * len(_SPARKLINE_BARS) - 1) // highest_count
+            characters.append(_SPARKLINE_BARS[level])
+        else:
+            characters.append(" ")
+    return "".join(characters)

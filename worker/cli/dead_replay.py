@@ -1,4 +1,4 @@
-"""`dead replay`."""
+"""`dead replay`: sends the commands of dead letters again, optionally with a corrected body."""
 
 import sys
 from typing import IO, Any
@@ -11,9 +11,9 @@ from persistence.config.project import program
 from persistence.messages.dead_letters import DeadLetterView
 from persistence.operations import replays
 from persistence.operations.groups import Selection
-from worker.cli.dead import LISTED
-from worker.cli.operations import summary, watching
-from worker.cli.resources import acting
+from worker.cli import common
+from worker.cli.operations import operation_progress, summarize_operation
+from worker.cli.resources import open_actions
 from worker.cli.shared_options import require_yes
 from worker.component import Component
 from worker.operations import letters
@@ -22,78 +22,107 @@ from worker.runtime.exceptions import NotReplayable
 from worker.runtime.showing import counted, harmless, pretty
 
 
-def dead_replay(
+def replay_dead_letters(
     ids: tuple[int, ...],
-    everything: bool,
+    select_all: bool,
     first: int | None,
     rate: float | None,
     dry_run: bool,
     body: IO[bytes] | None,
     edit: bool,
-    **options: Any,
+    **filters: Any,
 ) -> None:
-    with acting(is_audited=not dry_run) as actions:
+    """Replay the selected dead letters, or only preview the replay if `dry_run` is set."""
+    with open_actions(is_audited=not dry_run) as actions:
         if body or edit:
             if len(ids) != 1:
-                raise click.UsageError("--body and --edit correct one letter: give its ID.")
-            letter = letters.find_letter(actions.letters, ids[0])
-            new = whole_as_utf8(body.read()) if body else _edited(actions.component, letter)
-            _tell("the corrected body as a new command", actions.correct(letter, new))
+                raise click.UsageError("--body and --edit require exactly one ID.")
+            _replay_corrected(actions, ids[0], body)
             return
-        selection = chosen(actions.component.database, ids, **options)
-        if (selection != Selection()) == everything:
-            raise click.UsageError("Give ID…, options that choose, or --all.")
-        if selection == Selection(ids=ids) and len(ids) == 1 and not dry_run:
-            _tell(f"dead letter {ids[0]} again", actions.replay_letter(ids[0]))
+
+        selection = chosen(actions.component.database, ids, **filters)
+        has_criteria = selection != Selection()
+        if has_criteria == select_all:
+            raise click.UsageError("Select dead letters either by IDs and filters, or with --all.")
+        is_single_id = len(ids) == 1 and selection == Selection(ids=ids)
+        if is_single_id and not dry_run:
+            command_id = actions.replay_letter(ids[0])
+            _print_submitted(f"dead letter {ids[0]} again", command_id)
             return
-        selection, existing = actions.replayable(selection)
-        letter_ids = [*sorted(set(ids) - set(existing)), *existing][:first]
+
+        selection, existing_ids = actions.replayable(selection)
+        # Unknown ids are included, so that they are reported instead of being ignored.
+        unknown_ids = sorted(set(ids) - set(existing_ids))
+        letter_ids = [*unknown_ids, *existing_ids][:first]
         if dry_run:
-            preview = letters.preview(actions.component, actions.letters, letter_ids)
-            readable, stay = counted(preview.readable, "dead letter"), len(preview.left)
-            click.echo(f"{readable} can be read and would be sent; {stay} would stay.")
-            for reason, count in preview.reasons[:LISTED]:
-                click.echo(f"{count:8}  {harmless(reason)}")
-        elif not letter_ids:
-            click.echo("No dead letters to replay.")
+            _print_preview(actions, letter_ids)
+        elif letter_ids:
+            _replay_in_batches(actions, selection, letter_ids, rate)
         else:
-            _replay_many(actions, selection, letter_ids, rate)
+            click.echo("No dead letters to replay.")
 
 
-def _replay_many(actions: Actions, chosen: Selection, ids: list[int], rate: float | None) -> None:
-    if len(ids) > 1:
-        require_yes(f"Replay {counted(len(ids), 'dead letter')}?")
-    with watching() as watch:
-        _, replaying = actions.replay(chosen, ids, watch, rate)
-        operation, left = replaying.finish(), replaying.left
+def _replay_corrected(actions: Actions, letter_id: int, body_file: IO[bytes] | None) -> None:
+    """Replace a dead letter by a new command, with the body from a file or else from an editor."""
+    letter = letters.find_letter(actions.letters, letter_id)
+    if body_file:
+        corrected_body = whole_as_utf8(body_file.read())
+    else:
+        corrected_body = _edit_body(actions.component, letter)
+    command_id = actions.correct(letter, corrected_body)
+    _print_submitted("the corrected body as a new command", command_id)
+
+
+def _edit_body(component: Component, letter: DeadLetterView) -> bytes:
+    """Open a dead letter's body in an editor until it is valid, keeping the edits each time."""
+    body = pretty(letter.body.decode(errors="backslashreplace")).encode()
+    while saved_body := click.edit(body, extension=".json"):
+        body = whole_as_utf8(saved_body)
+        try:
+            letters.corrected(component, letter, body)
+        except NotReplayable as error:
+            click.confirm(f"{harmless(str(error))} Edit it again?", default=True, abort=True)
+        else:
+            return body
+    raise click.ClickException("The body was not changed, so nothing was sent.")
+
+
+def _print_submitted(description: str, command_id: UUID | None) -> None:
+    """Confirm the replay of one message, and print the command line that shows its outcome."""
+    arguments = f"command {command_id}" if command_id else "dead operations"
+    click.echo(f"The component will process {description}. To see the outcome:")
+    click.echo(f"{program()} {arguments}")  # on a line of its own, so that it is easy to copy
+
+
+def _print_preview(actions: Actions, letter_ids: list[int]) -> None:
+    """Print how many dead letters a replay would send, and the reasons for skipping the others."""
+    preview = letters.preview(actions.component, actions.letters, letter_ids)
+    sendable = counted(preview.readable, "dead letter")
+    click.echo(f"{sendable} can be read and would be sent; {len(preview.left)} would be skipped.")
+    for reason, count in preview.reasons[: common.MAX_LISTED_PROBLEMS]:
+        click.echo(f"{count:8}  {harmless(reason)}")
+
+
+def _replay_in_batches(
+    actions: Actions, selection: Selection, letter_ids: list[int], rate: float | None
+) -> None:
+    """Run a replay to its end. Exit with status 1 unless each command is applied or rejected."""
+    if len(letter_ids) > 1:
+        require_yes(f"Replay {counted(len(letter_ids), 'dead letter')}?")
+    with operation_progress() as report_progress:
+        _, replay = actions.replay(selection, letter_ids, report_progress, rate)
+        operation = replay.finish()
     if operation.state == replays.CANCELLED:
         actions.record("dead replay stop", operation=operation.id)
-    for letter_id, why in list(left.items())[:LISTED]:
-        click.echo(f"Dead letter {letter_id} stays: {harmless(why)}", err=True)
-    if len(left) > LISTED:
-        click.echo(f"So do {len(left) - LISTED} more; --dry-run counts the reasons.", err=True)
-    click.echo(summary(operation))
+
+    skipped = list(replay.left.items())
+    for letter_id, reason in skipped[: common.MAX_LISTED_PROBLEMS]:
+        click.echo(f"Dead letter {letter_id} was skipped: {harmless(reason)}", err=True)
+    unlisted_count = len(skipped) - common.MAX_LISTED_PROBLEMS
+    if unlisted_count > 0:
+        click.echo(f"Skipped {unlisted_count} more. Use --dry-run to see the reasons.", err=True)
+    click.echo(summarize_operation(operation))
     if operation.reason:
         click.echo(operation.reason, err=True)
     if operation.applied + operation.rejected < operation.asked:
         sys.exit(1)
-
-
-def _edited(component: Component, letter: DeadLetterView) -> bytes:
-    """Let a person edit the body until it can be sent: what was typed is not lost."""
-    text = pretty(letter.body.decode(errors="backslashreplace")).encode()
-    while edited := click.edit(text, extension=".json"):
-        text = whole_as_utf8(edited)
-        try:
-            letters.corrected(component, letter, text)
-        except NotReplayable as error:
-            click.confirm(f"{harmless(str(error))} Edit it again?", default=True, abort=True)
-        else:
-            return text
-    raise click.ClickException("Nothing was changed, so nothing was sent.")
-
-
-def _tell(what: str, command_id: UUID | None) -> None:
-    """Say that it is on its way; the line that shows its end can be copied."""
-    shown = f"command {command_id}" if command_id else "dead operations"
-    click.echo(f"The component will process {what}. To see the outcome:\n{program()} {shown}")

@@ -1,4 +1,4 @@
-"""`declare`."""
+"""`declare`: creates the component's queues and exchange on the broker."""
 
 import click
 
@@ -8,12 +8,16 @@ from worker.cli.resources import prepare
 from worker.operations.actions import record_if_reachable
 
 
-def declare() -> None:
-    settings, actor = prepare(), actor_name()
+def declare_topology() -> None:
+    """Declare the queues and the exchange or, if DECLARE is false, check that they exist."""
+    settings = prepare()
+    actor = actor_name()
     if settings.declare:
         record_if_reachable(settings, "declare", {}, actor)
     with settings.open_broker("declare") as broker:
         topology.declare(broker, settings)
     names = f"{settings.command_queue} and {settings.event_exchange}"
-    checked = f"Checked {names}; DECLARE is false, so nothing was declared."
-    click.echo(f"Declared {names}." if settings.declare else checked)
+    if settings.declare:
+        click.echo(f"Declared {names}.")
+    else:
+        click.echo(f"Checked {names}; DECLARE is false, so nothing was declared.")

@@ -1,8 +1,9 @@
-"""`doctor`."""
+"""`doctor`: runs the health checks, and prints their findings."""
 
 import json
 import sys
 from collections.abc import Sequence
+from typing import Any
 
 import click
 from rich.table import Column, Table
@@ -12,60 +13,87 @@ from worker.amqp.declarations import Declaration, declarations, definitions, top
 from worker.amqp.url import first_node
 from worker.cli import common
 from worker.cli.resources import prepare
-from worker.cli.shared_options import option
+from worker.cli.shared_options import is_json_requested
 from worker.doctor import examine, unreadable
 from worker.doctor.report import OK, SETTINGS, UNKNOWN, WARNING, WRONG, Finding, Report
 from worker.runtime.exceptions import SettingsError
 from worker.runtime.showing import json_text, shown
 from worker.settings import Settings
 
-_STYLES = {OK: "green", WARNING: "yellow", WRONG: "bold red", UNKNOWN: "magenta"}
+_STYLE_BY_STATE = {OK: "green", WARNING: "yellow", WRONG: "bold red", UNKNOWN: "magenta"}
 
 
-def doctor(form: str | None) -> None:
-    report, written = Report(), dict[str, str]()
+def doctor(declarations_format: str | None) -> None:
+    """Run the checks and exit with their status, or print the broker declarations in a format."""
+    missing_by_format: dict[str, str] = {}
     try:
         settings = prepare()
     except SettingsError as error:
+        report = Report()
         report.take(SETTINGS, [unreadable(error)])
     else:
-        if form:
-            click.echo(_written(declarations(settings), settings)[form], nl=False)
+        if declarations_format:
+            text_by_format = _render_declarations(declarations(settings), settings)
+            click.echo(text_by_format[declarations_format], nl=False)
             return
         report = examine(settings)
         if report.missing and not settings.declare:
-            written = _written(report.missing, settings)
-    if option("as_json"):
-        findings = [{name: shown(v) for name, v in f.told().items()} for f in report.findings]
-        missing = {f: json.loads(t) if f == "definitions" else t for f, t in written.items()}
-        item = {"exit_code": report.exit_code, "findings": findings, "missing": missing}
-        click.echo(json_text(item))
+            missing_by_format = _render_declarations(report.missing, settings)
+    if is_json_requested():
+        _print_json_report(report, missing_by_format)
     else:
-        _show(report.findings)
-        click.echo(report.summary)
-        for name, text in written.items():
-            click.echo(f"\nMissing, as `doctor --{name}` would print it:\n\n{text}", nl=False)
+        _print_text_report(report, missing_by_format)
     sys.exit(report.exit_code)
 
 
-def _written(wanted: Sequence[Declaration], settings: Settings) -> dict[str, str]:
+def _render_declarations(required: Sequence[Declaration], settings: Settings) -> dict[str, str]:
+    """Render queue and exchange declarations in each supported format, keyed by its name."""
     vhost = first_node(settings.amqp_url).vhost
-    forms = {"definitions": definitions, "topology-operator": topology_operator}
-    return {name: form(wanted, vhost) for name, form in forms.items()}
+    return {
+        "definitions": definitions(required, vhost),
+        "topology-operator": topology_operator(required, vhost),
+    }
 
 
-def _show(findings: Sequence[Finding]) -> None:
-    """Print a line for each; to people, in a table, one for all that is well."""
-    console = common.console
-    table = Table.grid("", "", Column(ratio=1), padding=(0, 2, 0, 0))
+def _print_json_report(report: Report, missing_by_format: dict[str, str]) -> None:
+    findings = []
+    for finding in report.findings:
+        findings.append({name: shown(value) for name, value in finding.told().items()})
+    missing: dict[str, Any] = dict(missing_by_format)
+    if "definitions" in missing:
+        missing["definitions"] = json.loads(missing["definitions"])  # the other format is YAML
+    click.echo(json_text({"exit_code": report.exit_code, "findings": findings, "missing": missing}))
+
+
+def _print_text_report(report: Report, missing_by_format: dict[str, str]) -> None:
+    if common.console.is_terminal:
+        _print_findings_table(report.findings)
+    else:
+        _print_findings_lines(report.findings)
+    click.echo(report.summary)
+    for format_name, text in missing_by_format.items():
+        click.echo(f"\nMissing, as `doctor --{format_name}` would print it:\n\n{text}", nl=False)
+
+
+def _print_findings_lines(findings: Sequence[Finding]) -> None:
+    """Print one line of plain text for each finding."""
     for finding in findings:
-        sentence, way_out = shown(finding.sentence), shown(finding.way_out)
-        if not console.is_terminal:
-            click.echo(f"{finding.state:8} {finding.subject:10} {sentence} {way_out}".rstrip())
-        elif finding.state != OK:
-            text = Text.assemble(sentence, " ", (way_out, "dim"))
-            table.add_row(Text(finding.state, _STYLES[finding.state]), finding.subject, text)
-    if console.is_terminal:
-        well = [finding.subject for finding in findings if finding.state == OK]
-        console.print(table)
-        console.print(f"{len(well)} ok: {', '.join(dict.fromkeys(well))}", style=_STYLES[OK])
+        text = f"{shown(finding.sentence)} {shown(finding.way_out)}"
+        click.echo(f"{finding.state:8} {finding.subject:10} {text}".rstrip())
+
+
+def _print_findings_table(findings: Sequence[Finding]) -> None:
+    """Print the problems as a table, followed by one line for all checks that passed."""
+    table = Table.grid("", "", Column(ratio=1), padding=(0, 2, 0, 0))
+    passed_subjects = []
+    for finding in findings:
+        if finding.state == OK:
+            passed_subjects.append(finding.subject)
+            continue
+        state = Text(finding.state, _STYLE_BY_STATE[finding.state])
+        text = Text.assemble(shown(finding.sentence), " ", (shown(finding.way_out), "dim"))
+        table.add_row(state, finding.subject, text)
+    common.console.print(table)
+    distinct_subjects = ", ".join(dict.fromkeys(passed_subjects))
+    summary = f"{len(passed_subjects)} ok: {distinct_subjects}"
+    common.console.print(summary, style=_STYLE_BY_STATE[OK])

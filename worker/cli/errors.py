@@ -1,4 +1,4 @@
-"""Errors."""
+"""Turns the exception that ends a command into a short error message."""
 
 import sys
 from sysconfig import get_path
@@ -15,42 +15,59 @@ from worker.runtime.exceptions import BrokerUnavailable, UserError
 from worker.runtime.logs import configure_logs, leave, log
 from worker.runtime.showing import harmless_lines
 
-# The first that fits is taken: a schema that is behind is a persistence error, too.
-SENTENCES: dict[type[Exception], str] = {
+# The first matching class is used, so a subclass must come before its base class.
+_MESSAGE_TEMPLATES: dict[type[Exception], str] = {
     SyntaxError: "There is a syntax error in {0.filename}, line {0.lineno}: {0.msg}.",
     UserError: "{}",
     errors.Unsuitable: "{}",
-    BrokerUnavailable: "The broker cannot be used: {}. Is AMQP_URL right, and is RabbitMQ running?",
+    BrokerUnavailable: (
+        "The broker cannot be used: {}. Check that AMQP_URL is correct and RabbitMQ is running."
+    ),
     DefinitionError: "{}",
-    CatalogueError: "The messages do not fit together: {}.",
+    CatalogueError: "The message definitions are inconsistent: {}.",
     Undecodable: "{}",
     errors.MappingError: "{}.",
-    errors.Refused: "The database does not take that: {}.",
-    errors.PersistenceError: "The database cannot be used: {}."
-    " Is DATABASE_URL right, and is it running?",
+    errors.Refused: "The database refused the statement: {}.",
+    errors.PersistenceError: (
+        "The database cannot be used: {}."
+        " Check that DATABASE_URL is correct and the database is running."
+    ),
 }
 
 
-def fail(error: Exception, *, is_ours: bool) -> None:
-    """Tell of the error, and end. `is_ours`: the process has a log, which gets a bug's stack."""
-    text = sentence(error)
-    if text is None:
-        if is_ours:
-            raise error
-        if not structlog.is_configured():  # it failed early; a stack as it is shows settings
-            configure_logs("info", "console")
-        log.debug("what a person asked for failed", exc_info=error)
-        text = f"{type(error).__name__}: {error}. LOG_LEVEL=debug shows more."
-        libraries = (*(get_path(name) for name in ("stdlib", "purelib", "platlib")), "<")
-        for frame in reversed(extract_tb(error.__traceback__)):
-            if not frame.filename.startswith(libraries):
-                text = f"{frame.filename}, line {frame.lineno}: {text}"
-                break
-    click.echo(f"Error: {harmless_lines(without_secrets(text))}", err=True)
+def sentence(error: Exception) -> str | None:
+    """Return the message for an error that the user can correct, or None for any other error."""
+    for error_class, template in _MESSAGE_TEMPLATES.items():
+        if isinstance(error, error_class):
+            return template.format(error)
+    return None
+
+
+def exit_with_error(error: Exception) -> None:
+    """Print the error without a traceback and with secrets masked, and exit with status 1."""
+    message = sentence(error)
+    if message is None:
+        _log_traceback(error)
+        message = _describe_unexpected_error(error)
+    click.echo(f"Error: {harmless_lines(without_secrets(message))}", err=True)
     if isinstance(error, OSError):
-        leave(1)  # Python would try to write once more what nobody takes
+        leave(1)  # a normal exit would flush the output again, which may be a broken pipe
     sys.exit(1)
 
 
-def sentence(error: Exception) -> str | None:
-    return next((s.format(error) for kind, s in SENTENCES.items() if isinstance(error, kind)), None)
+def _log_traceback(error: Exception) -> None:
+    if not structlog.is_configured():
+        # The default configuration prints local variables, which include the settings.
+        configure_logs("info", "console")
+    log.debug("the command raised an unexpected error", exc_info=error)
+
+
+def _describe_unexpected_error(error: Exception) -> str:
+    """Return the error's type and text, with the innermost source line outside of libraries."""
+    message = f"{type(error).__name__}: {error}. Set LOG_LEVEL=debug to see the traceback."
+    library_folders = [get_path(name) for name in ("stdlib", "purelib", "platlib")]
+    ignored_prefixes = (*library_folders, "<")  # "<" as in "<frozen importlib._bootstrap>"
+    for frame in reversed(extract_tb(error.__traceback__)):
+        if not frame.filename.startswith(ignored_prefixes):
+            return f"{frame.filename}, line {frame.lineno}: {message}"
+    return message

@@ -1,21 +1,28 @@
-"""Imports that need an extra."""
+"""Explains a failed import of a package that only an optional extra installs."""
 
-from importlib import import_module
-from typing import Any
+from collections.abc import Iterator
+from contextlib import contextmanager
 
 import click
 
+# The third-party packages that only an extra installs.
 EXTRAS = ("apispec", "h11", "jinja2", "sse_starlette", "starlette", "uvicorn", "watchfiles")
 
 
-def extra(name: str, module: str) -> Any:
-    """Return a module that needs what only this extra brings, or say that it is not installed."""
+@contextmanager
+def require_extra(extra: str) -> Iterator[None]:
+    """Wrap imports that need the packages of an extra, such as `console`.
+
+    Raises:
+        click.ClickException: The extra is not installed. The message says how to install it.
+    """
     try:
-        return import_module(module)
+        yield
     except ModuleNotFoundError as error:
         if error.name not in EXTRAS:
             raise
+        feature = "catalogue" if extra == "catalog" else extra
         raise click.ClickException(
-            f"The {'catalogue' if name == 'catalog' else name} needs {error.name}, which is not"
-            f' installed: run `pip install "ddd-component[{name}]"`.'
+            f"The {feature} needs {error.name}, which is not installed."
+            f' Run `pip install "ddd-component[{extra}]"`.'
         ) from error

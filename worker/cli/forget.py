@@ -1,52 +1,73 @@
-"""`forget`."""
+"""`forget`: erases one person's data from the component's tables."""
+
+from collections import Counter
 
 import click
 
 from persistence.operations.audit import Traces
 from worker.cli import common
-from worker.cli.resources import acting
-from worker.cli.shared_options import option, require_yes
+from worker.cli.resources import open_actions
+from worker.cli.shared_options import is_json_requested, require_yes
 from worker.runtime.showing import json_text
 
-SHORTEST = 3  # characters of what is to be forgotten: fewer stand in everybody's data
-_ENDS = {  # of the rows of a table where somebody is forgotten
+MIN_SEARCH_CHARACTERS = 3  # a shorter text would match the data of almost every person
+
+# Describes, for the user, how the matching rows of each table are treated.
+_EFFECT_BY_TABLE = {
     "retries": "waiting commands are cancelled",
     "outbox": "messages are sent first",
-    "dead_letters": "thrown away",
-    "inbox": "the outcomes are erased; the commands stay known",
+    "dead_letters": "deleted",
+    "inbox": "the outcomes are erased; the command ids are kept",
     "senders": "deleted",
     "dead_letter_groups": "the text is erased",
     "operations": "the text is erased",
     "audit": "the text is erased",
-    "removed": "only an id: it stays",
+    "removed": "contains only the id: not changed",
 }
+_EFFECT_ON_AGGREGATE_TABLE = "a table of an aggregate: not changed"
 
 
-def forget(text: str, dry_run: bool, wait: float) -> None:
-    if len(text.strip()) < SHORTEST:
-        raise click.UsageError(f"Give at least {SHORTEST} characters.")
-    with acting(is_audited=not dry_run) as actions:
-        traces = Traces(*actions.scope, actions.reader, text.strip())
-        with common.console.status("Searching"):  # for minutes, where there are millions of rows
-            rows, of_aggregates = traces.count(), traces.count_of_aggregates()
-        if not option("as_json"):
-            for table, count in (rows | of_aggregates).items():
-                end = _ENDS.get(table, "a table of an aggregate: not changed")
-                click.echo(f"{table}: {count} ({end})")
-            if not rows:
-                click.echo("Nothing to forget.")
-        unsent = None
-        if rows and not dry_run:
-            require_yes("Forget all of this?")
-            with common.console.status("Forgetting"):
-                unsent = actions.forget(traces, rows, seconds=wait)
-    if option("as_json"):
-        counts = {"rows": rows, "aggregates": of_aggregates}
-        click.echo(json_text({**counts, "forgotten": unsent == 0, "unsent": unsent}, indent=2))
-    elif unsent == 0:
+def erase_personal_data(text: str, dry_run: bool, wait_seconds: float) -> None:
+    """Find the rows that contain an id or a text, and erase them after asking for confirmation."""
+    search_text = text.strip()
+    if len(search_text) < MIN_SEARCH_CHARACTERS:
+        raise click.UsageError(f"ID|TEXT must have at least {MIN_SEARCH_CHARACTERS} characters.")
+    unsent_count = None  # stays None if no erasure is attempted
+    with open_actions(is_audited=not dry_run) as actions:
+        traces = Traces(*actions.scope, actions.reader, search_text)
+        with common.console.status("Searching"):  # takes minutes for millions of rows
+            erasable_counts = traces.count()
+            aggregate_counts = traces.count_of_aggregates()
+        if not is_json_requested():
+            _print_matches(erasable_counts, aggregate_counts)
+        if erasable_counts and not dry_run:
+            require_yes("Erase this data?")
+            with common.console.status("Erasing"):
+                unsent_count = actions.forget(traces, erasable_counts, seconds=wait_seconds)
+
+    is_erased = unsent_count == 0
+    if is_json_requested():
+        result = {
+            "rows": erasable_counts,
+            "aggregates": aggregate_counts,
+            "forgotten": is_erased,
+            "unsent": unsent_count,
+        }
+        click.echo(json_text(result, indent=2))
+    elif is_erased:
         click.echo("Forgotten.")
-    if unsent:
+    if unsent_count:
         raise click.ClickException(
-            f"Messages that the relay has yet to send: {unsent}. Nothing else was erased; run this"
-            " again once they are sent."
+            f"Messages that the relay has yet to send: {unsent_count}. Matching waiting commands"
+            " were cancelled, but nothing was erased. Run this command again when the messages"
+            " have been sent."
         )
+
+
+def _print_matches(erasable_counts: Counter[str], aggregate_counts: Counter[str]) -> None:
+    """Print the number of matching rows in each table, and how they will be treated."""
+    for table, count in (erasable_counts | aggregate_counts).items():
+        effect = _EFFECT_BY_TABLE.get(table, _EFFECT_ON_AGGREGATE_TABLE)
+        click.echo(f"{table}: {count} ({effect})")
+    if not erasable_counts:
+        click.echo("Nothing to forget.")

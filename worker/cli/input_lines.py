@@ -1,4 +1,4 @@
-"""Lines of input."""
+"""Reads input that may arrive slowly, and splits it into numbered lines of limited length."""
 
 import os
 from codecs import BOM_UTF8
@@ -8,33 +8,51 @@ from select import select
 
 from persistence.config.environment import as_utf8
 
-CHUNK = 65536  # bytes read at a time
+READ_CHUNK_BYTES = 65536
 
 
-def coming(fileno: int, meanwhile: Callable[[], None]) -> Iterator[bytes]:
-    """Give what can be read, as it comes; call `meanwhile` as long as nothing does."""
-    chunk = b"\n"
-    while chunk:
-        while not select([fileno], [], [], 0)[0]:
-            meanwhile()
-        chunk = os.read(fileno, CHUNK)
-        yield chunk
+def read_chunks(descriptor: int, while_idle: Callable[[], None]) -> Iterator[bytes]:
+    """Yield the data of a file descriptor as it arrives, and an empty chunk at its end.
 
-
-def lines_of(chunks: Iterable[bytes], most: int) -> Iterator[tuple[int, bytes]]:
-    """Give the number of each line that is not empty, from 1 on, and the line, in UTF-8.
-
-    Of a line of more than `most` bytes only the beginning is kept, a little more than so many.
+    Args:
+        descriptor: The file descriptor to read.
+        while_idle: Called repeatedly while no data is available. It should block briefly.
     """
-    number, size = 1, 0
+    while True:
+        while not _is_readable(descriptor):
+            while_idle()
+        chunk = os.read(descriptor, READ_CHUNK_BYTES)
+        yield chunk
+        if not chunk:
+            return
+
+
+def _is_readable(descriptor: int) -> bool:
+    readable, _, _ = select([descriptor], [], [], 0)
+    return bool(readable)
+
+
+def numbered_lines(chunks: Iterable[bytes], max_line_bytes: int) -> Iterator[tuple[int, bytes]]:
+    """Yield each line that is not blank, converted to UTF-8, with its line number (from 1).
+
+    A line longer than `max_line_bytes` is truncated to save memory. It stays longer than the
+    limit, so that the caller can detect it.
+    """
+    line_number = 1
     pieces: list[bytes] = []
+    kept_bytes = 0
+    # The added newline ends a last line that has none.
     for chunk in chain(as_utf8(chunks), [b"\n"]):
-        for place, piece in enumerate(chunk.split(b"\n")):
-            if place:
-                line = b"".join(pieces).removeprefix(BOM_UTF8)  # of files that were put together
+        for index, piece in enumerate(chunk.split(b"\n")):
+            follows_newline = index > 0
+            if follows_newline:
+                # Concatenated files can have a byte order mark at the start of any line.
+                line = b"".join(pieces).removeprefix(BOM_UTF8)
                 if line.strip():
-                    yield number, line
-                number, pieces, size = number + 1, [], 0
-            if size <= most:
+                    yield line_number, line
+                line_number += 1
+                pieces = []
+                kept_bytes = 0
+            if kept_bytes <= max_line_bytes:
                 pieces.append(piece)
-                size += len(piece)
+                kept_bytes += len(piece)

@@ -1,4 +1,4 @@
-"""`migrate`."""
+"""`migrate`: brings the database schema up to date."""
 
 from functools import partial
 
@@ -17,26 +17,31 @@ from worker.consumer.outcomes import IN_DEV
 from worker.runtime.logs import log
 
 
-def migrate() -> None:
-    settings, actor = prepare(), actor_name()
+def migrate_database() -> None:
+    """Apply the pending migrations, and warn if stored aggregates do not fit their classes."""
+    settings = prepare()
+    actor = actor_name()
     check_classes(settings)
-    tell = partial(log.warning, "a migration waits for another session")
+    warn_about_lock_wait = partial(log.warning, "a migration waits for another session")
     with settings.open_database() as database:
-        before = sorted(revisions(database))
+        old_revisions = sorted(revisions(database))
         if IN_DEV:
             require_additions(database)
         try:
-            is_ours = migrating.migrate(database, tell)
+            # False if a newer release has already migrated the database further.
+            is_known_schema = migrating.migrate(database, warn_about_lock_wait)
         except MigrationMissing:
-            compose(settings)  # which names a column that no class has
+            compose(settings)  # raises a more precise error if a column belongs to no class
             raise
-        if is_ours:
+        if is_known_schema:
             keep_for(database, settings.audit_retention_days)
-        now = sorted(revisions(database))
-        if before != now:  # only now the audit is sure to be there
-            record(database, settings.component_name, actor, "migrate", {"from": before, "to": now})
+        new_revisions = sorted(revisions(database))
+        if new_revisions != old_revisions:
+            # Recorded afterwards, because the audit table may not have existed before.
+            parameters = {"from": old_revisions, "to": new_revisions}
+            record(database, settings.component_name, actor, "migrate", parameters)
         check_number_columns(database)
-    with settings.open_database(read_only=True) as reader:
-        warn_about_stored_aggregates(reader)
-    state = "up to date" if is_ours else "newer than this program, which is fine"
-    click.echo(f"The database schema is {state} (at {', '.join(now)}).")
+    with settings.open_database(read_only=True) as read_only_database:
+        warn_about_stored_aggregates(read_only_database)
+    state = "up to date" if is_known_schema else "newer than this program, which is supported"
+    click.echo(f"The database schema is {state} (at {', '.join(new_revisions)}).")

@@ -1,88 +1,132 @@
-"""Progress of replays and snapshots."""
+"""Shows the progress and the results of replays and snapshots, including `dead operations`."""
 
 import signal
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import asdict
-from functools import partial
-from typing import NoReturn
+from typing import Any, NoReturn
 
 import click
 
 from persistence.operations import replays
 from worker.cli import common
-from worker.cli.common import is_for_people, show_list
-from worker.cli.resources import acting
+from worker.cli.resources import open_actions
 from worker.operations.replaying import Watch
 from worker.runtime.exceptions import Stopped
 from worker.runtime.showing import counted
 
-QUIET = 10.0  # seconds of a replay without news after which somebody should know why
-COLUMNS_OF_OPERATIONS = "id", "began_at", "result", "selection", "state"
-_OTHER_RESULTS = {  # of a replay, than that commands were applied
-    "rejected": "rejected",
-    "failed_again": "failed again",
-    "waiting": "on the way",
-    "skipped": "could not be sent",
-    "cancelled": "not sent",
-}
+STALL_WARNING_SECONDS = 10.0
+
+_LIST_COLUMNS = ("id", "began_at", "result", "selection", "state")
+_HIDDEN_SELECTION_KEYS = ("up_to", "correlation_id", "headers")
+
+
+def list_operations(limit: int, before: int | None) -> None:
+    """Print one page of replays and snapshots, newest first."""
+    with open_actions(is_audited=False) as actions:
+        replays.settle_all(*actions.scope)
+        operations = replays.Operations(*actions.scope).latest(limit, before)
+    if common.is_human_output():
+        items = [_terminal_fields(operation) for operation in operations]
+    else:
+        items = [asdict(operation) for operation in operations]
+    common.print_list(items, _LIST_COLUMNS, "No replays or snapshots.")
+
+
+def _terminal_fields(operation: replays.Operation) -> dict[str, Any]:
+    """Return the fields of a replay or snapshot, with its result and selection summarized."""
+    filters = {
+        name: value
+        for name, value in operation.selection.items()
+        if name not in _HIDDEN_SELECTION_KEYS
+    }
+    _message_type, _, reason = filters.get("cause", "").partition(": ")
+    return {
+        **asdict(operation),
+        "result": _describe_result(operation),
+        "selection": reason or filters,
+    }
+
+
+def summarize_operation(operation: replays.Operation) -> str:
+    """Return one sentence with the state and the counts of a replay or snapshot."""
+    return f"Operation {operation.id} is {operation.state}: {_describe_result(operation)}."
+
+
+def _describe_result(operation: replays.Operation) -> str:
+    """Return the counts of a replay or snapshot, such as `3 of 4 applied, 1 rejected`."""
+    is_snapshot = "queue" in operation.selection
+    if is_snapshot:
+        return f"{counted(operation.sent, 'aggregate')} sent to {operation.selection['queue']}"
+    other_counts = {
+        "rejected": operation.rejected,
+        "failed again": operation.failed_again,
+        "on the way": operation.waiting,
+        "could not be sent": operation.skipped,
+        "not sent": operation.cancelled,
+    }
+    parts = [f"{operation.applied} of {operation.asked} applied"]
+    parts += [f"{count} {label}" for label, count in other_counts.items() if count]
+    return ", ".join(parts)
 
 
 @contextmanager
-def watching() -> Iterator[Watch]:
-    """Give what shows an operation as it goes on: a bar on a terminal, else a line a batch."""
-    is_interrupted, last_sent, was_quiet = False, -1, False
-    has_bar = common.console.is_terminal
-    tell = partial(common.console.print, markup=False) if has_bar else partial(click.echo, err=True)
+def operation_progress() -> Iterator[Watch]:
+    """Yield a callback that shows the progress of a replay or snapshot, and handle Ctrl-C."""
+    with common.progress_bar(common.console) as update_bar:
+        reporter = _ProgressReporter(update_bar)
+        previous_handler = signal.signal(signal.SIGINT, reporter.interrupt)
+        try:
+            yield reporter.report
+        finally:
+            signal.signal(signal.SIGINT, previous_handler)
 
-    def interrupt(*_: object) -> NoReturn:
-        nonlocal is_interrupted  # the exception is lost where Python tidies up when it comes
-        is_interrupted = True
+
+class _ProgressReporter:
+    """Shows an operation's progress as a bar on a terminal, or else as one line for each batch."""
+
+    def __init__(self, update_bar: common.UpdateProgress) -> None:
+        self._update_bar = update_bar
+        self._has_bar = common.console.is_terminal
+        self._is_interrupted = False
+        self._last_sent_count: int | None = None
+        self._was_stalled = False
+
+    def interrupt(self, *_signal_arguments: object) -> NoReturn:
+        """Handle SIGINT by raising `KeyboardInterrupt`, and remember that it arrived."""
+        # Python discards an exception that is raised in a finalizer, so `report` checks this flag.
+        self._is_interrupted = True
         raise KeyboardInterrupt
 
-    def watch(operation: replays.Operation, quiet: float) -> None:
-        nonlocal last_sent, was_quiet
-        if is_interrupted:
+    def report(self, operation: replays.Operation, idle_seconds: float) -> None:
+        """Show the operation's current counts, and warn once if it stops making progress.
+
+        Raises:
+            Stopped: The user has pressed Ctrl-C.
+        """
+        if self._is_interrupted:
             raise Stopped
-        ended = operation.sent - operation.waiting + operation.skipped
-        show(ended, operation.asked, summary(operation))
-        if operation.sent != last_sent and not has_bar:
-            tell(summary(operation))
-        if quiet > QUIET and not was_quiet:
-            commands = counted(operation.waiting, "command") if operation.waiting else "it"
-            tell(f"For {QUIET:.0f} seconds nothing has come of {commands}.")
-            tell("Do a relay and a consumer run? Ctrl-C ends this; what was sent stays sent.")
-        last_sent, was_quiet = operation.sent, quiet > QUIET
+        summary = summarize_operation(operation)
+        finished_count = operation.sent - operation.waiting + operation.skipped
+        self._update_bar(finished_count, operation.asked, summary)
+        if not self._has_bar and operation.sent != self._last_sent_count:
+            self._print(summary)
+        self._last_sent_count = operation.sent
 
-    before = signal.signal(signal.SIGINT, interrupt)
-    try:
-        with common.progress(common.console) as show:
-            yield watch
-    finally:
-        signal.signal(signal.SIGINT, before)
+        is_stalled = idle_seconds > STALL_WARNING_SECONDS
+        if is_stalled and not self._was_stalled:
+            self._warn_about_stall(operation)
+        self._was_stalled = is_stalled
 
+    def _warn_about_stall(self, operation: replays.Operation) -> None:
+        warning = f"No progress for {STALL_WARNING_SECONDS:.0f} seconds"
+        if operation.waiting:
+            warning += f", with {counted(operation.waiting, 'command')} pending"
+        self._print(f"{warning}. Check that a relay and a consumer are running.")
+        self._print("Ctrl-C stops the operation, but does not recall messages that were sent.")
 
-def dead_operations(limit: int, before: int | None) -> None:
-    with acting(is_audited=False) as actions:
-        replays.settle_all(*actions.scope)
-        operations = replays.Operations(*actions.scope).latest(limit, before)
-    items = list(map(asdict, operations))
-    if is_for_people():
-        hidden = "up_to", "correlation_id", "headers"
-        for item, operation in zip(items, operations, strict=True):
-            filters = {name: v for name, v in operation.selection.items() if name not in hidden}
-            cause = filters.get("cause", "").partition(": ")[2]  # without the type
-            item.update(result=result(operation), selection=cause or filters)
-    show_list(items, COLUMNS_OF_OPERATIONS, "Nothing was replayed or sent.")
-
-
-def result(operation: replays.Operation) -> str:
-    if "queue" in operation.selection:
-        return f"{counted(operation.sent, 'aggregate')} sent to {operation.selection['queue']}"
-    counts = ((getattr(operation, name), words) for name, words in _OTHER_RESULTS.items())
-    others = [f"{count} {words}" for count, words in counts if count]
-    return ", ".join([f"{operation.applied} of {operation.asked} applied", *others])
-
-
-def summary(operation: replays.Operation) -> str:
-    return f"Operation {operation.id} is {operation.state}: {result(operation)}."
+    def _print(self, line: str) -> None:
+        if self._has_bar:
+            common.console.print(line, markup=False)
+        else:
+            click.echo(line, err=True)

@@ -1,11 +1,12 @@
-"""The commands that run the component, and those that come before: `migrate` and `declare`."""
+"""Starts the long-running processes: `run`, `consume`, `relay`, `console` and `dev`."""
 
 import gc
 import os
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from functools import partial
+from typing import Any
 
 import click
 
@@ -14,9 +15,9 @@ from persistence.engine.errors import StorageUnavailable
 from persistence.operations.processes import CONSUMER, RELAY
 from persistence.schema.number_check import check_number_columns, guard_number_columns
 from worker.amqp import topology
-from worker.cli.extras import extra
-from worker.cli.migrate import migrate
-from worker.cli.resources import prepare, reading
+from worker.cli.extras import require_extra
+from worker.cli.migrate import migrate_database
+from worker.cli.resources import open_read_only_database, prepare
 from worker.composition import compose
 from worker.consumer.consumer import Consumer
 from worker.relay.relay import Relay
@@ -29,66 +30,136 @@ from worker.runtime.tracing import tracing_of
 from worker.runtime.watchdog import LEEWAY, Child, Watchdog, kill_all, patience, supervise
 from worker.settings import Settings
 
-LAST_PORT = 65535
-READY_DEADLINE = 5.0  # seconds that the database has to answer who asks whether we are ready
+MAX_PORT_NUMBER = 65535
+READINESS_QUERY_TIMEOUT_SECONDS = 5.0
+# The objects of a batch are freed when it ends. A high threshold avoids scanning them before.
+GC_THRESHOLD_ALLOCATIONS = 200_000
 
 
-def run(consumers: int) -> None:
+def run_supervisor(consumer_count: int) -> None:
+    """Run consumers and a relay as child processes, and restart each one that exits."""
     settings = prepare("run")
-    names = [*(f"consume-{number}" for number in range(1, consumers + 1)), "relay"]
-    first = settings.http_port
-    ports = {name: first + place for place, name in enumerate(names)} if first else {}
-    if first and first + consumers > LAST_PORT:
-        raise SettingsError(f"HTTP_PORT: {first} + {consumers} is no port.")
-    for port in ports.values():
-        with _naming_the_port("HTTP", settings.http_host, port):
-            listen(settings.http_host, port).close()
-    _refuse_what_no_child_could_mend(settings)
+    child_names = [f"consume-{number}" for number in range(1, consumer_count + 1)]
+    child_names.append("relay")
+    health_ports = _assign_health_ports(settings, child_names)
+    _check_configuration(settings)
+
+    hang_timeout_seconds = patience(settings.heartbeat) + LEEWAY
     children = []
-    for name in names:
-        arguments = [name.partition("-")[0], "--supervised-by", str(os.getpid())]
-        environment = {"HTTP_PORT": str(ports[name])} if ports else {}
-        children.append(Child(name, arguments, environment, patience(settings.heartbeat) + LEEWAY))
+    for name in child_names:
+        command = name.partition("-")[0]
+        arguments = [command, "--supervised-by", str(os.getpid())]
+        environment = {"HTTP_PORT": str(health_ports[name])} if health_ports else {}
+        children.append(Child(name, arguments, environment, hang_timeout_seconds))
     stop = StopFlag(settings.drain_timeout)
     stop.install(at_once=lambda: kill_all(children))
     sys.exit(supervise(children, stop, settings.drain_timeout))
 
 
-def _work(name: str, supervised_by: int | None, pulse: int | None, named: str | None) -> None:
-    process, role = (Consumer, CONSUMER) if name == "consume" else (Relay, RELAY)
-    settings = prepare(named or name)
-    stop = StopFlag(settings.drain_timeout, supervised_by)
+def _assign_health_ports(settings: Settings, child_names: Sequence[str]) -> dict[str, int]:
+    """Give the child processes consecutive ports from HTTP_PORT, and check that these are free.
+
+    Returns:
+        The port for each name, or an empty dictionary if HTTP_PORT is not set.
+    """
+    first_port = settings.http_port
+    if not first_port:
+        return {}
+    ports = {name: first_port + offset for offset, name in enumerate(child_names)}
+    last_port = max(ports.values())
+    if last_port > MAX_PORT_NUMBER:
+        raise SettingsError(
+            f"HTTP_PORT: the processes need the ports {first_port} to {last_port}, but the highest"
+            f" port is {MAX_PORT_NUMBER}. Choose a lower one."
+        )
+    for port in ports.values():
+        with _explain_bind_error("HTTP", settings.http_host, port):
+            listen(settings.http_host, port).close()
+    return ports
+
+
+def _check_configuration(settings: Settings) -> None:
+    """Raise the configuration errors that would make every child process exit at each start.
+
+    An unreachable database or broker is not an error: the child processes wait for it.
+    """
+    compose(settings)
+    tracing_of(settings.component_name).finish()
+    ignore_outage = suppress(StorageUnavailable, BrokerUnavailable)
+    with settings.open_database() as database, ignore_outage:
+        require_schema(database)
+    with ignore_outage, settings.open_broker("run") as broker:
+        topology.declare(broker, settings)
+
+
+def run_consumer(**supervisor_options: Any) -> None:
+    """Run a consumer in this process until it is stopped."""
+    _run_monitored(Consumer, CONSUMER, "consume", **supervisor_options)
+
+
+def run_relay(**supervisor_options: Any) -> None:
+    """Run a relay in this process until it is stopped."""
+    _run_monitored(Relay, RELAY, "relay", **supervisor_options)
+
+
+def _run_monitored(
+    process_class: type[Consumer] | type[Relay],
+    role: str,
+    command_name: str,
+    *,
+    supervisor_pid: int | None,
+    pulse_descriptor: int | None,
+    process_name: str | None,
+) -> None:
+    """Run a consumer or a relay, with its metrics, health endpoint and watchdog.
+
+    Args:
+        process_class: The class that implements the main loop.
+        role: The role under which the process is listed in the database.
+        command_name: The name of the process in the log, unless `process_name` is given.
+        supervisor_pid: The process id of `run`, if that has started this process.
+        pulse_descriptor: The pipe on which this process shows the supervisor that it is alive.
+        process_name: The name that the supervisor has assigned, such as `consume-1`.
+    """
+    settings = prepare(process_name or command_name)
+    component_name = settings.component_name
+    stop = StopFlag(settings.drain_timeout, supervisor_pid)
     stop.install()
     component = compose(settings)
     if not component.database.is_postgresql:
         guard_number_columns(component.database)
-    component.tracing = tracing_of(settings.component_name)
-    # What is imported by now stays: the collector need not look at it again and again. Nor need it
-    # look at a batch that is being worked on, of which nothing will be left.
-    gc.freeze()
-    gc.set_threshold(200_000)
-    deadline = min(READY_DEADLINE, settings.database_deadline)
+    component.tracing = tracing_of(component_name)
+    gc.freeze()  # the objects created so far are permanent, so the collector can skip them
+    gc.set_threshold(GC_THRESHOLD_ALLOCATIONS)
+
+    readiness_timeout = min(READINESS_QUERY_TIMEOUT_SECONDS, settings.database_deadline)
     with (
-        Database(settings.database_url, deadline) as database,
-        Database(settings.database_url, BACKLOG_DEADLINE, read_only=True) as of_backlog,
-        Database(settings.database_url, DEADLINE, connections=1) as of_presence,
+        Database(settings.database_url, readiness_timeout) as health_database,
+        Database(settings.database_url, BACKLOG_DEADLINE, read_only=True) as backlog_database,
+        Database(settings.database_url, DEADLINE, connections=1) as presence_database,
         component.database,
     ):
-        metrics = Metrics(settings.component_name, component.codec.command_types())
-        health = Health(database, settings.heartbeat, metrics)
-        metrics.add(BacklogMetrics(of_backlog, settings.component_name, health.database_trouble))
+        metrics = Metrics(component_name, component.codec.command_types())
+        health = Health(health_database, settings.heartbeat, metrics)
+        metrics.add(BacklogMetrics(backlog_database, component_name, health.database_trouble))
         metrics.ask_counter(
             "database_errors", "Errors of the database.", lambda: component.database.errors, "kind"
         )
         if settings.http_port:
-            with _naming_the_port("HTTP", settings.http_host, settings.http_port):
+            with _explain_bind_error("HTTP", settings.http_host, settings.http_port):
                 serve(health, settings.http_host, settings.http_port)
-        identity = settings.component_name, role, named or role
-        presence = Presence(of_presence, *identity, health.activity, health.states)
-        Watchdog(health, stop, presence, patience(settings.heartbeat), pulse).start()
+        presence = Presence(
+            presence_database,
+            component_name,
+            role,
+            process_name or role,
+            health.activity,
+            health.states,
+        )
+        Watchdog(health, stop, presence, patience(settings.heartbeat), pulse_descriptor).start()
         presence.start()
         try:
-            process(component, stop, health).run()
+            process_class(component, stop, health).run()
         finally:
             presence.leave()
             metrics.summary.tell()
@@ -96,45 +167,39 @@ def _work(name: str, supervised_by: int | None, pulse: int | None, named: str | 
     leave_threads()
 
 
-consume = partial(_work, "consume")
-relay = partial(_work, "relay")
+def run_console() -> None:
+    """Serve the web console until it is stopped."""
+    settings = prepare("console")
+    with require_extra("console"):
+        from worker.console.server import serve as serve_console  # noqa: PLC0415
+        from worker.console.visitors import read_console_settings  # noqa: PLC0415
+
+    console_settings = read_console_settings()
+    with open_read_only_database(settings) as (database, _):
+        check_number_columns(database)
+    print_address = partial(click.echo, f"The console is at {console_settings.address}", err=True)
+    with _explain_bind_error("CONSOLE", console_settings.host, console_settings.port):
+        serve_console(settings, console_settings, print_address)
+
+
+def run_development(trial: bool) -> None:
+    """Run `dev`. With `--trial`, only check the saved code and migrate the database."""
+    if trial:
+        compose(prepare())  # first, so that invalid code cannot migrate the database
+        migrate_database()
+        return
+    with require_extra("console"):
+        from worker.dev.run import main  # noqa: PLC0415
+
+    main()
 
 
 @contextmanager
-def _naming_the_port(whose: str, host: str, port: int) -> Iterator[None]:
+def _explain_bind_error(setting_prefix: str, host: str, port: int) -> Iterator[None]:
+    """Turn a failure to listen on an address into an error that names the two settings."""
     try:
         yield
-    except (OSError, UnicodeError) as error:  # the latter for what cannot be a host's name
-        why = getattr(error, "strerror", None) or error
-        sentence = f"{whose}_HOST, {whose}_PORT: {host}:{port} cannot be used: {why}."
-        raise SettingsError(sentence) from error
-
-
-def _refuse_what_no_child_could_mend(settings: Settings) -> None:
-    """Raise here what would end each child again and again. Children wait for what is away."""
-    compose(settings)
-    tracing_of(settings.component_name).finish()
-    away = suppress(StorageUnavailable, BrokerUnavailable)
-    with settings.open_database() as database, away:
-        require_schema(database)
-    with away, settings.open_broker("run") as broker:
-        topology.declare(broker, settings)
-
-
-def console() -> None:
-    settings = prepare("console")
-    server = extra("console", "worker.console.server")
-    console_settings = extra("console", "worker.console.visitors").read_console_settings()
-    with reading(settings) as (database, _):
-        check_number_columns(database)
-    with _naming_the_port("CONSOLE", console_settings.host, console_settings.port):
-        tell = partial(click.echo, f"The console is at {console_settings.address}", err=True)
-        server.serve(settings, console_settings, tell)
-
-
-def dev(*, trial: bool) -> None:
-    if trial:
-        compose(prepare())  # first, as what does not fit shall not migrate
-        migrate()
-    else:
-        extra("console", "worker.dev.run").main()
+    except (OSError, UnicodeError) as error:  # a malformed host name raises UnicodeError
+        reason = getattr(error, "strerror", None) or error
+        setting_names = f"{setting_prefix}_HOST, {setting_prefix}_PORT"
+        raise SettingsError(f"{setting_names}: {host}:{port} cannot be used: {reason}.") from error

@@ -1,4 +1,4 @@
-"""Settings and database of a command."""
+"""Provides the settings, the database and the operator actions that a command works with."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -13,16 +13,24 @@ from worker.runtime.logs import configure_logs
 from worker.settings import Settings, read_settings
 
 
-def prepare(process: str | None = None) -> Settings:
-    """Read the settings and set up the logs, in which `process` names who speaks."""
+def prepare(process_name: str | None = None) -> Settings:
+    """Read the settings from the environment, and configure logging with them.
+
+    Args:
+        process_name: The name that identifies this process in each log line.
+    """
     settings = read_settings()
-    configure_logs(settings.log_level, settings.log_format, process)
+    configure_logs(settings.log_level, settings.log_format, process_name)
     return settings
 
 
 @contextmanager
-def reading(settings: Settings | None = None) -> Iterator[tuple[Database, str]]:
-    """Give the component's own database, to read, and the name by which its rows are known."""
+def open_read_only_database(settings: Settings | None = None) -> Iterator[tuple[Database, str]]:
+    """Open the component's database for reading, and check that its schema is up to date.
+
+    Yields:
+        The database, and the component name that identifies this component's rows in it.
+    """
     settings = settings or prepare()
     with settings.open_database(read_only=True) as database:
         check_schema(database)
@@ -30,10 +38,19 @@ def reading(settings: Settings | None = None) -> Iterator[tuple[Database, str]]:
 
 
 @contextmanager
-def acting(*, is_audited: bool = True) -> Iterator[Actions]:
-    """Give what somebody can do, on a database in which every letter has its group."""
+def open_actions(*, is_audited: bool = True) -> Iterator[Actions]:
+    """Open the database, and yield the operator actions, such as replay and purge.
+
+    Dead letters that have no cause yet are assigned one first.
+
+    Args:
+        is_audited: Whether the command writes to the audit log, and so needs the user's name.
+    """
     actor = actor_name() if is_audited else None
     component = compose(prepare())
-    with component.database as database, reading(component.settings) as (reader, name):
-        fill_in(database, name)
-        yield Actions(component, actor, reader)
+    with (
+        component.database as database,
+        open_read_only_database(component.settings) as (read_only_database, component_name),
+    ):
+        fill_in(database, component_name)
+        yield Actions(component, actor, read_only_database)

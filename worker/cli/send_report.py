@@ -1,4 +1,4 @@
-"""The output of `send`."""
+"""Prints and counts the results of the commands that `send` publishes."""
 
 import json
 from collections import Counter
@@ -14,76 +14,103 @@ from worker.amqp.wire import Message
 from worker.cli.watch import show_event
 from worker.operations.sending import FULL, Draft, content_of, is_refusal
 from worker.runtime.exceptions import BrokerUnavailable
-from worker.runtime.showing import harmless, json_text
+from worker.runtime.showing import counted, harmless, json_text
 
-errors = Console(stderr=True)
+error_console = Console(stderr=True)
 
 
 @dataclass(kw_only=True)
-class Talk:
-    """Tells of each command once it is known what became of it: that it was sent, or its outcome.
+class SendReport:
+    """Prints the result of each command that `send` publishes, as soon as the result is known.
 
-    Of many, each a line of the input, only what went wrong is told, by the number of the line, and
-    how many there were of which kind; as JSON every one.
+    For commands from standard input, only problems are printed, each with its line number. With
+    `--json`, every command is printed. `str()` of the report gives the counts by result.
+
+    Attributes:
+        reads_stdin: Whether the commands come from standard input, one on each line.
+        waits_for_outcomes: Whether a command's result is its outcome, not the broker's confirm.
+        as_json: Whether to print one JSON object for each command.
+        failure_count: The number of commands that were invalid, were refused by the broker, were
+            rejected, failed, or had no outcome in time.
     """
 
-    many: bool
-    wait: bool
+    reads_stdin: bool
+    waits_for_outcomes: bool
     as_json: bool
-    went_wrong: int = 0
-    _counts: Counter[str] = field(default_factory=Counter)
+    failure_count: int = 0
+    _counts_by_result: Counter[str] = field(default_factory=Counter)
 
     def __str__(self) -> str:
-        return ", ".join(f"{count} {what}" for what, count in self._counts.items()) or "0 sent"
+        counts = [f"{count} {result}" for result, count in self._counts_by_result.items()]
+        return ", ".join(counts) or "0 sent"
 
-    def wrong(self, line: int, error: Undecodable) -> None:
-        self._counts["wrong"] += 1
-        self._complain(line, str(error))
+    def add_invalid_line(self, line_number: int, error: Undecodable) -> None:
+        """Report an input line that is not a valid command."""
+        self._counts_by_result["invalid"] += 1
+        self._add_line_failure(line_number, str(error))
 
-    def settled(self, command: Draft, is_taken: bool) -> None:
-        self._counts["sent" if is_taken else "refused by the broker"] += 1
-        if not is_taken and not self.many:
+    def add_confirm(self, command: Draft, is_accepted: bool) -> None:
+        """Report that the broker has accepted or refused a command.
+
+        Raises:
+            BrokerUnavailable: The broker refused the only command that was to be sent.
+        """
+        if is_accepted:
+            self._counts_by_result["sent"] += 1
+            if not self.waits_for_outcomes:
+                self._print_result(command)
+            return
+        self._counts_by_result["refused by the broker"] += 1
+        if not self.reads_stdin:
             raise BrokerUnavailable(FULL)
-        if not is_taken:
-            self._complain(command.line, FULL)
-        elif not self.wait:
-            self._tell(command)
+        self._add_line_failure(command.line, FULL)
 
-    def answered(self, command: Draft, outcome: Message) -> None:
-        self._counts[outcome.type or "?"] += 1
-        self.went_wrong += is_refusal(outcome)
-        self._tell(command, outcome)
+    def add_outcome(self, command: Draft, outcome: Message) -> None:
+        """Report the outcome message that has arrived for a command."""
+        self._counts_by_result[outcome.type or "?"] += 1
+        if is_refusal(outcome):
+            self.failure_count += 1
+        self._print_result(command, outcome)
 
-    def give_up(self, commands: int, seconds: float) -> None:
-        self.went_wrong += commands
-        self._say(f"No outcome within {seconds:g} s, of {commands}. What was sent is under way:")
-        self._say(f"`{program()} waiting groups` shows what waits, and why.")
+    def add_timeout(self, command_count: int, timeout_seconds: float) -> None:
+        """Report the commands that had no outcome within the timeout."""
+        self.failure_count += command_count
+        _print_error(
+            f"No outcome within {timeout_seconds:g} s for {counted(command_count, 'command')}."
+            " A command that was sent may still be applied."
+        )
+        _print_error(f"Run `{program()} waiting groups` to see which commands wait, and why.")
 
-    def sum_up(self) -> None:
-        """Tell how many there were of which kind: where the bar was, not amid the output."""
-        self._say(f"{self}.")
+    def print_totals(self) -> None:
+        """Print the counts by result to standard error, apart from the output for programs."""
+        _print_error(f"{self}.")
 
-    def _tell(self, command: Draft, outcome: Message | None = None) -> None:
+    def _print_result(self, command: Draft, outcome: Message | None = None) -> None:
         if self.as_json:
             item = {
                 "line": command.line,
                 "type": command.type,
                 "command_id": command.command_id,
                 "body": command.content,
-                "outcome": outcome and content_of(outcome),
+                "outcome": content_of(outcome) if outcome else None,
             }
             click.echo(json_text(item))
-        elif outcome and not self.many:
+        elif self.reads_stdin:
+            if outcome and is_refusal(outcome):
+                body = json.loads(outcome.body)
+                _print_error(
+                    f"line {command.line}: {outcome.type} {body['code']}: {body['reason']}"
+                )
+        elif outcome:
             show_event(outcome)
-        elif not self.many:
+        else:
             click.echo(json_text(command.content))
-        elif outcome and is_refusal(outcome):
-            refusal = json.loads(outcome.body)
-            self._say(f"line {command.line}: {outcome.type} {refusal['code']}: {refusal['reason']}")
 
-    def _complain(self, line: int, why: str) -> None:
-        self.went_wrong += 1
-        self._say(f"line {line}: {why}")
+    def _add_line_failure(self, line_number: int, reason: str) -> None:
+        self.failure_count += 1
+        _print_error(f"line {line_number}: {reason}")
 
-    def _say(self, what: str) -> None:
-        errors.print(Text(harmless(what)), soft_wrap=True)
+
+def _print_error(text: str) -> None:
+    """Print one line to standard error, with control characters escaped."""
+    error_console.print(Text(harmless(text)), soft_wrap=True)

@@ -1,4 +1,4 @@
-"""The catalogue of messages; publishing commands, one or one a line, and what becomes of them."""
+"""`send`: publishes one command from the arguments, or many from standard input."""
 
 import json
 import os
@@ -14,111 +14,157 @@ from persistence.config.environment import whole_as_utf8
 from schemas.codec import Codec, parse
 from schemas.fields.numbers import read_float
 from schemas.message import Undecodable
+from worker.cli import common
 from worker.cli.actor import actor_name
-from worker.cli.common import progress
-from worker.cli.input_lines import coming, lines_of
+from worker.cli.input_lines import numbered_lines, read_chunks
 from worker.cli.json_lines import require_json_lines
 from worker.cli.resources import prepare
-from worker.cli.send_report import Talk, errors
-from worker.cli.shared_options import option
+from worker.cli.send_report import SendReport, error_console
+from worker.cli.shared_options import is_json_requested
 from worker.composition import compose
 from worker.operations.actions import record_if_reachable
 from worker.operations.sending import Draft, Sender, draft
 from worker.runtime.showing import harmless
 
-STDIN = 0
-PAUSE = 0.05  # seconds for the connection where there is nothing else to do
+STDIN = 0  # the file descriptor
+BROKER_POLL_SECONDS = 0.05
 
 
-def send(
+def send_commands(
     type: str,
     fields: tuple[str, ...],
     file: IO[bytes] | None,
     version: int,
     wait: bool,
-    timeout: float,
+    timeout_seconds: float,
 ) -> None:
-    settings, actor = prepare(), actor_name()
+    """Validate and publish commands, and exit with status 1 if any of them did not succeed."""
+    settings = prepare()
+    actor = actor_name()
     codec = compose(settings).codec
-    many = (type, *fields) in ((type, "-"), ("-",)) and not file
-    one = None if many else _draft_or_sentence(codec, type, fields, file, version)
-    command_id = one.command_id if one else None
+    has_dash = fields == ("-",) or (type == "-" and not fields)  # `send TYPE -` or `send -`
+    reads_stdin = has_dash and not file
+    command = None
+    if not reads_stdin:
+        command = _draft_or_sentence(codec, type, fields, file, version)
+    command_id = command.command_id if command else None
     record_if_reachable(settings, "send", {"type": type, "command_id": command_id}, actor)
-    talk = Talk(many=many, wait=wait, as_json=option("as_json"))
+
+    report = SendReport(
+        reads_stdin=reads_stdin, waits_for_outcomes=wait, as_json=is_json_requested()
+    )
     with settings.open_broker("send") as broker:
-        answered = talk.answered if wait else None
-        sender = Sender(broker, settings.command_queue, talk.settled, answered)
-        if one:
-            sender.send(one)
-            _wait(sender, talk, timeout, meanwhile=lambda: None)
+        on_outcome = report.add_outcome if wait else None
+        sender = Sender(broker, settings.command_queue, report.add_confirm, on_outcome)
+        if command:
+            sender.send(command)
+            _wait_for_results(sender, report, timeout_seconds, after_poll=lambda: None)
         else:
+            max_line_bytes = settings.max_message_bytes
             try:
-                _send_lines(sender, talk, codec, type, version, settings.max_message_bytes, timeout)
-            finally:  # also where the broker is lost, or somebody has enough
-                talk.sum_up()
-    sys.exit(1 if talk.went_wrong else 0)
+                _send_stdin(sender, report, codec, type, version, max_line_bytes, timeout_seconds)
+            finally:
+                report.print_totals()  # also after a lost connection or Ctrl-C
+    sys.exit(1 if report.failure_count else 0)
 
 
-def _send_lines(
-    sender: Sender, talk: Talk, codec: Codec, type: str, version: int, most: int, timeout: float
+def _send_stdin(
+    sender: Sender,
+    report: SendReport,
+    codec: Codec,
+    type: str,
+    version: int,
+    max_line_bytes: int,
+    timeout_seconds: float,
 ) -> None:
-    file, done = os.fstat(STDIN), 0
-    size = file.st_size if stat.S_ISREG(file.st_mode) else None
-    lines = lines_of(coming(STDIN, lambda: sender.step(PAUSE)), most)
-    with progress(errors) as show:
-        for number, line in require_json_lines(lines):
+    """Publish a command for each line of standard input. Invalid lines are reported and skipped."""
+    input_status = os.fstat(STDIN)
+    total_bytes = input_status.st_size if stat.S_ISREG(input_status.st_mode) else None
+    done_bytes = 0
+    # The connection is served while the input is idle, so that confirms and heartbeats go on.
+    chunks = read_chunks(STDIN, while_idle=lambda: sender.step(BROKER_POLL_SECONDS))
+    lines = numbered_lines(chunks, max_line_bytes)
+    with common.progress_bar(error_console) as update_bar:
+
+        def show_progress() -> None:
+            update_bar(done_bytes, total_bytes, report)
+
+        for line_number, line in require_json_lines(lines):
             try:
-                if len(line) > most:
-                    why = f"It has more than {most} bytes (MAX_MESSAGE_BYTES)."
-                    raise Undecodable("too-large", why)
-                content = parse(line)
-                type_of_line = str(content.pop("type", "")) if type == "-" else type
-                command = draft(codec, type_of_line, content, version)
+                command = _command_from_line(codec, type, version, line, max_line_bytes)
             except Undecodable as error:
-                talk.wrong(number, error)
+                report.add_invalid_line(line_number, error)
             else:
-                sender.send(command._replace(line=number))
-            done += len(line) + 1
-            show(done, size, talk)
-        _wait(sender, talk, timeout, lambda: show(done, size, talk))
+                sender.send(command._replace(line=line_number))
+            done_bytes += len(line) + 1
+            show_progress()
+        _wait_for_results(sender, report, timeout_seconds, after_poll=show_progress)
 
 
-def _wait(sender: Sender, talk: Talk, timeout: float, meanwhile: Callable[[], None]) -> None:
+def _command_from_line(
+    codec: Codec, type: str, version: int, line: bytes, max_line_bytes: int
+) -> Draft:
+    """Build a command from a line of JSON. If `type` is `-`, the line must contain the type."""
+    if len(line) > max_line_bytes:
+        reason = f"The line has more than {max_line_bytes} bytes (MAX_MESSAGE_BYTES)."
+        raise Undecodable("too-large", reason)
+    content = parse(line)
+    if type == "-":
+        type = str(content.pop("type", ""))
+    return draft(codec, type, content, version)
+
+
+def _wait_for_results(
+    sender: Sender, report: SendReport, timeout_seconds: float, after_poll: Callable[[], None]
+) -> None:
+    """Wait for all confirms and requested outcomes. Each outcome restarts the timeout."""
     sender.finish()
-    open, until = len(sender.open), monotonic() + timeout
-    while sender.open and monotonic() < until:
-        sender.step(PAUSE)
-        if len(sender.open) < open:
-            open, until = len(sender.open), monotonic() + timeout
-        meanwhile()
+    pending_count = len(sender.open)
+    deadline = monotonic() + timeout_seconds
+    while sender.open and monotonic() < deadline:
+        sender.step(BROKER_POLL_SECONDS)
+        if len(sender.open) < pending_count:
+            pending_count = len(sender.open)
+            deadline = monotonic() + timeout_seconds
+        after_poll()
     if sender.open:
-        talk.give_up(len(sender.open), timeout)
+        report.add_timeout(len(sender.open), timeout_seconds)
 
 
 def _draft_or_sentence(
     codec: Codec, type: str, fields: tuple[str, ...], file: IO[bytes] | None, version: int
 ) -> Draft:
-    """Return the one command that is to be sent, or raise what a person can mend."""
+    """Build one command from `FIELD=VALUE` arguments or from a JSON file.
+
+    Raises:
+        click.ClickException: The arguments are malformed, or the schema does not accept the body.
+    """
     if file and fields:
-        raise click.UsageError("Give FIELD=VALUE or --file, not both.")
+        raise click.UsageError("FIELD=VALUE arguments and --file cannot be used together.")
     try:
         if file:
-            return draft(codec, type, parse(whole_as_utf8(file.read())), version)
-        content = dict(map(_field, fields))
-        # What was given by := is JSON already; its name ends with a colon here.
-        typed = {field.partition("=")[0] for field in fields}
-        return draft(codec, type, content, version, typed & content.keys())
+            content = parse(whole_as_utf8(file.read()))
+            return draft(codec, type, content, version)
+        content = dict(_parse_field_argument(argument) for argument in fields)
+        # Only values given with "=" are converted to the schema's type. A name given with ":="
+        # still ends with its colon here, so it matches no key of the content.
+        names_as_written = {argument.partition("=")[0] for argument in fields}
+        names_to_convert = names_as_written & content.keys()
+        return draft(codec, type, content, version, names_to_convert)
     except Undecodable as error:
         raise click.ClickException(harmless(str(error))) from error
 
 
-def _field(text: str) -> tuple[str, Any]:
-    name, equals, value = text.partition("=")
-    if not equals or not name:
-        raise click.UsageError(f"{text!r} is not FIELD=VALUE.")
+def _parse_field_argument(argument: str) -> tuple[str, Any]:
+    """Return the name and the value of a `FIELD=TEXT` or `FIELD:=JSON` argument."""
+    name, equals_sign, value = argument.partition("=")
+    if not equals_sign or not name:
+        raise click.UsageError(f"{argument!r} is not FIELD=VALUE or FIELD:=JSON.")
     if not name.endswith(":"):
         return name, value
     try:
-        return name[:-1], json.loads(value, parse_float=read_float)
+        return name.removesuffix(":"), json.loads(value, parse_float=read_float)
     except ValueError as error:
-        raise click.UsageError(f"{value!r} is not JSON.") from error
+        raise click.UsageError(
+            f"{value!r} is not JSON. To send a string, use = instead of :=."
+        ) from error

@@ -1,20 +1,32 @@
-"""Options that many commands share."""
+"""Access to the options that many commands share: `--as`, `--json` and `--yes`."""
 
 from typing import Any
 
 import click
 
 
-def option(name: str) -> Any:
-    """Return what the running command got for an option of `commands.SHARED`, else None."""
+def shared_option(name: str) -> Any:
+    """Return the value of one of the `SHARED_OPTIONS`, or None if the running command lacks it."""
     context = click.get_current_context(silent=True)
-    return context.params.get(name) if context else None
+    if context is None:
+        return None
+    return context.params.get(name)
+
+
+def is_json_requested() -> bool:
+    """Return whether the running command was given `--json`."""
+    return bool(shared_option("as_json"))
 
 
 def require_yes(question: str) -> None:
+    """Ask the user for confirmation, unless `--yes` was given.
+
+    Raises:
+        click.ClickException: The user declined, or the input ended without an answer.
+    """
     try:
-        if option("yes") or click.confirm(question):
+        if shared_option("yes") or click.confirm(question):
             return
     except click.Abort:
-        click.echo(err=True)
-    raise click.ClickException("Nothing was done; --yes answers beforehand.")
+        click.echo(err=True)  # end the line of the prompt
+    raise click.ClickException("Nothing was done. Use --yes to skip the confirmation.")

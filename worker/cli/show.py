@@ -1,5 +1,6 @@
-"""`show`."""
+"""`show`: prints one aggregate as its query handler returns it."""
 
+from collections.abc import Collection
 from dataclasses import fields
 from uuid import UUID
 
@@ -8,25 +9,41 @@ import click
 from domain.exceptions import NotFound
 from persistence.schema.migrating import check_schema
 from worker.cli import common
-from worker.cli.actor import record_look
+from worker.cli.actor import record_read_access
 from worker.cli.resources import prepare
 from worker.composition import compose
 
 
-def show(type: tuple[str, ...], aggregate_id: UUID) -> None:
+def show_aggregate(type_words: tuple[str, ...], aggregate_id: UUID) -> None:
+    """Print the query handler's view of the aggregate with this id."""
     component = compose(prepare())
-    kinds = {aggregate.name: aggregate for aggregate in component.aggregates}
-    name = " ".join(type) if type else next(iter(kinds)) if len(kinds) == 1 else ""
-    if name not in kinds:
-        what = f"There is no type {name!r}, but" if type else "Give its type:"
-        raise click.UsageError(f"{what} {', '.join(sorted(kinds))}.")
+    aggregates_by_type = {aggregate.name: aggregate for aggregate in component.aggregates}
+    aggregate_type = _resolve_aggregate_type(type_words, aggregates_by_type)
     with component.read_database() as database:
         check_schema(database)
         try:
-            view = component.queries(name, database).get(aggregate_id)
+            view = component.queries(aggregate_type, database).get(aggregate_id)
         except NotFound as error:
             raise click.ClickException(str(error)) from error
-    record_look(aggregate=aggregate_id)
-    values = {f.name: getattr(view, f.name) for f in fields(view) if f.name != "id"}
-    content = {kinds[name].keys[0]: view.id, **values}
-    common.show_one(content, content)
+    record_read_access(aggregate=aggregate_id)
+
+    # The id comes first, under the name that it has in messages, such as `entity_id`.
+    id_name = aggregates_by_type[aggregate_type].keys[0]
+    content = {id_name: view.id}
+    for field in fields(view):
+        if field.name != "id":
+            content[field.name] = getattr(view, field.name)
+    common.print_item(content, content)
+
+
+def _resolve_aggregate_type(type_words: tuple[str, ...], known_types: Collection[str]) -> str:
+    """Return the aggregate type that the user named, or the only type if none was named."""
+    choices = ", ".join(sorted(known_types))
+    if not type_words:
+        if len(known_types) != 1:
+            raise click.UsageError(f"TYPE is required. Choose from: {choices}.")
+        return next(iter(known_types))
+    name = " ".join(type_words)
+    if name not in known_types:
+        raise click.UsageError(f"There is no aggregate type {name!r}. Choose from: {choices}.")
+    return name

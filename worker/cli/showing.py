@@ -1,3 +1,3 @@
-"""What is known of aggregates, commands and people: shown, moved to another time, forgotten."""
+"""Moved names."""
 
 from worker.cli.watch import show_event as show_event  # noqa  TEMPORARY

@@ -1,4 +1,4 @@
-"""`snapshot`."""
+"""`snapshot`: asks the relay to send the current state of aggregates to one queue."""
 
 from contextlib import suppress
 from time import monotonic, sleep
@@ -6,28 +6,40 @@ from time import monotonic, sleep
 import click
 
 from persistence.operations import replays
-from worker.cli.operations import summary, watching
-from worker.cli.resources import acting
+from worker.cli.operations import operation_progress, summarize_operation
+from worker.cli.resources import open_actions
 from worker.operations.actions import LOOK_AGAIN
 from worker.runtime.exceptions import Stopped
 
 
-def snapshot(queue: str, aggregates: tuple[str, ...]) -> None:
-    with acting() as actions:
-        number, operations = actions.snapshot(queue, aggregates), replays.Operations(*actions.scope)
-        sent, changed = 0, monotonic()
-        with suppress(Stopped), watching() as watch:
-            while (operation := operations.find(number)).state == replays.RUNNING:
-                if operation.sent > sent:
-                    sent, changed = operation.sent, monotonic()
-                watch(operation, monotonic() - changed)
-                sleep(LOOK_AGAIN)
-        operations.stop(number)  # if a person wants no more
-        operation = operations.find(number)
-    click.echo(summary(operation))
+def send_snapshot(queue: str, aggregates: tuple[str, ...]) -> None:
+    """Request a snapshot, and show its progress until it ends or the user presses Ctrl-C."""
+    with open_actions() as actions:
+        operation_id = actions.snapshot(queue, aggregates)
+        operations = replays.Operations(*actions.scope)
+        with suppress(Stopped):
+            _wait_for_snapshot(operations, operation_id)
+        operations.stop(operation_id)  # has an effect only if the user interrupted the wait
+        operation = operations.find(operation_id)
+    click.echo(summarize_operation(operation))
     if operation.state != replays.DONE:
-        raise click.ClickException(operation.reason or "It was not sent.")
+        raise click.ClickException(operation.reason or "The snapshot was not completed.")
     if operation.skipped:
         raise click.ClickException(
-            "The snapshot lacks aggregates that cannot be loaded. The relay's log names them."
+            "The snapshot omits aggregates that cannot be loaded. See the relay's log for the ids."
         )
+
+
+def _wait_for_snapshot(operations: replays.Operations, operation_id: int) -> None:
+    """Poll a snapshot and show its progress for as long as it is running."""
+    sent_count = 0
+    last_progress_at = monotonic()
+    with operation_progress() as report_progress:
+        operation = operations.find(operation_id)
+        while operation.state == replays.RUNNING:
+            if operation.sent > sent_count:
+                sent_count = operation.sent
+                last_progress_at = monotonic()
+            report_progress(operation, monotonic() - last_progress_at)
+            sleep(LOOK_AGAIN)
+            operation = operations.find(operation_id)

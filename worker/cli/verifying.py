@@ -1,4 +1,4 @@
-"""`worker verify`, and the short check that `migrate` makes."""
+"""`verify`: checks that stored aggregates fit their classes. `migrate` checks a sample."""
 
 import sys
 from collections.abc import Sequence
@@ -10,40 +10,41 @@ from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.schema.number_check import check_number_columns
 from worker.aggregate_entry import Aggregate
-from worker.cli.common import is_for_people
-from worker.cli.resources import prepare, reading
-from worker.cli.shared_options import option
+from worker.cli import common
+from worker.cli.resources import open_read_only_database, prepare
+from worker.cli.shared_options import is_json_requested
 from worker.composition import aggregates_of_environment, compose
 from worker.runtime.logs import log
 from worker.runtime.showing import counted, harmless, json_text
 from worker.verification import check_all, check_sample, describe
 
 
-def verify(names: tuple[str, ...]) -> None:
+def verify_stored_aggregates(names: tuple[str, ...]) -> None:
+    """Load the stored aggregates, print each problem, and exit with status 1 if there is any."""
     settings = prepare()
-    aggregates = _named(compose(settings).aggregates, names)
-    checked = 0
-    faulty = 0
-    output = _Output()
-    with reading(settings) as (database, _):
+    aggregates = _select_aggregates(compose(settings).aggregates, names)
+    checked_count = 0
+    faulty_count = 0
+    printer = _ProblemPrinter()
+    with open_read_only_database(settings) as (database, _):
         check_number_columns(database)
         for aggregate in aggregates:
             for page in check_all(aggregate, database):
-                checked += page.aggregate_count
-                faulty += len({problem.aggregate_id for problem in page.problems})
+                checked_count += page.aggregate_count
+                faulty_count += len({problem.aggregate_id for problem in page.problems})
                 for problem in page.problems:
-                    output.add(describe(aggregate, problem))
-    output.finish()
-    summary = f"Checked {counted(checked, 'aggregate')}"
-    if not faulty:
+                    printer.add(describe(aggregate, problem))
+    printer.finish()
+    summary = f"Checked {counted(checked_count, 'aggregate')}"
+    if not faulty_count:
         click.echo(f"{summary}: no problems.", err=True)
         return
-    click.echo(f"{summary}: problems in {faulty:,}. See docs/changing-classes.md.", err=True)
+    click.echo(f"{summary}: problems in {faulty_count:,}. See docs/changing-classes.md.", err=True)
     sys.exit(1)
 
 
 def warn_about_stored_aggregates(database: Database) -> None:
-    """Log a warning for each kind of problem that a check of a few seconds finds."""
+    """Check stored aggregates for a few seconds, and log a warning for each kind of problem."""
     try:
         warnings = check_sample(aggregates_of_environment(), database)
     except PersistenceError as error:
@@ -57,30 +58,30 @@ def warn_about_stored_aggregates(database: Database) -> None:
         )
 
 
-def _named(aggregates: Sequence[Aggregate], names: Sequence[str]) -> list[Aggregate]:
+def _select_aggregates(aggregates: Sequence[Aggregate], names: Sequence[str]) -> list[Aggregate]:
     """Return the aggregates with these names, or all if there is no name."""
-    known = [aggregate.name for aggregate in aggregates]
+    known_names = [aggregate.name for aggregate in aggregates]
     for name in names:
-        if name not in known:
+        if name not in known_names:
             raise click.UsageError(
-                f"There is no aggregate {name!r}. Choose from: {', '.join(known)}."
+                f"There is no aggregate {name!r}. Choose from: {', '.join(known_names)}."
             )
     return [aggregate for aggregate in aggregates if not names or aggregate.name in names]
 
 
-class _Output:
-    """Prints each problem at once, so that a long list needs no memory."""
+class _ProblemPrinter:
+    """Prints each problem of a stored aggregate immediately, so that none is kept in memory."""
 
     def __init__(self) -> None:
-        self._is_array = bool(option("as_json"))
-        self._is_for_people = is_for_people()
+        self._is_json_array = is_json_requested()
+        self._is_human_output = common.is_human_output()
         self._is_empty = True
 
     def add(self, problem: dict[str, Any]) -> None:
-        if self._is_for_people:
-            place = ".".join(filter(None, (problem["table"], problem["field"])))
-            click.echo(harmless(f"{problem['id']}  {place}  {problem['reason']}"))
-        elif self._is_array:
+        if self._is_human_output:
+            column = ".".join(filter(None, (problem["table"], problem["field"])))
+            click.echo(harmless(f"{problem['id']}  {column}  {problem['reason']}"))
+        elif self._is_json_array:
             separator = "[" if self._is_empty else ","
             click.echo(f"{separator}\n  {json_text(problem)}", nl=False)
         else:
@@ -88,5 +89,6 @@ class _Output:
         self._is_empty = False
 
     def finish(self) -> None:
-        if self._is_array:
+        """Close the JSON array, if the output is one."""
+        if self._is_json_array:
             click.echo("[]" if self._is_empty else "\n]")

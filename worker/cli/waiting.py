@@ -1,8 +1,8 @@
-"""`waiting`."""
+"""The `waiting` commands: list, reschedule and cancel the commands that are stored for later."""
 
 from collections.abc import Sequence
+from dataclasses import dataclass
 from datetime import datetime, timedelta
-from functools import partial
 from typing import Any
 from uuid import UUID
 
@@ -10,68 +10,129 @@ import click
 
 from persistence.operations.commands import Waiting
 from worker.cli import common
-from worker.cli.actor import record_look
-from worker.cli.common import is_for_people, show_list
-from worker.cli.resources import acting, prepare, reading
+from worker.cli.actor import record_read_access
+from worker.cli.resources import open_actions, open_read_only_database, prepare
 from worker.cli.shared_options import require_yes
 from worker.composition import compose
 from worker.operations import sending
+from worker.operations.actions import Actions
 from worker.runtime.showing import counted
 
-OF_WAITING = "id", "due_at", "error", "reason", "type", "attempt"
-OF_CAUSES = "id", "commands", "since", "reason", "error", "type"
+_COMMAND_COLUMNS = ("id", "due_at", "error", "reason", "type", "attempt")
+_CAUSE_COLUMNS = ("id", "commands", "since", "reason", "error", "type")
 
 
-def waiting_list(type: str | None, since: timedelta | None, limit: int) -> None:
+def list_waiting_commands(type: str | None, since: timedelta | None, limit: int) -> None:
+    """Print the waiting commands that match the filters, in the order of their due times."""
     component = compose(prepare())
-    with reading(component.settings) as scope:
-        rows = Waiting(*scope, type, since).soonest(limit)
-    if failed := [row.id for row in rows if row.error]:  # of others, no sender's words are shown
-        record_look(commands=failed)
+    with open_read_only_database(component.settings) as (database, component_name):
+        rows = Waiting(database, component_name, type, since).soonest(limit)
+    # Only an error text can quote a message, so the other commands need no audit entry.
+    ids_with_error = [row.id for row in rows if row.error]
+    if ids_with_error:
+        record_read_access(commands=ids_with_error)
     items = [sending.described(component, row) for row in rows]
-    if is_for_people():
+    if common.is_human_output():
         items = [{**item, "due_at": item["due_at"] or "its turn"} for item in items]
-    show_list(items, OF_WAITING, "No waiting commands.")
+    common.print_list(items, _COMMAND_COLUMNS, "No waiting commands.")
 
 
-def waiting_groups(type: str | None, since: timedelta | None, limit: int) -> None:
-    with reading() as scope:
-        items = [cause._asdict() for cause in Waiting(*scope, type, since).causes()[:limit]]
-    show_list(items, OF_CAUSES, "No waiting commands.")
+def list_waiting_causes(type: str | None, since: timedelta | None, limit: int) -> None:
+    """Print the causes for which commands wait, most frequent first."""
+    with open_read_only_database() as (database, component_name):
+        causes = Waiting(database, component_name, type, since).causes()
+    items = [cause._asdict() for cause in causes[:limit]]
+    common.print_list(items, _CAUSE_COLUMNS, "No waiting commands.")
 
 
-def _act(
-    question: str,
-    done: str,
-    *,
-    is_end: bool = False,
-    ids: Sequence[UUID],
-    everything: bool,
-    to: timedelta | datetime | None = None,
-    **filters: Any,
-) -> None:
-    """Do it to the commands that are meant, once somebody stands by it; say which did not wait."""
-    everything = everything or bool(filters["cause"])
-    if bool(ids) == everything or (ids and any(filters.values())):
-        raise click.UsageError("Give ID…, --group or --all; --type and --since go with the latter.")
-    with acting() as actions:
-        fitting = Waiting(*actions.scope, filters["type"], filters["since"])
-        ids = list(dict.fromkeys(ids)) or fitting.ids(filters["cause"])
-        if len(ids) > 1 or (ids and is_end):  # a cancelled one does not wait again
-            require_yes(question.format(counted(len(ids), "command")))
-        if is_end:
-            with common.console.status("Cancelling"):
-                others = actions.cancel(ids, **filters)
+@dataclass(frozen=True, kw_only=True)
+class _CommandSelection:
+    """The waiting commands that the user has selected, either by ids or by filters."""
+
+    ids: Sequence[UUID]
+    select_all: bool
+    cause: str | None
+    type: str | None
+    since: timedelta | None
+
+    def __post_init__(self) -> None:
+        if self.ids:
+            is_valid = not self.select_all and not any(self.filters.values())
         else:
-            others = actions.hurry(ids, to, **filters)
-        # Of all, some have ended meanwhile, or wait for their turn.
-        left = {} if everything else {one: actions.waiting.find(one) for one in others}
-    click.echo(done.format(counted(len(ids) - len(others), "command")))
-    if left:
-        why = (f"{id} {sending.why_left(row)}." for id, row in left.items())
-        raise click.ClickException(" ".join(why))
+            is_valid = self.select_all or bool(self.cause)
+        if not is_valid:
+            raise click.UsageError(
+                "Select commands either by IDs, or with --group or --all."
+                " --type and --since require --group or --all."
+            )
+
+    @property
+    def filters(self) -> dict[str, Any]:
+        """The filter options, under the names that the audit log records."""
+        return {"cause": self.cause, "type": self.type, "since": self.since}
+
+    def find_ids(self, actions: Actions) -> list[UUID]:
+        """Return the given ids without duplicates, or the ids that match the filters."""
+        if self.ids:
+            return list(dict.fromkeys(self.ids))
+        return Waiting(*actions.scope, self.type, self.since).ids(self.cause)
 
 
-waiting_now = partial(_act, "Send {} now?", "Due now: {}.")
-waiting_move = partial(_act, "Move {}?", "Moved {}.")
-waiting_cancel = partial(_act, "Cancel {}?", "Cancelled {}.", is_end=True)
+def make_commands_due_now(**options: Any) -> None:
+    """Set the due time of the selected waiting commands to the current time."""
+    _change_due_time(_CommandSelection(**options), None, "Send {} now?", "Due now: {}.")
+
+
+def reschedule_commands(to: timedelta | datetime, **options: Any) -> None:
+    """Set the due time of the selected waiting commands to a time, or to a delay from now."""
+    _change_due_time(_CommandSelection(**options), to, "Move {}?", "Moved {}.")
+
+
+def _change_due_time(
+    selection: _CommandSelection,
+    due: timedelta | datetime | None,
+    question_template: str,
+    result_template: str,
+) -> None:
+    """Reschedule waiting commands, after asking for confirmation if there are several."""
+    with open_actions() as actions:
+        ids = selection.find_ids(actions)
+        if len(ids) > 1:
+            require_yes(question_template.format(counted(len(ids), "command")))
+        unchanged_ids = actions.hurry(ids, due, **selection.filters)
+        problems = _explain_unchanged_commands(actions, selection, unchanged_ids)
+    _print_result(result_template, len(ids) - len(unchanged_ids), problems)
+
+
+def cancel_commands(**options: Any) -> None:
+    """Cancel the selected waiting commands, after asking for confirmation."""
+    selection = _CommandSelection(**options)
+    with open_actions() as actions:
+        ids = selection.find_ids(actions)
+        if ids:  # ask even for one command, because a cancelled command does not wait again
+            require_yes(f"Cancel {counted(len(ids), 'command')}?")
+        with common.console.status("Cancelling"):
+            unchanged_ids = actions.cancel(ids, **selection.filters)
+        problems = _explain_unchanged_commands(actions, selection, unchanged_ids)
+    _print_result("Cancelled {}.", len(ids) - len(unchanged_ids), problems)
+
+
+def _explain_unchanged_commands(
+    actions: Actions, selection: _CommandSelection, unchanged_ids: Sequence[UUID]
+) -> list[str]:
+    """Return a message for each command that was selected by its id but could not be changed."""
+    if not selection.ids:
+        # Filters also match commands that have just ended, or that wait behind another command.
+        return []
+    problems = []
+    for command_id in unchanged_ids:
+        reason = sending.why_left(actions.waiting.find(command_id))
+        problems.append(f"{command_id} {reason}.")
+    return problems
+
+
+def _print_result(template: str, changed_count: int, problems: Sequence[str]) -> None:
+    """Print how many commands were changed, and then fail if there are problems."""
+    click.echo(template.format(counted(changed_count, "command")))
+    if problems:
+        raise click.ClickException(" ".join(problems))

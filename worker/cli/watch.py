@@ -1,4 +1,4 @@
-"""`watch`."""
+"""`watch`: prints events as they are published."""
 
 from uuid import UUID
 
@@ -8,38 +8,45 @@ from rich.text import Text
 from worker.amqp.channels import tail
 from worker.amqp.wire import Message
 from worker.cli import common
-from worker.cli.actor import record_look
-from worker.cli.common import is_for_people
+from worker.cli.actor import record_read_access
 from worker.cli.resources import prepare
-from worker.operations import sending
+from worker.operations.sending import content_of, is_of_interest
 from worker.runtime.showing import harmless, json_text
 from worker.runtime.stop import StopFlag
 
+STOP_CHECK_INTERVAL_SECONDS = 0.5
 
-def watch(types: tuple[str, ...], aggregate: UUID | None, correlation: str | None) -> None:
-    settings, stop = prepare(), StopFlag(drain_timeout=0)
 
-    def hear(event: Message) -> None:
-        if sending.is_of_interest(event, types, aggregate, correlation):
+def watch_events(types: tuple[str, ...], aggregate: UUID | None, correlation: str | None) -> None:
+    """Print each published event that matches the filters, until a signal arrives."""
+    settings = prepare()
+    stop = StopFlag(drain_timeout=0)
+
+    def print_if_selected(event: Message) -> None:
+        if is_of_interest(event, types, aggregate, correlation):
             show_event(event)
 
     with settings.open_broker("watch") as broker:
-        tail(broker, settings.event_exchange, hear)
-        record_look(types=types, aggregate=aggregate)
-        stop.install()  # nobody looks at it before, however long the broker takes
-        click.echo(f"Watching {settings.event_exchange}; Ctrl-C ends it.", err=True)
+        tail(broker, settings.event_exchange, print_if_selected)
+        record_read_access(types=types, aggregate=aggregate)
+        # Installed only now: nothing checks the flag while connecting, which may take long.
+        stop.install()
+        click.echo(f"Watching {settings.event_exchange}. Press Ctrl-C to stop.", err=True)
         while not stop:
-            broker.step(0.5)
+            broker.step(STOP_CHECK_INTERVAL_SECONDS)
 
 
 def show_event(event: Message) -> None:
-    """Print an event or an outcome in a line: for people on a terminal, else as JSON."""
-    if not is_for_people():
-        click.echo(json_text(sending.content_of(event)))
+    """Print an event or an outcome on one line: formatted on a terminal, and otherwise as JSON."""
+    if not common.is_human_output():
+        click.echo(json_text(content_of(event)))
         return
     version = event.headers.get("aggregate-version")
-    place = f" v{version} " if version else " "
+    version_label = f" v{version} " if version else " "
     body = event.body.decode(errors="backslashreplace")
-    parts = (event.type or "-", "bold"), (place, "dim"), (body, "")
-    line = Text.assemble(*((harmless(text), style) for text, style in parts))
+    line = Text.assemble(
+        (harmless(event.type or "-"), "bold"),
+        (harmless(version_label), "dim"),
+        harmless(body),
+    )
     common.console.print(line, soft_wrap=True)

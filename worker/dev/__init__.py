@@ -1,1 +1,1 @@
-"""`worker dev`: the component while you write it, with a broker of its own."""
+"""`worker dev`: runs the component during development, and restarts it when the code changes."""

@@ -1,8 +1,8 @@
-"""Addresses of `dev`."""
+"""Chooses addresses for broker, health endpoints and console that are the same at each start."""
 
 import os
 import secrets
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from dataclasses import replace
 from pathlib import Path
@@ -10,68 +10,104 @@ from random import Random
 
 from worker.console.visitors import ConsoleSettings
 from worker.dev import ports
-from worker.dev.ports import LOOPBACK, free_port, is_free
-from worker.dev.progress import console, doing
+from worker.dev.ports import LOOPBACK, free_port, is_port_free
+from worker.dev.progress import dev_console, doing
 from worker.dev.servers import rabbitmq
 from worker.settings import Settings
 
-TOKEN = Path(".run-token")
+CONSOLE_TOKEN_FILE = Path(".run-token")
 
 
 @contextmanager
-def broker() -> Iterator[dict[str, str]]:
-    """Yield what has to be set so that the worker finds a broker; start one where none is named."""
+def broker_variables() -> Iterator[dict[str, str]]:
+    """Start a broker unless one is configured, and yield the environment variables to reach it."""
     if "AMQP_URL_FILE" in os.environ:
         yield {}
         return
-    usual, *others = own_ports("broker")
-    if os.environ.get("AMQP_URL", "").endswith(f"@{LOOPBACK}:{usual}/%2F") and is_free(usual):
-        del os.environ["AMQP_URL"]  # as an earlier start has printed it, whose broker has gone
-    free = (port for port in (usual, *others) if is_free(port + 1))  # for the management API
-    port = None if os.environ.get("AMQP_URL") else choose("the broker", *free)
-    with ExitStack() as stack:
-        with doing(console, "Looking for a RabbitMQ") as say:
-            amqp_url = stack.enter_context(rabbitmq(say, port))
-        management = {"MANAGEMENT_URL": f"http://{LOOPBACK}:{port + 1}"} if port else {}
-        yield {"AMQP_URL": amqp_url, **management}
+    candidates = stable_ports("broker")
+    if _is_stale_broker_url(os.environ.get("AMQP_URL", ""), candidates[0]):
+        del os.environ["AMQP_URL"]
+    port = None
+    if not os.environ.get("AMQP_URL"):
+        port = _choose_port_pair("the broker", candidates)  # the second is for the management API
+    with ExitStack() as cleanup:
+        with doing(dev_console, "Looking for a RabbitMQ") as show_status:
+            amqp_url = cleanup.enter_context(rabbitmq(show_status, port))
+        variables = {"AMQP_URL": amqp_url}
+        if port:
+            variables["MANAGEMENT_URL"] = f"http://{LOOPBACK}:{port + 1}"
+        yield variables
 
 
-def own_ports(what: str) -> list[int]:
-    """Return ports in the order in which this folder takes them for something: always the same."""
-    own_order = Random(f"{Path.cwd()} {what}")  # noqa: S311 - no secret
-    return own_order.sample(ports.LISTENING_PORTS, 100)
+def _is_stale_broker_url(amqp_url: str, usual_port: int) -> bool:
+    """Return whether the URL points to the temporary broker of an earlier `dev` that has ended."""
+    return amqp_url.endswith(f"@{LOOPBACK}:{usual_port}/%2F") and is_port_free(usual_port)
 
 
-def choose(what: str, usual: int, *others: int) -> int:
-    """Return the usual port; say so where somebody else has it, and return another."""
-    port = free_port([usual, *others])
-    if port != usual:
-        console.print(f"Port {usual} is taken by another program: {what} has {port} this time.")
+def stable_ports(purpose: str) -> list[int]:
+    """Return candidate ports, in an order that depends only on the purpose and the directory."""
+    generator = Random(f"{Path.cwd()} {purpose}")  # noqa: S311 - ports are not secrets
+    return generator.sample(ports.LISTENING_PORTS, ports.CANDIDATE_PORT_COUNT)
+
+
+def _choose_port(server_name: str, candidates: Sequence[int]) -> int:
+    """Return the first free candidate port, and print a notice if it is not the first candidate."""
+    usual_port = candidates[0]
+    port = free_port(candidates)
+    if port != usual_port:
+        dev_console.print(
+            f"Port {usual_port} is taken by another program, so {server_name} uses port {port}."
+        )
     return port
 
 
-def with_health(settings: Settings) -> tuple[list[str], dict[str, str]]:
-    """Return where consumer and relay tell whether they are ready, and what has to be set."""
-    port, chosen = settings.http_port, {}
+def _choose_port_pair(server_name: str, candidates: Sequence[int]) -> int:
+    """Return a free candidate port for which the next higher port is free as well."""
+    return _choose_port(server_name, [port for port in candidates if is_port_free(port + 1)])
+
+
+def choose_readiness_urls(settings: Settings) -> tuple[list[str], dict[str, str]]:
+    """Choose the health ports of the consumer and the relay, unless HTTP_PORT is set.
+
+    Returns:
+        The `/readyz` URLs of the consumer and the relay, and the environment variables to set.
+    """
+    variables = {}
+    port = settings.http_port
     if port is None:
-        with_next = (port for port in own_ports("health") if is_free(port + 1))  # of the relay
-        port = choose("the health page", *with_next)
-        chosen["HTTP_PORT"] = str(port)
-    host = f"[{settings.http_host}]" if ":" in settings.http_host else settings.http_host
-    return [f"http://{host}:{port + place}/readyz" for place in (0, 1)], chosen
+        port = _choose_port_pair("the health endpoint", stable_ports("health"))
+        variables["HTTP_PORT"] = str(port)
+    host = settings.http_host
+    if ":" in host:  # an IPv6 address
+        host = f"[{host}]"
+    consumer_url = f"http://{host}:{port}/readyz"
+    relay_url = f"http://{host}:{port + 1}/readyz"
+    return [consumer_url, relay_url], variables
 
 
-def with_console(settings: ConsoleSettings) -> tuple[str, dict[str, str]]:
-    """Return the console's address, and what has to be set for it."""
-    chosen = {}
+def choose_console_url(settings: ConsoleSettings) -> tuple[str, dict[str, str]]:
+    """Choose the port and the access token of the web console, unless they are configured.
+
+    Returns:
+        The URL to open, and the environment variables to set. The URL includes a generated token,
+        but never one that the user has configured.
+    """
+    variables = {}
     if "CONSOLE_PORT" not in os.environ:
-        port = choose("the console", settings.port, *own_ports("console"))
-        settings, chosen = replace(settings, port=port), {"CONSOLE_PORT": str(port)}
+        port = _choose_port("the console", [settings.port, *stable_ports("console")])
+        settings = replace(settings, port=port)
+        variables["CONSOLE_PORT"] = str(port)
     if settings.tokens:
-        return settings.address, chosen
-    # Without a token, everybody on this machine could come. This one is the same at each start.
-    TOKEN.touch(mode=0o600)
-    if not TOKEN.read_text():
-        TOKEN.write_text(secrets.token_urlsafe(24))
-    chosen["CONSOLE_TOKEN"] = TOKEN.read_text()
-    return f"{settings.address}/?token={chosen['CONSOLE_TOKEN']}", chosen
+        return settings.address, variables
+    # Without a token, every user of this machine could use the console.
+    token = _read_or_create_console_token()
+    variables["CONSOLE_TOKEN"] = token
+    return f"{settings.address}/?token={token}", variables
+
+
+def _read_or_create_console_token() -> str:
+    """Return the console's access token, which is kept in a file so that it survives restarts."""
+    CONSOLE_TOKEN_FILE.touch(mode=0o600)
+    if not CONSOLE_TOKEN_FILE.read_text():
+        CONSOLE_TOKEN_FILE.write_text(secrets.token_urlsafe(24))
+    return CONSOLE_TOKEN_FILE.read_text()

@@ -1,59 +1,73 @@
-"""Services of docker-compose.yml."""
+"""Runs a service of docker-compose.yml temporarily, and removes it afterwards."""
 
 import os
 import re
 import secrets
 import subprocess
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from functools import cache
 from pathlib import Path
 
-from worker.dev import processes
 from worker.dev.errors import ServerFailed
 from worker.dev.ports import LOOPBACK, free_port
-from worker.dev.processes import run
+from worker.dev.processes import cancel_exit_guard, run, start_exit_guard
 
-ADMIN = "throwaway"  # name and password, on servers on loopback that go away soon
-FILE = Path("docker-compose.yml")
-_PORTS = ("BROKER_PORT", "MANAGEMENT_PORT", "DATABASE_PORT")  # in it; others may use the usual ones
+# Both the name and the password of the administrator. The servers are temporary and on loopback.
+ADMIN = "throwaway"
+COMPOSE_FILE = Path("docker-compose.yml")
+DOCKER_PROBE_TIMEOUT_SECONDS = 5
+# The file publishes these ports. All get free ones, because the defaults may be in use.
+_PORT_VARIABLES = ("BROKER_PORT", "MANAGEMENT_PORT", "DATABASE_PORT")
 
 
 @cache
 def has_compose() -> bool:
-    """Tell whether there is such a file, an engine answers, and the compose plugin is there."""
-    with suppress(ServerFailed, subprocess.TimeoutExpired, FileNotFoundError):
-        if FILE.exists():
-            run(["docker", "info"], os.environ, timeout=5)
-            run(["docker", "compose", "version"], os.environ, timeout=5)
-            return True
-    return False
+    """Return whether docker-compose.yml exists, and Docker runs and has the Compose plugin."""
+    if not COMPOSE_FILE.exists():
+        return False
+    try:
+        run(["docker", "info"], os.environ, timeout=DOCKER_PROBE_TIMEOUT_SECONDS)
+        run(["docker", "compose", "version"], os.environ, timeout=DOCKER_PROBE_TIMEOUT_SECONDS)
+    except (ServerFailed, subprocess.TimeoutExpired, FileNotFoundError):
+        return False
+    return True
 
 
 def passwords() -> dict[str, str]:
-    """Return a new one for each variable without which the file cannot be used."""
-    asked_for = re.findall(r"\$\{([A-Z_]+):\?", FILE.read_text())
-    return {name: secrets.token_hex(16) for name in asked_for}
+    """Generate a random password for each variable that docker-compose.yml marks as required."""
+    required_variables = re.findall(r"\$\{([A-Z_]+):\?", COMPOSE_FILE.read_text())
+    return {name: secrets.token_hex(16) for name in required_variables}
 
 
 @contextmanager
-def service(name: str, make_admin: Sequence[str], port: int | None = None) -> Iterator[str]:
-    """Run one service under a project name of its own; yield `user:password@host:port`.
+def service(
+    name: str, create_admin_command: Sequence[str], port: int | None = None
+) -> Iterator[str]:
+    """Run one service in a new Compose project, and remove it with its volumes afterwards.
 
-    `make_admin`: run in its container, it makes a user `ADMIN` who may do anything there.
+    Args:
+        name: The name of the service in docker-compose.yml.
+        create_admin_command: A command that creates the administrator, run in the container.
+        port: The port to publish, by default a free one. The management API gets the next port.
+
+    Yields:
+        The address of the service, as `user:password@host:port`.
     """
-    project = f"ddd-component-{secrets.token_hex(4)}"
-    published = f"{name.upper()}_PORT"
-    ports = {variable: str(free_port()) for variable in _PORTS}
-    ports |= {published: str(port), "MANAGEMENT_PORT": str(port + 1)} if port else {}
+    project_name = f"ddd-component-{secrets.token_hex(4)}"
+    port_variable = f"{name.upper()}_PORT"
+    ports = {variable: str(free_port()) for variable in _PORT_VARIABLES}
+    if port:
+        ports[port_variable] = str(port)
+        ports["MANAGEMENT_PORT"] = str(port + 1)
     environment = {**os.environ, **ports, **passwords()}
-    compose = ("docker", "compose", "--file", str(FILE), "--project-name", project)
-    down = (*compose, "down", "--volumes", "--timeout", "5")
-    guard = processes.when_gone(down, environment)
+    compose = ("docker", "compose", "--file", str(COMPOSE_FILE), "--project-name", project_name)
+    remove_command = (*compose, "down", "--volumes", "--timeout", "5")
+    exit_guard = start_exit_guard(remove_command, environment)
     try:
         run([*compose, "up", "--detach", "--wait", name], environment)
-        run([*compose, "exec", "-T", name, *make_admin], environment)
-        yield f"{ADMIN}:{ADMIN}@{LOOPBACK}:{ports[published]}"
+        run([*compose, "exec", "-T", name, *create_admin_command], environment)
+        yield f"{ADMIN}:{ADMIN}@{LOOPBACK}:{ports[port_variable]}"
     finally:
-        processes.end(guard)
-        run(down, environment)
+        cancel_exit_guard(exit_guard)
+        run(remove_command, environment)

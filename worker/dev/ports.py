@@ -1,4 +1,4 @@
-"""Free ports."""
+"""Finds free TCP ports on the loopback interface."""
 
 import random
 import socket
@@ -9,13 +9,14 @@ from worker.dev.errors import ServerFailed
 
 LOOPBACK = "127.0.0.1"
 
-# Below the range that systems take outgoing ports from: a client that keeps reconnecting to a
-# server that is down would otherwise now and then take the server's own port, or reach itself.
+# These ports are below the ephemeral range. Within that range, a client that keeps reconnecting to
+# a stopped server could be given the server's port, and so block it or connect to itself.
 LISTENING_PORTS = range(15_000, 32_000)
+CANDIDATE_PORT_COUNT = 100
 
 
-def is_free(port: int) -> bool:
-    """Tell whether nobody listens on this port of the loopback interface."""
+def is_port_free(port: int) -> bool:
+    """Return whether a server could listen on this port of the loopback interface."""
     with socket.socket() as probe, suppress(OSError):
         probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         probe.bind((LOOPBACK, port))
@@ -23,8 +24,10 @@ def is_free(port: int) -> bool:
     return False
 
 
-def free_port(wishes: Iterable[int] = ()) -> int:
-    for port in (*wishes, *random.sample(LISTENING_PORTS, 100)):
-        if is_free(port):
+def free_port(preferred_ports: Iterable[int] = ()) -> int:
+    """Return the first preferred port that is free, or else a random free port."""
+    random_ports = random.sample(LISTENING_PORTS, CANDIDATE_PORT_COUNT)
+    for port in (*preferred_ports, *random_ports):
+        if is_port_free(port):
             return port
-    raise ServerFailed("No free port was found on 127.0.0.1.")
+    raise ServerFailed(f"No free port was found on {LOOPBACK}.")

@@ -1,4 +1,4 @@
-"""A private RabbitMQ."""
+"""Runs a private RabbitMQ node from the local installation, without Docker."""
 
 import os
 import re
@@ -7,100 +7,130 @@ import socket
 from contextlib import suppress
 from pathlib import Path
 
-from worker.dev import processes
 from worker.dev.errors import ServerFailed
-from worker.dev.ports import LOOPBACK, free_port, is_free
-from worker.dev.processes import ServerProcess
+from worker.dev.ports import LOOPBACK, free_port, is_port_free
+from worker.dev.processes import ServerProcess, wait_until
 
-_HOMES = (
+# Erlang must use the private epmd instead of starting one, and must listen on loopback only.
+NO_EPMD_OF_ITS_OWN = "-start_epmd false -kernel inet_dist_use_interface {127,0,0,1}"
+
+_SCRIPT_FOLDER_PATTERNS = (
     "usr/lib/rabbitmq/lib/rabbitmq_server-*/sbin",
     "usr/local/lib/rabbitmq_server-*/sbin",
     "opt/rabbitmq*/sbin",
     "opt/homebrew/opt/rabbitmq/sbin",
     "usr/local/opt/rabbitmq/sbin",
 )
-_CONFIG = """\
+_BASE_RABBITMQ_CONFIG = """\
 vm_memory_high_watermark.absolute = 1GB
 disk_free_limit.absolute = 50MB
 """
-NO_EPMD_OF_ITS_OWN = "-start_epmd false -kernel inet_dist_use_interface {127,0,0,1}"
+# Such variables were set for another RabbitMQ, and must not reach the private node.
+_EXCLUDED_VARIABLE_PATTERN = re.compile(r"(RABBITMQ|ERL|ELIXIR)_|NOTIFY_SOCKET")
 
 
 def rabbitmq_scripts() -> Path | None:
-    """Return the folder of RabbitMQ's own scripts: of the one on the PATH, else the newest."""
-    homes = (folder.resolve() for pattern in _HOMES for folder in Path("/").glob(pattern))
-    folders = sorted(homes, key=version, reverse=True)
-    if on_path := shutil.which("rabbitmq-server"):
-        folders.insert(0, Path(on_path).resolve().parent)
-    complete = [folder for folder in folders if epmd() and (folder / "rabbitmq-env").exists()]
-    # What a distribution puts on the PATH is the last choice, as it changes the user, or refuses to
-    # run. Its folder is not named after a version.
-    return max(complete, key=lambda folder: bool(version(folder)), default=None)
+    """Return the `sbin` folder of the RabbitMQ on the PATH, or else of the newest installed one."""
+    if not find_epmd():
+        return None
+    folders = []
+    for pattern in _SCRIPT_FOLDER_PATTERNS:
+        folders += [folder.resolve() for folder in Path("/").glob(pattern)]
+    folders.sort(key=version, reverse=True)
+    server_on_path = shutil.which("rabbitmq-server")
+    if server_on_path:
+        folders.insert(0, Path(server_on_path).resolve().parent)
+    usable_folders = [folder for folder in folders if (folder / "rabbitmq-env").exists()]
+    # The wrapper of a Linux distribution is the last choice, because it switches the user or
+    # refuses to run. It is recognized by a folder name without a version.
+    return max(usable_folders, key=lambda folder: bool(version(folder)), default=None)
 
 
-def version(scripts: Path) -> list[int]:
-    return [int(number) for number in re.findall(r"\d+", scripts.parent.name)]
+def version(scripts_folder: Path) -> list[int]:
+    """Return the RabbitMQ version in the path of an `sbin` folder, or an empty list."""
+    return [int(number) for number in re.findall(r"\d+", scripts_folder.parent.name)]
 
 
-def epmd() -> str:
-    """Return the program by which Erlang's nodes find each other; nothing where there is none."""
-    beside_erlang = map(str, Path("/").glob("usr/lib/erlang/erts-*/bin/epmd"))
-    return shutil.which("epmd") or next(beside_erlang, "")
+def find_epmd() -> str:
+    """Return the path of epmd, Erlang's port mapper, or an empty string if it is not installed."""
+    bundled_with_erlang = map(str, Path("/").glob("usr/lib/erlang/erts-*/bin/epmd"))
+    return shutil.which("epmd") or next(bundled_with_erlang, "")
 
 
 class PrivateRabbitMQ:
-    """One node with its own data folder, ports and epmd, on the loopback interface only."""
+    """A RabbitMQ node with its own data folder, ports and epmd, listening on loopback only."""
 
     def __init__(self, folder: Path, port: int, *, has_management: bool = False) -> None:
+        """Configure the node without starting it.
+
+        Args:
+            folder: The folder for the node's configuration, data and logs.
+            port: The AMQP port.
+            has_management: Whether to serve the management API, on the port after `port`.
+
+        Raises:
+            ServerFailed: RabbitMQ is not installed.
+        """
         scripts = rabbitmq_scripts()
         if scripts is None:
             raise ServerFailed(
-                "RabbitMQ was not found: install it (package rabbitmq-server), start Docker, or set"
+                "RabbitMQ was not found. Install it (package rabbitmq-server), start Docker, or set"
                 " AMQP_URL."
             )
-        self._scripts, self._folder = scripts, folder.resolve()
-        self._config, self._plugins = _CONFIG, ""
+        self._scripts = scripts
+        self._folder = folder.resolve()
+        self._config = _BASE_RABBITMQ_CONFIG
+        self._plugins = ""
         if has_management:
             self._config += f"management.tcp.ip = {LOOPBACK}\nmanagement.tcp.port = {port + 1}\n"
             self._plugins = "rabbitmq_management"
-        self.port, self._epmd_port, self._distribution_port = port, free_port(), free_port()
+        self.port = port
+        self._epmd_port = free_port()
+        self._distribution_port = free_port()
 
     @property
     def url(self) -> str:
+        """The AMQP URL of the node, for the user `guest`."""
         return f"amqp://guest:guest@{LOOPBACK}:{self.port}/%2F"
 
     @property
     def name(self) -> str:
+        """The Erlang node name."""
         return f"node-{self._distribution_port}@localhost"
 
     def start_epmd(self) -> ServerProcess:
+        """Start Erlang's port mapper for this node, and wait until it listens."""
         self._folder.mkdir(parents=True, exist_ok=True)
         log = self._folder / "epmd.log"
-        words = [epmd(), "-port", str(self._epmd_port), "-address", LOOPBACK]
-        process = ServerProcess(words, log, self._environment())
-        processes.wait_until(lambda: not is_free(self._epmd_port), process, "epmd", log, timeout=10)
+        arguments = [find_epmd(), "-port", str(self._epmd_port), "-address", LOOPBACK]
+        process = ServerProcess(arguments, log, self._environment())
+        wait_until(lambda: not is_port_free(self._epmd_port), process, "epmd", log, timeout=10)
         return process
 
     def start_broker(self, timeout: float = 180) -> ServerProcess:
-        """Start the broker, on its old data if there are any; return when AMQP answers."""
+        """Start RabbitMQ, keeping any existing data, and wait until it accepts AMQP connections."""
         for name in ("data", "log"):
             (self._folder / name).mkdir(parents=True, exist_ok=True)
         (self._folder / "rabbitmq.conf").write_text(self._config)
         (self._folder / "enabled_plugins").write_text(f"[{self._plugins}].\n")
         log = self._folder / "output.log"
-        # As under systemd: the script then becomes the broker and does not stay its parent.
+        # With this variable, the start script replaces itself with the broker instead of forking.
         environment = {**self._environment(), "RUNNING_UNDER_SYSTEMD": "true"}
         process = ServerProcess([self._scripts / "rabbitmq-server"], log, environment)
-        processes.wait_until(lambda: _speaks_amqp(self.port), process, "RabbitMQ", log, timeout)
+        wait_until(lambda: _accepts_amqp(self.port), process, "RabbitMQ", log, timeout)
         return process
 
     def _environment(self) -> dict[str, str]:
-        # What the parent has set for another RabbitMQ must not reach this one.
-        foreign = re.compile(r"(RABBITMQ|ERL|ELIXIR)_|NOTIFY_SOCKET")
+        """Return the environment variables that isolate this node from any other RabbitMQ."""
+        inherited = {
+            name: value
+            for name, value in os.environ.items()
+            if not _EXCLUDED_VARIABLE_PATTERN.match(name)
+        }
         folder = self._folder
         return {
-            **{k: v for k, v in os.environ.items() if not foreign.match(k)},
-            "HOME": str(folder),  # Erlang's cookie is kept there
+            **inherited,
+            "HOME": str(folder),  # Erlang stores its cookie there
             "LC_ALL": "C.UTF-8",
             "ERL_EPMD_PORT": str(self._epmd_port),
             "ERL_EPMD_ADDRESS": LOOPBACK,
@@ -119,8 +149,8 @@ class PrivateRabbitMQ:
         }
 
 
-def _speaks_amqp(port: int) -> bool:
-    """Tell whether an AMQP 0-9-1 broker answers the protocol header with its first frame."""
+def _accepts_amqp(port: int) -> bool:
+    """Return whether an AMQP 0-9-1 broker answers the protocol header with its first frame."""
     with suppress(OSError), socket.create_connection((LOOPBACK, port), timeout=5) as connection:
         connection.sendall(b"AMQP\x00\x00\x09\x01")
         return connection.recv(1) == b"\x01"

@@ -1,4 +1,4 @@
-"""Servers and workers as processes that never outlive us, and the ports they listen on."""
+"""Starts servers and workers as child processes that never outlive this process."""
 
 import os
 import signal
@@ -12,28 +12,39 @@ from time import monotonic, sleep
 from types import FrameType
 from typing import Any, NoReturn
 
-from worker.dev.errors import ServerFailed as ServerFailed  # noqa  TEMPORARY
+from worker.dev.errors import ServerFailed
 
-WORKER = (sys.executable, "-m", "worker")
-LONGEST = 120  # seconds that a command may take
+WORKER_PROGRAM = (sys.executable, "-m", "worker")
+WORKER_COMMAND_TIMEOUT_SECONDS = 120
+READY_POLL_INTERVAL_SECONDS = 0.02
+LOG_TAIL_LINES = 20
+MAX_QUOTED_COMMAND_CHARACTERS = 200
+MAX_QUOTED_OUTPUT_CHARACTERS = 2000
 
 
 class ServerProcess(subprocess.Popen[bytes]):
-    """A process in a session of its own, killed when it is stopped or when we are gone."""
+    """A child process in its own session, which is ended even if this process is killed."""
 
     def __init__(
         self,
         arguments: Sequence[str | Path],
         log: Path | None,
         environment: Mapping[str, str],
-        last_signal: signal.Signals = signal.SIGKILL,
-        **more: Any,
+        stop_signal: signal.Signals = signal.SIGKILL,
+        **popen_options: Any,
     ) -> None:
-        """`log` takes what it prints (None: our own output does); it works in the log's folder.
+        """Start the child process.
 
-        `last_signal` is sent when we die without having stopped it. `more`: as `Popen` takes it.
+        Args:
+            arguments: The program and its arguments.
+            log: The file to which the output is appended. Its folder is the working directory.
+                With None, the child inherits the output and the working directory.
+            environment: All environment variables of the child.
+            stop_signal: The signal that the child gets if this process exits without stopping it.
+                It is also the default of `stop`.
+            **popen_options: Further arguments for `subprocess.Popen`.
         """
-        self._last_signal = last_signal
+        self._stop_signal = stop_signal
         with log.open("ab") if log else nullcontext() as output:
             super().__init__(
                 arguments,
@@ -42,35 +53,41 @@ class ServerProcess(subprocess.Popen[bytes]):
                 stderr=subprocess.STDOUT if log else None,
                 env=environment,
                 cwd=log.parent if log else None,
-                start_new_session=True,  # the terminal's Ctrl-C is for us; we stop the server
-                **more,
+                start_new_session=True,  # Ctrl-C must reach only the parent, which stops the child
+                **popen_options,
             )
-        self._guard = when_gone(["kill", f"-{last_signal.value}", str(self.pid)])
+        self._exit_guard = start_exit_guard(["kill", f"-{stop_signal.value}", str(self.pid)])
 
     @property
     def running(self) -> bool:
+        """Whether the child process has not exited yet."""
         return self.poll() is None
 
     def wait(self, timeout: float | None = None) -> int:
-        code = super().wait(timeout)
-        end(self._guard)
-        return code
+        """Wait for the child process to exit, and return its exit status."""
+        exit_status = super().wait(timeout)
+        cancel_exit_guard(self._exit_guard)
+        return exit_status
 
-    def stop(self, by: signal.Signals | None = None, timeout: float = 30) -> None:
-        """Send a signal (default: the last one), wait, and kill what is left."""
-        self.send_signal(by or self._last_signal)
-        with suppress(subprocess.TimeoutExpired):  # then it is killed, below
+    def stop(self, stop_signal: signal.Signals | None = None, timeout: float = 30) -> None:
+        """Signal the child, wait up to `timeout` seconds, and then kill its process group."""
+        self.send_signal(stop_signal or self._stop_signal)
+        with suppress(subprocess.TimeoutExpired):
             self.wait(timeout)
         with suppress(ProcessLookupError):
             os.killpg(self.pid, signal.SIGKILL)
         self.wait()
 
 
-def when_gone(
+def start_exit_guard(
     command: Sequence[str], environment: Mapping[str, str] | None = None
 ) -> "subprocess.Popen[bytes]":
-    """Have a command run when we are gone, kill -9 included. `end` the result to call it off."""
-    # It reads from a pipe that only we hold open.
+    """Start a helper process that runs a command when this process exits, even by SIGKILL.
+
+    Returns:
+        The helper process. Pass it to `cancel_exit_guard` if the command is no longer needed.
+    """
+    # The shell blocks on a pipe that only this process holds open.
     return subprocess.Popen(
         ["sh", "-c", 'read -r _; "$@"', "guard", *command],  # noqa: S607
         stdin=subprocess.PIPE,
@@ -81,83 +98,116 @@ def when_gone(
     )
 
 
-def end(process: "subprocess.Popen[bytes]") -> None:
-    """Kill a process that `when_gone` has started."""
-    with process:  # which waits for it, and closes the pipe
-        process.kill()
+def cancel_exit_guard(guard: "subprocess.Popen[bytes]") -> None:
+    """Kill a helper process of `start_exit_guard`, so that it does not run its command."""
+    with guard:  # leaving the block closes the pipe and waits for the process
+        guard.kill()
 
 
 def wait_until(
-    ready: Callable[[], bool], process: ServerProcess, name: str, log: Path, timeout: float
+    is_ready: Callable[[], bool], process: ServerProcess, name: str, log: Path, timeout: float
 ) -> None:
-    """Return when `ready` says so; else stop it, and raise `ServerFailed` with its last words."""
+    """Wait until a server that is starting is ready. Stop the server if the wait fails.
+
+    Raises:
+        ServerFailed: The server exited, or was not ready within `timeout` seconds. The message
+            includes the end of its log.
+    """
     deadline = monotonic() + timeout
     try:
-        while not ready():
-            if not process.running or monotonic() > deadline:
-                why = f"was not ready after {timeout:.0f} s" if process.running else "ended at once"
-                raise ServerFailed(f"{name} {why}. The end of its log:\n{tail(log)}")
-            sleep(0.02)
+        while not is_ready():
+            if not process.running:
+                raise ServerFailed(f"{name} exited at startup. The end of its log:\n{tail(log)}")
+            if monotonic() > deadline:
+                raise ServerFailed(
+                    f"{name} was not ready after {timeout:.0f} s. The end of its log:\n{tail(log)}"
+                )
+            sleep(READY_POLL_INTERVAL_SECONDS)
     except BaseException:
         process.stop()
         raise
 
 
 def tail(log: Path) -> str:
-    return "\n".join(log.read_text(errors="replace").splitlines()[-20:])
+    """Return the last lines of a log file."""
+    lines = log.read_text(errors="replace").splitlines()
+    return "\n".join(lines[-LOG_TAIL_LINES:])
 
 
 @contextmanager
 def ended_by_signals() -> Iterator[None]:
-    """Let SIGTERM and SIGHUP end us the way Ctrl-C does, so that everything is undone."""
-    is_main = threading.current_thread() is threading.main_thread()
-    numbers = (signal.SIGTERM, signal.SIGHUP) if is_main else ()
-    keep = signal.SIG_IGN, _interrupt  # as `nohup` sets it; an outer block's
-    before = {n: handler for n in numbers if (handler := signal.getsignal(n)) not in keep}
-    for number in before:
-        signal.signal(number, _interrupt)
+    """Make SIGTERM and SIGHUP raise `KeyboardInterrupt`, so that cleanup runs as after Ctrl-C."""
+    previous_handlers = {}
+    if threading.current_thread() is threading.main_thread():
+        for signal_number in (signal.SIGTERM, signal.SIGHUP):
+            handler = signal.getsignal(signal_number)
+            # Leave a signal alone if `nohup` ignores it, or if an enclosing block handles it.
+            if handler not in (signal.SIG_IGN, _raise_keyboard_interrupt):
+                previous_handlers[signal_number] = handler
+                signal.signal(signal_number, _raise_keyboard_interrupt)
     try:
         yield
     finally:
-        for number, handler in before.items():
-            signal.signal(number, handler)
+        for signal_number, handler in previous_handlers.items():
+            signal.signal(signal_number, handler)
 
 
-def _interrupt(number: int, _: FrameType | None) -> NoReturn:
-    signal.signal(number, signal.SIG_IGN)  # the undoing is not to be interrupted by a second one
+def _raise_keyboard_interrupt(signal_number: int, _frame: FrameType | None) -> NoReturn:
+    signal.signal(signal_number, signal.SIG_IGN)  # a second signal must not interrupt the cleanup
     raise KeyboardInterrupt
 
 
-def run(words: Sequence[str | Path], environment: Mapping[str, str], **more: Any) -> str:
-    """Run a program to its end and return what it printed, or raise `ServerFailed` with that."""
-    more |= {"stdin": subprocess.DEVNULL, "stderr": subprocess.STDOUT, "text": True}
+def run(
+    arguments: Sequence[str | Path], environment: Mapping[str, str], **subprocess_options: Any
+) -> str:
+    """Run a program until it exits, and return its standard output and standard error together.
+
+    Raises:
+        ServerFailed: The exit status is not 0. The message includes the end of the output.
+    """
+    subprocess_options |= {"stdin": subprocess.DEVNULL, "stderr": subprocess.STDOUT, "text": True}
     try:
-        return str(subprocess.check_output(words, env=environment, **more))
+        return str(subprocess.check_output(arguments, env=environment, **subprocess_options))
     except subprocess.CalledProcessError as error:
-        command = " ".join(map(str, words))[:200]
-        raise ServerFailed(f"`{command}` failed:\n{error.output.strip()[-2000:]}") from None
+        command = " ".join(map(str, arguments))[:MAX_QUOTED_COMMAND_CHARACTERS]
+        output = error.output.strip()[-MAX_QUOTED_OUTPUT_CHARACTERS:]
+        raise ServerFailed(f"`{command}` failed:\n{output}") from None
 
 
 def worker(environment: Mapping[str, str], *arguments: str) -> str:
-    """Run one of the worker's commands to its end; return what it printed."""
-    command = [*WORKER, *arguments]
+    """Run a command of the worker, such as `migrate`, and return its standard output.
+
+    Raises:
+        ServerFailed: The command timed out, or failed. The message is its last line of errors.
+    """
+    command_name = arguments[0]
     try:
-        done = subprocess.run(
-            command, env=environment, capture_output=True, text=True, timeout=LONGEST, check=False
+        result = subprocess.run(
+            [*WORKER_PROGRAM, *arguments],
+            env=environment,
+            capture_output=True,
+            text=True,
+            timeout=WORKER_COMMAND_TIMEOUT_SECONDS,
+            check=False,
         )
     except subprocess.TimeoutExpired:
-        raise ServerFailed(f"`{arguments[0]}` was ended after {LONGEST} seconds.") from None
-    if done.returncode:
-        lines = done.stderr.strip().splitlines() or [f"`{arguments[0]}`: code {done.returncode}"]
-        raise ServerFailed(lines[-1].removeprefix("Error: "))
-    return done.stdout
+        raise ServerFailed(
+            f"`{command_name}` timed out after {WORKER_COMMAND_TIMEOUT_SECONDS} seconds."
+        ) from None
+    if result.returncode == 0:
+        return result.stdout
+    error_lines = result.stderr.strip().splitlines()
+    if not error_lines:
+        raise ServerFailed(f"`{command_name}` exited with status {result.returncode}.")
+    raise ServerFailed(error_lines[-1].removeprefix("Error: "))
 
 
 def start(command: str, environment: Mapping[str, str], log: Path | None = None) -> ServerProcess:
-    """Start a command that goes on; it drains and ends with us, at the latest."""
-    return ServerProcess([*WORKER, command], log, environment, last_signal=signal.SIGTERM)
+    """Start a long-running command of the worker. It shuts down when this process exits."""
+    return ServerProcess([*WORKER_PROGRAM, command], log, environment, stop_signal=signal.SIGTERM)
 
 
+from worker.dev.errors import ServerFailed as ServerFailed  # noqa  TEMPORARY
 from worker.dev.ports import LISTENING_PORTS as LISTENING_PORTS  # noqa  TEMPORARY
 from worker.dev.ports import LOOPBACK as LOOPBACK  # noqa  TEMPORARY
 from worker.dev.ports import free_port as free_port  # noqa  TEMPORARY

@@ -1,4 +1,4 @@
-"""Progress of `dev`."""
+"""Shows the progress of slow steps, such as starting a broker."""
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -9,33 +9,40 @@ from rich.console import Console
 from rich.table import Table
 from rich.text import Text
 
-EVERY = 4.0  # seconds between two lines that say what is being done
+PROGRESS_LINE_INTERVAL_SECONDS = 4.0
 
-console = Console(highlight=False, soft_wrap=True)
+dev_console = Console(highlight=False, soft_wrap=True)
 
 
 @contextmanager
-def doing(console: Console, what: str) -> Iterator[Callable[[str], None]]:
-    """Show what is being done, then one line that it is; yields what changes the text."""
-    started, done = monotonic(), Event()
+def doing(console: Console, description: str) -> Iterator[Callable[[str], None]]:
+    """Show a spinner while the block runs, and a check mark with the duration if it succeeds.
 
-    def say(text: str) -> None:
-        nonlocal what
-        what = text
-        status.update(f"{text} …")
+    If the console is not a terminal, a line is printed every few seconds instead of the spinner.
 
-    def tell() -> None:
-        while not (console.is_terminal or done.is_set()):  # on which something could move
-            console.print(f"[dim]{what} … {monotonic() - started:.0f} s[/]")
-            done.wait(EVERY)
+    Yields:
+        A function that replaces the description of the step.
+    """
+    started_at = monotonic()
+    finished = Event()
 
-    with console.status(f"{what} …") as status:
-        Thread(target=tell, daemon=True).start()
+    def set_description(text: str) -> None:
+        nonlocal description
+        description = text
+        spinner.update(f"{text} …")
+
+    def print_progress_lines() -> None:
+        while not console.is_terminal and not finished.is_set():
+            console.print(f"[dim]{description} … {monotonic() - started_at:.0f} s[/]")
+            finished.wait(PROGRESS_LINE_INTERVAL_SECONDS)
+
+    with console.status(f"{description} …") as spinner:
+        Thread(target=print_progress_lines, daemon=True).start()
         try:
-            yield say
+            yield set_description
         finally:
-            done.set()
+            finished.set()
+    duration = Text(f"{monotonic() - started_at:.1f} s", "dim", justify="right")
     line = Table.grid(expand=True)
-    seconds = Text(f"{monotonic() - started:.1f} s", "dim", justify="right")
-    line.add_row(Text.assemble(("✓ ", "green"), what), seconds)
+    line.add_row(Text.assemble(("✓ ", "green"), description), duration)
     console.print(line)

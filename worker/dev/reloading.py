@@ -1,13 +1,14 @@
-"""Restarts when a file is saved."""
+"""Runs the worker and the console, and restarts them when a Python file is saved."""
 
 import signal
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from importlib import import_module
 from pathlib import Path
+from typing import Any
 from urllib.request import ProxyHandler, build_opener
 
-from rich.console import Group
+from rich.console import RenderableType
 from rich.text import Text
 from watchfiles import PythonFilter, watch
 
@@ -18,87 +19,192 @@ from persistence.schema.history import revisions
 from worker.dev import processes
 from worker.dev.errors import ServerFailed
 from worker.dev.processes import ServerProcess
-from worker.dev.progress import console, doing
+from worker.dev.progress import dev_console, doing
 from worker.settings import read_settings
 
-OURS = ("domain", "schemas", "persistence", "worker")  # the packages that a clone works on
-TOGETHER = 100  # milliseconds between two saves that are one change
-LOOK = 200  # milliseconds between two looks at the worker
+# In a clone of the repository, these packages are watched. In a project, only its own package is.
+CLONE_PACKAGES = ("domain", "schemas", "persistence", "worker")
+SAVE_DEBOUNCE_MILLISECONDS = 100
+WORKER_POLL_INTERVAL_MILLISECONDS = 200
+READINESS_REQUEST_TIMEOUT_SECONDS = 5
+GRACEFUL_STOP_TIMEOUT_SECONDS = 60
+FORCED_STOP_TIMEOUT_SECONDS = 5
 
 
-def saved() -> Iterator[set[str]]:
-    """Yield the names of the files that were saved together; none now and then."""
-    project = package()
-    modules = map(import_module, [project] if project else OURS)
+def watch_saved_files() -> Iterator[set[str]]:
+    """Yield the names of Python files that were saved together.
+
+    While no file is saved, an empty set is yielded at short intervals, so that the caller can poll.
+    """
+    project_package = package()
+    package_names = [project_package] if project_package else CLONE_PACKAGES
+    paths: list[Any] = []
+    for name in package_names:
+        module = import_module(name)
+        paths += getattr(module, "__path__", [module.__file__])
     for changes in watch(
-        *(place for m in modules for place in getattr(m, "__path__", [m.__file__])),
+        *paths,
         watch_filter=PythonFilter(),
-        step=TOGETHER,
-        rust_timeout=LOOK,
+        step=SAVE_DEBOUNCE_MILLISECONDS,
+        rust_timeout=WORKER_POLL_INTERVAL_MILLISECONDS,
         yield_on_timeout=True,
     ):
         yield {Path(path).name for _, path in changes}
 
 
-def keep_running(
-    changes: Iterator[set[str]], environments: list[dict[str, str]], health: list[str], box: Group
-) -> None:
-    """Run worker and console until a signal, each change with new ones; show the `box` once."""
-    running, to_show = list[ServerProcess](), [box]
-    changed, meanwhile = set[str](), set[str]()  # files saved before a start, and during it
-    try:
+class Reloader:
+    """Runs the worker and the console as child processes, and restarts them after code changes."""
+
+    def __init__(
+        self,
+        saved_files: Iterator[set[str]],
+        worker_environment: Mapping[str, str],
+        console_environment: Mapping[str, str],
+        readiness_urls: Sequence[str],
+        welcome: RenderableType,
+    ) -> None:
+        """Store the configuration without starting anything.
+
+        Args:
+            saved_files: The result of `watch_saved_files`. Reading it paces all polling.
+            worker_environment: The environment variables of `worker run`.
+            console_environment: The environment variables of `worker console`.
+            readiness_urls: The URLs that answer once the consumer and the relay are ready.
+            welcome: The text to print when the component is ready for the first time.
+        """
+        self._saved_files = saved_files
+        self._worker_environment = worker_environment
+        self._console_environment = console_environment
+        self._readiness_urls = readiness_urls
+        self._unprinted_welcome: RenderableType | None = welcome
+        self._worker: ServerProcess | None = None
+        self._console: ServerProcess | None = None
+
+    def run(self) -> None:
+        """Keep the component running until `KeyboardInterrupt` is raised.
+
+        Raises:
+            ServerFailed: A start failed that no change had caused, such as the first start. After
+                a change, the error is only printed, and the next change is awaited.
+        """
+        try:
+            self._restart_after_each_change()
+        except KeyboardInterrupt:
+            dev_console.print(
+                "[dim]Finishing the delivered commands. Press Ctrl-C again to stop at once …[/]"
+            )
+            raise
+        finally:
+            self._stop_processes()
+
+    def _restart_after_each_change(self) -> None:
+        changes: set[str] = set()
+        saved_during_start: set[str] = set()
         while True:
-            migrations = set[str]()  # at which one waits until somebody runs `migrate`
             try:
-                with doing(console, "Trying the code, and migrating the database") as say:
-                    if meanwhile:  # what is only starting would read it
-                        drain(running)
-                    processes.worker(environments[0], "dev", "--trial")
-                    drain(running)
-                    running += map(processes.start, ("run", "console"), environments)
-                    say("Starting the component")
-                    while not (meanwhile := next(changes)) and not all(map(is_ready, health)):
-                        if not running[0].running:
-                            drain(running)
-                            raise ServerFailed("The worker has ended; its last lines say why.")
-                    anew = f" anew with {', '.join(sorted(changed))}" if changed else ""
-                    say("Something was saved meanwhile" if meanwhile else f"Started{anew}")
-                while to_show and not meanwhile:
-                    console.print(to_show.pop())
+                saved_during_start = self._restart(changes, is_starting=bool(saved_during_start))
             except ServerFailed as error:
-                if not changed:
+                if not changes:
                     raise
-                console.print(Text.assemble(("✗ ", "red"), str(error)))
-                meanwhile, migrations = set(), taken()
-            changed = meanwhile
-            while not changed and all(process.running for process in running[:1]):
-                changed = next(changes) or (migrations and taken() - migrations)
+                dev_console.print(Text.assemble(("✗ ", "red"), str(error)))
+                saved_during_start = set()
+                # The cause may be a migration that the user has to apply by hand.
+                changes = self._wait_for_change(revisions_at_failure=_applied_revisions())
+            else:
+                changes = saved_during_start or self._wait_for_change(revisions_at_failure=set())
+
+    def _restart(self, changes: set[str], *, is_starting: bool) -> set[str]:
+        """Check the code and migrate the database, and then replace the child processes.
+
+        Args:
+            changes: The names of the files or migrations that caused this restart.
+            is_starting: Whether the previous child processes have not become ready yet.
+
+        Returns:
+            The names of the files that were saved before the new processes became ready.
+        """
+        with doing(dev_console, "Checking the code and migrating the database") as show_status:
+            if is_starting:
+                # Processes that are still importing would load the unchecked file.
+                self._stop_processes()
+            processes.worker(self._worker_environment, "dev", "--trial")
+            self._stop_processes()
+            self._worker = processes.start("run", self._worker_environment)
+            self._console = processes.start("console", self._console_environment)
+            show_status("Starting the component")
+            saved_during_start = self._wait_until_ready_or_saved()
+            if saved_during_start:
+                show_status("A file was saved during the start")
+            elif changes:
+                show_status(f"Restarted with {', '.join(sorted(changes))}")
+            else:
+                show_status("Started")
+        if self._unprinted_welcome is not None and not saved_during_start:
+            dev_console.print(self._unprinted_welcome)
+            self._unprinted_welcome = None
+        return saved_during_start
+
+    def _wait_until_ready_or_saved(self) -> set[str]:
+        """Wait until the worker is ready. If files are saved first, return their names at once."""
+        while True:
+            saved_names = next(self._saved_files)
+            if saved_names or all(_is_ready(url) for url in self._readiness_urls):
+                return saved_names
+            if self._has_worker_exited():
+                self._stop_processes()
+                raise ServerFailed("The worker exited at startup. See its output above.")
+
+    def _wait_for_change(self, revisions_at_failure: set[str]) -> set[str]:
+        """Wait for a reason to restart: a saved file, an applied migration, or the worker's exit.
+
+        Args:
+            revisions_at_failure: The database's revisions when the last start failed. If this is
+                empty, migrations are not watched.
+
+        Returns:
+            The names of the saved files or of the new revisions. Empty if the worker has exited.
+        """
+        while not self._has_worker_exited():
+            changes = next(self._saved_files)
+            if not changes and revisions_at_failure:
+                changes = _applied_revisions() - revisions_at_failure
+            if changes:
+                return changes
+        return set()
+
+    def _has_worker_exited(self) -> bool:
+        """Return whether the worker process has exited without being stopped."""
+        return self._worker is not None and not self._worker.running
+
+    def _stop_processes(self) -> None:
+        if self._worker is not None:
+            _stop_gracefully(self._worker, signal.SIGINT)
+        if self._console is not None:
+            _stop_gracefully(self._console, signal.SIGTERM)
+        self._worker = None
+        self._console = None
+
+
+def _stop_gracefully(process: ServerProcess, stop_signal: signal.Signals) -> None:
+    """Let a child process finish its work and exit. Ctrl-C during the wait stops it at once."""
+    try:
+        process.stop(stop_signal, timeout=GRACEFUL_STOP_TIMEOUT_SECONDS)
     except KeyboardInterrupt:
-        console.print("[dim]Finishing what was delivered; Ctrl-C once more to stop at once …[/]")
+        # The worker exits immediately when it gets the signal a second time.
+        process.stop(stop_signal, timeout=FORCED_STOP_TIMEOUT_SECONDS)
         raise
-    finally:
-        drain(running)
 
 
-def taken() -> set[str]:
-    """Return the newest migrations that the database has; none while it is away."""
+def _applied_revisions() -> set[str]:
+    """Return the database's current migration revisions, or an empty set if it is unreachable."""
     with suppress(PersistenceError), Database(read_settings().database_url) as database:
         return revisions(database)
     return set()
 
 
-def is_ready(address: str) -> bool:
-    with suppress(OSError), build_opener(ProxyHandler({})).open(address, timeout=5):
+def _is_ready(readiness_url: str) -> bool:
+    """Return whether a readiness endpoint answers with success. HTTP proxies are bypassed."""
+    opener = build_opener(ProxyHandler({}))
+    with suppress(OSError), opener.open(readiness_url, timeout=READINESS_REQUEST_TIMEOUT_SECONDS):
         return True
     return False
-
-
-def drain(running: list[ServerProcess]) -> None:
-    """Let the worker finish what it has, or end at once if Ctrl-C comes meanwhile."""
-    for process, number in zip(running, (signal.SIGINT, signal.SIGTERM), strict=False):
-        try:
-            process.stop(number, timeout=60)
-        except KeyboardInterrupt:
-            process.stop(number, timeout=5)  # the second one ends it at once
-            raise
-    running.clear()

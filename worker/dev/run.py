@@ -1,60 +1,90 @@
-"""Keep the component running until Ctrl-C, at its own addresses, anew when a file is saved."""
+"""The entry point of `worker dev`, which sets up the broker and the child processes."""
 
 import os
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 
-from rich.console import Group
-from rich.text import Text
-
 from persistence.config.project import program
 from persistence.engine.locks import FileLock
 from worker.amqp.url import first_node
-from worker.composition import aggregates_of_environment
-from worker.console.visitors import read_console_settings
-from worker.dev import processes
-from worker.dev.addresses import broker, with_console, with_health
+from worker.console.visitors import ConsoleSettings, read_console_settings
+from worker.dev.addresses import broker_variables, choose_console_url, choose_readiness_urls
 from worker.dev.errors import ServerFailed
-from worker.dev.progress import console
-from worker.dev.reloading import keep_running, saved
-from worker.dev.welcome import lines_to_try, where_to_publish
-from worker.settings import read_settings
+from worker.dev.processes import ended_by_signals
+from worker.dev.progress import dev_console
+from worker.dev.reloading import Reloader, watch_saved_files
+from worker.dev.welcome import build_welcome
+from worker.settings import Settings, read_settings
 
 
 def main() -> None:
-    """Return when somebody has asked for an end; raise `UserError` if something prevents it."""
-    # What is wrong there is said before a server is started.
-    settings, console_settings = read_settings(), read_console_settings()
+    """Run the component for development until Ctrl-C, SIGTERM or SIGHUP.
+
+    Raises:
+        UserError: A setting is invalid, or the broker or the component could not be started.
+    """
+    # Read first, so that an invalid setting is reported before any server is started.
+    settings = read_settings()
+    console_settings = read_console_settings()
     try:
-        with processes.ended_by_signals(), alone(settings.database_url), broker() as broker_urls:
-            settings = replace(settings, amqp_url=broker_urls.get("AMQP_URL", settings.amqp_url))
-            health, health_port = with_health(settings)
-            allowed = {"ALLOWED_SENDERS": f"SendSnapshot={first_node(settings.amqp_url).user}"}
-            environment = {**allowed, **os.environ, **broker_urls, "STARTED_BY_DEV": "1"}
-            console_address, console_variables = with_console(console_settings)
-            lines = lines_to_try(environment, *aggregates_of_environment())
-            to_try = "".join(f"    {line}\n" for line in lines)
-            box = where_to_publish(settings, console_address, health[0])
-            welcome = Group(box, Text.assemble(("At another terminal:\n\n", "dim"), to_try))
-            changes = saved()
-            next(changes)  # what is saved from now on is seen
-            # Asked for their health by the console, processes would tell somebody to migrate.
-            environments = [{**environment, **health_port}, {**environment, **console_variables}]
-            keep_running(changes, environments, health, welcome)
+        with (
+            ended_by_signals(),
+            lock_sqlite_database(settings.database_url),
+            broker_variables() as broker_environment,
+        ):
+            _run_component(settings, console_settings, broker_environment)
     except KeyboardInterrupt:
-        console.print("[dim]Stopped[/]")
+        dev_console.print("[dim]Stopped[/]")
+
+
+def _run_component(
+    settings: Settings, console_settings: ConsoleSettings, broker_environment: Mapping[str, str]
+) -> None:
+    """Choose the addresses of the worker and the console, and run both with automatic restarts."""
+    amqp_url = broker_environment.get("AMQP_URL", settings.amqp_url)
+    settings = replace(settings, amqp_url=amqp_url)
+    readiness_urls, health_variables = choose_readiness_urls(settings)
+    environment = {
+        "ALLOWED_SENDERS": f"SendSnapshot={first_node(amqp_url).user}",  # a default
+        **os.environ,
+        **broker_environment,
+        "STARTED_BY_DEV": "1",
+    }
+    console_url, console_variables = choose_console_url(console_settings)
+    welcome = build_welcome(settings, environment, console_url, readiness_urls[0])
+    saved_files = watch_saved_files()
+    next(saved_files)  # starts the watcher, so that no save is missed from here on
+    reloader = Reloader(
+        saved_files,
+        worker_environment={**environment, **health_variables},
+        # The console does not get the health port: processes that it asked for their health would
+        # tell the user to migrate.
+        console_environment={**environment, **console_variables},
+        readiness_urls=readiness_urls,
+        welcome=welcome,
+    )
+    reloader.run()
 
 
 @contextmanager
-def alone(database_url: str) -> Iterator[None]:
-    """Refuse a second one on the same SQLite file: one relay would serve two brokers."""
-    lock = FileLock(Path(f"{database_url.partition(':///')[2]}.run.lock"))
+def lock_sqlite_database(database_url: str) -> Iterator[None]:
+    """Prevent a second `dev` from using the same SQLite file. Other databases are not locked.
+
+    Two instances would have two brokers, but only one active relay for the events of both.
+    """
+    if not database_url.startswith("sqlite"):
+        yield
+        return
+    database_path = database_url.partition(":///")[2]
+    lock = FileLock(Path(f"{database_path}.run.lock"))
     try:
-        if database_url.startswith("sqlite") and not lock.acquire(wait=False):
-            there = f"Another `{program()} dev` works on this database file"
-            raise ServerFailed(f"{there}: stop it, or set DATABASE_URL.")
+        if not lock.acquire(wait=False):
+            raise ServerFailed(
+                f"Another `{program()} dev` is using this database file."
+                " Stop it, or set DATABASE_URL to a different database."
+            )
         yield
     finally:
         lock.release()

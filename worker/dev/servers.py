@@ -1,4 +1,4 @@
-"""Servers on demand, gone at the end: services of docker-compose.yml, or a private RabbitMQ."""
+"""Provides a RabbitMQ for development: the configured one, a Docker container or a private node."""
 
 import os
 import socket
@@ -13,48 +13,71 @@ from worker.dev.errors import ServerFailed
 from worker.dev.ports import free_port
 from worker.dev.private_rabbitmq import PrivateRabbitMQ
 
-# Tests make queues as they like, which the users of the file may not.
-_MAKE_ADMIN = (
-    *("bash", "-ec"),
+BROKER_CONNECT_TIMEOUT_SECONDS = 5
+
+# Tests declare arbitrary queues, which the users defined in docker-compose.yml may not do.
+_CREATE_ADMIN_COMMAND = (
+    "bash",
+    "-ec",
     f"rabbitmqctl add_user {ADMIN} {ADMIN}; rabbitmqctl set_user_tags {ADMIN} administrator;"
     f" rabbitmqctl set_permissions {ADMIN} '.*' '.*' '.*'",
 )
 
 
 @contextmanager
-def rabbitmq(say: Callable[[str], object], port: int | None = None) -> Iterator[str]:
-    """Yield the URL of a RabbitMQ, and `say` what is being done. `port`: of one that is started."""
-    if url := os.environ.get("AMQP_URL"):
-        say("Using the RabbitMQ of AMQP_URL")
-        try:
-            check_nodes(url)
-            broker = parameters_of(reachable(url))
-            socket.create_connection((broker.host, broker.port), timeout=5).close()
-        except OSError as error:
-            raise ServerFailed(
-                f"No broker answers at {broker.host}:{broker.port}, which AMQP_URL names"
-                f" ({error.strerror or error}). Start that one; or type `unset AMQP_URL`, and one"
-                " is started for you."
-            ) from None
-        except ValueError as error:
-            raise ServerFailed(f"AMQP_URL: {error}") from None
-        yield url
+def rabbitmq(show_status: Callable[[str], object], port: int | None = None) -> Iterator[str]:
+    """Yield the URL of a running RabbitMQ. If AMQP_URL is not set, start a temporary one.
+
+    Args:
+        show_status: Called with a text that describes the current step.
+        port: The AMQP port of a temporary broker, by default a free one. If it is given, the
+            management API is served on the next port.
+
+    Raises:
+        ServerFailed: The broker at AMQP_URL is unreachable, or no broker could be started.
+    """
+    configured_url = os.environ.get("AMQP_URL")
+    if configured_url:
+        show_status("Using the RabbitMQ at AMQP_URL")
+        _require_reachable_broker(configured_url)
+        yield configured_url
     elif has_compose():
-        say("Starting RabbitMQ with Docker Compose")
-        with service("broker", _MAKE_ADMIN, port) as address:
+        show_status("Starting RabbitMQ with Docker Compose")
+        with service("broker", _CREATE_ADMIN_COMMAND, port) as address:
             yield f"amqp://{address}/%2F"
     else:
-        say("Starting a private RabbitMQ")
-        with TemporaryDirectory(prefix="rabbitmq-") as folder, ExitStack() as running:
+        show_status("Starting a private RabbitMQ")
+        with TemporaryDirectory(prefix="rabbitmq-") as folder, ExitStack() as cleanup:
             node = PrivateRabbitMQ(Path(folder), port or free_port(), has_management=bool(port))
-            running.callback(node.start_epmd().stop)
-            running.callback(node.start_broker().stop)
+            epmd_process = node.start_epmd()
+            cleanup.callback(epmd_process.stop)
+            broker_process = node.start_broker()
+            cleanup.callback(broker_process.stop)
             yield node.url
 
 
+def _require_reachable_broker(url: str) -> None:
+    """Raise `ServerFailed` if the AMQP URL is malformed, or if its port accepts no connection."""
+    try:
+        check_nodes(url)
+        broker = parameters_of(reachable(url))
+        address = (broker.host, broker.port)
+        socket.create_connection(address, timeout=BROKER_CONNECT_TIMEOUT_SECONDS).close()
+    except OSError as error:
+        raise ServerFailed(
+            f"No broker answers at {broker.host}:{broker.port}, the address in AMQP_URL"
+            f" ({error.strerror or error}). Start that broker, or run `unset AMQP_URL` to use a"
+            " temporary one."
+        ) from None
+    except ValueError as error:
+        raise ServerFailed(f"AMQP_URL: {error}") from None
+
+
+from worker.dev.docker_compose import ADMIN as ADMIN  # noqa  TEMPORARY
+from worker.dev.docker_compose import has_compose as has_compose  # noqa  TEMPORARY
 from worker.dev.docker_compose import passwords as passwords  # noqa  TEMPORARY
+from worker.dev.docker_compose import service as service  # noqa  TEMPORARY
 from worker.dev.private_rabbitmq import NO_EPMD_OF_ITS_OWN as NO_EPMD_OF_ITS_OWN  # noqa  TEMPORARY
+from worker.dev.private_rabbitmq import PrivateRabbitMQ as PrivateRabbitMQ  # noqa  TEMPORARY
 from worker.dev.private_rabbitmq import rabbitmq_scripts as rabbitmq_scripts  # noqa  TEMPORARY
 from worker.dev.private_rabbitmq import version as version  # noqa  TEMPORARY
-from worker.dev.docker_compose import ADMIN as ADMIN, has_compose as has_compose, service as service  # noqa  TEMPORARY
-from worker.dev.private_rabbitmq import PrivateRabbitMQ as PrivateRabbitMQ  # noqa  TEMPORARY

@@ -1,4 +1,4 @@
-"""The welcome text of `dev`."""
+"""Builds the text that `dev` prints after its first start: addresses and example commands."""
 
 import os
 import shlex
@@ -6,6 +6,7 @@ import sys
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
+from rich.console import Group
 from rich.panel import Panel
 from rich.table import Table
 from rich.text import Text
@@ -14,50 +15,91 @@ from persistence.config.masking import without_secrets
 from persistence.config.project import program
 from schemas.message import CommandSchema
 from worker.component import Aggregate
+from worker.composition import aggregates_of_environment
 from worker.settings import Settings
 
-_URLS = "AMQP_URL", "MANAGEMENT_URL", "DATABASE_URL", "AMQP_URL_FILE", "DATABASE_URL_FILE"
-_SAME = *_URLS, "COMPONENT_NAME", "COMMAND_QUEUE", "EVENT_EXCHANGE", "AGGREGATES"
+# Another terminal needs the same values of these variables to reach the same component.
+_EXPORTED_VARIABLES = (
+    "AMQP_URL",
+    "MANAGEMENT_URL",
+    "DATABASE_URL",
+    "AMQP_URL_FILE",
+    "DATABASE_URL_FILE",
+    "COMPONENT_NAME",
+    "COMMAND_QUEUE",
+    "EVENT_EXCHANGE",
+    "AGGREGATES",
+)
 
 
-def where_to_publish(settings: Settings, console_address: str, health_address: str) -> Panel:
-    table = Table.grid(padding=(0, 2, 0, 0))
-    for name, value in {
-        "Broker": _shown("AMQP_URL", settings.amqp_url),
+def build_welcome(
+    settings: Settings, environment: Mapping[str, str], console_url: str, readiness_url: str
+) -> Group:
+    """Build a panel with the component's addresses, followed by shell commands to try."""
+    lines = example_shell_lines(environment, *aggregates_of_environment())
+    indented_lines = "".join(f"    {line}\n" for line in lines)
+    examples = Text.assemble(("In another terminal:\n\n", "dim"), indented_lines)
+    return Group(_address_panel(settings, console_url, readiness_url), examples)
+
+
+def _address_panel(settings: Settings, console_url: str, readiness_url: str) -> Panel:
+    rows = {
+        "Broker": _mask_configured_password("AMQP_URL", settings.amqp_url),
         "Publish to": f"queue {settings.command_queue} (default exchange)",
         "Subscribe to": f"exchange {settings.event_exchange} (fanout)",
-        "Database": _shown("DATABASE_URL", settings.database_url),
-        "Console": console_address,
-        "Health": health_address,
+        "Database": _mask_configured_password("DATABASE_URL", settings.database_url),
+        "Console": console_url,
+        "Health": readiness_url,
         "Stop": "Ctrl-C",
-    }.items():
-        table.add_row(Text(name, "dim"), Text(value, overflow="fold"))
+    }
+    table = Table.grid(padding=(0, 2, 0, 0))
+    for label, value in rows.items():
+        table.add_row(Text(label, "dim"), Text(value, overflow="fold"))
     return Panel(table, title="[bold green]The component[/]", title_align="left")
 
 
-def lines_to_try(environment: Mapping[str, str], *aggregates: Aggregate) -> Iterator[str]:
-    """Yield what to type at another terminal; a password that somebody has set is not shown."""
-    for name, value in ((name, environment[name]) for name in _SAME if name in environment):
-        is_secret = _shown(name, value) != value
-        yield f"export {name}={'…  # as it is set here' if is_secret else shlex.quote(value)}"
+def example_shell_lines(environment: Mapping[str, str], *aggregates: Aggregate) -> Iterator[str]:
+    """Yield shell commands that try out the first aggregate from another terminal."""
+    yield from _export_lines(environment)
     python = sys.executable.removeprefix(f"{Path.cwd()}/")
-    command = program().replace("python ", f"{python} ")
+    program_name = program().replace("python ", f"{python} ")
     if not aggregates:
-        yield f"{command} new aggregate order"
+        yield f"{program_name} new aggregate order"
         return
-    yield f"{command} watch"
-    for schema in aggregates[0].schemas:
+    aggregate = aggregates[0]
+    yield f"{program_name} watch"
+    for schema in aggregate.schemas:
         if issubclass(schema, CommandSchema):
-            fields = schema().fields.items()
-            asked_for = [
-                f"{f.data_key or n}=…" for n, f in fields if f.required and n != "command_id"
-            ]
-            yield " ".join((f"{command} send {schema.type}", *asked_for, "--wait"))
-    yield f"{command} show {aggregates[0].name} ID"
-    yield f"{command} dead list"
+            placeholders = _required_field_placeholders(schema)
+            yield " ".join([f"{program_name} send {schema.type}", *placeholders, "--wait"])
+    yield f"{program_name} show {aggregate.name} ID"
+    yield f"{program_name} dead list"
 
 
-def _shown(name: str, urls: str) -> str:
-    """Return the URLs without a password, unless it is everybody's or of a server of this start."""
-    is_ours = not {name, f"{name}_FILE"} & os.environ.keys()
-    return urls if is_ours or "//guest:guest@" in urls else without_secrets(urls)
+def _export_lines(environment: Mapping[str, str]) -> Iterator[str]:
+    """Yield `export` commands for another terminal, omitting values with the user's passwords."""
+    for name in _EXPORTED_VARIABLES:
+        if name not in environment:
+            continue
+        value = environment[name]
+        if _mask_configured_password(name, value) == value:
+            yield f"export {name}={shlex.quote(value)}"
+        else:
+            yield f"export {name}=…  # same value as in this terminal"
+
+
+def _required_field_placeholders(schema: type[CommandSchema]) -> list[str]:
+    """Return `name=…` for each field of a command that the user must give to `send`."""
+    return [
+        f"{field.data_key or name}=…"
+        for name, field in schema().fields.items()
+        if field.required and name != "command_id"
+    ]
+
+
+def _mask_configured_password(variable_name: str, value: str) -> str:
+    """Mask a password that the user has configured. Those of `guest` and of `dev` stay visible."""
+    is_set_by_user = variable_name in os.environ or f"{variable_name}_FILE" in os.environ
+    if is_set_by_user and "//guest:guest@" not in value:
+        return without_secrets(value)
+    return value

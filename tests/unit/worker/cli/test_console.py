@@ -24,7 +24,7 @@ def test_without_the_extra_it_says_what_to_install(monkeypatch, package):
     for name in [name for name in sys.modules if name.split(".")[0] in ("uvicorn", "h11")]:
         monkeypatch.delitem(sys.modules, name)
     monkeypatch.delitem(sys.modules, "worker.console.server")
-    monkeypatch.setattr(sys, "meta_path", [Without(package), *sys.meta_path])
+    monkeypatch.setattr(sys, "meta_path", [MissingPackageFinder(package), *sys.meta_path])
     told = worker("console").output
     assert f"needs {package}, which is not installed" in told
     assert "ddd-component[console]" in told
@@ -49,7 +49,7 @@ def test_a_signal_ends_it_in_good_order(monkeypatch):
         assert (process.wait(20), process.stderr.read()) == (0, "")
 
 
-class Without:
+class MissingPackageFinder:
     """An environment in which a package is missing."""
 
     def __init__(self, package: str) -> None:

@@ -31,7 +31,7 @@ from tests.support.triggers import refuse
 from worker.cli import cli, common
 from worker.cli import dead as commands
 from worker.cli.dead_groups import sparkline
-from worker.cli.operations import watching
+from worker.cli.operations import operation_progress
 from worker.consumer.batch import BatchProcessor
 from worker.runtime.exceptions import Stopped
 
@@ -140,8 +140,8 @@ def test_a_line_that_is_too_long_to_be_a_letter_costs_the_others_nothing(databas
     said("export", "--output", str(path))
     path.write_text("a" * 1_100_000 + "\n" + path.read_text())
     result = dead("import", str(path), MAX_MESSAGE_BYTES="1000")
-    assert "Line 1 is no dead letter: it has more than" in result.stderr
-    assert "4 of 4 were there already" in result.stdout
+    assert "Line 1 is not a valid dead letter: it has more than" in result.stderr
+    assert "4 of 4 already existed" in result.stdout
 
 
 @pytest.mark.usefixtures("database")
@@ -267,7 +267,7 @@ def test_one_letter_is_replayed_without_asking(database):
 def test_a_replay_of_several_asks_first(database, words, answer):
     result = dead(*words, answer=answer)
     assert result.exit_code == 1
-    assert "--yes answers beforehand" in result.output
+    assert "Use --yes to skip the confirmation" in result.output
     assert (len(ids(database)), audited(database)) == (4, [])
 
 
@@ -281,7 +281,7 @@ def test_a_replay_says_what_it_wants_to_know(words):
 
 def test_a_dry_run_sends_nothing(database):
     assert said("replay", "--all", "--dry-run").splitlines() == [
-        "3 dead letters can be read and would be sent; 1 would stay.",
+        "3 dead letters can be read and would be sent; 1 would be skipped.",
         "       1  It still cannot be read (invalid): value: Not a valid string.",
     ]
     assert len(ids(database)) == 4
@@ -292,7 +292,7 @@ def test_those_that_stay_are_named_and_a_group_on_hold_is_left_out(database):
     said("group", document("groups")[0]["id"], "--hold")
     result = dead("replay", "--all", "--yes")
     assert result.exit_code == 1
-    assert "Dead letter 4 stays: It still cannot be read" in result.stderr
+    assert "Dead letter 4 was skipped: It still cannot be read" in result.stderr
     assert "Operation 1 is done: 0 of 1 applied, 1 could not be sent." in result.stdout
     assert len(ids(database)) == 4
 
@@ -378,7 +378,7 @@ def test_what_is_thrown_away_is_asked_for_and_written_down(database, words, left
 
 @pytest.mark.usefixtures("database")
 def test_a_long_purge_tells_how_far_it_is(monkeypatch):
-    monkeypatch.setattr(commands, "BREATH", 0)
+    monkeypatch.setattr(commands, "PURGE_PROGRESS_INTERVAL_SECONDS", 0)
     monkeypatch.setattr(reading, "PURGED_PAGE", 2)
     told = dead("purge", "--all", "--yes")
     assert told.stderr == "Purged 2 of 4 so far.\nPurged 4 of 4 so far.\n"
@@ -395,7 +395,7 @@ def test_where_nobody_can_be_asked_nothing_is_thrown_away(database):
     asked = dead("purge", "--older-than", "0", "--kind", "failed")
     assert asked.exit_code == 1
     assert "Delete 3 dead letters?" in asked.output
-    assert "Nothing was done; --yes answers beforehand." in asked.stderr
+    assert "Nothing was done. Use --yes to skip the confirmation." in asked.stderr
     assert (len(ids(database)), audited(database)) == (4, [])
 
 
@@ -403,13 +403,13 @@ def test_what_is_exported_can_be_imported(database, tmp_path):
     path = tmp_path / "letters.jsonl"
     said("export", "--kind", "failed", "--output", str(path))
     assert len(path.read_text().splitlines()) == 3
-    assert said("import", str(path)) == "Imported 0 dead letters; 3 of 3 were there already.\n"
+    assert said("import", str(path)) == "Imported 0 dead letters; 3 of 3 already existed.\n"
     said("purge", "--all", "--yes")
     path.write_text(f"no letter\n\n{path.read_text()}")
     result = dead("import", str(path))
     assert result.exit_code == 1
-    assert "Line 1 is no dead letter" in result.stderr
-    assert result.stdout == "Imported 3 dead letters; 0 of 3 were there already.\n"
+    assert "Line 1 is not a valid dead letter" in result.stderr
+    assert result.stdout == "Imported 3 dead letters; 0 of 3 already existed.\n"
     assert [UUID(item["command_id"]) for item in document("list")]
     assert audited(database)[0] == ("dead import", {"file": str(path)})
 
@@ -436,7 +436,7 @@ def test_letters_may_come_from_a_file_as_windows_writes_it(database, tmp_path, e
     letters = said("export").replace("\n", "\r\n")
     path.write_bytes(letters.encode(encoding))
     said("purge", "--all", "--yes")
-    assert said("import", str(path)) == "Imported 4 dead letters; 0 of 4 were there already.\n"
+    assert said("import", str(path)) == "Imported 4 dead letters; 0 of 4 already existed.\n"
     assert len(ids(database)) == 4
 
 
@@ -461,8 +461,8 @@ def test_a_wrong_letter_costs_the_others_nothing(tmp_path, wrong):
     path.write_bytes(b"\n".join([others[0], wrong, *others[1:]]))
     said("purge", "--all", "--yes")
     result = dead("import", str(path))
-    assert result.stdout == "Imported 3 dead letters; 0 of 3 were there already.\n"
-    assert "Line 2 is no dead letter: " in result.stderr
+    assert result.stdout == "Imported 3 dead letters; 0 of 3 already existed.\n"
+    assert "Line 2 is not a valid dead letter: " in result.stderr
 
 
 def test_a_sparkline_shows_what_is_not_nothing():
@@ -473,7 +473,7 @@ def test_a_sparkline_shows_what_is_not_nothing():
 def test_a_ctrl_c_whose_exception_is_lost_ends_the_operation_all_the_same():
     before = signal.getsignal(signal.SIGINT)
     operation: Any = None
-    with watching() as watch:
+    with operation_progress() as watch:
         with suppress(KeyboardInterrupt):  # as Python does while it tidies up
             signal.raise_signal(signal.SIGINT)
         with pytest.raises(Stopped):

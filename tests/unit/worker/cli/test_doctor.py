@@ -9,6 +9,7 @@ from click.testing import Result
 from tests.support.command_line import worker
 from tests.support.component import settings
 from worker.amqp.declarations import declarations
+from worker.cli import common
 from worker.cli import doctor as cli
 from worker.doctor.report import WORK, Report
 
@@ -16,10 +17,10 @@ ESCAPE = "\x1b[31m"
 
 
 @pytest.fixture
-def patient(monkeypatch):
+def mock_findings(monkeypatch):
     """Return what makes the doctor find these, and lets the rest of the command be as it is."""
 
-    def be(*findings, missing=0, declare=True):
+    def set_findings(*findings, missing=0, declare=True):
         mine = settings(declare=declare)
         report = Report()
         report.take(WORK, findings)
@@ -27,15 +28,15 @@ def patient(monkeypatch):
         monkeypatch.setattr(cli, "prepare", lambda: mine)
         monkeypatch.setattr(cli, "examine", lambda _: report)
 
-    return be
+    return set_findings
 
 
 def doctor(*options: str) -> Result:
     return worker("doctor", *options)
 
 
-def test_each_finding_is_one_line_with_the_way_out(patient):
-    patient(WORK.ok("It flows."), WORK.wrong("It stands.", "Push it."))
+def test_each_finding_is_one_line_with_the_way_out(mock_findings):
+    mock_findings(WORK.ok("It flows."), WORK.wrong("It stands.", "Push it."))
     result = doctor()
     assert result.output.splitlines() == [
         "wrong    work       It stands. Push it.",
@@ -45,8 +46,8 @@ def test_each_finding_is_one_line_with_the_way_out(patient):
     assert result.exit_code == 1
 
 
-def test_json_is_one_document(patient):
-    patient(WORK.ok("It flows."), WORK.wrong("It stands.", "Push it."))
+def test_json_is_one_document(mock_findings):
+    mock_findings(WORK.ok("It flows."), WORK.wrong("It stands.", "Push it."))
     report = json.loads(doctor("--json").output)
     assert report["exit_code"] == 1
     assert report["findings"][0] == {
@@ -59,8 +60,8 @@ def test_json_is_one_document(patient):
 
 
 @pytest.mark.parametrize("options", [(), ("--json",)])
-def test_neither_secrets_nor_what_steers_a_terminal_is_shown(patient, options):
-    patient(WORK.wrong(f"amqp://me:s3cret@host {ESCAPE}\nnext", "password=s3cret"))
+def test_neither_secrets_nor_what_steers_a_terminal_is_shown(mock_findings, options):
+    mock_findings(WORK.wrong(f"amqp://me:s3cret@host {ESCAPE}\nnext", "password=s3cret"))
     output = doctor(*options).output
     assert "s3cret" not in output
     assert "\x1b" not in output
@@ -68,10 +69,10 @@ def test_neither_secrets_nor_what_steers_a_terminal_is_shown(patient, options):
     assert output.count("\n") == (1 if options else 2)
 
 
-def test_a_terminal_gets_a_table_and_one_line_for_what_is_well(patient, monkeypatch):
-    monkeypatch.setattr(cli.common.console, "_force_terminal", True)
-    patient(WORK.wrong(f"[red]It stands {ESCAPE}.", "Push it."), *[WORK.ok("It flows.")] * 3)
-    with cli.common.console.capture() as printed:
+def test_a_terminal_gets_a_table_and_one_line_for_what_is_well(mock_findings, monkeypatch):
+    monkeypatch.setattr(common.console, "_force_terminal", True)
+    mock_findings(WORK.wrong(f"[red]It stands {ESCAPE}.", "Push it."), *[WORK.ok("It flows.")] * 3)
+    with common.console.capture() as printed:
         assert doctor().output == "1 wrong, 3 ok.\n"
     assert "[red]It stands \\x1b[31m. " in printed.get()
     assert "3 ok: work\n" in printed.get()
@@ -91,8 +92,8 @@ def test_a_management_url_that_is_none_is_refused_by_name(monkeypatch, url):
     assert "MANAGEMENT_URL" in doctor().output
 
 
-def test_what_is_missing_is_printed_where_we_do_not_declare(patient):
-    patient(WORK.ok("It flows."), missing=2, declare=False)
+def test_what_is_missing_is_printed_where_we_do_not_declare(mock_findings):
+    mock_findings(WORK.ok("It flows."), missing=2, declare=False)
     output = doctor().output
     assert '"name": "tests.events"' in output
     assert "apiVersion: rabbitmq.com/v1beta1" in output
@@ -102,8 +103,8 @@ def test_what_is_missing_is_printed_where_we_do_not_declare(patient):
     assert len([*yaml.safe_load_all(missing["topology-operator"])]) == 2
 
 
-def test_nothing_is_printed_to_import_where_we_declare_ourselves(patient):
-    patient(WORK.ok("It flows."), missing=2)
+def test_nothing_is_printed_to_import_where_we_declare_ourselves(mock_findings):
+    mock_findings(WORK.ok("It flows."), missing=2)
     assert "definitions" not in doctor().output
 
 

@@ -168,9 +168,9 @@ def test_first_it_says_what_it_would_do_and_whose_tables_it_leaves(database):
     }
     asked = forget(database, NAME)
     assert asked.exit_code == 1
-    assert "dead_letters: 2 (thrown away)" in asked.stdout
+    assert "dead_letters: 2 (deleted)" in asked.stdout
     assert "entities: 1 (a table of an aggregate: not changed)" in asked.stdout
-    assert "Forget all of this? [y/N]" in asked.output
+    assert "Erase this data? [y/N]" in asked.output
     assert len(rows(database, audit)) == 1
 
 
@@ -221,7 +221,7 @@ def test_the_id_of_a_removed_aggregate_is_named_and_stays(database):
     with database.engine.begin() as connection:
         connection.execute(removed.insert(), gone)
     result = forget(database, str(gone["aggregate_id"]), "--yes")
-    assert result.stdout == "removed: 1 (only an id: it stays)\nNothing to forget.\n"
+    assert result.stdout == "removed: 1 (contains only the id: not changed)\nNothing to forget.\n"
     assert rows(database, removed) == [gone]
 
 

@@ -19,7 +19,7 @@ from worker.settings import read_settings
 def port(unset, monkeypatch):
     """The port that this clone has for its broker; nobody listens there."""
     port = free_port()
-    monkeypatch.setattr(addresses, "own_ports", lambda what: [port, free_port(), free_port()])
+    monkeypatch.setattr(addresses, "stable_ports", lambda what: [port, free_port(), free_port()])
     return port
 
 
@@ -46,16 +46,16 @@ def taken(port):
 def test_a_clone_has_the_same_ports_at_each_start_and_others_than_its_neighbours(
     tmp_path, monkeypatch
 ):
-    ours = addresses.own_ports("broker")
-    assert addresses.own_ports("broker") == ours
-    assert addresses.own_ports("console") != ours
+    ours = addresses.stable_ports("broker")
+    assert addresses.stable_ports("broker") == ours
+    assert addresses.stable_ports("console") != ours
     monkeypatch.chdir(tmp_path)
-    assert addresses.own_ports("broker") != ours
+    assert addresses.stable_ports("broker") != ours
 
 
 def test_the_broker_has_the_same_port_at_each_start(port, started):
     for _ in range(2):
-        with addresses.broker() as found:
+        with addresses.broker_variables() as found:
             assert found == {
                 "AMQP_URL": f"amqp://guest:guest@127.0.0.1:{port}/%2F",
                 "MANAGEMENT_URL": f"http://127.0.0.1:{port + 1}",
@@ -64,21 +64,21 @@ def test_the_broker_has_the_same_port_at_each_start(port, started):
 
 
 def test_a_port_that_somebody_else_has_is_named_and_another_one_taken(taken, started, capsys):
-    with addresses.broker():
+    with addresses.broker_variables():
         assert started != [taken]
     assert f"Port {taken} is taken" in capsys.readouterr().out
 
 
 def test_an_export_of_an_earlier_start_is_no_broker_of_somebody_else(port, started, monkeypatch):
     monkeypatch.setenv("AMQP_URL", f"amqp://guest:guest@127.0.0.1:{port}/%2F")
-    with addresses.broker():
+    with addresses.broker_variables():
         assert started == [port]
         assert "AMQP_URL" not in os.environ, "it is ours: its password may be shown"
 
 
 def test_the_broker_of_another_start_that_runs_is_used(taken, started, monkeypatch, capsys):
     monkeypatch.setenv("AMQP_URL", f"amqp://guest:guest@127.0.0.1:{taken}/%2F")
-    with addresses.broker():
+    with addresses.broker_variables():
         assert started == [None]
     assert "taken" not in capsys.readouterr().out
 
@@ -94,37 +94,37 @@ def test_an_old_export_of_a_broker_that_has_gone_comes_with_the_way_out(monkeypa
 @pytest.mark.usefixtures("unset")
 def test_the_health_page_has_the_same_address_at_each_start_unless_somebody_has_set_it():
     settings = replace(read_settings(), http_port=None)
-    both, chosen = addresses.with_health(settings)
-    assert addresses.with_health(settings) == (both, chosen)
+    both, chosen = addresses.choose_readiness_urls(settings)
+    assert addresses.choose_readiness_urls(settings) == (both, chosen)
     assert both[0] == f"http://127.0.0.1:{chosen['HTTP_PORT']}/readyz"
     settings = replace(settings, http_host="::1", http_port=9000)
     of_both = ["http://[::1]:9000/readyz", "http://[::1]:9001/readyz"]  # consumer and relay
-    assert addresses.with_health(settings) == (of_both, {})
+    assert addresses.choose_readiness_urls(settings) == (of_both, {})
 
 
 @pytest.mark.usefixtures("unset")
 def test_the_console_has_the_same_address_at_each_start_and_a_token_for_us_alone(
     tmp_path, monkeypatch
 ):
-    monkeypatch.setattr(addresses, "TOKEN", tmp_path / "token")
-    given = [addresses.with_console(ConsoleSettings(port=free_port())) for _ in range(2)]
+    monkeypatch.setattr(addresses, "CONSOLE_TOKEN_FILE", tmp_path / "token")
+    given = [addresses.choose_console_url(ConsoleSettings(port=free_port())) for _ in range(2)]
     tokens = [chosen["CONSOLE_TOKEN"] for _, chosen in given]
     for address, chosen in given:
         assert address == f"http://127.0.0.1:{chosen['CONSOLE_PORT']}/?token={tokens[0]}"
     assert tokens[0] == tokens[1]
     assert len(tokens[0]) >= 32
-    assert addresses.TOKEN.stat().st_mode & 0o777 == 0o600
+    assert addresses.CONSOLE_TOKEN_FILE.stat().st_mode & 0o777 == 0o600
 
 
 @pytest.mark.usefixtures("unset")
 def test_a_token_that_somebody_has_set_stays_and_is_not_shown(monkeypatch):
     monkeypatch.setenv("CONSOLE_PORT", "8099")
     settings = ConsoleSettings(port=8099, tokens=(Token("ann", frozenset(), "s" * 20),))
-    assert addresses.with_console(settings) == ("http://127.0.0.1:8099", {})
+    assert addresses.choose_console_url(settings) == ("http://127.0.0.1:8099", {})
 
 
 @pytest.mark.usefixtures("unset")
 def test_no_broker_is_started_beside_one_that_a_file_names(monkeypatch):
     monkeypatch.setenv("AMQP_URL_FILE", "/run/secrets/amqp-url")
-    with addresses.broker() as found:
+    with addresses.broker_variables() as found:
         assert found == {}, "AMQP_URL beside AMQP_URL_FILE would be refused"

@@ -1,4 +1,4 @@
-"""What somebody who sends commands is told of them."""
+"""The output of `send` for each command."""
 
 import json
 
@@ -7,13 +7,13 @@ import pytest
 from schemas.message import Undecodable
 from tests.support.messages import CREATE, codec, message
 from worker.amqp.wire import Message
-from worker.cli.send_report import Talk
+from worker.cli.send_report import SendReport
 from worker.operations.sending import Draft, draft
 from worker.runtime.exceptions import BrokerUnavailable
 
 
-def talk(*, many: bool = False, wait: bool = False, as_json: bool = False) -> Talk:
-    return Talk(many=many, wait=wait, as_json=as_json)
+def report(*, many: bool = False, wait: bool = False, as_json: bool = False) -> SendReport:
+    return SendReport(reads_stdin=many, waits_for_outcomes=wait, as_json=as_json)
 
 
 def command(line: int = 1) -> Draft:
@@ -25,43 +25,43 @@ def failure(reason: str = "No.") -> Message:
 
 
 def test_of_one_command_its_body_is_told_once_it_is_sent(capsys):
-    one = talk()
+    one = report()
     sent = command()
-    one.settled(sent, True)
+    one.add_confirm(sent, True)
     assert json.loads(capsys.readouterr().out) == sent.content
-    assert one.went_wrong == 0
+    assert one.failure_count == 0
 
 
 def test_who_waits_is_told_the_outcome_instead(capsys):
-    one = talk(wait=True)
+    one = report(wait=True)
     sent = command()
-    one.settled(sent, True)
+    one.add_confirm(sent, True)
     assert capsys.readouterr().out == ""
-    one.answered(sent, message("thing.Created", {"a": 1}))
+    one.add_outcome(sent, message("thing.Created", {"a": 1}))
     assert json.loads(capsys.readouterr().out)["type"] == "thing.Created"
-    assert one.went_wrong == 0
+    assert one.failure_count == 0
 
 
 def test_an_outcome_may_come_before_the_broker_s_confirm():
-    one = talk(wait=True)
+    one = report(wait=True)
     sent = command()
-    one.answered(sent, message("thing.Created", {}))
-    one.settled(sent, True)
+    one.add_outcome(sent, message("thing.Created", {}))
+    one.add_confirm(sent, True)
     assert str(one) == "1 thing.Created, 1 sent"
 
 
 def test_one_that_the_broker_refuses_is_an_error():
-    one = talk()
+    one = report()
     with pytest.raises(BrokerUnavailable, match="the queue may be full"):
-        one.settled(command(), False)
+        one.add_confirm(command(), False)
 
 
 def test_of_many_only_what_went_wrong_is_told_with_the_number_of_its_line(capsys):
-    many = talk(many=True, wait=True)
-    many.wrong(4, Undecodable("malformed", "The body is not JSON."))
-    many.answered(command(3), message("thing.Created", {}))
-    many.answered(command(5), failure("It could not be applied."))
-    many.settled(command(9), False)
+    many = report(many=True, wait=True)
+    many.add_invalid_line(4, Undecodable("malformed", "The body is not JSON."))
+    many.add_outcome(command(3), message("thing.Created", {}))
+    many.add_outcome(command(5), failure("It could not be applied."))
+    many.add_confirm(command(9), False)
     told = capsys.readouterr()
     assert told.out == ""
     assert [line.partition(": ")[0] for line in told.err.splitlines()] == [
@@ -70,40 +70,40 @@ def test_of_many_only_what_went_wrong_is_told_with_the_number_of_its_line(capsys
         "line 9",
     ]
     assert "CommandFailed failed: It could not be applied." in told.err
-    assert many.went_wrong == 3
+    assert many.failure_count == 3
 
 
 def test_at_the_end_it_is_told_how_many_there_were_beside_what_programs_read(capsys):
-    many = talk(many=True, wait=True)
-    many.settled(sent := command(), True)
-    many.answered(sent, failure())
+    many = report(many=True, wait=True)
+    many.add_confirm(sent := command(), True)
+    many.add_outcome(sent, failure())
     capsys.readouterr()
-    many.sum_up()
+    many.print_totals()
     assert capsys.readouterr() == ("", "1 sent, 1 CommandFailed.\n")
 
 
 def test_as_json_every_one_is_told(capsys):
-    many = talk(many=True, wait=True, as_json=True)
-    many.answered(command(1), message("thing.Created", {}))
-    many.answered(command(2), failure())
+    many = report(many=True, wait=True, as_json=True)
+    many.add_outcome(command(1), message("thing.Created", {}))
+    many.add_outcome(command(2), failure())
     told = [json.loads(line) for line in capsys.readouterr().out.splitlines()]
     assert [(item["line"], item["outcome"]["type"]) for item in told] == [
         (1, "thing.Created"),
         (2, "CommandFailed"),
     ]
-    assert many.went_wrong == 1
+    assert many.failure_count == 1
 
 
 def test_who_gives_up_is_told_of_how_many_nothing_is_known(capsys):
-    many = talk(many=True, wait=True)
-    many.give_up(2, 2.5)
-    assert "No outcome within 2.5 s, of 2." in capsys.readouterr().err
-    assert many.went_wrong == 2
+    many = report(many=True, wait=True)
+    many.add_timeout(2, 2.5)
+    assert "No outcome within 2.5 s for 2 commands." in capsys.readouterr().err
+    assert many.failure_count == 2
 
 
 def test_what_others_wrote_is_told_harmlessly_in_one_line(capsys):
-    many = talk(many=True, wait=True)
-    many.answered(command(), failure("[red]\x1b[2J\n" + "x" * 300))
+    many = report(many=True, wait=True)
+    many.add_outcome(command(), failure("[red]\x1b[2J\n" + "x" * 300))
     told = capsys.readouterr().err
     assert told.startswith("line 1: CommandFailed failed: [red]\\x1b[2J\\x0ax")
     assert told.count("\n") == 1

@@ -1,0 +1,58 @@
+"""The root of the command tree. This package declares commands, options and help texts.
+
+Each command names the function that implements it, which is imported only when the command runs.
+Nothing in this package may import a driver or a server, so that `--help` stays quick.
+"""
+
+import click
+
+from persistence.config.project import package, release
+from worker.cli.commands import dead, development, operating, running, waiting
+from worker.cli.commands.lazy import OrderedGroup
+
+
+def _version_text(_context: click.Context) -> str:
+    """Return the versions of the project, if there is one, and of ddd-component."""
+    names = [name for name in (package(), "ddd-component") if name]
+    return ", ".join(f"{name} {release(name)}" for name in names)
+
+
+cli = OrderedGroup(
+    help="""Run and administer a component that consumes commands from RabbitMQ.
+
+    Settings are read from environment variables; see docs/settings.md.
+    """,
+    context_settings={
+        "help_option_names": ["-h", "--help"],
+        "max_content_width": 100,
+        "show_default": True,
+    },
+    # `--help` keeps this order: the commands that are needed in an incident come first.
+    commands=[
+        operating.doctor,
+        operating.processes,
+        operating.handover,
+        dead.dead,
+        waiting.waiting,
+        operating.command,
+        operating.show,
+        operating.watch,
+        operating.send,
+        operating.snapshot,
+        operating.audit,
+        running.run,
+        running.console,
+        running.migrate,
+        running.verify,
+        running.declare,
+        running.consume,
+        running.relay,
+        development.dev,
+        operating.forget,
+        development.catalog,
+        development.init,
+        development.new,
+        development.remove,
+    ],
+)
+click.custom_version_option(_version_text, help="Show the version and exit.", is_eager=False)(cli)

@@ -1,0 +1,135 @@
+"""Declarations of the commands for developers: `dev`, `catalog`, `init`, `new` and `remove`."""
+
+from pathlib import Path
+from typing import Any
+
+import click
+from click import Argument, Option
+
+from worker.cli.commands.lazy import OrderedGroup, import_and_call, lazy_command
+from worker.cli.commands.options import DRY_RUN_OPTION, JSON_OPTION, YES_OPTION
+
+dev = lazy_command(
+    "dev",
+    "processes:run_development",
+    help="""Run the component for development, until Ctrl-C.
+
+    Migrates the database, and starts a consumer, a relay and the console. Uses the broker at
+    AMQP_URL, or starts a temporary one. When you save a Python file, the new code is checked and
+    the processes are restarted.
+    """,
+    # `dev` runs itself with --trial to check the saved code in a new process.
+    params=[Option(["--trial"], is_flag=True, hidden=True)],
+)
+
+
+def _print_catalog_unless_subcommand(**options: Any) -> None:
+    if click.get_current_context().invoked_subcommand is None:
+        import_and_call("catalog", "print_catalog", **options)
+
+
+_catalog_check = lazy_command(
+    "check",
+    "catalog:check_released_contracts",
+    help="""Check that the messages are compatible with released contracts.
+
+    The contracts are read from FILES, or by default from contract/*.json. Exits with status 1 if a
+    change would break senders or subscribers, unless contract/accepted.toml lists that change.
+    """,
+    params=[
+        Argument(["files"], nargs=-1, type=click.Path(path_type=Path)),
+        Option(
+            ["--live"],
+            is_flag=True,
+            help="Also count the stored commands that the current code cannot decode.",
+        ),
+    ],
+)
+
+_catalog_senders = lazy_command(
+    "senders",
+    "catalog:list_senders",
+    help="""List the senders of each command type and version.
+
+    A sender is identified by the app_id of its messages or, if that is missing, by their user_id.
+    """,
+    params=[JSON_OPTION],
+)
+
+catalog = OrderedGroup(
+    "catalog",
+    help="""Print a catalogue of the component's messages.
+
+    The catalogue is an AsyncAPI 3.0 document in JSON. Requires the `catalog` extra.
+    """,
+    params=[
+        Option(["--html"], is_flag=True, help="Print a self-contained HTML page instead of JSON."),
+        Option(
+            ["--release"],
+            default="0.0.0",
+            metavar="NAME",
+            help="The release name to write into the catalogue.",
+        ),
+    ],
+    callback=_print_catalog_unless_subcommand,
+    invoke_without_command=True,
+    commands=[_catalog_check, _catalog_senders],
+)
+
+init = lazy_command(
+    "init",
+    "scaffolding:init",
+    help="""Create a project that uses ddd-component as a package.
+
+    NAME becomes the name of the project's directory and of its script.
+    """,
+    params=[
+        Argument(["name"]),
+        Option(
+            ["--component"],
+            metavar="URL",
+            help="The git repository from which the project installs ddd-component.",
+        ),
+    ],
+)
+
+_new_aggregate = lazy_command(
+    "aggregate",
+    "scaffolding:new_aggregate",
+    help="""Create an aggregate with its code, table and tests.
+
+    The aggregate is also registered with the component. Existing files are never overwritten.
+    """,
+    params=[Argument(["name"]), DRY_RUN_OPTION],
+)
+
+_new_migration = lazy_command(
+    "migration",
+    "scaffolding:new_migration",
+    help="""Create a migration for the changes to your tables.
+
+    TEXT describes the migration. DATABASE_URL must point to a PostgreSQL database to which all
+    existing migrations have been applied.
+    """,
+    params=[Argument(["text"]), DRY_RUN_OPTION],
+)
+
+new = OrderedGroup(
+    "new",
+    help="Create an aggregate or a migration.",
+    commands=[_new_aggregate, _new_migration],
+)
+
+_remove_aggregate = lazy_command(
+    "aggregate",
+    "scaffolding:remove_aggregate",
+    help="""Remove an aggregate's files, registration and table.
+
+    An aggregate cannot be removed while the database contains its data.
+    """,
+    params=[Argument(["name"]), DRY_RUN_OPTION, YES_OPTION],
+)
+
+remove = OrderedGroup(
+    "remove", help="Remove an aggregate from the project.", commands=[_remove_aggregate]
+)

@@ -1,0 +1,225 @@
+"""Declarations of the commands with which operators examine and use a running component."""
+
+import click
+from click import Argument, FloatRange, IntRange, Option
+
+from worker.cli.commands.lazy import OrderedGroup, lazy_command
+from worker.cli.commands.options import (
+    ACTOR_OPTION,
+    BEFORE_OPTION,
+    DRY_RUN_OPTION,
+    JSON_OPTION,
+    LIMIT_OPTION,
+    YES_OPTION,
+)
+from worker.runtime.showing import PAST
+
+doctor = lazy_command(
+    "doctor",
+    "doctor:doctor",
+    help="""Check settings, broker and database for problems.
+
+    Exits with status 1 if there is a problem, and with status 2 if a check could not be made.
+    """,
+    params=[
+        JSON_OPTION,
+        Option(
+            ["--definitions", "declarations_format"],
+            flag_value="definitions",
+            help="Skip the checks, and print the required queues and exchanges for"
+            " `rabbitmqctl import_definitions`.",
+        ),
+        Option(
+            ["--topology-operator", "declarations_format"],
+            flag_value="topology-operator",
+            help="Skip the checks, and print the required queues and exchanges for RabbitMQ's"
+            " Topology Operator.",
+        ),
+    ],
+)
+
+processes = lazy_command(
+    "processes",
+    "on_call:list_processes",
+    help="List consumers and relays, with their current activity.",
+    params=[JSON_OPTION],
+)
+
+handover = lazy_command(
+    "handover",
+    "on_call:show_handover",
+    help="""Summarize recent incidents for the next person on call.
+
+    Lists causes on hold, outages, starts, stops and crashes of processes, causes of dead letters,
+    and the actions of operators.
+    """,
+    params=[
+        Option(
+            ["--since"],
+            type=PAST,
+            help="The start of the period: an age such as 8h, or a time in UTC such as 18:00."
+            " Defaults to 12h.",
+        ),
+        JSON_OPTION,
+    ],
+)
+
+command = lazy_command(
+    "command",
+    "command_status:show_command_status",
+    help="""Show the state and the outcome of a command.
+
+    ID is a command_id. If there is no such command, the commands that match ID as an aggregate id,
+    a correlation id or a text are listed.
+    """,
+    params=[Argument(["id_or_text"], metavar="ID"), ACTOR_OPTION, JSON_OPTION],
+)
+
+show = lazy_command(
+    "show",
+    "show:show_aggregate",
+    help="""Show an aggregate as its query handler returns it.
+
+    TYPE is required if the component has more than one type of aggregate.
+    """,
+    params=[
+        Argument(["type_words"], nargs=-1, metavar="[TYPE]"),
+        Argument(["aggregate_id"], type=click.UUID, metavar="ID"),
+        ACTOR_OPTION,
+        JSON_OPTION,
+    ],
+)
+
+watch = lazy_command(
+    "watch",
+    "watch:watch_events",
+    help="Print events as they are published, until Ctrl-C.",
+    params=[
+        Option(
+            ["--type", "types"],
+            multiple=True,
+            help="Print only events of this type. May be given more than once.",
+        ),
+        Option(
+            ["--aggregate"],
+            type=click.UUID,
+            metavar="ID",
+            help="Print only events of this aggregate.",
+        ),
+        Option(["--correlation"], metavar="ID", help="Print only events with this correlation id."),
+        ACTOR_OPTION,
+        JSON_OPTION,
+    ],
+)
+
+send = lazy_command(
+    "send",
+    "sending:send_commands",
+    help="""Publish one or more commands.
+
+    FIELD=VALUE sets a field to a string, or to the type that the schema requires, as in
+    quantity=3. FIELD:=VALUE sets it to a JSON value. With - instead of fields, commands are read
+    from standard input, one JSON object per line.
+
+    Prints the command that was sent or, with --wait, its outcome. Exits with status 1 if a command
+    is invalid, is refused by the broker, is rejected, fails, or has no outcome within the timeout.
+    """,
+    params=[
+        Argument(["type"]),
+        Argument(["fields"], nargs=-1, metavar="[FIELD=VALUE]... | -"),
+        Option(["--file"], type=click.File("rb"), help="Read the body from this JSON file."),
+        Option(
+            ["--schema-version", "version"],
+            default=1,
+            type=IntRange(1),
+            help="The version of the command's schema.",
+        ),
+        Option(["--wait"], is_flag=True, help="Wait for the outcome, and print it."),
+        Option(
+            ["--timeout", "timeout_seconds"],
+            default=30.0,
+            type=FloatRange(0),
+            metavar="SECONDS",
+            help="With --wait, give up if no outcome arrives for this long.",
+        ),
+        ACTOR_OPTION,
+        JSON_OPTION,
+    ],
+)
+
+snapshot = lazy_command(
+    "snapshot",
+    "snapshot:send_snapshot",
+    help="""Send the current state of aggregates to a queue.
+
+    Use this for a subscriber that has missed events; see docs/wire-format.md. If no AGGREGATE is
+    given, all types of aggregate are sent. The relay sends the messages, so it must be running.
+    Ctrl-C cancels the snapshot.
+    """,
+    params=[
+        Option(["--to", "queue"], required=True, metavar="QUEUE", help="The subscriber's queue."),
+        Argument(["aggregates"], nargs=-1, metavar="[AGGREGATE]..."),
+        ACTOR_OPTION,
+    ],
+)
+
+_audit_list = lazy_command(
+    "list",
+    "audit:list_audit_entries",
+    help="List the entries of the audit log, newest first.",
+    params=[
+        Option(["--by"], metavar="NAME", help="Select by person or operating system user."),
+        Option(
+            ["--action"],
+            help="Select actions that begin with TEXT, such as read, dead or 'dead purge'.",
+        ),
+        Option(
+            ["--since"],
+            type=PAST,
+            help="Select entries since TIME: an age such as 8h, or a time in UTC such as 18:00.",
+        ),
+        BEFORE_OPTION,
+        LIMIT_OPTION,
+        JSON_OPTION,
+    ],
+)
+
+_audit_export = lazy_command(
+    "export",
+    "audit:export_audit_entries",
+    help="Print the whole audit log as JSON lines, oldest first.",
+)
+
+audit = OrderedGroup(
+    "audit",
+    help="""Read the audit log.
+
+    The audit log records each action of an operator, with its time, actor and parameters.
+    """,
+    commands=[_audit_list, _audit_export],
+)
+
+forget = lazy_command(
+    "forget",
+    "forget:erase_personal_data",
+    help="""Erase one person's data from the component's tables.
+
+    Finds the rows that contain the id or text, ignoring case. The ids, digests and states of
+    commands are kept, so that duplicates are still detected. Matches in the tables of aggregates
+    are reported, but not changed.
+    """,
+    params=[
+        Argument(["text"], metavar="ID|TEXT"),
+        DRY_RUN_OPTION,
+        YES_OPTION,
+        Option(
+            ["--wait", "wait_seconds"],
+            type=FloatRange(0, 3600),
+            default=30,
+            metavar="SECONDS",
+            help="How long to wait for the relay to publish matching messages.",
+        ),
+        ACTOR_OPTION,
+        JSON_OPTION,
+    ],
+)

@@ -1,0 +1,20 @@
+"""Declarations of the options that several commands have."""
+
+from click import IntRange, Option
+
+ACTOR_OPTION = Option(
+    ["--as", "actor"],
+    metavar="NAME",
+    help="Record NAME in the audit log. Defaults to the operating system user.",
+)
+YES_OPTION = Option(["--yes"], is_flag=True, help="Do not ask for confirmation.")
+DRY_RUN_OPTION = Option(
+    ["--dry-run"], is_flag=True, help="Show what would be done, without changing anything."
+)
+JSON_OPTION = Option(["--json", "as_json"], is_flag=True, help="Print the output as JSON.")
+LIMIT_OPTION = Option(
+    ["--limit"], default=50, type=IntRange(1), help="The maximum number of entries to list."
+)
+BEFORE_OPTION = Option(
+    ["--before"], type=int, metavar="ID", help="List only entries older than the entry with ID."
+)

@@ -1,0 +1,82 @@
+"""Declarations of the commands that prepare a deployment and run its processes."""
+
+from click import Argument, IntRange, Option
+
+from worker.cli.commands.lazy import lazy_command
+from worker.cli.commands.options import ACTOR_OPTION, JSON_OPTION
+
+# The supervisor of `run` passes these options to its child processes.
+_CHILD_PROCESS_OPTIONS = (
+    Option(["--named", "process_name"], hidden=True),
+    Option(["--pulse", "pulse_descriptor"], type=int, hidden=True),
+    Option(["--supervised-by", "supervisor_pid"], type=int, hidden=True),
+)
+
+run = lazy_command(
+    "run",
+    "processes:run_supervisor",
+    help="Run consumers and a relay, and restart them if they exit.",
+    params=[
+        Option(
+            ["--consumers", "consumer_count"],
+            default=1,
+            type=IntRange(1, 64),
+            help="The number of consumer processes.",
+        )
+    ],
+)
+
+console = lazy_command(
+    "console",
+    "processes:run_console",
+    help="""Serve the web console, until Ctrl-C.
+
+    Requires the `console` extra.
+    """,
+)
+
+migrate = lazy_command(
+    "migrate",
+    "migrate:migrate_database",
+    help="Bring the database schema up to date.",
+    params=[ACTOR_OPTION],
+)
+
+verify = lazy_command(
+    "verify",
+    "verifying:verify_stored_aggregates",
+    help="""Check that the stored aggregates fit their classes.
+
+    Loads all aggregates, or those of the given types, without locking them. Lists each aggregate
+    that cannot be loaded, or that has stored parts which its class does not define. Exits with
+    status 1 if there are any.
+    """,
+    params=[Argument(["names"], nargs=-1, metavar="[AGGREGATE]..."), JSON_OPTION],
+)
+
+declare = lazy_command(
+    "declare",
+    "declare:declare_topology",
+    help="""Declare the queues and the exchange on the broker.
+
+    Run this if publishers may start before the worker does.
+    """,
+    params=[ACTOR_OPTION],
+)
+
+consume = lazy_command(
+    "consume",
+    "processes:run_consumer",
+    help="Run a consumer, which applies commands from the queue.",
+    params=_CHILD_PROCESS_OPTIONS,
+)
+
+relay = lazy_command(
+    "relay",
+    "processes:run_relay",
+    help="""Run a relay, which publishes the stored events.
+
+    If several relays run, one is active and the others stand by.
+    """,
+    params=_CHILD_PROCESS_OPTIONS,
+)
