@@ -1,42 +1,34 @@
 """One transaction for a batch of commands, each of which can be undone alone."""
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import AbstractContextManager, contextmanager
-from dataclasses import dataclass
 from datetime import datetime
 from functools import partial
-from typing import Any, TypeVar
-from uuid import UUID, uuid4
+from typing import Any
+from uuid import UUID
 
-from sqlalchemy import Table, func, select, text
+from sqlalchemy import Table, text
 from sqlalchemy.exc import NotSupportedError, SQLAlchemyError
 
-from domain.handling import D, Repository
-from domain.messages import Event
+from domain.handling import D
 from persistence.aggregates.columns_map import ColumnsMap, is_columns_only
 from persistence.aggregates.identity_map import IdentityMap, Removed, SavedEvent
-from persistence.aggregates.load_errors import (
-    CLASS_ERRORS,
-    AggregateLoadError,
-    LoadFailure,
-    table_of,
-)
 from persistence.aggregates.mapped_values import enable_value_checks
 from persistence.aggregates.mapping_checks import check_mapping
-from persistence.aggregates.objects_map import ObjectsMap, OwnSession
+from persistence.aggregates.objects_map import ObjectsMap
+from persistence.aggregates.orm_session import OwnSession
+from persistence.aggregates.repository import ORMRepository as ORMRepository  # noqa  TEMPORARY
 from persistence.aggregates.unknown_parts import LostParts
 from persistence.engine import errors
-from persistence.engine.bulk import Change, Part, steps_to_write
+from persistence.engine.bulk import Change, Part
+from persistence.engine.combined_writes import steps_to_write
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import driver_errors, of_our_engine
 from persistence.messages.dead_letters import DeadLetters
-from persistence.messages.inbox import Inbox, InboxEntry
+from persistence.messages.inbox import Inbox
 from persistence.messages.list_heads import ListHead, read_list_heads
-from persistence.messages.outbox import RETRYING, Outbox, OutgoingMessage, relay_name
+from persistence.messages.outbox import Outbox, relay_name
 from persistence.messages.retries import Retries
-
-A = TypeVar("A", bound=Any)
-LOCK_WAIT = 0.5  # seconds that a test write waits for a lock
 
 
 class UnitOfWork(AbstractContextManager["UnitOfWork"]):
@@ -255,57 +247,4 @@ def _sent() -> Iterator[None]:
             raise errors.Refused(f"A value cannot be sent: {name}: {error}.") from error
 
 
-@dataclass(eq=False)
-class ORMRepository(Repository[A]):
-    """Aggregates of one type. An aggregate is made of its DTO, and shows it as `dto`."""
-
-    _dtos: IdentityMap[Any]
-    _aggregate: type[A]
-    name: str  # the public name of the type
-
-    def lock(self, ids: Iterable[UUID], *, wait: bool = True) -> set[UUID]:
-        """Lock and load all that a batch needs. Unless we `wait`, return what others hold."""
-        return self._dtos.lock(ids, wait=wait)
-
-    def find(self, aggregate_id: UUID) -> A | None:
-        dto = self._dtos.get(aggregate_id)
-        if dto is None:
-            return None
-        try:
-            aggregate: A = self._aggregate(dto)
-        except CLASS_ERRORS as error:  # Even a `DomainError` here is no rejection of the command.
-            failure = LoadFailure(table_of(type(dto)), aggregate_id, None, error)
-            raise AggregateLoadError(failure) from error
-        return aggregate
-
-    def version(self, aggregate_id: UUID) -> int:
-        """Return how many events the aggregate has had, also if it was removed."""
-        return self._dtos.version(aggregate_id)
-
-    def save(self, aggregate: A, events: Sequence[Event]) -> None:
-        self._dtos.put(aggregate.dto, events)
-
-    def remove(self, aggregate: A, events: Sequence[Event]) -> None:
-        self._dtos.remove(aggregate.dto, events)
-
-
-def require_write(database: Database) -> None:
-    """Raise a `PersistenceError` unless a command could be recorded now, and its outcome told."""
-    with UnitOfWork(database, "") as unit:
-        unit.wait_for_locks(LOCK_WAIT)
-        unit.inbox.record(InboxEntry(uuid4(), "", RETRYING, 1))
-        unit.outbox.add(OutgoingMessage("", "", "", "", 0, {}))
-        unit.write()
-    if not database.is_postgresql:
-        return
-    # A commit may wait for ever, as for a standby that is away.
-    with UnitOfWork(database, "") as unit:
-        unit.wait_for_locks(LOCK_WAIT)
-        with driver_errors():
-            to_the_log = func.pg_logical_emit_message(True, "", "")
-            # One at a time of the commits that notify, as those of commands do, waits for it.
-            unit.session.execute(select(to_the_log, func.pg_notify(relay_name(""), "")))
-        try:
-            unit.commit()
-        except errors.Locked as error:
-            raise errors.StorageUnavailable("another's commit does not end") from error
+from persistence.write_probe import require_write as require_write  # noqa  TEMPORARY

@@ -18,6 +18,7 @@ from persistence.aggregates.unknown_parts import Originals, merge_with_originals
 from persistence.columns import ExactDecimal
 from persistence.columns.value_objects import recording_originals
 from persistence.engine import bulk
+from persistence.engine.queries import OneOf
 from persistence.engine.value_checks import checked_rows
 
 
@@ -159,7 +160,7 @@ def locking(dto_class: type[Any], *, wait: bool, keys_only: bool = False) -> sa.
     columns = [attribute.columns[0] for attribute in sa.inspect(dto_class).column_attrs]
     return (
         sa.select(*([key] if keys_only else columns))
-        .where(bulk.OneOf(key))
+        .where(OneOf(key))
         .order_by(key)
         .with_for_update(key_share=True, skip_locked=not wait)
         .execution_options(of_unit_of_work=True)
@@ -169,4 +170,4 @@ def locking(dto_class: type[Any], *, wait: bool, keys_only: bool = False) -> sa.
 @cache
 def _delete(dto_class: type[Any]) -> sa.Delete:
     key = key_of(dto_class)
-    return sa.delete(key.table).where(bulk.OneOf(key))
+    return sa.delete(key.table).where(OneOf(key))

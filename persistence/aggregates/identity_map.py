@@ -17,9 +17,10 @@ from domain.handling import D
 from domain.messages import Event
 from persistence.aggregates.load_errors import AggregateLoadError, LoadFailure, TolerantLoader
 from persistence.aggregates.unknown_parts import LostParts
-from persistence.engine.bulk import OneOf, Part, by_uuid, insert_rows
+from persistence.engine.bulk import Part, insert_rows
 from persistence.engine.database import Transaction
 from persistence.engine.errors import Collision, driver_errors
+from persistence.engine.queries import OneOf, by_uuid
 from persistence.tables import removed
 
 IMMUTABLE = (str, int, UUID, type(None), bool, float, bytes, date, Decimal, time, timedelta, Enum)

@@ -10,8 +10,8 @@ import sqlalchemy as sa
 from sqlalchemy.orm import Mapper, Session, aliased
 from sqlalchemy.types import TypeEngine
 
-from persistence.engine.bulk import OneOf
 from persistence.engine.errors import is_database_failure
+from persistence.engine.queries import OneOf
 
 T = TypeVar("T")
 

@@ -13,8 +13,8 @@ from sqlalchemy.orm.exc import UnmappedClassError
 
 from domain.attributes import field_type, kind_of, name_of
 from persistence.columns import FiniteFloat
-from persistence.engine import bulk
 from persistence.engine.errors import MappingError
+from persistence.engine.row_encoding import plain
 
 _ROUNDED = "use Decimal and a column ExactDecimal(digits, places)"
 
@@ -47,7 +47,7 @@ def check_mapping(dto_class: type[Any]) -> None:
 def _check_numbers(dto_class: type[Any], name: str, column: sa.Column[Any]) -> None:
     """Raise `MappingError` if the column would round the numbers of the attribute `name`."""
     place = f"{name_of(dto_class)}.{name}"
-    stored_as = bulk.plain(column.type.dialect_impl(sqlite()))
+    stored_as = plain(column.type.dialect_impl(sqlite()))
     may_round = isinstance(stored_as, sa.Numeric | sa.Float)
     field = getattr(dto_class, "__dataclass_fields__", {}).get(name)
     if field is None:  # such as a column of a composite
@@ -56,7 +56,7 @@ def _check_numbers(dto_class: type[Any], name: str, column: sa.Column[Any]) -> N
         is_float = kind_of(field_type(dto_class, name)).type is float
     else:  # annotations stay unresolved: a table that is written in full does not need them
         is_float = field.type in (float, float | None, "float", "float | None")
-    declared = bulk.plain(column.type)
+    declared = plain(column.type)
     holds_floats = isinstance(declared, sa.Double) and not declared.asdecimal
     if is_float and not holds_floats:
         raise MappingError(

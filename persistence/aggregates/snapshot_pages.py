@@ -10,9 +10,9 @@ import sqlalchemy as sa
 
 from persistence.aggregates.identity_map import page_of_ids
 from persistence.aggregates.load_errors import Loaded, LoadFailure, TolerantLoader
-from persistence.engine.bulk import OneOf
 from persistence.engine.database import Database
 from persistence.engine.errors import driver_errors
+from persistence.engine.queries import OneOf
 from persistence.mapping import Mapping
 from persistence.tables import removed
 

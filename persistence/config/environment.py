@@ -2,18 +2,20 @@
 
 import os
 import re
-from codecs import BOM_UTF8, getincrementaldecoder
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from itertools import chain
-from json import detect_encoding
 from pathlib import Path
 
 import sqlalchemy as sa
 from psycopg import pq
 
+from persistence.config import text_files
 from persistence.config.hosts import SEVERAL_HOSTS, check_hosts
-from persistence.config.masking import ReloadableUrl, hide_password
+from persistence.config.masking import hide_password
+from persistence.config.reloadable_url import ReloadableUrl
+from persistence.config.text_files import as_utf8 as as_utf8  # noqa  TEMPORARY
+from persistence.config.text_files import text_of as text_of  # noqa  TEMPORARY
+from persistence.config.text_files import whole_as_utf8 as whole_as_utf8  # noqa  TEMPORARY
 
 _QUOTES = "\"'`\xab\xbb\u2018-\u201f"  # a word processor's, too
 _QUOTED = re.compile(f"[{_QUOTES}].*[{_QUOTES}]", re.DOTALL)
@@ -89,7 +91,7 @@ def secret(
     def read() -> str:
         nonlocal last, problem
         try:
-            url = _as_meant(text_of(Path(path)).strip())
+            url = _as_meant(text_files.text_of(Path(path)).strip())
             check(url)
             last = url
         except (OSError, ValueError) as error:
@@ -115,33 +117,6 @@ def require_one_at(url: str) -> None:
     place, _, query = url.partition("://")[2].partition("@")[2].partition("?")
     if "@" in place + query.partition("=")[0]:  # a parameter's value may have it
         raise ValueError("Must have one @, before the host: write any other as %40.")
-
-
-def text_of(path: Path, errors: str = "strict") -> str:
-    return whole_as_utf8(path.read_bytes()).decode(errors=errors)
-
-
-def whole_as_utf8(content: bytes) -> bytes:
-    return b"".join(as_utf8([content]))
-
-
-def as_utf8(chunks: Iterable[bytes]) -> Iterator[bytes]:
-    """Give what a person's file holds as UTF-8, without the mark at its beginning.
-
-    PowerShell's `>` writes UTF-16. Bytes that are no text stay none: the reader names their line.
-    """
-    rest, start = iter(chunks), b""
-    for chunk in rest:
-        start += chunk
-        if len(start) >= 4 or b"\n" in start:  # bytes that tell the encoding
-            break
-    encoding = detect_encoding(start)
-    if encoding.startswith("utf-8"):
-        yield start.removeprefix(BOM_UTF8)
-        yield from rest
-    else:
-        decode = getincrementaldecoder(encoding)("backslashreplace").decode
-        yield from (decode(chunk).encode() for chunk in chain([start], rest))
 
 
 def check_url(url: str) -> None:

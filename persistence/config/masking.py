@@ -6,9 +6,11 @@ Secrets of our own are known, and masked wherever they stand.
 
 import json
 import re
-from collections.abc import Callable
 from typing import TYPE_CHECKING
 from urllib.parse import quote, unquote, urlencode
+
+from persistence.config.reloadable_url import ReloadableUrl as ReloadableUrl  # noqa  TEMPORARY
+from persistence.config.reloadable_url import latest as latest  # noqa  TEMPORARY
 
 if TYPE_CHECKING:  # Modules that must import quickly use this one.
     from sqlalchemy import URL
@@ -99,23 +101,6 @@ def shown_url(url: "URL") -> str:
     }
     query = urlencode(parameters, doseq=True, safe=":,/*")
     return f"{address}?{query}" if query else address
-
-
-class ReloadableUrl(str):
-    """A URL as its file had it at the start; `now` reads the file again, or raises `ValueError`."""
-
-    now: Callable[[], str]
-
-    @classmethod
-    def read_by(cls, now: Callable[[], str]) -> "ReloadableUrl":
-        url = cls(now())
-        url.now = now
-        return url
-
-
-def latest(url: str) -> str:
-    """Return what the URL is now: its file may have another password by then."""
-    return url.now() if isinstance(url, ReloadableUrl) else url
 
 
 def without_secrets(text: str) -> str:

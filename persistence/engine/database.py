@@ -1,20 +1,18 @@
 """The engine: one database as one process uses it, and whether it can keep our promises."""
 
-import os
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import AbstractContextManager
 from datetime import UTC, datetime, timedelta
 from math import inf
 from pathlib import Path
-from secrets import randbits
 from time import monotonic, time
 from typing import Any
 
 import psycopg
 import sqlalchemy as sa
 
-from persistence.config.masking import latest
+from persistence.config.reloadable_url import latest
 from persistence.engine import errors, sessions
 from persistence.engine.errors import driver_errors
 from persistence.engine.identifiers import quote_all_keywords
@@ -25,7 +23,6 @@ _TIME = "SELECT extract(epoch FROM clock_timestamp())::float8"
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 _STALE = 60.0  # seconds after which the database is asked for the time again, as it is asked anyway
 _ANOTHER_KIND = "the URL names another kind of database, which needs a new start"
-_ANOTHER_FILE = "Correct DATABASE_URL, or what is there."
 
 
 class Database(AbstractContextManager["Database"]):
@@ -233,66 +230,4 @@ def database_file(connection: sa.Connection) -> Path:
     return Path(next(file for _, name, file in files if name == "main")).resolve()
 
 
-def check_database(database: Database) -> None:
-    """Raise `Unsuitable` where no waiting would help, another error where it might.
-
-    Asked once, before work begins, and only by who works: on a replica nothing can be locked or
-    written.
-    """
-    if database.is_postgresql:
-        _check_sessions(database)
-        return
-    # An SQLite file is no server that may come back: what is wrong with it is a mistake.
-    try:
-        with driver_errors(), database.autocommit_connection() as connection:
-            _check_version(connection)
-            connection.exec_driver_sql("PRAGMA schema_version")  # reads, and locks nobody out
-            path = database_file(connection)
-    except errors.Conflict:
-        return  # somebody writes, so it can be written
-    except errors.StorageUnavailable as error:
-        raise errors.Unsuitable(
-            f"The SQLite file {database.url.database} is of no use: {error}.", _ANOTHER_FILE
-        ) from error
-    for place in (path, path.parent):
-        if not os.access(place, os.W_OK):
-            raise errors.Unsuitable(
-                f"The SQLite file {path} is of no use: {place} cannot be written.", _ANOTHER_FILE
-            )
-
-
-def _check_version(connection: sa.Connection) -> None:
-    # Before, PostgreSQL does not end the silent session of a frozen relay, and SQLite has no
-    # RETURNING.
-    name, least, way_out = {
-        "postgresql": ("PostgreSQL", (14,), "Upgrade it."),
-        "sqlite": ("SQLite", (3, 35), "Use a Python that has a newer one."),
-    }[connection.dialect.name]
-    version = connection.dialect.server_version_info or least
-    if version < least:
-        actual, required = (".".join(map(str, numbers)) for numbers in (version, least))
-        raise errors.Unsuitable(f"{name} {actual} is too old: {required} is the least.", way_out)
-
-
-def _check_sessions(database: Database) -> None:
-    """Leave a session for a moment while a transaction is open, and see whether it is the same."""
-    key, session = randbits(63), sa.func.pg_backend_pid()
-    try:
-        with driver_errors(), database.autocommit_connection() as connection:
-            _check_version(connection)
-            first = connection.execute(sa.select(session, sa.func.pg_try_advisory_lock(key))).one()
-            with database.engine.connect() as other:
-                # A pooler gives it the session that has just become free: ours.
-                is_ours = other.scalar(sa.select(session)) != first[0]
-                again = sa.select(session, sa.func.pg_advisory_unlock(key))
-                is_ours = is_ours and connection.execute(again).one() == first
-    except errors.StorageUnavailable as error:
-        if "statement pooling mode" not in str(error):  # with which PgBouncer refuses a BEGIN
-            raise
-        is_ours = False
-    if not is_ours:
-        raise errors.Unsuitable(
-            "The database is behind a pooler that gives each transaction another session (PgBouncer"
-            " with pool_mode transaction or statement): locks and plans need one of our own.",
-            "Set pool_mode = session, or connect to PostgreSQL itself.",
-        )
+from persistence.engine.database_checks import check_database as check_database  # noqa  TEMPORARY
