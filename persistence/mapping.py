@@ -1,4 +1,4 @@
-"""Which table keeps which DTO: its columns follow from the DTO, unless they are written."""
+"""Maps a DTO to its table, and derives the columns that the table does not declare."""
 
 import re
 from collections.abc import Mapping as Attributes
@@ -25,7 +25,7 @@ from persistence.columns import (
 from persistence.engine.errors import MappingError
 from persistence.engine.identifiers import check_column_name
 
-_TYPES: dict[Any, Any] = {
+_COLUMN_TYPE_BY_FIELD_TYPE: dict[Any, Any] = {
     str: sa.Text,
     int: sa.BigInteger,
     float: FiniteFloat,
@@ -38,9 +38,27 @@ _TYPES: dict[Any, Any] = {
 
 @dataclass(frozen=True)
 class Mapping:
-    """A DTO, mapped imperatively with `properties`. `parts`: the DTOs behind its relationships.
+    """Connects a DTO to the table that stores it.
 
-    `table`: with the columns that are special, as one with an index. It gets those that it lacks.
+    An aggregate gets a mapping by default. Write one to choose the table's name, to declare special
+    columns such as one with an index, or to store parts in tables of their own. Fields without a
+    declared column get one that is derived from their type.
+
+    Attributes:
+        dto: The class that holds the aggregate's state.
+        table: The table. The missing columns are added to it.
+        properties: Additional mapped attributes, such as relationships, as SQLAlchemy's
+            `map_imperatively` takes them.
+        parts: The mappings of the DTOs that the relationships refer to.
+
+    Raises:
+        MappingError: No column type can store a field exactly.
+
+    Example:
+        ```python
+        accounts = Table("accounts", metadata, Column("owner", Text, nullable=False, index=True))
+        MAPPING = Mapping(AccountDTO, accounts)
+        ```
     """
 
     dto: type[Any]
@@ -49,21 +67,24 @@ class Mapping:
     parts: tuple["Mapping", ...] = ()
 
     def __post_init__(self) -> None:
-        """Raise `MappingError` where no column keeps the values of a field."""
+        """Add a column to the table for each field that has none."""
         mapper = sa.inspect(self.dto, raiseerr=False)
-        is_mapped = mapper is not None and mapper.local_table is self.table  # by a team's own code
-        for one in fields(self.dto) if is_dataclass(self.dto) and not is_mapped else ():
-            if one.name not in self.table.c and one.name not in self.properties:
-                kind = kind_of(field_type(self.dto, one.name))
-                try:
-                    self.table.append_column(_column(one.name, kind))
-                except TypeError as error:
-                    place = f"{name_of(self.dto)}.{one.name}"
-                    reason = str(error).removesuffix(".")  # the command line adds one
-                    raise MappingError(f"{place} has no column: {reason}") from error
+        is_mapped_by_project = mapper is not None and mapper.local_table is self.table
+        if is_mapped_by_project or not is_dataclass(self.dto):
+            return
+        for dto_field in fields(self.dto):
+            if dto_field.name in self.table.c or dto_field.name in self.properties:
+                continue
+            kind = kind_of(field_type(self.dto, dto_field.name))
+            try:
+                self.table.append_column(_column_for_field(dto_field.name, kind))
+            except TypeError as error:
+                place = f"{name_of(self.dto)}.{dto_field.name}"
+                reason = str(error).removesuffix(".")  # The command line adds a period.
+                raise MappingError(f"{place} has no column: {reason}") from error
 
     def apply(self) -> None:
-        """Map the class; a second call changes nothing."""
+        """Register the DTO and its parts with SQLAlchemy's ORM. A second call does nothing."""
         for part in self.parts:
             part.apply()
         if sa.inspect(self.dto, raiseerr=False) is None:
@@ -86,7 +107,14 @@ class Mapping:
             part.check_column_names(is_postgresql=is_postgresql)
 
     def column(self, attribute: str) -> sa.Column[Any]:
-        """Return the column behind an attribute; raise `MappingError` if there is none."""
+        """Return the column that stores an attribute.
+
+        Args:
+            attribute: The name of an attribute of the DTO.
+
+        Raises:
+            MappingError: The attribute is not stored in a column.
+        """
         self.apply()
         attributes = sa.inspect(self.dto).column_attrs
         if attribute not in attributes:
@@ -95,15 +123,24 @@ class Mapping:
         return column
 
     def view(self) -> type[Any]:
-        """Return what readers get where nothing else is written: all that is in the table."""
-        others = {n for n, value in self.properties.items() if not isinstance(value, sa.Column)}
-        names = [one.name for one in fields(self.dto) if one.name not in others]
+        """Build the default view of the aggregate, for queries.
+
+        Returns:
+            A frozen dataclass with the DTO's fields, except for those that `properties` maps to
+                something other than a column.
+        """
+        non_columns = {
+            name for name, value in self.properties.items() if not isinstance(value, sa.Column)
+        }
+        names = [
+            dto_field.name for dto_field in fields(self.dto) if dto_field.name not in non_columns
+        ]
         columns = [(name, field_type(self.dto, name)) for name in names]
         return make_dataclass(f"{self.dto.__name__.removesuffix('DTO')}View", columns, frozen=True)
 
 
 def plural(word: str) -> str:
-    """Return the English plural: a table is called by it."""
+    """Return the English plural of a noun, for the name of a table."""
     if word.endswith(("s", "x", "z", "ch", "sh")):
         return f"{word}es"
     if re.search(r"[^aeiou]y$", word):
@@ -112,7 +149,11 @@ def plural(word: str) -> str:
 
 
 def table(name: str) -> sa.Table:
-    """Return a new table without columns; raise `MappingError` where there is one of this name."""
+    """Add a table for an aggregate to `metadata`. A `Mapping` adds its columns.
+
+    Raises:
+        MappingError: A table of this name exists already.
+    """
     if name in metadata.tables:
         raise MappingError(
             f"there is a table {name} already: write a Table of another name, and `mapping` with it"
@@ -121,9 +162,9 @@ def table(name: str) -> sa.Table:
     return sa.Table(name, metadata, is_positive)
 
 
-def _column(name: str, kind: Kind) -> sa.Column[Any]:
-    """Return the column of a field; raise `TypeError` if none keeps such values exactly."""
-    if name == "version":  # of every aggregate, as its id is
+def _column_for_field(name: str, kind: Kind) -> sa.Column[Any]:
+    """Build the column for a field. Raise `TypeError` if no type stores it exactly."""
+    if name == "version":  # Every aggregate has this field.
         return sa.Column(name, sa.Integer, nullable=False)
     column_type: Any
     if kind.type is Decimal:
@@ -135,5 +176,5 @@ def _column(name: str, kind: Kind) -> sa.Column[Any]:
     elif get_origin(kind.type) is Literal:
         column_type = LiteralText(get_args(kind.type))
     else:
-        column_type = _TYPES.get(kind.type) or ValueObject(kind.type)
+        column_type = _COLUMN_TYPE_BY_FIELD_TYPE.get(kind.type) or ValueObject(kind.type)
     return sa.Column(name, column_type, nullable=kind.is_optional, primary_key=name == "id")

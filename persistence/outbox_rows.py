@@ -7,12 +7,14 @@ import sqlalchemy as sa
 
 from persistence.engine.database import Database
 from persistence.engine.errors import Refused, driver_errors
-from persistence.engine.queries import OneOf, first_rows, own
+from persistence.engine.queries import OneOf, own, select_first_page
 from persistence.messages.outbox import EVENT, REPLY, OutgoingMessage
 from persistence.tables import outbox
 
 
 class OutboxRow(NamedTuple):
+    """A message that waits in the outbox. `reply_to` is None for an event."""
+
     id: int
     reply_to: str | None
     aggregate_id: UUID | None
@@ -20,25 +22,25 @@ class OutboxRow(NamedTuple):
 
     @property
     def headers(self) -> dict[str, Any]:
-        """Return the headers; none if somebody has written another value to the column."""
+        """The message's headers, or an empty dictionary if the column holds no JSON object."""
         value: object = self.message.headers
         return value if isinstance(value, dict) else {}
 
 
-def _oldest_rows(is_of_kind: sa.ColumnElement[bool]) -> sa.Select[Any]:
-    """Select the fields of `OutboxRow`, in their order, of the first rows above a mark."""
-    query = first_rows(outbox, outbox.c.id, is_of_kind, outbox.c.id > sa.bindparam("mark"))
+def _select_oldest_rows(is_of_kind: sa.ColumnElement[bool]) -> sa.Select[Any]:
+    """Select the first rows above the parameter `mark`, with the columns of `OutboxRow`."""
+    query = select_first_page(outbox, outbox.c.id, is_of_kind, outbox.c.id > sa.bindparam("mark"))
     names = "id", "reply_to", "aggregate_id", *OutgoingMessage._fields
     return query.with_only_columns(*(query.selected_columns[name] for name in names))
 
 
 OLDEST = {
-    EVENT: _oldest_rows(outbox.c.reply_to.is_(None)),
-    REPLY: _oldest_rows(outbox.c.reply_to.is_not(None)),
+    EVENT: _select_oldest_rows(outbox.c.reply_to.is_(None)),
+    REPLY: _select_oldest_rows(outbox.c.reply_to.is_not(None)),
 }
-LOWEST = own(outbox, sa.func.min(outbox.c.id))
-_removal = outbox.delete().where(OneOf(outbox.c.id))
-WRITING = sa.text(
+SELECT_LOWEST_ID = own(outbox, sa.func.min(outbox.c.id))
+DELETE_BY_IDS = outbox.delete().where(OneOf(outbox.c.id))
+SELECT_OPEN_WRITERS = sa.text(
     "SELECT virtualtransaction FROM pg_locks WHERE relation = CAST('outbox' AS regclass)"
     " AND database = (SELECT oid FROM pg_database WHERE datname = current_database())"
     " AND mode = 'RowExclusiveLock'"
@@ -46,13 +48,17 @@ WRITING = sa.text(
 
 
 def require_relaying(database: Database, component: str) -> None:
-    """Raise a `PersistenceError` unless what a relay would publish next could be removed now."""
+    """Check that the oldest outbox rows can be deleted, in a transaction that is rolled back.
+
+    Raises:
+        PersistenceError: The relay could not delete the rows after publishing them.
+    """
     parameters = {"component": component, "limit": 1000, "mark": 0}
     with driver_errors(), database.engine.connect() as connection:
-        for waiting in OLDEST.values():
-            ids = set(connection.scalars(waiting, parameters))
-            connection.execute(_removal, {"ids": ids})
-            # Another relay may remove them, too; so what counts is whether any is still there.
-            if remaining := ids.intersection(connection.scalars(waiting, parameters)):
+        for select_oldest in OLDEST.values():
+            ids = set(connection.scalars(select_oldest, parameters))
+            connection.execute(DELETE_BY_IDS, {"ids": ids})
+            # Another relay may delete them too, so check for remaining rows instead of counting.
+            if remaining := ids.intersection(connection.scalars(select_oldest, parameters)):
                 raise Refused(f"{len(remaining)} rows of outbox stay where they are deleted.")
         connection.rollback()

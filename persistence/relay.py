@@ -1,4 +1,4 @@
-"""The database session of the relay, which holds its lock, and what it reads and deletes."""
+"""The relay's database session: it holds the relay's lock, reads the outbox, and purges."""
 
 from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime, timedelta
@@ -7,7 +7,7 @@ from typing import Any
 import sqlalchemy as sa
 
 from persistence import outbox_rows, retention
-from persistence.engine.bulk import require_all
+from persistence.engine.bulk import require_row_count
 from persistence.engine.database import Database
 from persistence.engine.locks import LockSession
 from persistence.engine.marks import LowWater, Mark
@@ -27,92 +27,108 @@ from persistence.tables import outbox
 
 
 class RelaySession(LockSession):
-    """The session that holds the relay's lock: if it is lost, another relay may work."""
+    """The connection that holds the relay's lock. If it is lost, another relay may take over."""
 
     def __init__(self, database: Database, component: str) -> None:
         super().__init__(database, relay_name(component))
         self._component = component
-        self._marks = {kind: LowWater(self._writers) for kind in outbox_rows.OLDEST}
+        self._outbox_marks = {
+            kind: LowWater(self._open_outbox_writers) for kind in outbox_rows.OLDEST
+        }
         # The position of the oldest row that is left in each table.
-        self._kept: dict[retention.Ending, Mark[Any]] = {
+        self._purge_marks: dict[retention.Ending, Mark[Any]] = {
             retention.OLD_COMMANDS: Mark(retention.OLD_COMMANDS.lowest)
         }
 
-    def _prepare(self) -> None:
-        super()._prepare()
+    def _configure_session(self) -> None:
+        super()._configure_session()
         # A delete need not wait for the disk. If a crash of the server undoes it, the rows are
         # published once more, which is allowed after a failure.
         self._connection.execute(sa.text("SET synchronous_commit = off"))
         self.listen(relay_name(self._component))
 
     def take_news(self) -> set[str]:
-        """Return the kinds of which notifications have come since the last call."""
+        """Return the kinds of messages (event, reply) that were notified since the last call."""
         return {kind for payload in self.notifications() for kind in payload.split()}
 
     def oldest(self, limit: int, kind: str = EVENT) -> Sequence[outbox_rows.OutboxRow]:
-        """Return the oldest rows of a kind: at most `limit`, and not much above `PAGE_BYTES`."""
-        rows = self._marks[kind].rows(
-            lambda mark: self._rows(outbox_rows.OLDEST[kind], limit=limit, mark=mark)
+        """Return the oldest events or replies: at most `limit`, and about `MAX_PAGE_BYTES`."""
+        query = outbox_rows.OLDEST[kind]
+        rows = self._outbox_marks[kind].rows(
+            lambda mark: self._query(query, limit=limit, mark=mark)
         )
-        return [outbox_rows.OutboxRow(r[0], r[1], r[2], OutgoingMessage._make(r[3:])) for r in rows]
+        return [
+            outbox_rows.OutboxRow(row[0], row[1], row[2], OutgoingMessage._make(row[3:]))
+            for row in rows
+        ]
 
-    def _rows(self, query: sa.Executable, **values: object) -> Sequence[Any]:
-        with self._asking():
+    def _query(self, query: sa.Executable, **values: object) -> Sequence[Any]:
+        with self._translating_errors():
             return self._connection.execute(query, {"component": self._component, **values}).all()
 
-    def _writers(self) -> set[str]:
+    def _open_outbox_writers(self) -> set[str]:
+        """Return the ids of the open transactions that have written to the outbox."""
         if not self._database.is_postgresql:
-            return set()  # One transaction writes at a time there, so ids come in their order.
-        # A transaction locks the table before it takes a number for its row, and to its end.
-        return {writer for (writer,) in self._rows(outbox_rows.WRITING)}
+            return set()  # SQLite has one writer at a time, so ids are committed in order.
+        # A writer locks the table before it draws an id, and holds the lock until it ends.
+        return {writer for (writer,) in self._query(outbox_rows.SELECT_OPEN_WRITERS)}
 
     def lowest(self) -> int | None:
-        lowest: int | None = self._rows(outbox_rows.LOWEST)[0][0]
+        """Return the lowest id of the component's outbox rows, or None if there are none."""
+        lowest: int | None = self._query(outbox_rows.SELECT_LOWEST_ID)[0][0]
         return lowest
 
     def delete_outbox(self, ids: Iterable[int]) -> None:
-        """Raises `Refused` if one of them stays: it would be published again and again."""
+        """Delete outbox rows that have been published.
+
+        Raises:
+            StatementRefused: A row was not deleted, and would be published again and again.
+        """
         ids = list(ids)
-        with self._asking():
-            result = self._connection.execute(outbox_rows._removal, {"ids": ids})
-            require_all(outbox, len(ids), result.rowcount)
+        with self._translating_errors():
+            result = self._connection.execute(outbox_rows.DELETE_BY_IDS, {"ids": ids})
+            require_row_count(outbox, len(ids), result.rowcount)
 
     def why_not_purge(self, days: float) -> retention.Doubt | None:
-        """Return why the clock that tells which commands are old may be wrong; None if it is right.
+        """Return a reason to distrust the clock before purging the inbox, or None.
 
-        It is wrong if two clocks disagree. If they agree, it is doubted if more than half of the
-        time in the inbox would be deleted: with a wrong clock, no command would be known any more.
+        With a wrong clock, a purge could delete the whole inbox, and duplicates would no longer be
+        detected. The clock is distrusted if the database and this host disagree, or if the purge
+        would delete more than half of the time span that the inbox covers.
         """
         expected = self._database.now()
-        with self._asking():
-            now = self._database.ask_time(self._connection)
-        apart = max(abs(now - expected), abs(now - datetime.now(UTC)))
-        if apart > retention.CLOCKS_APART:
+        with self._translating_errors():
+            now = self._database.fetch_server_time(self._connection)
+        clock_difference = max(abs(now - expected), abs(now - datetime.now(UTC)))
+        if clock_difference > retention.MAX_CLOCK_DIFFERENCE:
             return retention.Doubt(
-                f"two clocks, ours and the database's, are {apart} apart", passes=False
+                f"two clocks, ours and the database's, are {clock_difference} apart", passes=False
             )
-        since = self._kept[
+        since = self._purge_marks[
             retention.OLD_COMMANDS
         ].value  # when the oldest command in the inbox ended
-        ((oldest, newest),) = self._rows(retention.REMEMBERED, own=self._component, since=since)
-        middle = oldest and oldest + (newest - oldest) / 2
+        ((oldest, newest),) = self._query(retention.REMEMBERED, own=self._component, since=since)
+        middle = None
+        if oldest:
+            middle = oldest + (newest - oldest) / 2
         if days >= 1 and middle and now - timedelta(days=days) > middle:
             return retention.Doubt(
                 f"it is {now} now, and most is older than {days:g} days", passes=True
             )
         return None
 
-    def purge(self, ending: retention.Ending, days: float) -> int:
-        """Delete some rows of a table that are older than `days`; return how many."""
-        mark, statements = self._kept.setdefault(ending, Mark(ending.lowest)), ending.statements
-        if self._database.is_postgresql and ending.on_postgresql:
-            statements = ending.on_postgresql
+    def purge(self, rule: retention.Ending, days: float) -> int:
+        """Delete up to `rule.limit` rows that are older than `days`, and return their number."""
+        mark = self._purge_marks.setdefault(rule, Mark(rule.lowest))
+        statements = rule.statements
+        if self._database.is_postgresql and rule.on_postgresql:
+            statements = rule.on_postgresql
         now = self._database.now()
         times = {"border": now - timedelta(days=days), "lately": now - retention.SILENCE}
-        parameters = {"own": self._component, "limit": ending.limit, **times}
+        parameters = {"own": self._component, "limit": rule.limit, **times}
 
         def delete(since: Any) -> Sequence[Any]:
-            with self._asking():
+            with self._translating_errors():
                 for statement in statements:
                     result = self._connection.execute(statement, parameters | {"since": since})
                 return result.scalars().all()

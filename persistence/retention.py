@@ -9,26 +9,34 @@ from persistence.engine.marks import EVER
 from persistence.messages.outbox import RETRYING
 from persistence.tables import inbox
 
-SILENCE = timedelta(minutes=2)  # without news of an operation, after which its process has ended
-CLOCKS_APART = timedelta(hours=1)  # a difference between two clocks that shows that one is wrong
-_ENDED = sa.and_(
+# An operation that has reported no progress for this long counts as abandoned.
+SILENCE = timedelta(minutes=2)
+# Beyond this difference, one of two clocks must be wrong.
+MAX_CLOCK_DIFFERENCE = timedelta(hours=1)
+_IS_FINISHED_COMMAND = sa.and_(
     inbox.c.component == sa.bindparam("own"),
     inbox.c.status != RETRYING,
     inbox.c.recorded_at >= sa.bindparam("since", EVER),
 )
+# The times of the oldest finished command and of the newest row in the inbox.
 REMEMBERED = sa.select(
-    sa.select(sa.func.min(inbox.c.recorded_at)).where(_ENDED).scalar_subquery(),
+    sa.select(sa.func.min(inbox.c.recorded_at)).where(_IS_FINISHED_COMMAND).scalar_subquery(),
     # The newest row may be any component's, because only its time matters.
     sa.select(sa.func.max(inbox.c.recorded_at)).scalar_subquery(),
 )
 
 
 class Ending(NamedTuple):
-    """How old rows of a table are deleted, some at a time.
+    """Describes how the expired rows of one table are deleted, a limited number at a time.
 
-    The `statements` get `own` (the component), `since` (a mark, at first the `lowest`), `border`
-    (a time), `lately` (`SILENCE` ago) and `limit`. The last one deletes, and returns for each row
-    the value from which the next mark is taken. `on_postgresql`: what does it there, if it differs.
+    Attributes:
+        statements: The statements to run in order. The last one deletes, and returns each row's id
+            or time; the highest becomes the next mark. They get the parameters `own` (the
+            component), `since` (the mark), `border` (the time before which rows have expired),
+            `lately` (the time before which a silent operation counts as abandoned) and `limit`.
+        initial_mark: The value of `since` for a scan of the whole table.
+        limit: The maximum number of rows to delete at a time.
+        on_postgresql: The statements to run instead on PostgreSQL, if they differ.
     """
 
     statements: tuple[Any, ...]
@@ -37,37 +45,49 @@ class Ending(NamedTuple):
     on_postgresql: tuple[Any, ...] = ()
 
 
-_old_commands = (
+_EXPIRED_COMMAND_IDS = (
     sa.select(inbox.c.command_id)
-    .where(_ENDED, inbox.c.recorded_at < sa.bindparam("border"))
+    .where(_IS_FINISHED_COMMAND, inbox.c.recorded_at < sa.bindparam("border"))
     .order_by(inbox.c.recorded_at)
     .limit(sa.bindparam("limit"))
 )
 FORGETTING = (
     inbox.delete()
-    .where(inbox.c.component == sa.bindparam("own"), inbox.c.command_id.in_(_old_commands))
+    .where(inbox.c.component == sa.bindparam("own"), inbox.c.command_id.in_(_EXPIRED_COMMAND_IDS))
     .returning(inbox.c.recorded_at)
 )
 OLD_COMMANDS = Ending((FORGETTING,), lowest=EVER)
 
 
-def all_old_rows(moment: sa.Column[Any]) -> Ending:
-    """Delete all rows of a small table at once whose `moment` is old."""
-    old = moment.table.c.component == sa.bindparam("own"), moment < sa.bindparam("border")
-    return Ending((moment.table.delete().where(*old).returning(moment),), lowest=EVER)
+def all_old_rows(time_column: sa.Column[Any]) -> Ending:
+    """Build a rule that deletes all expired rows of a small table in one statement."""
+    conditions = (
+        time_column.table.c.component == sa.bindparam("own"),
+        time_column < sa.bindparam("border"),
+    )
+    return Ending(
+        (time_column.table.delete().where(*conditions).returning(time_column),), lowest=EVER
+    )
 
 
-def old_ids(table: sa.Table, moment: sa.Column[Any]) -> sa.Select[Any]:
-    """Choose the first rows of a component from a mark on, as far as they are old."""
-    # Ids rise with the time, or nearly so; thus no more rows are looked at than may go.
+def old_ids(table: sa.Table, time_column: sa.Column[Any]) -> sa.Select[Any]:
+    """Select the ids of the expired rows among a component's first rows after the mark."""
+    # Ids rise roughly with time, so the query need not read more rows than it may delete.
     conditions = table.c.component == sa.bindparam("own"), table.c.id > sa.bindparam("since")
-    query = sa.select(table.c.id, moment.label("moment")).where(*conditions).order_by(table.c.id)
-    first = query.limit(sa.bindparam("limit")).subquery()
-    return sa.select(first.c.id).where(first.c.moment < sa.bindparam("border"))
+    query = (
+        sa.select(table.c.id, time_column.label("moment")).where(*conditions).order_by(table.c.id)
+    )
+    first_rows = query.limit(sa.bindparam("limit")).subquery()
+    return sa.select(first_rows.c.id).where(first_rows.c.moment < sa.bindparam("border"))
 
 
 class Doubt(NamedTuple):
-    """A reason not to delete old commands now; one that `passes` is dropped after a while."""
+    """A reason to suspect the clock, and so not to delete expired commands now.
+
+    Attributes:
+        reason: The explanation for the log.
+        is_temporary: Whether the purge goes ahead anyway after a while.
+    """
 
     reason: str
     passes: bool

@@ -1,4 +1,8 @@
-"""The component's own tables; the modules of messages/ say how their rows come and go."""
+"""The tables that the worker itself needs, as opposed to those of the aggregates.
+
+Several components can share these tables: the column `component` tells whose a row is.
+`persistence.messages` and `persistence.operations` read and write the rows.
+"""
 
 from datetime import UTC, datetime
 from typing import Any
@@ -8,59 +12,71 @@ import sqlalchemy as sa
 from persistence.columns import SerialKey, Timestamp, metadata
 from persistence.columns.internal import OwnJSON
 
-# Of a column that can name a person: who has to be forgotten is looked for there.
+# Marks a column that may hold personal data. Erasure searches these columns.
 PERSONAL = {"personal": True}
-# Of a table that gets rows by a binary COPY: if a column changes its type, batches get small.
-BINARY = {"binary": True}
+# Marks a table that large batches fill with a binary COPY. That needs the exact column types: after
+# one has changed, only small batches work.
+_BINARY_COPY = {"binary": True}
 
 
-def _numbered(name: str, *parts: Any, **options: Any) -> sa.Table:
-    """Make a table whose rows are numbered as they come; no number is given twice."""
+def _table_with_serial_id(name: str, *parts: Any, **options: Any) -> sa.Table:
+    """Define a table with an increasing `id` that is never reused, and a `component` column."""
     key = sa.Column("id", SerialKey, primary_key=True)
     component = sa.Column("component", sa.Text, nullable=False)
     return sa.Table(name, metadata, key, component, *parts, sqlite_autoincrement=True, **options)
 
 
-def _keyed(name: str, *parts: Any, **options: Any) -> sa.Table:
+def _table_keyed_by_component(name: str, *parts: Any, **options: Any) -> sa.Table:
+    """Define a table whose primary key starts with the column `component`."""
     component = sa.Column("component", sa.Text, primary_key=True)
     return sa.Table(name, metadata, component, *parts, **options)
 
 
-inbox = _keyed(
+# One row for each processed command, so that a duplicate is answered and not applied again.
+inbox = _table_keyed_by_component(
     "inbox",
     sa.Column("command_id", sa.Uuid, primary_key=True, info=PERSONAL),
+    # A hash of the command's content, which detects an id that is reused for another command.
     sa.Column("digest", sa.Text, nullable=False),
+    # The result, or `retrying` while the command waits.
     sa.Column("status", sa.Text, nullable=False),
+    # The number of the latest attempt.
     sa.Column("attempt", sa.Integer, nullable=False),
+    # The outcome, kept to answer duplicates.
     sa.Column("outcome", OwnJSON, info=PERSONAL),
+    # When the status was written. Retention counts from here.
     sa.Column("recorded_at", Timestamp, nullable=False),
     sa.CheckConstraint("status IN ('applied', 'rejected', 'failed', 'retrying')", name="status"),
     sa.Index(None, "recorded_at"),
-    info=BINARY,
+    info=_BINARY_COPY,
 )
 
 
-def _where(condition: str) -> dict[str, Any]:
+def _partial_index(condition: str) -> dict[str, Any]:
+    """Return the options that restrict an index to the rows that meet a condition."""
     return {f"{dialect}_where": sa.text(condition) for dialect in ("postgresql", "sqlite")}
 
 
-outbox = _numbered(
+# Messages that were committed and not yet published. The relay deletes a row after the confirm.
+outbox = _table_with_serial_id(
     "outbox",
-    # NULL: an event, for everyone; else the queue that asked for the outcome.
+    # The queue that gets an outcome. NULL for an event, which goes to the exchange.
     sa.Column("reply_to", sa.Text, info=PERSONAL),
-    # The relay may not overtake an unconfirmed row of the same aggregate.
+    # The relay keeps the rows of one aggregate in order.
     sa.Column("aggregate_id", sa.Uuid, info=PERSONAL),
+    # The rest is the AMQP message: its body and its properties.
     sa.Column("type", sa.Text, nullable=False),
     sa.Column("body", sa.Text, nullable=False, info=PERSONAL),
     sa.Column("message_id", sa.Text, nullable=False),
     sa.Column("correlation_id", sa.Text, nullable=False, info=PERSONAL),
     sa.Column("timestamp", sa.BigInteger, nullable=False),
     sa.Column("headers", OwnJSON, nullable=False, info=PERSONAL),
-    # What waits for one kind shall not be in the way of a look for the other.
-    sa.Index("ix_outbox_events", "component", "id", **_where("reply_to IS NULL")),
-    sa.Index("ix_outbox_replies", "component", "id", **_where("reply_to IS NOT NULL")),
-    info=BINARY,
-    # Rows live for milliseconds: clean up by their number, not by their share of the table.
+    # Separate indexes, so that a backlog of events does not slow the query for replies, or vice
+    # versa.
+    sa.Index("ix_outbox_events", "component", "id", **_partial_index("reply_to IS NULL")),
+    sa.Index("ix_outbox_replies", "component", "id", **_partial_index("reply_to IS NOT NULL")),
+    info=_BINARY_COPY,
+    # Rows live for milliseconds, so vacuum after a fixed number of deletes.
     postgresql_with={
         "autovacuum_vacuum_scale_factor": "0",
         "autovacuum_vacuum_threshold": "5000",
@@ -68,133 +84,165 @@ outbox = _numbered(
     },
 )
 
-NEVER = datetime(9000, 1, 1, tzinfo=UTC)  # `due_at` of a command that waits for its turn
+NEVER = datetime(9000, 1, 1, tzinfo=UTC)  # The `due_at` of a command that waits behind others.
 
-retries = _numbered(
+# Waiting commands: stored and acknowledged, to be applied later.
+retries = _table_with_serial_id(
     "retries",
+    # The earliest time for the next attempt.
     sa.Column("due_at", Timestamp, nullable=False),
+    # The message as it was delivered: its body and its AMQP properties.
     sa.Column("body", sa.LargeBinary, nullable=False, info=PERSONAL),
     sa.Column("properties", sa.JSON, nullable=False, info=PERSONAL),
-    # Both equal those of the inbox entry. Any other row is treated as a copy of its command.
+    # These two match the command's inbox entry. A row where they do not is treated as a duplicate.
     sa.Column("command_id", sa.Uuid, info=PERSONAL),
     sa.Column("attempt", sa.Integer),
     # Unused. The previous release reads it, so the column and its index go in the next one.
     sa.Column("sends", sa.Integer, nullable=False, server_default="0"),
-    # Why the attempt before failed, in one line; NULL where none did.
+    # The error of the previous attempt, in one line. NULL if no attempt has failed.
     sa.Column("error", sa.Text, info=PERSONAL),
-    # Why it waits: one of `REASONS` in messages/retries.py.
+    # Why the command waits: for a `lock`, another `attempt`, its `date`, or its `turn`.
     sa.Column("reason", sa.Text),
-    # The aggregate in whose line it stands, if it keeps later commands waiting. The line is in the
-    # order of `place`: the time from which the command could be applied, in microseconds. Only
-    # the order matters: a row that a migration has converted has its id there.
+    # `line` is the id of the aggregate in whose wait list the command is, if later commands must
+    # wait for it. The list is sorted by `place`: the time, in microseconds, from which the command
+    # could be applied. Only the order matters; rows that a migration has converted have their id
+    # there.
     sa.Column("line", sa.Uuid, info=PERSONAL),
     sa.Column("place", sa.BigInteger),
-    # The aggregate whose line it joins, at the end, when its date has come.
+    # For a command that waits for its date: the aggregate whose wait list it then joins at the end.
     sa.Column("joins", sa.Uuid),
-    # Who else is told the outcome: the `reply_to` and `correlation_id` of each.
+    # Further recipients of the outcome: a `reply_to` and a `correlation_id` for each.
     sa.Column("askers", OwnJSON),
-    # How many processes have begun to apply it and have not come to an end with it.
+    # The crash count: how many processes started to apply the command and did not finish.
     sa.Column("starts", sa.Integer, nullable=False, server_default="0"),
     sa.Index("ix_retries_due", "component", "due_at", "id"),
     sa.Index(None, "component", "command_id"),
     sa.Index(
-        "ix_retries_line_order", "component", "line", "place", "id", **_where("line IS NOT NULL")
+        "ix_retries_line_order",
+        "component",
+        "line",
+        "place",
+        "id",
+        **_partial_index("line IS NOT NULL"),
     ),
-    sa.Index("ix_retries_joins_order", "joins", "due_at", "id", **_where("joins IS NOT NULL")),
-    sa.Index("ix_retries_sent", "component", **_where("sends > 0")),
+    sa.Index(
+        "ix_retries_joins_order", "joins", "due_at", "id", **_partial_index("joins IS NOT NULL")
+    ),
+    sa.Index("ix_retries_sent", "component", **_partial_index("sends > 0")),
 )
 
-# A new column needs a migration (see CONTRIBUTING.md), and is named in `DeadLetter`,
-# `DeadLetterView` and `DeadLetters.add`. `outcomes.letter` and `give_up_message` fill it, and
-# `from_line` imports it. The console shows it in letter.html; without the role bodies, only if it
-# is in `OPEN`. If it can name a person, it is `PERSONAL`.
-dead_letters = _numbered(
+# Messages that could not be processed, kept until an operator replays or discards them. A new
+# column needs a migration (see CONTRIBUTING.md), and a field in `DeadLetter`, in `DeadLetterView`
+# and in `DeadLetters.add`. The consumer and the relay must fill it, and the import of dead letters
+# must read it. The console shows it to users without the role `bodies` only if it is listed as
+# open. Mark it `PERSONAL` if it may hold personal data.
+dead_letters = _table_with_serial_id(
     "dead_letters",
+    # The category of the failure, and its description.
     sa.Column("kind", sa.Text, nullable=False),
     sa.Column("reason", sa.Text, nullable=False, info=PERSONAL),
+    # The id and the type of the message, if they could be read.
     sa.Column("command_id", sa.Uuid, info=PERSONAL),
     sa.Column("type", sa.Text, info=PERSONAL),
+    # The validation errors.
     sa.Column("errors", sa.JSON, nullable=False, info=PERSONAL),
     sa.Column("traceback", sa.Text, info=PERSONAL),
+    # The history of the failed attempts.
     sa.Column("attempts", sa.JSON, nullable=False),
+    # The message: its body, the body's original size, and its AMQP properties.
     sa.Column("body", sa.LargeBinary, nullable=False, info=PERSONAL),
     sa.Column("body_bytes", sa.Integer, nullable=False),
     sa.Column("properties", sa.JSON, nullable=False, info=PERSONAL),
+    # When the message became a dead letter.
     sa.Column("died_at", Timestamp, nullable=False),
-    # Which group it belongs to; NULL in rows that an older release has written.
+    # The hash of the cause, which groups dead letters. NULL in rows of older releases.
     sa.Column("fingerprint", sa.Text),
     sa.Index(None, "command_id"),
     sa.Index(None, "died_at"),
     sa.Index(None, "component", "fingerprint"),
 )
 
-# What people have said of groups. It outlives the letters: a cause that comes back is known.
-dead_letter_groups = _keyed(
+# Operators' notes on the causes of dead letters. A row outlives its dead letters, so that a
+# returning cause is recognized.
+dead_letter_groups = _table_keyed_by_component(
     "dead_letter_groups",
     sa.Column("fingerprint", sa.Text, primary_key=True),
     sa.Column("note", sa.Text, info=PERSONAL),
     sa.Column("owner", sa.Text, info=PERSONAL),
     sa.Column("on_hold", sa.Boolean, nullable=False, server_default=sa.false()),
-    # When the hold ends by itself; NULL: when somebody releases the group.
+    # When the hold expires. NULL if it lasts until an operator releases it.
     sa.Column("held_until", Timestamp),
-    sa.Column("held_count", sa.Integer),  # how many letters there were when it was put on hold
+    sa.Column("held_count", sa.Integer),  # the number of dead letters when the hold began
 )
 
-removed = _keyed(
+# The last version of each removed aggregate. A new aggregate with its id continues from there.
+removed = _table_keyed_by_component(
     "removed",
     sa.Column("aggregate_type", sa.Text, primary_key=True),
     sa.Column("aggregate_id", sa.Uuid, primary_key=True, info=PERSONAL),
     sa.Column("version", sa.Integer, nullable=False),
 )
 
-_COUNTS = "asked", "sent", "applied", "rejected", "failed_again", "skipped", "cancelled"
+_OPERATION_COUNTERS = "asked", "sent", "applied", "rejected", "failed_again", "skipped", "cancelled"
 
-operations = _numbered(
+# Long-running operations and their progress: replays of dead letters, and snapshots.
+operations = _table_with_serial_id(
     "operations",
+    # The name of the operator that started it.
     sa.Column("actor", sa.Text, nullable=False),
+    # Which dead letters or aggregates it covers.
     sa.Column("selection", sa.JSON, nullable=False, info=PERSONAL),
     sa.Column("began_at", Timestamp, nullable=False),
+    # When it last reported progress.
     sa.Column("seen_at", Timestamp, nullable=False),
     sa.Column("state", sa.Text, nullable=False),
+    # Why it stopped early, if it did.
     sa.Column("reason", sa.Text, info=PERSONAL),
-    *(sa.Column(name, sa.Integer, nullable=False, server_default="0") for name in _COUNTS),
-    # How far a snapshot has come; NULL: a replay.
+    *(
+        sa.Column(name, sa.Integer, nullable=False, server_default="0")
+        for name in _OPERATION_COUNTERS
+    ),
+    # The progress of a snapshot. NULL for a replay.
     sa.Column("snapshot", OwnJSON),
     sa.Index(None, "component", "id"),
-    sa.Index("ix_operations_snapshots", "component", **_where("snapshot IS NOT NULL")),
+    sa.Index("ix_operations_snapshots", "component", **_partial_index("snapshot IS NOT NULL")),
 )
 
-# What was sent and has not ended yet, as far as anybody has looked.
+# The commands that a replay has sent, and whose result it has not seen yet.
 operation_commands = sa.Table(
     "operation_commands",
     metadata,
     sa.Column("operation_id", sa.BigInteger, primary_key=True, autoincrement=False),
     sa.Column("command_id", sa.Uuid, primary_key=True),
+    # The cause of the dead letter that was replayed.
     sa.Column("fingerprint", sa.Text, nullable=False),
 )
 
-senders = _keyed(
+# Which sender uses which version of a command type, to tell when a version can be retired.
+senders = _table_keyed_by_component(
     "senders",
     sa.Column("type", sa.Text, primary_key=True),
     sa.Column("version", sa.Integer, primary_key=True, autoincrement=False),
     sa.Column("sender", sa.Text, primary_key=True, info=PERSONAL),
     sa.Column("first_seen", Timestamp, nullable=False),
     sa.Column("last_seen", Timestamp, nullable=False),
+    # The number of commands seen.
     sa.Column("commands", sa.BigInteger, nullable=False),
 )
 
-audit = _numbered(
+# The audit log: who performed which operator action, when, and with which parameters.
+audit = _table_with_serial_id(
     "audit",
     sa.Column("at", Timestamp, nullable=False),
     sa.Column("actor", sa.Text, nullable=False),
     sa.Column("action", sa.Text, nullable=False),
     sa.Column("parameters", sa.JSON, nullable=False, info=PERSONAL),
-    # The operating system's user, whatever name was given; NULL: an older release wrote it.
+    # The operating system's user, regardless of `actor`. NULL in rows of older releases.
     sa.Column("os_user", sa.Text),
     sa.Index(None, "component", "id"),
 )
 
-# The processes that work or stand by: a row for each start.
+# The heartbeats of consumers and relays, active or standby. Each start adds a row.
 processes = sa.Table(
     "processes",
     metadata,
@@ -206,15 +254,23 @@ processes = sa.Table(
     sa.Column("pid", sa.Integer, nullable=False),
     sa.Column("release", sa.Text, nullable=False),
     sa.Column("began_at", Timestamp, nullable=False),
+    # The time of the last heartbeat.
     sa.Column("seen_at", Timestamp, nullable=False),
+    # False for a standby.
     sa.Column("is_active", sa.Boolean, nullable=False),
+    # The number of messages that it has received and not yet settled.
     sa.Column("held", sa.Integer, nullable=False),
+    # The share of its time spent in batches.
     sa.Column("busy", sa.Float, nullable=False),
+    # The share of the busy time in which it did not use the CPU.
     sa.Column("waiting", sa.Float, nullable=False),
+    # The recent periods in which it was in a particular state, such as an outage.
     sa.Column("spans", OwnJSON, nullable=False),
+    # The command in whose handler it is stuck, if any.
     sa.Column("command", sa.Uuid),
+    # Whether it has shut down in an orderly way.
     sa.Column("has_stopped", sa.Boolean, nullable=False),
-    # Whose handler hung when the process was ended; else NULL.
+    # The command whose handler hung when the process was ended, if any.
     sa.Column("hung_command", sa.Uuid),
     # Whether a consumer holds the broker's token while it is subscribed. Older releases leave NULL.
     sa.Column("uses_token", sa.Boolean),
@@ -223,4 +279,5 @@ processes = sa.Table(
     sa.Index(None, "component"),
 )
 
+# All tables of this module.
 MACHINERY = frozenset(table for table in vars().values() if isinstance(table, sa.Table))

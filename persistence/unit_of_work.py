@@ -1,4 +1,4 @@
-"""One transaction for a batch of commands, each of which can be undone alone."""
+"""The unit of work: one transaction for a batch of commands, each of which can fail alone."""
 
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import AbstractContextManager, contextmanager
@@ -11,19 +11,19 @@ from sqlalchemy import Table, text
 from sqlalchemy.exc import NotSupportedError, SQLAlchemyError
 
 from domain.handling import D
-from persistence.aggregates.columns_map import ColumnsMap, is_columns_only
-from persistence.aggregates.identity_map import IdentityMap, Removed, SavedEvent
+from persistence.aggregates.columns_map import FlatIdentityMap, is_columns_only
+from persistence.aggregates.identity_map import IdentityMap, RemovedVersions, SavedEvent
 from persistence.aggregates.mapped_values import enable_value_checks
 from persistence.aggregates.mapping_checks import check_mapping
-from persistence.aggregates.objects_map import ObjectsMap
-from persistence.aggregates.orm_session import OwnSession
+from persistence.aggregates.objects_map import ORMIdentityMap
+from persistence.aggregates.orm_session import UnitOfWorkSession
 from persistence.aggregates.repository import ORMRepository as ORMRepository  # noqa  TEMPORARY
 from persistence.aggregates.unknown_parts import LostParts
 from persistence.engine import errors
 from persistence.engine.bulk import Change, Part
-from persistence.engine.combined_writes import steps_to_write
+from persistence.engine.combined_writes import plan_writes
 from persistence.engine.database import Database, Transaction
-from persistence.engine.errors import driver_errors, of_our_engine
+from persistence.engine.errors import driver_errors, translate_own_database_error
 from persistence.messages.dead_letters import DeadLetters
 from persistence.messages.inbox import Inbox
 from persistence.messages.list_heads import ListHead, read_list_heads
@@ -32,35 +32,62 @@ from persistence.messages.retries import Retries
 
 
 class UnitOfWork(AbstractContextManager["UnitOfWork"]):
-    """One transaction for a batch of commands: what they do is committed together or not at all.
+    """The database transaction in which a batch of commands is applied.
 
-    What reads or writes may raise a `PersistenceError`; leaving the block then rolls back.
+    The changes of the aggregates, the inbox and the outbox are committed together or not at all.
+    The worker creates and commits the unit of work. A project receives it in the factory of a
+    listener or a dependency, and uses `session` to run its own SQL in the same transaction.
+
+    It is a context manager: leaving the block without `commit` rolls back. Every method that reads
+    or writes may raise a `PersistenceError`.
+
+    Args:
+        database: The database to use.
+        component: The name of the component, which marks its rows in the shared tables.
+        alive: A heartbeat that is called before each write, because each may be slow. It may raise
+            to abort the transaction.
+
+    Attributes:
+        inbox: The record of the commands that were processed.
+        outbox: The messages to publish after the commit.
+        retries: The commands that wait to be applied later.
+        dead_letters: The messages that could not be processed.
+
+    Example:
+        ```python
+        def record_deposits(unit_of_work: UnitOfWork) -> Listener:
+            def on_event(event: Event) -> None:
+                if isinstance(event, Account.Deposited):
+                    insert = deposits.insert().values(event_id=event.event_id)
+                    unit_of_work.session.execute(insert)
+
+            return on_event
+        ```
     """
 
     def __init__(
         self, database: Database, component: str, alive: Callable[[], None] = lambda: None
     ) -> None:
-        """`alive` is called between two writes, as each may be slow. It may end the block."""
         self._database = database
         self._component = component
         self._alive = alive
         self._transaction = Transaction(database)
-        self._session: OwnSession | None = None
-        self._has_savepoints = False
+        self._session: UnitOfWorkSession | None = None
+        self._uses_savepoints = False
         self._is_written = False
         self._combined_update: Part | None = None
-        self._dtos: dict[type[Any], IdentityMap[Any]] = {}
-        self._saved: list[SavedEvent] = []  # since the command began
+        self._identity_maps: dict[type[Any], IdentityMap[Any]] = {}
+        self._saved_events: list[SavedEvent] = []  # of the current command
         self.inbox = Inbox(self._transaction, component)
         self.outbox = Outbox(self._transaction, component)
         self.retries = Retries(self._transaction, component)
         self.dead_letters = DeadLetters(self._transaction, component)
 
-    def __exit__(self, kind: object, error: object, traceback: object) -> None:
-        # Whoever still refers to this, in a circle even, keeps no batch by it.
-        self._saved.clear()
-        for dtos in self._dtos.values():
-            dtos.forget()
+    def __exit__(self, error_class: object, error: object, traceback: object) -> None:
+        # Drop the references, so that a reference cycle cannot keep the batch in memory.
+        self._saved_events.clear()
+        for identity_map in self._identity_maps.values():
+            identity_map.clear()
         try:
             with driver_errors():
                 if self._session:
@@ -68,128 +95,191 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
                 self._transaction.close()
         except errors.PersistenceError:
             if error is None:
-                raise  # else what is under way says more: a stop, or what went wrong first
+                # Otherwise the exception in flight, a stop or the first failure, matters more.
+                raise
 
     @property
-    def session(self) -> OwnSession:
-        """The session for SQL of a handler's or listener's own, in this transaction.
+    def session(self) -> UnitOfWorkSession:
+        """The SQLAlchemy session for a handler's or listener's own SQL in this transaction.
 
-        What a command did by it is undone with the command. It does not see what aggregates have
-        become in this batch: that is written at the end.
+        If a command fails, its writes through the session are undone with it. Queries do not see
+        the changes that this batch makes to aggregates, because those are written at the end.
+        Calling `commit` or `rollback` on the session raises a `RuntimeError`, and so does a `SET`
+        statement without `LOCAL`.
         """
         if self._session is None:
-            self._session = OwnSession(self._transaction)
+            self._session = UnitOfWorkSession(self._transaction)
         return self._session
 
     def use_savepoints(self) -> None:
-        """Let the database undo commands that fail: slower than memory, but it always can."""
-        self._has_savepoints = True
+        """Undo failed commands with savepoints: slower than in memory, but always possible."""
+        self._uses_savepoints = True
 
     def now(self) -> datetime:
+        """Return the current time by the database's clock, in UTC."""
         return self._database.now()
 
     def dtos(self, dto_class: type[D], name: str, *, removable: bool = False) -> IdentityMap[D]:
-        """Return what a repository works with. `removable`: some may be removed."""
-        if dto_class not in self._dtos:
+        """Return the identity map from which a repository gets the aggregates of one type.
+
+        Args:
+            dto_class: The mapped class that holds an aggregate's state.
+            name: The public name of the aggregate type.
+            removable: Whether aggregates of this type can be removed.
+
+        Returns:
+            The same map for every call with this class.
+
+        Raises:
+            MappingError: The class does not fit its tables.
+        """
+        if dto_class not in self._identity_maps:
             check_mapping(dto_class)
             enable_value_checks(dto_class)
-            removed = Removed(self._transaction, self._component, name) if removable else None
-            self._dtos[dto_class] = (
-                ColumnsMap(self._transaction, dto_class, name, removed, self._saved)
-                if is_columns_only(dto_class)
-                else ObjectsMap(self.session, dto_class, name, removed, self._saved)
-            )
-        return self._dtos[dto_class]
+            removed_versions = None
+            if removable:
+                removed_versions = RemovedVersions(self._transaction, self._component, name)
+            arguments = (dto_class, name, removed_versions, self._saved_events)
+            if is_columns_only(dto_class):
+                self._identity_maps[dto_class] = FlatIdentityMap(self._transaction, *arguments)
+            else:
+                self._identity_maps[dto_class] = ORMIdentityMap(self.session, *arguments)
+        return self._identity_maps[dto_class]
 
     def command(self) -> AbstractContextManager[None]:
-        """Undo what the block did when it raises.
+        """Begin a command.
 
-        Raises `NotUndone` where memory is not enough for that and there are no savepoints,
-        `CommandRefused` where there are and the database refused what the block wrote.
+        Returns:
+            A context manager that undoes the command's changes if its block raises.
+
+        Raises:
+            SavepointsRequired: From the block, if savepoints are off and the changes cannot be
+                undone in memory.
+            CommandRefused: From the block, if savepoints are on and the database rejected the
+                command's writes.
         """
-        self._saved.clear()
-        for dtos in self._dtos.values():
-            dtos.begin_command()
+        self._saved_events.clear()
+        for identity_map in self._identity_maps.values():
+            identity_map.begin_command()
         if self._session:
             self._session.begin_command()
-        return self._savepoint() if self._has_savepoints else _InMemory(self._undo)
+        return (
+            self._undo_by_savepoint()
+            if self._uses_savepoints
+            else _UndoOnError(self._undo_in_memory)
+        )
 
-    def _undo(self, error: Exception) -> None:
-        _refusal_of_command(error)
-        by_session = self._session is not None and self._session.may_have_changed
-        if by_session or not all(dtos.is_undoable for dtos in self._dtos.values()):
-            raise errors.NotUndone(f"Memory cannot undo it: {type(error).__name__}.") from error
-        self._saved.clear()
-        for dtos in self._dtos.values():
-            dtos.undo_command()
+    def _undo_in_memory(self, error: Exception) -> None:
+        """Restore the aggregates after a command has raised, without using the database."""
+        _command_refusal_or_raise(error)
+        session_may_have_changed = self._session is not None and self._session.may_have_changed
+        if session_may_have_changed or not all(
+            identity_map.is_undoable for identity_map in self._identity_maps.values()
+        ):
+            raise errors.NotUndone(
+                f"The command cannot be undone in memory: {type(error).__name__}."
+            ) from error
+        self._saved_events.clear()
+        for identity_map in self._identity_maps.values():
+            identity_map.undo_command()
 
     @contextmanager
-    def _savepoint(self) -> Iterator[None]:
+    def _undo_by_savepoint(self) -> Iterator[None]:
+        """Run a command in a savepoint, and write its changes before the savepoint ends."""
         try:
             with self.session.begin_nested():
-                self.session.connection()  # only now the savepoint is there
+                self.session.connection()  # SQLAlchemy sends the SAVEPOINT only now.
                 yield
-                with _sent():
-                    for dtos in self._dtos.values():
-                        dtos.write_command()
+                with _write_errors():
+                    for identity_map in self._identity_maps.values():
+                        identity_map.write_command()
                     self.session.flush()
         except Exception as error:
-            refusal = _refusal_of_command(error)
-            self._saved.clear()
-            for dtos in self._dtos.values():
-                dtos.undo_command(to_savepoint=True)
+            refusal = _command_refusal_or_raise(error)
+            self._saved_events.clear()
+            for identity_map in self._identity_maps.values():
+                identity_map.undo_command(to_savepoint=True)
             if refusal:
                 raise errors.CommandRefused(refusal).with_traceback(error.__traceback__) from None
             raise
 
     def saved_events(self) -> list[SavedEvent]:
         """Return the events of the current command, in the order in which they were saved."""
-        return self._saved
+        return self._saved_events
 
     def list_heads(
         self, keys: Iterable[UUID], ignored_row_ids: Iterable[int], now: datetime
     ) -> dict[UUID, ListHead]:
-        """Return the first row of each of these wait lists, leaving out some rows."""
+        """Return the first waiting command of each of these aggregates.
+
+        Args:
+            keys: The ids of the aggregates.
+            ignored_row_ids: Rows of the table `retries` to leave out.
+            now: The current time by the database's clock.
+
+        Returns:
+            The head of each wait list, by the id of its aggregate.
+        """
         return read_list_heads(self._transaction, self._component, keys, ignored_row_ids, now)
 
     def lost_parts(self) -> list[LostParts]:
         """Return the stored parts of value objects that the written changes have dropped."""
-        return [lost for dtos in self._dtos.values() for lost in dtos.lost_parts]
+        return [
+            lost
+            for identity_map in self._identity_maps.values()
+            for lost in identity_map.lost_parts
+        ]
 
     def wait_for_locks(self, seconds: float) -> None:
-        """Wait for a lock so long only; where the database has locks of rows."""
+        """Set the lock timeout for the rest of this transaction. Does nothing on SQLite.
+
+        Args:
+            seconds: The longest time that a statement waits for a lock.
+        """
         if self._database.is_postgresql:
             with driver_errors():
                 self._transaction.execute(text(f"SET LOCAL lock_timeout = {int(seconds * 1000)}"))
 
     def commit(self) -> None:
+        """Write the pending changes, unless `write` was called, and commit.
+
+        Raises:
+            PersistenceError: A write or the commit failed.
+        """
         if not self._is_written:
             self.write()
         with driver_errors():
             self._transaction.commit()
 
     def write(self) -> None:
-        """Write everything with a few statements; to leave the block without a commit undoes it."""
+        """Write all pending changes with a few statements, without committing.
+
+        Raises:
+            PersistenceError: A write failed.
+        """
         self._is_written = True
-        for step in self._steps():
+        for step in self._write_steps():
             self._alive()
-            with _sent():
+            with _write_errors():
                 step()
 
-    def _steps(self) -> Iterator[Callable[[], None]]:
+    def _write_steps(self) -> Iterator[Callable[[], None]]:
+        """Yield the functions that write the batch. Call each before taking the next."""
         yield self._take_combined_update
-        for dtos in self._dtos.values():
-            yield dtos.write
+        for identity_map in self._identity_maps.values():
+            yield identity_map.write
         if self._session:
             yield self._session.flush
-        new = [part.new for part in (self.inbox, self.outbox, self.retries, self.dead_letters)]
-        channel, news = relay_name(self._component), " ".join(self.outbox.kinds)
-        writes: list[Change | Part] = [self.inbox.changed, *self.retries.changes, *new]
+        buffers = (self.inbox, self.outbox, self.retries, self.dead_letters)
+        inserts = [buffer.new for buffer in buffers]
+        channel = relay_name(self._component)
+        payload = " ".join(self.outbox.kinds)
+        writes: list[Change | Part] = [self.inbox.changed, *self.retries.changes, *inserts]
         if update := self._combined_update:
-            for step in steps_to_write(self._transaction, [update, *writes], channel, news):
-                yield partial(self._run_combined, step, update.table)
+            for step in plan_writes(self._transaction, [update, *writes], channel, payload):
+                yield partial(self._run_combined_step, step, update.table)
         else:
-            yield from steps_to_write(self._transaction, writes, channel, news)
+            yield from plan_writes(self._transaction, writes, channel, payload)
         yield self.retries.write_moves
         yield self.retries.write_turns
 
@@ -199,50 +289,57 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         This delays the UPDATE. So it is done only if the transaction has used no other type of
         aggregate and no session, whose writes might depend on it.
         """
-        used = [dtos for dtos in self._dtos.values() if dtos.is_used]
-        if len(used) == 1 and self._session is None:
-            self._combined_update = used[0].take_small_update()
+        used_maps = [
+            identity_map for identity_map in self._identity_maps.values() if identity_map.is_used
+        ]
+        if len(used_maps) == 1 and self._session is None:
+            self._combined_update = used_maps[0].take_small_update()
 
-    def _run_combined(self, step: Callable[[], None], table: Table) -> None:
+    def _run_combined_step(self, step: Callable[[], None], table: Table) -> None:
         """Run a step. If PostgreSQL refuses it because of a rule, have the batch repeated."""
         try:
             step()
         except NotSupportedError as error:
-            if errors.meaning(error) is not errors.Refused:
+            if errors.classify_error(error) is not errors.Refused:
                 raise
-            self._database.note_rules(table)
+            self._database.mark_table_with_rules(table)
             raise errors.Conflict(f"The table {table.name} needs its own statement.") from None
 
 
-class _InMemory(AbstractContextManager[None]):
-    """Undoes a block that raises. Each command has one, and a generator would take much longer."""
+class _UndoOnError(AbstractContextManager[None]):
+    """Calls `undo` if its block raises. A class, because `contextmanager` is much slower."""
 
     def __init__(self, undo: Callable[[Exception], None]) -> None:
-        self._undo = undo
+        self._undo_in_memory = undo
 
     def __exit__(self, kind: object, error: object, traceback: object) -> None:
         if isinstance(error, Exception):
-            self._undo(error)
+            self._undo_in_memory(error)
 
 
-def _refusal_of_command(error: Exception) -> errors.PersistenceError | None:
-    """Return what the database says of one command's changes; raise what concerns everybody."""
-    answer = of_our_engine(error)
-    if answer is None or isinstance(answer, errors.Refused | errors.Collision):
-        return answer
-    if answer is error:
-        raise answer
-    raise answer from None
+def _command_refusal_or_raise(error: Exception) -> errors.PersistenceError | None:
+    """Return the database's rejection of a command's writes, or None for a non-database error.
+
+    Raises:
+        PersistenceError: The error affects the whole batch, as an outage or a deadlock does.
+    """
+    database_error = translate_own_database_error(error)
+    if database_error is None or isinstance(database_error, errors.Refused | errors.Collision):
+        return database_error
+    if database_error is error:
+        raise database_error
+    raise database_error from None
 
 
 @contextmanager
-def _sent() -> Iterator[None]:
+def _write_errors() -> Iterator[None]:
+    """Translate every exception of a write into a `PersistenceError`."""
     with driver_errors():
         try:
             yield
         except (errors.PersistenceError, SQLAlchemyError, OSError):
             raise  # OSError: no connection could be opened
-        except Exception as error:  # a value that nobody can send can raise anything
+        except Exception as error:  # Converting an unsupported value can raise anything.
             name = type(error).__name__
             raise errors.Refused(f"A value cannot be sent: {name}: {error}.") from error
 

@@ -11,26 +11,33 @@ from persistence.messages.inbox import InboxEntry
 from persistence.messages.outbox import RETRYING, OutgoingMessage, relay_name
 from persistence.unit_of_work import UnitOfWork
 
-LOCK_WAIT = 0.5  # seconds that a test write waits for a lock
+PROBE_LOCK_TIMEOUT_SECONDS = 0.5
 
 
 def require_write(database: Database) -> None:
-    """Raise a `PersistenceError` unless a command could be recorded now, and its outcome told."""
+    """Check that the inbox and the outbox can be written, and that a commit completes.
+
+    Raises:
+        PersistenceError: The database does not accept writes now.
+    """
     with UnitOfWork(database, "") as unit:
-        unit.wait_for_locks(LOCK_WAIT)
+        unit.wait_for_locks(PROBE_LOCK_TIMEOUT_SECONDS)
         unit.inbox.record(InboxEntry(uuid4(), "", RETRYING, 1))
         unit.outbox.add(OutgoingMessage("", "", "", "", 0, {}))
         unit.write()
     if not database.is_postgresql:
         return
-    # A commit may wait for ever, as for a standby that is away.
+    # A commit can hang although writes work, as when a synchronous standby is down. So commit a
+    # transaction that writes to the write-ahead log, but to no table.
     with UnitOfWork(database, "") as unit:
-        unit.wait_for_locks(LOCK_WAIT)
+        unit.wait_for_locks(PROBE_LOCK_TIMEOUT_SECONDS)
         with driver_errors():
-            to_the_log = func.pg_logical_emit_message(True, "", "")
-            # One at a time of the commits that notify, as those of commands do, waits for it.
-            unit.session.execute(select(to_the_log, func.pg_notify(relay_name(""), "")))
+            write_to_wal = func.pg_logical_emit_message(True, "", "")
+            # Commits that notify, as those of commands do, take a global lock. Wait for it too.
+            unit.session.execute(select(write_to_wal, func.pg_notify(relay_name(""), "")))
         try:
             unit.commit()
         except errors.Locked as error:
-            raise errors.StorageUnavailable("another's commit does not end") from error
+            raise errors.StorageUnavailable(
+                "the commit of another transaction does not end"
+            ) from error

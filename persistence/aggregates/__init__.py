@@ -1,1 +1,1 @@
-"""What a transaction knows of aggregates, and how they are read and written."""
+"""Loads, tracks and writes aggregates within a transaction."""

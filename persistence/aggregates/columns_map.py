@@ -13,7 +13,12 @@ import sqlalchemy as sa
 from sqlalchemy.orm import Mapper
 
 from domain.handling import D
-from persistence.aggregates.identity_map import IMMUTABLE, IdentityMap, Row, key_of
+from persistence.aggregates.identity_map import (
+    IMMUTABLE_TYPES,
+    IdentityMap,
+    TrackedAggregate,
+    id_column,
+)
 from persistence.aggregates.unknown_parts import Originals, merge_with_originals, originals_of
 from persistence.columns import ExactDecimal
 from persistence.columns.value_objects import recording_originals
@@ -22,37 +27,43 @@ from persistence.engine.queries import OneOf
 from persistence.engine.value_checks import checked_rows
 
 
-class ColumnsMap(IdentityMap[D]):
-    """Reads by the mapping, undoes by copies, and writes with one statement for each change."""
+class FlatIdentityMap(IdentityMap[D]):
+    """The fast identity map for DTOs that are plain columns of one table.
+
+    It bypasses the ORM's session, undoes a command from copies of the values, and writes in bulk.
+    """
 
     def __post_init__(self) -> None:
         super().__post_init__()
-        mapper: Mapper[D] = sa.inspect(self._class)
+        mapper: Mapper[D] = sa.inspect(self._dto_class)
         self._table: sa.Table = mapper.local_table  # type: ignore[assignment]  # no join is mapped
-        self._names = _columns(self._class)
-        # No session of the ORM knows the DTOs, so that none writes anything itself.
-        self._new = mapper.class_manager.new_instance
+        self._column_keys = _column_keys_by_field(self._dto_class)
+        # The DTOs belong to no ORM session, so nothing flushes them implicitly.
+        self._new_instance = mapper.class_manager.new_instance
         self._originals: dict[UUID, Originals] = {}
-        self._decimal_types = _decimal_types(self._class)
-        self._oversized: dict[UUID, dict[str, Decimal]] = {}
+        self._decimal_types = _decimal_types(self._dto_class)
+        self._oversized_by_id: dict[UUID, dict[str, Decimal]] = {}
 
     def _load(self, ids: Iterable[UUID], *, wait: bool) -> dict[UUID, D]:
-        query = locking(self._class, wait=wait)
+        query = select_for_update(self._dto_class, wait=wait)
         dtos: dict[UUID, D] = {}
         with recording_originals() as recorded:
             rows = self._transaction.execute(query, {"ids": list(ids)}).all()
         for row in rows:
-            dto = self._new()  # as the ORM does: nobody's `__init__` is called
-            vars(dto).update(zip(self._names, row, strict=True))
+            dto = self._new_instance()  # without calling `__init__`, as the ORM does
+            vars(dto).update(zip(self._column_keys, row, strict=True))
             dtos[dto.id] = dto
             if recorded or self._originals:
                 self._originals[dto.id] = originals_of(dto, recorded)
             if self._decimal_types:
-                self._oversized[dto.id] = self._oversized_decimals(dto)
+                self._oversized_by_id[dto.id] = self._oversized_decimals(dto)
         return dtos
 
     def _oversized_decimals(self, dto: D) -> dict[str, Decimal]:
-        """Return the numbers that a release with a wider class has stored, by field."""
+        """Return the loaded decimals that exceed their column type, by field.
+
+        A release that allows more digits may have stored them.
+        """
         oversized = {}
         for name, decimal_type in self._decimal_types.items():
             number = vars(dto)[name]
@@ -63,100 +74,125 @@ class ColumnsMap(IdentityMap[D]):
                 oversized[name] = number
         return oversized
 
-    def _state(self, dto: Any) -> tuple[Any, ...]:
-        attributes = vars(dto)  # the mapper's own way to an attribute is longer
-        return tuple([attributes.get(name) for name in self._names])
+    def _field_values(self, dto: Any) -> tuple[Any, ...]:
+        attributes = vars(dto)  # faster than the ORM's descriptors
+        return tuple([attributes.get(name) for name in self._column_keys])
 
-    def _remember(self, dto: D) -> tuple[Any, ...]:
-        return tuple([v if isinstance(v, IMMUTABLE) else deepcopy(v) for v in self._state(dto)])
+    def _capture_state(self, dto: D) -> tuple[Any, ...]:
+        return tuple(
+            [
+                value if isinstance(value, IMMUTABLE_TYPES) else deepcopy(value)
+                for value in self._field_values(dto)
+            ]
+        )
 
-    def _restore(self, dto: D, state: tuple[Any, ...]) -> None:
-        for name, value in zip(self._names, state, strict=True):
+    def _restore_state(self, dto: D, state: tuple[Any, ...]) -> None:
+        for name, value in zip(self._column_keys, state, strict=True):
             setattr(dto, name, value)
 
     def _set_version(self, dto: D, version: int) -> None:
-        vars(dto)["version"] = version  # no session has to hear of it
+        vars(dto)["version"] = version  # skips the ORM's change tracking
 
     def take_small_update(self) -> bulk.Part | None:
-        if len(self._rows) >= bulk.MANY or not self._transaction.database.can_combine(self._table):
+        if len(self._tracked) >= bulk.MANY or not self._transaction.database.can_combine_writes(
+            self._table
+        ):
             return None
-        changed = [row for row in self._rows.values() if row.is_changed]
-        only_updates = all(row.dto is not None and row.stored is not None for row in changed)
-        have_same_columns = not any(self._oversized.values())
+        changed = [entry for entry in self._tracked.values() if entry.is_changed]
+        only_updates = all(entry.dto is not None and entry.stored is not None for entry in changed)
+        have_same_columns = not any(self._oversized_by_id.values())
         if not (changed and only_updates and have_same_columns):
             return None
         changed.sort(key=attrgetter("key.int"))
-        values = [self._values_to_update(row) for row in changed]
+        values = [self._values_to_update(entry) for entry in changed]
         checked = checked_rows(self._table, values, self._transaction.database.engine.name)
         self._mark_written(changed)
-        return bulk.Part(self._table, checked, key=(self._names["id"],))
+        return bulk.Part(self._table, checked, key=(self._column_keys["id"],))
 
-    def _store(self, changed: Sequence[Row[D]]) -> None:
-        if new := [self._values(row.latest) for row in changed if row.stored is None]:
+    def _write_changed(self, changed: Sequence[TrackedAggregate[D]]) -> None:
+        if new := [
+            self._column_values(entry.latest_dto) for entry in changed if entry.stored is None
+        ]:
             bulk.insert_rows(self._transaction, self._table, new)
         updates: dict[tuple[str, ...], list[dict[str, Any]]] = defaultdict(list)  # by columns
-        for row in changed:
-            if row.dto is not None and row.stored is not None:
-                values = self._values_to_update(row)
+        for entry in changed:
+            if entry.dto is not None and entry.stored is not None:
+                values = self._values_to_update(entry)
                 updates[tuple(values)].append(values)
-        for rows in updates.values():
-            bulk.update_rows(self._transaction, self._table, [self._names["id"]], rows)
-        if removed := [row.key for row in changed if row.dto is None]:
-            result = self._transaction.execute(_delete(self._class), {"ids": removed})
-            bulk.require_all(self._table, len(removed), result.rowcount)
+        for entries in updates.values():
+            bulk.update_rows(self._transaction, self._table, [self._column_keys["id"]], entries)
+        if removed := [entry.key for entry in changed if entry.dto is None]:
+            result = self._transaction.execute(_delete_by_ids(self._dto_class), {"ids": removed})
+            bulk.require_row_count(self._table, len(removed), result.rowcount)
 
-    def _values(self, dto: D | None) -> dict[str, Any]:
-        return dict(zip(self._names.values(), self._state(dto), strict=True))
+    def _column_values(self, dto: D | None) -> dict[str, Any]:
+        return dict(zip(self._column_keys.values(), self._field_values(dto), strict=True))
 
-    def _values_to_update(self, row: Row[D]) -> dict[str, Any]:
-        """Return the values by column, with everything unchanged as it is stored."""
-        values = self._values(row.dto)
-        is_recreated = row.removed is not None
-        if is_recreated or not (self._originals or self._oversized):
+    def _values_to_update(self, entry: TrackedAggregate[D]) -> dict[str, Any]:
+        """Return the values for an UPDATE, preserving stored data that the class cannot hold."""
+        values = self._column_values(entry.dto)
+        is_recreated = entry.removed is not None
+        if is_recreated or not (self._originals or self._oversized_by_id):
             return values
-        originals = self._originals.get(row.key, {})
-        merged = merge_with_originals(row.dto, row.key, originals, self.lost_parts)
+        originals = self._originals.get(entry.key, {})
+        merged = merge_with_originals(entry.dto, entry.key, originals, self.lost_parts)
         for name, value in merged.items():
-            values[self._names[name]] = value
-        for name, number in self._oversized.get(row.key, {}).items():
-            if values[self._names[name]] == number:
-                del values[self._names[name]]  # The column's type would refuse to write it.
+            values[self._column_keys[name]] = value
+        for name, number in self._oversized_by_id.get(entry.key, {}).items():
+            if values[self._column_keys[name]] == number:
+                del values[self._column_keys[name]]  # The column's type would refuse to write it.
         return values
 
 
 def is_columns_only(dto_class: type[Any]) -> bool:
     """Tell whether the class is mapped to plain columns of one table, and to nothing else."""
     mapper: Mapper[Any] = sa.inspect(dto_class)
+    if not isinstance(mapper.local_table, sa.Table):
+        return False
+    has_subclasses = list(mapper.self_and_descendants) != [mapper]
+    orm_features = (mapper.inherits, mapper.polymorphic_on, mapper.version_id_col)
+    if has_subclasses or any(feature is not None for feature in orm_features):
+        return False
     columns = [column for attribute in mapper.column_attrs for column in attribute.columns]
-    # By these a column gets a value where the DTO has none; which, the ORM knows.
-    filled_in = "default", "server_default", "onupdate", "server_onupdate"
-    return (
-        isinstance(mapper.local_table, sa.Table)
-        and list(mapper.self_and_descendants) == [mapper]
-        and all(v is None for v in (mapper.inherits, mapper.polymorphic_on, mapper.version_id_col))
-        and len(mapper.attrs) == len(mapper.column_attrs) == len(columns)
-        and not any(attribute.deferred for attribute in mapper.column_attrs)
-        and all(isinstance(column, sa.Column) for column in columns)
-        and all(getattr(column, name) is None for column in columns for name in filled_in)
-    )
+    has_one_column_per_attribute = len(mapper.attrs) == len(mapper.column_attrs) == len(columns)
+    has_deferred_columns = any(attribute.deferred for attribute in mapper.column_attrs)
+    if not has_one_column_per_attribute or has_deferred_columns:
+        return False
+    return all(_is_plain_column(column) for column in columns)
+
+
+def _is_plain_column(column: sa.ColumnElement[Any]) -> bool:
+    """Tell whether this is a table's column that gets its values only from the DTO."""
+    if not isinstance(column, sa.Column):
+        return False
+    generators = (column.default, column.server_default, column.onupdate, column.server_onupdate)
+    return all(generator is None for generator in generators)
 
 
 @cache
-def _columns(dto_class: type[Any]) -> dict[str, str]:
+def _column_keys_by_field(dto_class: type[Any]) -> dict[str, str]:
     mapper: Mapper[Any] = sa.inspect(dto_class)
     return {attribute.key: attribute.columns[0].key for attribute in mapper.column_attrs}
 
 
 @cache
 def _decimal_types(dto_class: type[Any]) -> dict[str, ExactDecimal]:
-    types = {a.key: a.columns[0].type for a in sa.inspect(dto_class).column_attrs}
-    return {name: kind for name, kind in types.items() if isinstance(kind, ExactDecimal)}
+    types = {
+        attribute.key: attribute.columns[0].type for attribute in sa.inspect(dto_class).column_attrs
+    }
+    return {
+        name: column_type
+        for name, column_type in types.items()
+        if isinstance(column_type, ExactDecimal)
+    }
 
 
 @cache
-def locking(dto_class: type[Any], *, wait: bool, keys_only: bool = False) -> sa.Select[Any]:
-    """Return the query that locks aggregates, to which rows of others may refer meanwhile."""
-    key = key_of(dto_class)
+def select_for_update(
+    dto_class: type[Any], *, wait: bool, keys_only: bool = False
+) -> sa.Select[Any]:
+    """Build the query that locks aggregates by id. It does not block foreign keys to them."""
+    key = id_column(dto_class)
     columns = [attribute.columns[0] for attribute in sa.inspect(dto_class).column_attrs]
     return (
         sa.select(*([key] if keys_only else columns))
@@ -168,6 +204,6 @@ def locking(dto_class: type[Any], *, wait: bool, keys_only: bool = False) -> sa.
 
 
 @cache
-def _delete(dto_class: type[Any]) -> sa.Delete:
-    key = key_of(dto_class)
+def _delete_by_ids(dto_class: type[Any]) -> sa.Delete:
+    key = id_column(dto_class)
     return sa.delete(key.table).where(OneOf(key))

@@ -1,4 +1,4 @@
-"""What a transaction knows of the aggregates of one type, and of those that were removed."""
+"""The identity map: the aggregates of one type that a transaction has loaded or changed."""
 
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Mapping, Sequence
@@ -23,45 +23,70 @@ from persistence.engine.errors import Collision, driver_errors
 from persistence.engine.queries import OneOf, by_uuid
 from persistence.tables import removed
 
-IMMUTABLE = (str, int, UUID, type(None), bool, float, bytes, date, Decimal, time, timedelta, Enum)
+IMMUTABLE_TYPES = (
+    str,
+    int,
+    UUID,
+    type(None),
+    bool,
+    float,
+    bytes,
+    date,
+    Decimal,
+    time,
+    timedelta,
+    Enum,
+)
 
-_versions = removed.c.aggregate_id, removed.c.version
-_of_ids = (
+_VERSION_COLUMNS = removed.c.aggregate_id, removed.c.version
+_MATCHES_IDS = (
     removed.c.component == bindparam("component"),
     removed.c.aggregate_type == bindparam("aggregate_type"),
     OneOf(removed.c.aggregate_id),
 )
-_read = select(*_versions).where(*_of_ids).execution_options(of_unit_of_work=True)
-_delete = delete(removed).where(*_of_ids).returning(*_versions)
+_SELECT_VERSIONS = (
+    select(*_VERSION_COLUMNS).where(*_MATCHES_IDS).execution_options(of_unit_of_work=True)
+)
+_DELETE_VERSIONS = delete(removed).where(*_MATCHES_IDS).returning(*_VERSION_COLUMNS)
 
 
-class Removed:
-    """The last versions of removed aggregates, each written by who holds the aggregate's row."""
+class RemovedVersions:
+    """Reads and writes the table `removed`, which keeps the last version of removed aggregates.
+
+    Only the transaction that has locked an aggregate's row writes its entry.
+    """
 
     def __init__(self, transaction: Transaction, component: str, aggregate_type: str) -> None:
         self._transaction = transaction
-        self._type = {"component": component, "aggregate_type": aggregate_type}
+        self._scope = {"component": component, "aggregate_type": aggregate_type}
 
-    def versions(self, ids: Iterable[UUID], statement: Any = _read) -> dict[UUID, int]:
-        """Return the last versions of those among these aggregates that were removed."""
-        rows = self._transaction.execute(statement, {**self._type, "ids": list(ids)})
+    def versions(self, ids: Iterable[UUID], statement: Any = _SELECT_VERSIONS) -> dict[UUID, int]:
+        """Return the last version of each of these aggregates that was removed."""
+        rows = self._transaction.execute(statement, {**self._scope, "ids": list(ids)})
         return {row.aggregate_id: row.version for row in rows}
 
     def replace(self, created: Mapping[UUID, int], deleted: Mapping[UUID, int]) -> None:
-        """Store what was deleted, and forget what was created: it must still have its version."""
-        versions = self.versions(created.keys() | deleted.keys(), _delete)
-        if any(versions.get(each, 0) != version for each, version in created.items()):
+        """Add the versions of the deleted aggregates, and delete those of the created ones.
+
+        Raises:
+            ConcurrentWrite: The stored version of a created aggregate has changed since it was
+                read.
+        """
+        versions = self.versions(created.keys() | deleted.keys(), _DELETE_VERSIONS)
+        if any(
+            versions.get(aggregate_id, 0) != version for aggregate_id, version in created.items()
+        ):
             raise Collision("Another transaction has removed an aggregate of this batch.")
         if deleted:
             rows = [
-                {**self._type, "aggregate_id": each, "version": deleted[each]}
-                for each in sorted(deleted, key=by_uuid)
+                {**self._scope, "aggregate_id": aggregate_id, "version": deleted[aggregate_id]}
+                for aggregate_id in sorted(deleted, key=by_uuid)
             ]
             insert_rows(self._transaction, removed, rows)
 
 
 class SavedEvent(NamedTuple):
-    """An event with the place it has in the history of its aggregate."""
+    """An event, with its aggregate and the version that the event gave it."""
 
     event: Event
     aggregate_type: str
@@ -70,229 +95,288 @@ class SavedEvent(NamedTuple):
 
 
 @dataclass(slots=True, eq=False)
-class Row(Generic[D]):
-    """What the transaction knows of one id: `dto` is None where there is no such aggregate.
+class TrackedAggregate(Generic[D]):
+    """The state of one aggregate id within a transaction.
 
-    `stored` is the DTO whose row is in the table, `removed` one that was removed and not yet
-    deleted, `old_version` the last version of one that was removed before.
+    Attributes:
+        key: The id of the aggregate.
+        dto: Its current state, or None if it does not exist.
+        stored: The DTO whose row is in the table, or None if there is no row.
+        version_at_removal: The last version of an earlier, deleted aggregate with this id, or 0.
+        removed: The DTO that was removed in this transaction, until its row is deleted.
+        is_changed: Whether there are changes to write.
+        undo_state: The values from before the current command, if that has used the aggregate.
     """
 
     key: UUID
     dto: D | None
     stored: D | None
-    old_version: int = 0
+    version_at_removal: int = 0
     removed: D | None = None
     is_changed: bool = False
-    before: tuple[D | None, D | None, D | None, int, bool, tuple[Any, ...]] | None = None
+    undo_state: tuple[D | None, D | None, D | None, int, bool, tuple[Any, ...]] | None = None
 
     @property
-    def latest(self) -> D | None:
+    def latest_dto(self) -> D | None:
+        """The current DTO, or the removed one if the aggregate was removed."""
         return self.removed if self.dto is None else self.dto
 
     @property
-    def last(self) -> int:
-        """Return the version from which an aggregate goes on that is made under this id."""
-        return self.old_version if self.removed is None else self.removed.version
+    def last_version(self) -> int:
+        """The version from which a new aggregate with this id continues to count."""
+        return self.version_at_removal if self.removed is None else self.removed.version
 
 
 @dataclass(eq=False)
 class IdentityMap(ABC, Generic[D]):
-    """The DTOs of one type that a batch works with. Their rows stay locked until it ends."""
+    """Holds the DTOs of one type that a batch uses. Their rows stay locked until it ends."""
 
     _transaction: Transaction
-    _class: type[D]
-    _type: str
-    _removed: Removed | None  # None: no aggregate of this type is ever removed
-    _saved: list[SavedEvent]  # of the current command, also those of other types
+    _dto_class: type[D]
+    _aggregate_type: str
+    _removed_versions: RemovedVersions | None  # None: no aggregate of this type is ever removed
+    _saved_events: list[SavedEvent]  # of the current command, also those of other types
 
     def __post_init__(self) -> None:
-        self._rows: dict[UUID, Row[D]] = {}
-        self._touched: list[Row[D]] = []
-        self._locked: list[UUID] = []  # since the command began
-        self._absent: set[UUID] = set()  # named by commands, and not there
+        self._tracked: dict[UUID, TrackedAggregate[D]] = {}
+        self._touched: list[TrackedAggregate[D]] = []
+        self._locked_by_command: list[UUID] = []
+        self._absent_ids: set[UUID] = set()  # ids that commands looked up and did not find
         self._unloadable: dict[UUID, LoadFailure] = {}
         self.lost_parts: list[LostParts] = []
 
     def lock(self, ids: Iterable[UUID], *, wait: bool = True) -> set[UUID]:
-        """Lock and load these, in the order of ids. Unless we `wait`, return what others hold.
+        """Lock and load aggregates, in the order of their ids.
 
         An aggregate that cannot be loaded raises `AggregateLoadError` later, when it is used.
+
+        Returns:
+            The ids that were skipped because another transaction has locked them. It is empty if
+                `wait` is true.
         """
-        ids = {aggregate_id for aggregate_id in ids if aggregate_id not in self._rows}
+        ids = {aggregate_id for aggregate_id in ids if aggregate_id not in self._tracked}
         if not ids:
             return set()
         with driver_errors():
             load_all = partial(self._load, wait=wait)
-            loader = TolerantLoader(self._transaction.connection, self._class, load_all)
+            loader = TolerantLoader(self._transaction.connection, self._dto_class, load_all)
             dtos, failures = loader.load(list(ids))
             self._unloadable |= failures
             ids -= failures.keys()
             missing = ids - dtos.keys()
-            locked_by_others = self._existing(missing) if missing and not wait else set()
+            locked_by_others = self._existing_ids(missing) if missing and not wait else set()
             missing -= locked_by_others
-            versions = self._removed.versions(missing) if self._removed and missing else {}
+            versions = (
+                self._removed_versions.versions(missing)
+                if self._removed_versions and missing
+                else {}
+            )
         ids -= locked_by_others
-        for each in ids:
-            dto = dtos.get(each)
-            self._rows[each] = Row(each, dto, stored=dto, old_version=versions.get(each, 0))
-        self._locked += ids
+        for aggregate_id in ids:
+            dto = dtos.get(aggregate_id)
+            self._tracked[aggregate_id] = TrackedAggregate(
+                aggregate_id, dto, stored=dto, version_at_removal=versions.get(aggregate_id, 0)
+            )
+        self._locked_by_command += ids
         return locked_by_others
 
     def get(self, aggregate_id: UUID) -> D | None:
-        return self._touch(aggregate_id).dto
+        """Return an aggregate's DTO, loading it if necessary, or None if it does not exist."""
+        return self._track_for_command(aggregate_id).dto
 
     def version(self, aggregate_id: UUID) -> int:
-        """Return how many events the aggregate has had, also if it was removed."""
-        row = self._touch(aggregate_id)
-        return row.last if row.dto is None else row.dto.version
+        """Return the aggregate's version, which is its number of events, even after removal."""
+        entry = self._track_for_command(aggregate_id)
+        return entry.last_version if entry.dto is None else entry.dto.version
 
     def put(self, dto: D, events: Sequence[Event]) -> None:
-        self._count(dto, events).dto = dto
+        """Mark a DTO to be written, and record its new events."""
+        self._record_events(dto, events).dto = dto
 
     def remove(self, dto: D, events: Sequence[Event]) -> None:
-        """Let the aggregate be gone; the last of its events has the last of its versions."""
-        if self._removed is None:
+        """Mark an aggregate to be deleted, and record its final events."""
+        if self._removed_versions is None:
             raise TypeError(
-                f"Aggregates of type {self._type!r} cannot be removed: give their repository"
-                " removable=True, so that the versions of a later one under the same id go on."
+                f"Aggregates of type {self._aggregate_type!r} cannot be removed: give their"
+                " repository removable=True, so that a new aggregate with the same id continues"
+                " its versions."
             )
-        row = self._count(dto, events)
-        row.dto, row.removed = None, dto
+        entry = self._record_events(dto, events)
+        entry.dto = None
+        entry.removed = dto
 
     def begin_command(self) -> None:
-        for row in self._touched:
-            row.before = None
+        """Drop the undo state of the previous command, whose changes are kept."""
+        for entry in self._touched:
+            entry.undo_state = None
         self._touched.clear()
-        self._locked.clear()
+        self._locked_by_command.clear()
 
     @property
     def is_undoable(self) -> bool:
-        """Tell whether `undo_command` takes back all that was done since `begin_command`."""
+        """Whether `undo_command` can undo the current command without a savepoint."""
         return True
 
     def undo_command(self, *, to_savepoint: bool = False) -> None:
-        """Take back what was done since `begin_command`, in memory."""
-        for row in self._touched:
-            assert row.before is not None
-            row.dto, row.removed, row.stored, row.old_version, row.is_changed, state = row.before
-            if row.dto is not None:
-                self._restore(row.dto, state)
-        if to_savepoint:  # the database has taken it back already, and with it the latest locks
-            for aggregate_id in self._locked:
-                self._rows.pop(aggregate_id, None)
-            self._drop_unsaved(self._touched)  # and so they are read anew
+        """Restore the state in memory to that at `begin_command`.
+
+        Args:
+            to_savepoint: Whether the database has rolled back to the command's savepoint.
+        """
+        for entry in self._touched:
+            assert entry.undo_state is not None
+            (
+                entry.dto,
+                entry.removed,
+                entry.stored,
+                entry.version_at_removal,
+                entry.is_changed,
+                state,
+            ) = entry.undo_state
+            if entry.dto is not None:
+                self._restore_state(entry.dto, state)
+        if to_savepoint:  # The rollback has released the command's locks.
+            for aggregate_id in self._locked_by_command:
+                self._tracked.pop(aggregate_id, None)
+            self._discard_unsaved_changes(self._touched)  # They are loaded again when needed.
         self.begin_command()
 
     @property
     def is_used(self) -> bool:
         """Whether the transaction has looked up any aggregate of this type."""
-        return bool(self._rows)
+        return bool(self._tracked)
 
     def take_small_update(self) -> Part | None:
         """Hand the changes to the caller if they are one small UPDATE; `write` then omits them."""
         return None
 
     def write(self) -> None:
-        """Store new and changed rows, in the order of ids, and delete what is gone.
+        """Write the new, changed and removed aggregates, in the order of their ids.
 
-        Raises `Collision` if an aggregate that was absent is there by now: it had no row to lock,
-        so another consumer may have created it since.
+        Raises:
+            ConcurrentWrite: An aggregate that was not found exists by now. It had no row to lock,
+                so another consumer could create it.
         """
-        self._write(self._rows.values())
+        self._write_entries(self._tracked.values())
         with driver_errors():
-            if self._absent and self._existing(self._absent):
+            if self._absent_ids and self._existing_ids(self._absent_ids):
                 raise Collision("An aggregate was created by another transaction.")
 
     def write_command(self) -> None:
-        """Do that for the current command alone; the next one reads what triggers made of it."""
-        self._write(self._touched)
-        self._drop_unsaved(self._touched)
-        for row in self._touched:
-            self._rows.pop(row.key, None)
+        """Write the current command's changes, and evict its aggregates.
 
-    def _write(self, rows: Iterable[Row[D]]) -> None:
+        The next command loads them again, and so sees the changes made by triggers.
+        """
+        self._write_entries(self._touched)
+        self._discard_unsaved_changes(self._touched)
+        for entry in self._touched:
+            self._tracked.pop(entry.key, None)
+
+    def _write_entries(self, entries: Iterable[TrackedAggregate[D]]) -> None:
         # Integers sort as PostgreSQL sorts UUIDs, and faster than UUIDs do here.
-        changed = sorted((row for row in rows if row.is_changed), key=attrgetter("key.int"))
-        self._absent |= {row.key for row in rows if row.latest is None and not row.is_changed}
-        self._drop_unsaved([row for row in rows if not row.is_changed])
+        changed = sorted(
+            (entry for entry in entries if entry.is_changed), key=attrgetter("key.int")
+        )
+        self._absent_ids |= {
+            entry.key for entry in entries if entry.latest_dto is None and not entry.is_changed
+        }
+        self._discard_unsaved_changes([entry for entry in entries if not entry.is_changed])
         if not changed:
             return
-        self._store(changed)
-        if self._removed:
-            created = {row.key: row.old_version for row in changed if row.stored is None}
-            deleted = {row.key: row.last for row in changed if row.dto is None}
+        self._write_changed(changed)
+        if self._removed_versions:
+            created = {
+                entry.key: entry.version_at_removal for entry in changed if entry.stored is None
+            }
+            deleted = {entry.key: entry.last_version for entry in changed if entry.dto is None}
             if created or deleted:
-                self._removed.replace(created, deleted)
+                self._removed_versions.replace(created, deleted)
         self._mark_written(changed)
 
-    def _mark_written(self, rows: Iterable[Row[D]]) -> None:
-        for row in rows:
-            row.old_version = row.last if row.dto is None else 0
-            row.stored, row.removed, row.is_changed = row.dto, None, False
+    def _mark_written(self, entries: Iterable[TrackedAggregate[D]]) -> None:
+        for entry in entries:
+            entry.version_at_removal = entry.last_version if entry.dto is None else 0
+            entry.stored = entry.dto
+            entry.removed = None
+            entry.is_changed = False
 
-    def forget(self) -> None:
-        """Let everything go: the transaction has ended."""
-        self._rows.clear()
-        self._absent.clear()
+    def clear(self) -> None:
+        """Release all loaded aggregates, after the transaction has ended."""
+        self._tracked.clear()
+        self._absent_ids.clear()
         self._unloadable.clear()
         self._touched.clear()
 
-    def _count(self, dto: D, events: Sequence[Event]) -> Row[D]:
-        """Give events their versions: one more each than the last of this id, also of one gone."""
-        row = self._touch(dto.id)
-        version = row.last if row.dto is None and row.last else dto.version
+    def _record_events(self, dto: D, events: Sequence[Event]) -> TrackedAggregate[D]:
+        """Give each event the next version, and mark the aggregate as changed.
+
+        If the id belonged to a removed aggregate, the versions continue from that one.
+        """
+        entry = self._track_for_command(dto.id)
+        version = entry.last_version if entry.dto is None and entry.last_version else dto.version
         for event in events:
             version += 1
-            self._saved.append(SavedEvent(event, self._type, row.key, version))
+            self._saved_events.append(SavedEvent(event, self._aggregate_type, entry.key, version))
         self._set_version(dto, version)
-        row.is_changed = True
-        return row
+        entry.is_changed = True
+        return entry
 
-    def _touch(self, aggregate_id: UUID) -> Row[D]:
-        """Return what is known, and remember what it was before this command."""
-        row = self._rows.get(aggregate_id)
-        if row is None:
+    def _track_for_command(self, aggregate_id: UUID) -> TrackedAggregate[D]:
+        """Return an aggregate's entry, and save its undo state at a command's first use."""
+        entry = self._tracked.get(aggregate_id)
+        if entry is None:
             if aggregate_id not in self._unloadable:
                 self.lock([aggregate_id])
             if aggregate_id in self._unloadable:
                 raise AggregateLoadError(self._unloadable[aggregate_id])
-            row = self._rows[aggregate_id]
-        if row.before is None:
-            state = () if row.dto is None else self._remember(row.dto)
-            row.before = (row.dto, row.removed, row.stored, row.old_version, row.is_changed, state)
-            self._touched.append(row)
-        return row
+            entry = self._tracked[aggregate_id]
+        if entry.undo_state is None:
+            state = () if entry.dto is None else self._capture_state(entry.dto)
+            entry.undo_state = (
+                entry.dto,
+                entry.removed,
+                entry.stored,
+                entry.version_at_removal,
+                entry.is_changed,
+                state,
+            )
+            self._touched.append(entry)
+        return entry
 
     @abstractmethod
     def _load(self, ids: Iterable[UUID], *, wait: bool) -> dict[UUID, D]:
-        """Lock and return those of these that exist, and that nobody has locked unless we wait."""
+        """Lock and load the aggregates that exist. Without `wait`, skip the locked ones."""
 
-    def _existing(self, ids: Iterable[UUID]) -> set[UUID]:
-        """Return those of these that exist, whoever has locked them."""
-        key = key_of(self._class)
+    def _existing_ids(self, ids: Iterable[UUID]) -> set[UUID]:
+        """Return the ids that have a row, whether it is locked or not."""
+        key = id_column(self._dto_class)
         query = select(key).where(OneOf(key)).execution_options(of_unit_of_work=True)
         return set(self._transaction.execute(query, {"ids": list(ids)}).scalars())
 
-    def _remember(self, dto: D) -> tuple[Any, ...]:
-        """Return what `_restore` needs."""
+    def _capture_state(self, dto: D) -> tuple[Any, ...]:
+        """Return a copy of the DTO's values, for `_restore_state`."""
         return ()
 
-    def _restore(self, dto: D, state: tuple[Any, ...]) -> None:
-        """Make the DTO again what it was, unless a session reads again what was taken back."""
+    def _restore_state(self, dto: D, state: tuple[Any, ...]) -> None:
+        """Reset the DTO to captured values. A subclass that reloads instead does nothing."""
 
     def _set_version(self, dto: D, version: int) -> None:
         dto.version = version
 
-    def _drop_unsaved(self, rows: Iterable[Row[D]]) -> None:
-        """See to it that no session writes anything of these, which were not saved."""
+    def _discard_unsaved_changes(self, entries: Iterable[TrackedAggregate[D]]) -> None:
+        """Keep the ORM from writing changes of these aggregates that were never saved."""
 
     @abstractmethod
-    def _store(self, changed: Sequence[Row[D]]) -> None:
-        """Write these rows, also one that came and went: two batches with it shall collide."""
+    def _write_changed(self, changed: Sequence[TrackedAggregate[D]]) -> None:
+        """Insert, update or delete the rows of changed aggregates.
+
+        An aggregate that was created and removed in one batch is inserted and deleted, so that two
+        concurrent batches with it conflict.
+        """
 
 
-def key_of(dto_class: type[Any]) -> Any:
-    """Return the key of the table in which every aggregate of the class has its row."""
+def id_column(dto_class: type[Any]) -> Any:
+    """Return the id column of a DTO's base table, in which every aggregate has a row."""
     return inspect(dto_class).base_mapper.column_attrs["id"].columns[0]
 
 
@@ -300,7 +384,7 @@ def page_of_ids(
     connection: Connection, dto_class: type[Any], after: UUID | None, limit: int
 ) -> Sequence[UUID]:
     """Return the ids of the stored aggregates that follow `after`, in their order."""
-    key = key_of(dto_class)
+    key = id_column(dto_class)
     query = select(key).order_by(key).limit(limit)
     if after is not None:
         query = query.where(key > after)

@@ -102,7 +102,7 @@ class TolerantLoader(Generic[T]):
             for probe in _probes(sa.inspect(self.dto_class)):
                 if self.fields is not None and probe.root_field not in self.fields:
                     continue
-                for aggregate_id, error in _errors_of(probe, session, ids):
+                for aggregate_id, error in _run_probe(probe, session, ids):
                     failure = LoadFailure(probe.table, aggregate_id, probe.field, error)
                     failures.setdefault(aggregate_id, failure)
         return failures
@@ -113,7 +113,7 @@ def table_of(dto_class: type[Any]) -> str:
     return str(sa.inspect(dto_class).local_table.description)
 
 
-class _Probe(NamedTuple):
+class _FieldProbe(NamedTuple):
     """A query for the aggregate's id and one field. `root_field` leads to it from the DTO."""
 
     table: str
@@ -122,8 +122,8 @@ class _Probe(NamedTuple):
     query: sa.Select[Any]
 
 
-def _errors_of(
-    probe: _Probe, session: Session, ids: Sequence[UUID]
+def _run_probe(
+    probe: _FieldProbe, session: Session, ids: Sequence[UUID]
 ) -> list[tuple[UUID, BaseException]]:
     """Return the ids of the aggregates whose field cannot be read, each with its error."""
     try:
@@ -133,13 +133,13 @@ def _errors_of(
             raise
         # An error of the driver or of a composite does not tell its row. The caller splits the ids.
         return [(ids[0], error)] if len(ids) == 1 else []
-    return [(key, value.error) for key, value in rows if isinstance(value, _Unreadable)]
+    return [(key, value.error) for key, value in rows if isinstance(value, _UnreadableValue)]
 
 
 @cache
-def _probes(dto_mapper: Mapper[Any]) -> list[_Probe]:
+def _probes(dto_mapper: Mapper[Any]) -> list[_FieldProbe]:
     """Return a probe for each field of the DTO, of its subclasses and of its parts."""
-    probes: list[_Probe] = []
+    probes: list[_FieldProbe] = []
     for mapper in dto_mapper.self_and_descendants:
         root = aliased(mapper, flat=True)
         query = sa.select(root.id).where(OneOf(root.id.expression))
@@ -154,14 +154,16 @@ def _probes_of_entity(
     query: sa.Select[Any],
     root_field: str | None,
     visited: set[Mapper[Any]],
-) -> Iterator[_Probe]:
+) -> Iterator[_FieldProbe]:
     """Yield probes for an entity that `query` has joined, and for the entities related to it."""
     table = table_of(mapper.class_)
     for name, attribute in mapper.column_attrs.items():
-        guarded = sa.type_coerce(getattr(entity, name), _Guarded(attribute.columns[0].type))
-        yield _Probe(table, name, root_field or name, query.add_columns(guarded.label(None)))
+        guarded = sa.type_coerce(
+            getattr(entity, name), _ErrorCapturingType(attribute.columns[0].type)
+        )
+        yield _FieldProbe(table, name, root_field or name, query.add_columns(guarded.label(None)))
     for name in mapper.composites.keys():  # noqa: SIM118 - iterating gives values
-        yield _Probe(table, name, root_field or name, query.add_columns(getattr(entity, name)))
+        yield _FieldProbe(table, name, root_field or name, query.add_columns(getattr(entity, name)))
     for name, relationship in mapper.relationships.items():
         if relationship.mapper in visited:
             continue
@@ -172,12 +174,12 @@ def _probes_of_entity(
         )
 
 
-class _Unreadable(NamedTuple):
+class _UnreadableValue(NamedTuple):
     error: BaseException
 
 
-class _Guarded(sa.TypeDecorator[Any]):
-    """Reads as the wrapped type does, but returns an `_Unreadable` instead of raising."""
+class _ErrorCapturingType(sa.TypeDecorator[Any]):
+    """Reads as the wrapped type does, but returns an `_UnreadableValue` instead of raising."""
 
     impl = sa.types.NullType
     cache_ok = False
@@ -195,6 +197,6 @@ class _Guarded(sa.TypeDecorator[Any]):
             try:
                 return read(value)
             except CLASS_ERRORS as error:
-                return _Unreadable(error)
+                return _UnreadableValue(error)
 
         return guarded_read

@@ -8,7 +8,7 @@ from sqlalchemy.orm import Mapper
 
 from domain.attributes import name_of
 from persistence.aggregates.mapping_checks import mapped_columns, mappers
-from persistence.engine.value_checks import check_of, enable_value_check
+from persistence.engine.value_checks import check_for_column, enable_value_check
 
 
 @cache
@@ -23,10 +23,10 @@ def enable_value_checks(dto_class: type[Any]) -> None:
 
 
 def _check_object(mapper: Mapper[Any], connection: sa.Connection, dto: object) -> None:
-    """Check the values that the ORM is about to write; raise `Refused` for a wrong one."""
+    """Check the values that the ORM is about to write. May raise `StatementRefused`."""
     values = vars(dto)
     for name, column in mapped_columns(mapper):
-        check = check_of(column, connection.dialect.name)
+        check = check_for_column(column, connection.dialect.name)
         if check and name in values and not _is_sql(values[name]):
             values[name] = check.apply(values[name])
 

@@ -16,35 +16,35 @@ from persistence.columns import FiniteFloat
 from persistence.engine.errors import MappingError
 from persistence.engine.row_encoding import plain
 
-_ROUNDED = "use Decimal and a column ExactDecimal(digits, places)"
+_EXACT_DECIMAL_ADVICE = "use Decimal and a column ExactDecimal(digits, places)"
 
 
 @cache
 def check_mapping(dto_class: type[Any]) -> None:
-    """Raise `MappingError` where a DTO and its tables do not share their fields, or would round."""
+    """Raise `MappingError` if a DTO's fields and columns do not match, or would round numbers."""
     root: Mapper[Any] | None = sa.inspect(dto_class, raiseerr=False)
     if root is None:
         raise MappingError(f"{dto_class.__qualname__} is not mapped to a table")
-    dto = name_of(dto_class)
+    dto_name = name_of(dto_class)
     try:
         root.registry.configure(cascade=True)
-    except SQLAlchemyError as error:  # it finds something wrong with relationships
+    except SQLAlchemyError as error:  # A relationship is invalid.
         is_unmapped = isinstance(error, UnmappedClassError)
         hint = ": name it in `parts` of its Mapping" if is_unmapped else ""
-        raise MappingError(f"{dto} cannot be mapped: {error.args[0]}{hint}") from error
+        raise MappingError(f"{dto_name} cannot be mapped: {error.args[0]}{hint}") from error
     for name in ("id", "version"):
         if name not in root.attrs:
-            raise MappingError(f"{dto} has no column {name!r}, which every aggregate has")
-    kind: Any = root.column_attrs["id"].columns[0].type
-    if isinstance(kind, sa.String | sa.Integer) or not getattr(kind, "as_uuid", True):
-        raise MappingError(f"{dto}.id is kept as {kind!r}, and no UUID finds it: use Uuid")
+            raise MappingError(f"{dto_name} has no column {name!r}, which every aggregate has")
+    id_type: Any = root.column_attrs["id"].columns[0].type
+    if isinstance(id_type, sa.String | sa.Integer) or not getattr(id_type, "as_uuid", True):
+        raise MappingError(f"{dto_name}.id is kept as {id_type!r}, and no UUID finds it: use Uuid")
     for mapper in mappers(root, set()):
-        _check_fields(mapper, is_part=mapper is not root)
+        _check_columns_have_fields(mapper, is_part=mapper is not root)
         for name, column in mapped_columns(mapper):
-            _check_numbers(mapper.class_, name, column)
+            _check_no_rounding(mapper.class_, name, column)
 
 
-def _check_numbers(dto_class: type[Any], name: str, column: sa.Column[Any]) -> None:
+def _check_no_rounding(dto_class: type[Any], name: str, column: sa.Column[Any]) -> None:
     """Raise `MappingError` if the column would round the numbers of the attribute `name`."""
     place = f"{name_of(dto_class)}.{name}"
     stored_as = plain(column.type.dialect_impl(sqlite()))
@@ -65,20 +65,26 @@ def _check_numbers(dto_class: type[Any], name: str, column: sa.Column[Any]) -> N
         )
     if may_round and not is_float:
         kept = f"{place} is kept as {column.type!r}"
-        raise MappingError(f"{kept}, which a database may round: {_ROUNDED}")
+        raise MappingError(f"{kept}, which a database may round: {_EXACT_DECIMAL_ADVICE}")
 
 
-def _check_fields(mapper: Mapper[Any], *, is_part: bool) -> None:
+def _check_columns_have_fields(mapper: Mapper[Any], *, is_part: bool) -> None:
+    """Raise `MappingError` if a mapped column has no field in the dataclass."""
     if not is_dataclass(mapper.class_):
-        return  # what it should have is nowhere written down
-    dto, names = name_of(mapper.class_), {field.name for field in fields(mapper.class_)}
+        return  # Only a dataclass declares its fields.
+    dto_name = name_of(mapper.class_)
+    names = {field.name for field in fields(mapper.class_)}
     if mapper.composites or mapper.inherits or mapper.polymorphic_on is not None:
-        return  # columns stand behind other attributes
-    may_refer = is_part or mapper.relationships
+        return  # Columns and fields do not correspond one to one.
+    may_have_foreign_keys = is_part or mapper.relationships
     for name, column in mapped_columns(mapper):
-        is_database_s = column.computed is not None or (may_refer and column.foreign_keys)
-        if name not in names and not is_database_s:
-            raise MappingError(f"{dto} has no field {name!r} for a column of {mapper.local_table}")
+        is_set_by_database = column.computed is not None or (
+            may_have_foreign_keys and column.foreign_keys
+        )
+        if name not in names and not is_set_by_database:
+            raise MappingError(
+                f"{dto_name} has no field {name!r} for a column of {mapper.local_table}"
+            )
 
 
 def mapped_columns(mapper: Mapper[Any]) -> Iterator[tuple[str, sa.Column[Any]]]:
@@ -89,7 +95,11 @@ def mapped_columns(mapper: Mapper[Any]) -> Iterator[tuple[str, sa.Column[Any]]]:
 
 
 def mappers(mapper: Mapper[Any], seen: set[Mapper[Any]]) -> Iterator[Mapper[Any]]:
-    """Give the mapper and those of all classes that are mapped as parts of its own, but `seen`."""
+    """Yield the mapper, and recursively those of its parts and subclasses, except `seen`.
+
+    Raises:
+        MappingError: A relationship cannot be loaded together with its aggregate.
+    """
     if mapper in seen:
         return
     seen.add(mapper)

@@ -1,4 +1,4 @@
-"""Aggregates whose DTOs are more than columns of one table: kept and written by the ORM."""
+"""The identity map for DTOs with relationships or inheritance, which need the ORM."""
 
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
@@ -18,81 +18,87 @@ from sqlalchemy.orm import (
 from sqlalchemy.orm.attributes import flag_modified
 
 from domain.handling import D
-from persistence.aggregates.columns_map import locking
-from persistence.aggregates.identity_map import IMMUTABLE, IdentityMap, Row
+from persistence.aggregates.columns_map import select_for_update
+from persistence.aggregates.identity_map import IMMUTABLE_TYPES, IdentityMap, TrackedAggregate
 from persistence.aggregates.mapping_checks import mappers
-from persistence.aggregates.orm_session import OwnSession
+from persistence.aggregates.orm_session import UnitOfWorkSession
 from persistence.aggregates.unknown_parts import Originals, merge_with_originals, originals_of
 from persistence.columns.value_objects import recording_originals
 from persistence.engine.queries import OneOf
 
 
-class ObjectsMap(IdentityMap[D]):
-    """Reads and writes by the ORM's unit of work, which knows what belongs to an aggregate.
+class ORMIdentityMap(IdentityMap[D]):
+    """The identity map that loads and writes aggregates through the ORM's session.
 
-    What is new joins the session when it is written. What a failed command changed on an object
-    that the session has is undone by the database alone.
+    New aggregates join the session only when they are written. If a failed command has changed an
+    object that is in the session, only a savepoint can undo that.
     """
 
-    def __init__(self, session: OwnSession, *more: Any) -> None:
-        super().__init__(session.shared, *more)
+    def __init__(self, session: UnitOfWorkSession, *arguments: Any) -> None:
+        super().__init__(session.shared_transaction, *arguments)
         self._session = session
-        session.parts |= _class_and_parts(self._class)
+        session.aggregate_classes |= _class_and_parts(self._dto_class)
         self._originals: dict[InstanceState[Any], Originals] = {}
 
     @property
     def is_undoable(self) -> bool:
-        return not any(_may_have_changed(row.before[0]) for row in self._touched if row.before)
+        return not any(
+            _may_have_changed(entry.undo_state[0]) for entry in self._touched if entry.undo_state
+        )
 
     def _load(self, ids: Iterable[UUID], *, wait: bool) -> dict[UUID, D]:
-        query = locking(self._class, wait=wait, keys_only=True)
+        query = select_for_update(self._dto_class, wait=wait, keys_only=True)
         locked = self._session.scalars(query, {"ids": list(ids)}).all()
         with recording_originals() as recorded:
-            dtos = load_whole(self._session, self._class, locked)
+            dtos = load_with_parts(self._session, self._dto_class, locked)
         if recorded or self._originals:
             for dto in dtos.values():
-                for state in states_of(dto):
+                for state in orm_states(dto):
                     self._originals[state] = originals_of(state.obj(), recorded)
         return dtos
 
-    def _drop_unsaved(self, rows: Iterable[Row[D]]) -> None:
-        for row in rows:
-            if row.stored is not None and _may_have_changed(row.stored):
-                self._session.expunge(row.stored)
-                self._rows.pop(row.key, None)
+    def _discard_unsaved_changes(self, entries: Iterable[TrackedAggregate[D]]) -> None:
+        for entry in entries:
+            if entry.stored is not None and _may_have_changed(entry.stored):
+                self._session.expunge(entry.stored)
+                self._tracked.pop(entry.key, None)
 
-    def _store(self, changed: Sequence[Row[D]]) -> None:
-        for row in changed:
-            if row.stored is None:
-                self._session.add(row.latest)
-            elif row.dto is None:
-                self._session.delete(row.stored)
-            elif row.dto is row.stored:
-                # What may have changed within a value, such as one item of a list, is written, too.
-                for state in states_of(row.dto):
-                    for name in {*_mutable(state)} & {*state.mapper.column_attrs.keys()}:
+    def _write_changed(self, changed: Sequence[TrackedAggregate[D]]) -> None:
+        for entry in changed:
+            if entry.stored is None:
+                self._session.add(entry.latest_dto)
+            elif entry.dto is None:
+                self._session.delete(entry.stored)
+            elif entry.dto is entry.stored:
+                # The ORM misses changes inside a value, such as a list. Always write those.
+                for state in orm_states(entry.dto):
+                    for name in {*_mutable_attributes(state)} & {*state.mapper.column_attrs.keys()}:
                         flag_modified(state.obj(), name)
-            else:  # made anew under the id of one that was removed
-                row.dto = self._session.merge(row.dto)
-        with self._unknown_parts_in_place(changed):
+            else:  # created with the id of an aggregate that this batch has removed
+                entry.dto = self._session.merge(entry.dto)
+        with self._preserving_unknown_parts(changed):
             self._session.flush()
-        came_and_went = [row.removed for row in changed if row.stored is row.dto is None]
-        for dto in came_and_went:
+        created_and_removed = [
+            entry.removed for entry in changed if entry.stored is entry.dto is None
+        ]
+        for dto in created_and_removed:
             self._session.delete(dto)
-        if came_and_went:
+        if created_and_removed:
             self._session.flush()
 
     @contextmanager
-    def _unknown_parts_in_place(self, changed: Sequence[Row[D]]) -> Iterator[None]:
+    def _preserving_unknown_parts(self, changed: Sequence[TrackedAggregate[D]]) -> Iterator[None]:
         """Replace value objects by their merged JSON in the block, so that a flush stores it."""
         replaced: list[tuple[InstanceState[Any], str, Any]] = []
         try:
-            for row in changed if self._originals else ():
-                if row.dto is None or row.removed is not None:
+            for entry in changed if self._originals else ():
+                if entry.dto is None or entry.removed is not None:
                     continue  # A new aggregate inherits nothing from a removed one.
-                for state in states_of(row.dto):
+                for state in orm_states(entry.dto):
                     originals = self._originals.get(state, {})
-                    merged = merge_with_originals(state.obj(), row.key, originals, self.lost_parts)
+                    merged = merge_with_originals(
+                        state.obj(), entry.key, originals, self.lost_parts
+                    )
                     for name, value in merged.items():
                         replaced.append((state, name, state.dict[name]))
                         state.dict[name] = value
@@ -103,20 +109,21 @@ class ObjectsMap(IdentityMap[D]):
                 state.dict[name] = value
 
 
-def load_whole(session: Session, dto_class: type[D], ids: Sequence[UUID]) -> dict[UUID, D]:
+def load_with_parts(session: Session, dto_class: type[D], ids: Sequence[UUID]) -> dict[UUID, D]:
     """Return the DTOs with these ids, each with all its parts."""
-    dtos = session.scalars(_load(inspect(dto_class)), {"ids": ids}).unique()
+    dtos = session.scalars(_select_with_parts(inspect(dto_class)), {"ids": ids}).unique()
     return {dto.id: dto for dto in dtos}
 
 
 def _may_have_changed(dto: Any) -> bool:
-    """Tell whether anything of the aggregate is not, or perhaps not, as the table has it."""
+    """Tell whether a DTO or one of its parts may differ from its stored row."""
     return dto is not None and any(
-        state.modified or not state.persistent or any(_mutable(state)) for state in states_of(dto)
+        state.modified or not state.persistent or any(_mutable_attributes(state))
+        for state in orm_states(dto)
     )
 
 
-def states_of(dto: Any) -> Iterator[InstanceState[Any]]:
+def orm_states(dto: Any) -> Iterator[InstanceState[Any]]:
     """Yield the ORM's state of the DTO, and that of each of its parts."""
     state: InstanceState[Any] = inspect(dto)
     yield state
@@ -124,11 +131,11 @@ def states_of(dto: Any) -> Iterator[InstanceState[Any]]:
         yield part
 
 
-def _mutable(state: InstanceState[Any]) -> Iterator[str]:
-    """Give the attributes whose values can be changed in a way that the ORM does not notice."""
-    parts = state.mapper.relationships.keys()
+def _mutable_attributes(state: InstanceState[Any]) -> Iterator[str]:
+    """Yield the attributes whose values can change without the ORM noticing."""
+    relationships = state.mapper.relationships.keys()
     for name, value in state.dict.items():
-        if name not in parts and not isinstance(value, (*IMMUTABLE, InstanceState)):
+        if name not in relationships and not isinstance(value, (*IMMUTABLE_TYPES, InstanceState)):
             yield name
 
 
@@ -138,10 +145,10 @@ def _class_and_parts(dto_class: type[Any]) -> frozenset[type[Any]]:
 
 
 @cache
-def _load(mapper: Mapper[Any]) -> Select[Any]:
-    """Return the query for whole aggregates; an object that was read before gets what is there."""
+def _select_with_parts(mapper: Mapper[Any]) -> Select[Any]:
+    """Build the query that loads aggregates with all parts, and refreshes loaded objects."""
     options: list[Any] = [selectinload("*"), undefer("*")]
-    if subclasses := [each.class_ for each in mapper.self_and_descendants][1:]:
+    if subclasses := [submapper.class_ for submapper in mapper.self_and_descendants][1:]:
         options.append(selectin_polymorphic(mapper, subclasses))
     query = select(mapper).where(OneOf(mapper.attrs["id"].class_attribute))
     return query.options(*options).execution_options(of_unit_of_work=True, populate_existing=True)

@@ -8,39 +8,51 @@ from sqlalchemy.orm import (
     Session,
 )
 
-from persistence.engine.bulk import require_all
+from persistence.engine.bulk import require_row_count
 from persistence.engine.database import Transaction
 
-# By which a command would change the session for all that come after it.
-_SET = re.compile(r"\s*SET\s+(?!LOCAL\s|TRANSACTION\s|CONSTRAINTS\s)", re.IGNORECASE)
+# Matches a SET statement that would outlast the transaction, and affect later commands.
+_SESSION_WIDE_SET_PATTERN = re.compile(
+    r"\s*SET\s+(?!LOCAL\s|TRANSACTION\s|CONSTRAINTS\s)", re.IGNORECASE
+)
 
 
-class OwnSession(Session):
-    """Works in the transaction of a unit of work, and notes what memory could not undo."""
+class UnitOfWorkSession(Session):
+    """An ORM session that joins the transaction of a unit of work, and cannot end it.
+
+    Attributes:
+        shared_transaction: The transaction of the unit of work.
+        aggregate_classes: The DTO classes and their parts, whose changes an identity map tracks.
+        may_have_changed: Whether the current command may have changed something through this
+            session. Undoing it then needs a savepoint.
+    """
 
     def __init__(self, transaction: Transaction) -> None:
         super().__init__(
             autoflush=False, expire_on_commit=False, join_transaction_mode="rollback_only"
         )
-        self.shared = transaction
-        self._joined: Connection | None = None
-        self.parts: frozenset[type[Any]] = frozenset()  # of aggregates that are kept by it
-        self.may_have_changed = self._has_objects = False
+        self.shared_transaction = transaction
+        self._connection_in_use: Connection | None = None
+        self.aggregate_classes: frozenset[type[Any]] = frozenset()
+        self.may_have_changed = self._has_untracked_objects = False
         for name in ("after_attach", "loaded_as_persistent"):
-            event.listen(self, name, self._note_object)
+            event.listen(self, name, self._on_object_attached)
 
     def begin_command(self) -> None:
-        self.may_have_changed = self._has_objects
+        """Reset `may_have_changed` for the next command."""
+        self.may_have_changed = self._has_untracked_objects
 
     def get_bind(self, *_: Any, **__: Any) -> Connection:
-        if self._joined is None:
-            self._joined = self.shared.connection
-            event.listen(self._joined, "before_cursor_execute", self._note_statement)
-            event.listen(self._joined, "after_cursor_execute", self._require_rows)
-        return self._joined
+        if self._connection_in_use is None:
+            self._connection_in_use = self.shared_transaction.connection
+            event.listen(self._connection_in_use, "before_cursor_execute", self._before_statement)
+            event.listen(
+                self._connection_in_use, "after_cursor_execute", self._check_flushed_row_count
+            )
+        return self._connection_in_use
 
     def connection(self, *arguments: Any, **options: Any) -> Connection:
-        self.may_have_changed = True  # nobody knows what is done with it
+        self.may_have_changed = True  # The caller can do anything with the connection.
         return super().connection(*arguments, **options)
 
     def commit(self) -> None:
@@ -51,23 +63,26 @@ class OwnSession(Session):
 
     rollback = commit
 
-    def _note_statement(self, connection: Any, cursor: Any, sql: str, *rest: Any) -> None:
-        if _SET.match(sql):
-            raise RuntimeError(f"It would stay so for other commands: use SET LOCAL in {sql!r}.")
+    def _before_statement(self, connection: Any, cursor: Any, sql: str, *rest: Any) -> None:
+        """Refuse a session-wide SET, and note statements that a handler runs itself."""
+        if _SESSION_WIDE_SET_PATTERN.match(sql):
+            raise RuntimeError(
+                f"The setting would also apply to later commands: use SET LOCAL in {sql!r}."
+            )
         context = rest[1]
         if not (context and context.execution_options.get("of_unit_of_work")):
             self.may_have_changed = True
 
-    def _require_rows(self, connection: Any, cursor: Any, sql: str, *rest: Any) -> None:
-        """See to it that what the ORM inserts and deletes is done; updates it counts itself."""
+    def _check_flushed_row_count(self, connection: Any, cursor: Any, sql: str, *rest: Any) -> None:
+        """Check that a flush has inserted or deleted all its rows. The ORM checks updates."""
         parameters, context, _ = rest
-        # SQLite does not know how many rows a statement writes that returns some of them.
-        counts = context.dialect.supports_sane_rowcount_returning or not cursor.description
-        if self._flushing and (context.isinsert or context.isdelete) and counts:
-            rows = len(parameters) if isinstance(parameters, list) else 1
-            require_all(context.invoked_statement.table, rows, cursor.rowcount)
+        # SQLite reports no row count for a statement with RETURNING.
+        has_row_count = context.dialect.supports_sane_rowcount_returning or not cursor.description
+        if self._flushing and (context.isinsert or context.isdelete) and has_row_count:
+            expected_rows = len(parameters) if isinstance(parameters, list) else 1
+            require_row_count(context.invoked_statement.table, expected_rows, cursor.rowcount)
 
-    def _note_object(self, session: Session, thing: object) -> None:
-        # What it is changed to later, no event tells; so from now on it may be.
-        if type(thing) not in self.parts:
-            self.may_have_changed = self._has_objects = True
+    def _on_object_attached(self, session: Session, instance: object) -> None:
+        # No event reports later changes of the object, so assume them for every command.
+        if type(instance) not in self.aggregate_classes:
+            self.may_have_changed = self._has_untracked_objects = True

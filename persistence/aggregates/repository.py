@@ -20,33 +20,36 @@ A = TypeVar("A", bound=Any)
 
 @dataclass(eq=False)
 class ORMRepository(Repository[A]):
-    """Aggregates of one type. An aggregate is made of its DTO, and shows it as `dto`."""
+    """The repository for one type of aggregate, backed by the database.
 
-    _dtos: IdentityMap[Any]
-    _aggregate: type[A]
+    An aggregate is constructed from its DTO, and exposes it as `dto`.
+    """
+
+    _identity_map: IdentityMap[Any]
+    _aggregate_class: type[A]
     name: str  # the public name of the type
 
     def lock(self, ids: Iterable[UUID], *, wait: bool = True) -> set[UUID]:
-        """Lock and load all that a batch needs. Unless we `wait`, return what others hold."""
-        return self._dtos.lock(ids, wait=wait)
+        """Lock and load aggregates. Without `wait`, skip and return the ids locked by others."""
+        return self._identity_map.lock(ids, wait=wait)
 
     def find(self, aggregate_id: UUID) -> A | None:
-        dto = self._dtos.get(aggregate_id)
+        dto = self._identity_map.get(aggregate_id)
         if dto is None:
             return None
         try:
-            aggregate: A = self._aggregate(dto)
+            aggregate: A = self._aggregate_class(dto)
         except CLASS_ERRORS as error:  # Even a `DomainError` here is no rejection of the command.
             failure = LoadFailure(table_of(type(dto)), aggregate_id, None, error)
             raise AggregateLoadError(failure) from error
         return aggregate
 
     def version(self, aggregate_id: UUID) -> int:
-        """Return how many events the aggregate has had, also if it was removed."""
-        return self._dtos.version(aggregate_id)
+        """Return the aggregate's version, which is its number of events, even after removal."""
+        return self._identity_map.version(aggregate_id)
 
     def save(self, aggregate: A, events: Sequence[Event]) -> None:
-        self._dtos.put(aggregate.dto, events)
+        self._identity_map.put(aggregate.dto, events)
 
     def remove(self, aggregate: A, events: Sequence[Event]) -> None:
-        self._dtos.remove(aggregate.dto, events)
+        self._identity_map.remove(aggregate.dto, events)

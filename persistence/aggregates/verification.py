@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from persistence.aggregates.identity_map import page_of_ids
 from persistence.aggregates.load_errors import CLASS_ERRORS, LoadFailure, TolerantLoader, table_of
-from persistence.aggregates.objects_map import load_whole, states_of
+from persistence.aggregates.objects_map import load_with_parts, orm_states
 from persistence.aggregates.unknown_parts import originals_of
 from persistence.columns.value_objects import Original, recording_originals
 from persistence.engine.database import Database
@@ -57,12 +57,12 @@ def check_pages(
             ids = page_of_ids(connection, dto_class, last_id, AGGREGATES_PER_PAGE)
             if not ids:
                 return
-            problems = _check(connection, dto_class, make_aggregate, ids)
+            problems = _check_page(connection, dto_class, make_aggregate, ids)
         yield CheckedPage(len(ids), problems)
         last_id = ids[-1]
 
 
-def _check(
+def _check_page(
     connection: sa.Connection,
     dto_class: type[Any],
     make_aggregate: Callable[[Any], object],
@@ -70,7 +70,7 @@ def _check(
 ) -> list[Problem]:
     with Session(connection, autoflush=False) as session:
         loader = TolerantLoader(
-            connection, dto_class, lambda some_ids: load_whole(session, dto_class, some_ids)
+            connection, dto_class, lambda some_ids: load_with_parts(session, dto_class, some_ids)
         )
         with recording_originals() as recorded:
             dtos, failures = loader.load(ids)
@@ -86,7 +86,7 @@ def _check(
 
 
 def _unknown_parts(dto: Any, recorded: Mapping[int, Original]) -> Iterator[UnknownParts]:
-    for state in states_of(dto):
+    for state in orm_states(dto):
         for field, original in originals_of(state.obj(), recorded).items():
             parts = original.unknown_parts(field)
             if parts:

@@ -13,7 +13,7 @@ from persistence.mapping import Mapping
 
 
 class SQLViews(Views[V]):
-    """Aggregates as committed, read without the ORM: each field of the view is a column."""
+    """Reads committed aggregates as views, without the ORM. Each field is one column."""
 
     def __init__(self, database: Database, view: type[V], mapping: Mapping, name: str) -> None:
         self.name = name

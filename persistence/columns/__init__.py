@@ -29,3 +29,13 @@ metadata = sa.MetaData(
         "pk": "pk_%(table_name)s",
     }
 )
+"""The SQLAlchemy `MetaData` of all tables. Migrations are generated from it.
+
+Define a project's own tables on it. Its naming convention gives indexes and constraints the same
+names on PostgreSQL and SQLite.
+
+Example:
+    ```python
+    deposits = Table("deposits", metadata, Column("event_id", Uuid, primary_key=True))
+    ```
+"""

@@ -10,21 +10,36 @@ E = TypeVar("E", bound=enum.Enum)
 
 
 class Choice(sa.TypeDecorator[E]):
-    """A member of an enumeration, kept as its value, which is a text."""
+    """A column type that stores a member of an enumeration as its string value.
+
+    Args:
+        members: The enumeration. All its values must be strings.
+
+    Raises:
+        TypeError: The value of a member is not a string.
+
+    Example:
+        ```python
+        Column("status", Choice(Status), nullable=False)
+        ```
+    """
 
     impl = sa.Text
     cache_ok = True
 
     def __init__(self, members: type[E]) -> None:
         super().__init__()
-        if odd := [m.name for m in members if not isinstance(m.value, str)]:
+        invalid_names = [member.name for member in members if not isinstance(member.value, str)]
+        if invalid_names:
+            name = invalid_names[0]
             raise TypeError(
-                f"{members.__qualname__}.{odd[0]} has no text as its value, which is stored: give"
-                f' it one, such as {odd[0]} = "{odd[0].lower()}"'
+                f"{members.__qualname__}.{name} has no text as its value, which is stored: give"
+                f' it one, such as {name} = "{name.lower()}"'
             )
         self.members = members
 
     def process_bind_param(self, value: E | None, dialect: sa.Dialect) -> str | None:
+        """Convert a member to its value. Raise `TypeError` for any other object."""
         if value is None:
             return None
         if not isinstance(value, self.members):
@@ -32,6 +47,7 @@ class Choice(sa.TypeDecorator[E]):
         return str(value.value)
 
     def process_result_value(self, value: Any, dialect: sa.Dialect) -> E | None:
+        """Convert a stored value to its member. Raise `ValueError` if there is none."""
         return None if value is None else self.members(value)
 
 

@@ -8,7 +8,7 @@ from sqlalchemy.dialects.sqlite.base import SQLiteDialect
 from sqlalchemy.ext.compiler import compiles
 from sqlalchemy.sql import operators
 
-MAX_DIGITS = 18  # as many as an integer of 64 bits has for certain
+MAX_DIGITS = 18  # Every number of this many digits fits into 64 bits.
 
 
 class DecimalInt(sa.BigInteger):
@@ -32,10 +32,10 @@ def _declare_decimal_int(column_type: DecimalInt, compiler: object, **options: o
 SQLiteDialect.ischema_names["DECIMAL_INT"] = DecimalInt
 
 
-class _Exactly(sa.TypeDecorator.Comparator[Decimal], sa.Numeric.Comparator[Decimal]):
-    """Refuses what would be wrong where the number is kept as an integer."""
+class _ExactComparator(sa.TypeDecorator.Comparator[Decimal], sa.Numeric.Comparator[Decimal]):
+    """Rejects SQL operations that would give wrong results on SQLite's scaled integers."""
 
-    _SCALING = (operators.mul, operators.truediv, operators.floordiv, operators.mod)
+    _SCALING_OPERATORS = (operators.mul, operators.truediv, operators.floordiv, operators.mod)
 
     def operate(self, op: Any, *other: Any, **options: Any) -> sa.ColumnElement[Any]:
         self._check(op, other)
@@ -46,24 +46,39 @@ class _Exactly(sa.TypeDecorator.Comparator[Decimal], sa.Numeric.Comparator[Decim
         return super().reverse_operate(op, other, **options)
 
     def _check(self, op: Any, others: tuple[Any, ...]) -> None:
-        if op in self._SCALING:
+        if op in self._SCALING_OPERATORS:
             raise TypeError("ExactDecimal is not multiplied or divided in SQL: do it in Python")
-        mine: Any = self.type
-        for kind in (getattr(other, "type", None) for other in others):
-            if isinstance(kind, ExactDecimal) and kind.places != mine.places:
-                raise TypeError(f"{mine!r} and {kind!r} do not go together in SQL: their places")
+        own_type: Any = self.type
+        for other_type in (getattr(other, "type", None) for other in others):
+            if isinstance(other_type, ExactDecimal) and other_type.places != own_type.places:
+                raise TypeError(
+                    f"{own_type!r} and {other_type!r} do not go together in SQL: their places"
+                )
 
 
 class ExactDecimal(sa.TypeDecorator[Decimal]):
-    """A number of `digits` in all, `places` of them after the point; for money, say.
+    """A column type that stores a `Decimal` exactly, for example an amount of money.
 
-    On SQLite, which has no such thing, it is an integer of the smallest unit (cents), so that SQL
-    compares, sorts and sums exactly there, too. A value that does not fit is refused, not rounded.
+    It is `NUMERIC` on PostgreSQL. On SQLite it is an integer of the smallest unit, such as cents,
+    so that SQL compares, sorts and sums exactly there too. A value that does not fit is refused,
+    not rounded. Multiplying or dividing the column in SQL raises a `TypeError`.
+
+    Args:
+        digits: The total number of digits, at most 18.
+        places: The number of digits after the decimal point.
+
+    Raises:
+        ValueError: There are more than 18 digits, or more places than digits.
+
+    Example:
+        ```python
+        Column("balance", ExactDecimal(18, 2), nullable=False)
+        ```
     """
 
     impl = sa.Numeric
     cache_ok = True
-    comparator_factory = _Exactly
+    comparator_factory = _ExactComparator
 
     def __init__(self, digits: int, places: int) -> None:
         if not 0 <= places <= digits <= MAX_DIGITS:
@@ -72,11 +87,12 @@ class ExactDecimal(sa.TypeDecorator[Decimal]):
                 " exactly, and no more places than digits"
             )
         super().__init__(digits, places)
-        kept = self.impl_instance.with_variant(DecimalInt(digits, places), "sqlite")
-        self.impl = self.impl_instance = kept  # type: ignore[assignment]  # of this very column
-        self.digits, self.places = digits, places
+        stored_type = self.impl_instance.with_variant(DecimalInt(digits, places), "sqlite")
+        self.impl = self.impl_instance = stored_type  # type: ignore[assignment]  # of this very column
+        self.digits = digits
+        self.places = places
         self._unit = Decimal(1).scaleb(-places)
-        self._exact = Context(digits, traps=[Inexact, InvalidOperation])
+        self._no_rounding_context = Context(digits, traps=[Inexact, InvalidOperation])
 
     def __repr__(self) -> str:
         return f"ExactDecimal({self.digits}, {self.places})"
@@ -84,6 +100,7 @@ class ExactDecimal(sa.TypeDecorator[Decimal]):
     def process_bind_param(
         self, value: Decimal | int | None, dialect: sa.Dialect
     ) -> Decimal | int | None:
+        """Convert a number for the database. Raise `ValueError` if it does not fit."""
         if value is None:
             return None
         if not isinstance(value, Decimal | int) or isinstance(value, bool):
@@ -92,9 +109,16 @@ class ExactDecimal(sa.TypeDecorator[Decimal]):
         return int(exact.scaleb(self.places)) if dialect.name == "sqlite" else exact
 
     def fitting(self, value: Decimal) -> Decimal:
-        """Return the number with all its places; raise `ValueError` where it would be rounded."""
+        """Return the number with exactly the column's decimal places.
+
+        Args:
+            value: The number to store.
+
+        Raises:
+            ValueError: The number would have to be rounded, has too many digits, or is not finite.
+        """
         try:
-            exact = value.quantize(self._unit, context=self._exact)
+            exact = value.quantize(self._unit, context=self._no_rounding_context)
         except DecimalException:  # too many digits, on one side of the point or the other
             exact = None
         if exact is None or exact.is_nan():
@@ -102,6 +126,7 @@ class ExactDecimal(sa.TypeDecorator[Decimal]):
         return exact
 
     def process_result_value(self, value: Any, dialect: sa.Dialect) -> Decimal | None:
+        """Convert a stored number to a `Decimal` with the column's places."""
         if value is None or isinstance(value, Decimal):
             return value
         if not isinstance(value, int):

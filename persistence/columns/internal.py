@@ -7,10 +7,17 @@ import sqlalchemy as sa
 
 # SQLite numbers rows itself only where the key is exactly INTEGER.
 SerialKey = sa.BigInteger().with_variant(sa.Integer, "sqlite")
+"""The column type for a 64-bit primary key that the database numbers automatically.
+
+Example:
+    ```python
+    Column("id", SerialKey, primary_key=True)
+    ```
+"""
 
 
 class OwnJSON(sa.TypeDecorator[Any]):
-    """JSON of text and integers alone, as the component itself makes it: there orjson is exact."""
+    """A JSON column that is encoded with orjson, for the component's own strings and integers."""
 
     impl = sa.JSON(none_as_null=True)
     cache_ok = True

@@ -17,15 +17,21 @@ T = TypeVar("T")
 
 
 class ValueObject(sa.TypeDecorator[T]):
-    """A column that stores a value of several parts as JSON text.
+    """A column type that stores a value object, or a collection, as JSON text.
 
-    Equal values are written as equal text, so that SQL can compare them with `==`.
+    Equal values are written as equal text, so that SQL can compare them with `==`. A field that is
+    added to a dataclass later needs a default.
 
     Args:
-        kind: The type of the values, such as a dataclass or `tuple[Line, ...]`.
+        kind: The type of the values, such as a frozen dataclass or `tuple[Line, ...]`.
 
     Raises:
         TypeError: Values of this type cannot be stored exactly.
+
+    Example:
+        ```python
+        Column("address", ValueObject(Address), nullable=False)
+        ```
     """
 
     impl = sa.Text
@@ -37,6 +43,7 @@ class ValueObject(sa.TypeDecorator[T]):
         self._form = form_of(kind)
 
     def process_bind_param(self, value: Any, dialect: sa.Dialect) -> str | None:
+        """Encode a value as JSON text."""
         if value is None:
             return None
         if type(value) is MergedValue:
@@ -44,6 +51,7 @@ class ValueObject(sa.TypeDecorator[T]):
         return encode(self._form.write(value))
 
     def process_result_value(self, value: Any, dialect: sa.Dialect) -> T | None:
+        """Decode stored JSON text into a value of the column's type."""
         if value is None:
             return None
         stored = json.loads(value)

@@ -1,1 +1,1 @@
-"""Configuration that both the worker and Alembic need: the environment, the project, secrets."""
+"""Configuration that both the worker and Alembic need: variables, the project and secrets."""

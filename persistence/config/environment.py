@@ -1,4 +1,4 @@
-"""Variables and files as people and their tools write them."""
+"""Reads and validates environment variables, including URLs that are kept in files."""
 
 import os
 import re
@@ -17,54 +17,63 @@ from persistence.config.text_files import as_utf8 as as_utf8  # noqa  TEMPORARY
 from persistence.config.text_files import text_of as text_of  # noqa  TEMPORARY
 from persistence.config.text_files import whole_as_utf8 as whole_as_utf8  # noqa  TEMPORARY
 
-_QUOTES = "\"'`\xab\xbb\u2018-\u201f"  # a word processor's, too
-_QUOTED = re.compile(f"[{_QUOTES}].*[{_QUOTES}]", re.DOTALL)
-_COMMENT = re.compile(r"(?:^|\s)#")
-_SERVICE = re.compile(r"(?:tcp|udp|sctp)://")
-_INVALID = 'Environment variable "{}" invalid: {}'
-_DRIVERS = "sqlite", "sqlite+pysqlite", "postgresql", "postgresql+psycopg"
-_OF_SQLITE = {
-    *("timeout", "isolation_level", "detect_types", "check_same_thread", "cached_statements", "uri")
+_QUOTE_CHARACTERS = "\"'`\xab\xbb\u2018-\u201f"  # including typographic quotes
+_QUOTED_PATTERN = re.compile(f"[{_QUOTE_CHARACTERS}].*[{_QUOTE_CHARACTERS}]", re.DOTALL)
+_COMMENT_PATTERN = re.compile(r"(?:^|\s)#")
+_KUBERNETES_SERVICE_PATTERN = re.compile(r"(?:tcp|udp|sctp)://")
+_INVALID_VARIABLE_MESSAGE = 'Environment variable "{}" invalid: {}'
+_SUPPORTED_DRIVERS = "sqlite", "sqlite+pysqlite", "postgresql", "postgresql+psycopg"
+_SQLITE_URL_PARAMETERS = {
+    "timeout",
+    "isolation_level",
+    "detect_types",
+    "check_same_thread",
+    "cached_statements",
+    "uri",
 }
 
 
 class WrongVariable(ValueError):
-    """A variable has a value that we cannot work with; the message names it."""
+    """An environment variable has an invalid value. The message names the variable."""
 
 
 @contextmanager
 def naming(variable: str) -> Iterator[None]:
-    """Raise a `ValueError` as one that names the variable."""
+    """Turn a `ValueError` of the block into an `InvalidVariable` that names the variable."""
     try:
         yield
     except ValueError as error:
-        raise WrongVariable(_INVALID.format(variable, error)) from error
+        raise WrongVariable(_INVALID_VARIABLE_MESSAGE.format(variable, error)) from error
 
 
 def variable(name: str) -> str | None:
-    """Return the value of a variable, None where it is unset; or raise `WrongVariable`.
+    """Return the value of an environment variable, or None if it is unset or empty.
 
-    An empty one is as unset: so a Compose file hands on what nobody has set. Kubernetes names the
-    address of a service `console` CONSOLE_PORT, which is no setting of ours.
+    Docker Compose passes an unset variable on as an empty one. Kubernetes sets `CONSOLE_PORT` to
+    `tcp://...` if there is a service named `console`; such a value is ignored too.
+
+    Raises:
+        InvalidVariable: The value has quotes, a comment or surrounding whitespace.
     """
     value = os.environ.get(name)
-    if not value or (name.endswith("_PORT") and _SERVICE.match(value)):
+    if not value or (name.endswith("_PORT") and _KUBERNETES_SERVICE_PATTERN.match(value)):
         return None
     with naming(name):
-        return _as_meant(value)
+        return _validate_raw_value(value)
 
 
-def _as_meant(value: str) -> str:
-    """Return the value; raise `ValueError` where it holds what a shell would take away.
+def _validate_raw_value(value: str) -> str:
+    """Return the value, or raise `ValueError` if it has quotes, a comment or outer whitespace.
 
-    Docker's env files, Kubernetes and systemd each leave some of it, and a queue with quotes around
-    its name is another queue. A URL has no blanks at its ends, so there they are no part of it.
+    A shell removes these, but Docker's env files, Kubernetes and systemd each keep some of them,
+    and a queue name with quotes would name another queue. Whitespace around a URL is stripped,
+    because it cannot be part of it.
     """
     if "://" in value:
         value = value.strip()
-    if _COMMENT.search(value):
+    if _COMMENT_PATTERN.search(value):
         raise ValueError("There is a comment in it: write the value alone.")
-    if _QUOTED.fullmatch(value):
+    if _QUOTED_PATTERN.fullmatch(value):
         raise ValueError("There are quotes around it: write it without.")
     if value != value.strip():
         raise ValueError("There are blanks or line ends around it: write it without.")
@@ -74,79 +83,104 @@ def _as_meant(value: str) -> str:
 def secret(
     name: str, default: str, check: Callable[[str], None], tell: Callable[[str], None]
 ) -> str:
-    """Return a variable's URL, or what is in the file that `<name>_FILE` names.
+    """Return the URL in a variable, or in the file that the variable `<name>_FILE` names.
 
-    Who connects reads the file again. Not every file can be read twice, and one is empty for a
-    moment while it is replaced: then the last URL holds, and `tell` hears why.
+    A file is read again for each connection. Some files can be read only once, and a file may be
+    empty while it is replaced. If a later read fails, the last valid URL is used.
+
+    Args:
+        name: The name of the variable.
+        default: The URL to use if neither variable is set.
+        check: Raises `ValueError` for an invalid URL.
+        tell: Is called with a message when a later read fails, unless it repeats the last one.
+
+    Raises:
+        InvalidVariable: The URL is invalid or unreadable, or both variables are set.
     """
-    value, path = variable(name), variable(f"{name}_FILE")
+    value = variable(name)
+    path = variable(f"{name}_FILE")
     if path is None:
         with naming(name):
             check(value or default)
         return value or default
     if value is not None:
         raise WrongVariable(f'Environment variables "{name}" and "{name}_FILE" are both set.')
-    last = problem = ""
+    last_valid_url = ""
+    last_warning = ""
 
-    def read() -> str:
-        nonlocal last, problem
+    def read_url_file() -> str:
+        nonlocal last_valid_url, last_warning
         try:
-            url = _as_meant(text_files.text_of(Path(path)).strip())
+            url = _validate_raw_value(text_files.text_of(Path(path)).strip())
             check(url)
-            last = url
+            last_valid_url = url
         except (OSError, ValueError) as error:
-            why = error.strerror if isinstance(error, OSError) else error
-            why = "It is not UTF-8." if isinstance(error, UnicodeError) else why
-            message = _INVALID.format(f"{name}_FILE", f"{path}: {why}")
-            if not last:
+            reason = _describe_read_error(error)
+            message = _INVALID_VARIABLE_MESSAGE.format(f"{name}_FILE", f"{path}: {reason}")
+            if not last_valid_url:
                 raise WrongVariable(message) from error
-            if problem != message:
+            if message != last_warning:
                 tell(message)
-            problem = message
-        return last
+            last_warning = message
+        return last_valid_url
 
-    return ReloadableUrl.read_by(read)
+    return ReloadableUrl.read_by(read_url_file)
+
+
+def _describe_read_error(error: OSError | ValueError) -> str:
+    if isinstance(error, UnicodeError):
+        return "It is not UTF-8."
+    if isinstance(error, OSError):
+        return str(error.strerror)
+    return str(error)
 
 
 def database_url(name: str, default: str, tell: Callable[[str], None]) -> str:
+    """Return the validated database URL from a variable, or from its `_FILE` variant."""
     return secret(name, default, check_url, tell)
 
 
 def require_one_at(url: str) -> None:
-    """Refuse a password's `@` as it is: what follows it would be the host's name, and be shown."""
-    place, _, query = url.partition("://")[2].partition("@")[2].partition("?")
-    if "@" in place + query.partition("=")[0]:  # a parameter's value may have it
+    """Raise `ValueError` if the password in a URL contains an unescaped `@`.
+
+    The rest of the password would be taken for the host name, and appear in messages.
+    """
+    after_scheme = url.partition("://")[2]
+    after_first_at = after_scheme.partition("@")[2]
+    host_and_path, _, query = after_first_at.partition("?")
+    first_parameter_name = query.partition("=")[0]  # A parameter's value may contain an @.
+    if "@" in host_and_path + first_parameter_name:
         raise ValueError("Must have one @, before the host: write any other as %40.")
 
 
 def check_url(url: str) -> None:
-    """Raise `ValueError` unless the URL names a database that we can use; mask its password."""
+    """Raise `ValueError` for an unusable database URL. Register its password for masking."""
     if not url.startswith("sqlite"):
         require_one_at(url)
     try:
         parsed = sa.make_url(url)
     except (sa.exc.ArgumentError, ValueError):
         parsed = None
-    if parsed is None or parsed.drivername not in _DRIVERS:
-        forms = "Must be sqlite:///file or postgresql+psycopg://user:password@host/name."
+    if parsed is None or parsed.drivername not in _SUPPORTED_DRIVERS:
+        message = "Must be sqlite:///file or postgresql+psycopg://user:password@host/name."
         if "," in url.partition("@")[2]:  # libpq's own list of hosts and ports
-            forms += f" Several hosts are written as user:password@/name{SEVERAL_HOSTS}."
-        raise ValueError(forms)
-    allowed = {default.keyword.decode() for default in pq.Conninfo.get_defaults()}
+            message += f" Several hosts are written as user:password@/name{SEVERAL_HOSTS}."
+        raise ValueError(message)
+    known_parameters = {default.keyword.decode() for default in pq.Conninfo.get_defaults()}
     if parsed.get_backend_name() == "sqlite":
-        allowed = _OF_SQLITE
+        known_parameters = _SQLITE_URL_PARAMETERS
         if (parsed.database or ":memory:").startswith((":memory:", "file:")):
             raise ValueError(
                 "Must name a file by its path, and no memory, which processes cannot share."
             )
-    # SQLite's driver overlooks an unknown one; with libpq's, no connection ever comes about.
-    if unknown := parsed.query.keys() - allowed:
+    # SQLite's driver would ignore an unknown parameter, and libpq would never connect.
+    if unknown := parsed.query.keys() - known_parameters:
         raise ValueError(
             f"Its parameter {min(unknown)!r} is another program's, and means nothing here."
         )
     try:
         parsed.get_dialect()().create_connect_args(parsed)
-    except (sa.exc.ArgumentError, ValueError):  # whose words may hold the password
+    except (sa.exc.ArgumentError, ValueError):  # Their messages may contain the password.
         raise ValueError("A parameter behind its ? cannot be used.") from None
     if parsed.get_backend_name() == "postgresql":
         check_hosts(parsed)

@@ -26,7 +26,7 @@ def connection_options(url: URL) -> Options:
 def check_hosts(url: URL) -> None:
     """Raise `ValueError` for hosts, or a choice among them, with which no connection can work."""
     options = connection_options(url)
-    if not all(_is_host(host) for host in _split(options, "host")):
+    if not all(_is_valid_host(host) for host in _split_option(options, "host")):
         raise ValueError(
             f"A host cannot be read. Write several hosts as {SEVERAL_HOSTS}, or with IPv6"
             " addresses as ?host=fd00::a,fd00::b&port=5432,5432."
@@ -42,7 +42,7 @@ def may_connect_to_standby(url: URL) -> bool:
 
 
 def has_several_hosts(options: Options) -> bool:
-    return len(_split(options, "host")) > 1
+    return len(_split_option(options, "host")) > 1
 
 
 def with_last_primary_first(options: Options) -> dict[str, Any]:
@@ -53,11 +53,11 @@ def with_last_primary_first(options: Options) -> dict[str, Any]:
     """
     reordered = dict(options)
     addresses = _addresses(options)
-    primary = _last_primary.get(_key(options))
+    primary = _last_primary.get(_host_list_key(options))
     if primary in addresses and _wants_primary(options):
         index = addresses.index(primary)
         for name in ("host", "hostaddr", "port"):
-            values = _split(options, name)
+            values = _split_option(options, name)
             if len(values) == len(addresses):
                 reordered[name] = ",".join(values[index:] + values[:index])
     return reordered
@@ -68,30 +68,31 @@ def remember_primary(options: Options, host: str, port: str) -> None:
     if not (has_several_hosts(options) and _wants_primary(options)):
         return
     has_port = (host, port) in _addresses(options)
-    _last_primary[_key(options)] = host, port if has_port else ""
+    _last_primary[_host_list_key(options)] = host, port if has_port else ""
 
 
 def _wants_primary(options: Options) -> bool:
     return options.get("target_session_attrs") in _PRIMARY_ONLY
 
 
-def _key(options: Options) -> tuple[str, str]:
+def _host_list_key(options: Options) -> tuple[str, str]:
     return str(options.get("host")), str(options.get("port"))
 
 
 def _addresses(options: Options) -> list[tuple[str, str]]:
     """Return each host with its port, which is empty where the default applies."""
-    hosts, ports = _split(options, "host"), _split(options, "port")
+    hosts = _split_option(options, "host")
+    ports = _split_option(options, "port")
     if len(ports) != len(hosts):  # One port applies to all hosts.
         ports = ports[:1] * len(hosts)
     return list(zip(hosts, ports, strict=True))
 
 
-def _split(options: Options, name: str) -> list[str]:
+def _split_option(options: Options, name: str) -> list[str]:
     return str(options.get(name) or "").split(",")
 
 
-def _is_host(host: str) -> bool:
+def _is_valid_host(host: str) -> bool:
     """Tell whether this can be a name, an address or a socket; a port must have been split off."""
     if host.startswith(_SOCKET_PREFIXES) or not {":", "["} & set(host):
         return True

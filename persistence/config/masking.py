@@ -1,7 +1,8 @@
 """Masks passwords and tokens in text, before it is stored, logged or shown.
 
-Every pattern consumes what it has looked at, so the time grows with the length of the text alone.
-Secrets of our own are known, and masked wherever they stand.
+The process's own secrets are registered, and masked wherever they appear. Other secrets are
+recognized by patterns. In each pattern, group 1 is the text to keep, and the rest of the match is
+replaced. Every pattern consumes the text that it has scanned, so the time is linear.
 """
 
 import json
@@ -16,85 +17,157 @@ if TYPE_CHECKING:  # Modules that must import quickly use this one.
     from sqlalchemy import URL
 
 _MASK = "***"
-_URL = re.compile(r"//\S*")
-_USER = re.compile(r"//[^/:@]*:")
-# A name that ends in one of these words, and its value; or what HTTP's Authorization is given.
-# The first letters stand outside of what ignores case: so the search skips all others quickly.
-_NAMED = re.compile(
-    r"""
-    ( [AaBbCcKkPpSsTt?&] (?=[AaCcEeIiNnOoPpRrSsUuWwXxYy])
-      (?: (?i: asswo?r?[dt] | assphrase | (?<!c)wd | ecret | uthorization | ennwort | redentials?
-             | ess(?:ion)?_?id | oken (?: s(?=\W{1,5}\[) )? | (?P<line>ookie)
-             | (?<=[?&]) (?: x-amz-signature | sig )
-             | (?<![a-z].) ass (?: (?=\s?=) | (?<![a-z]\s....) ) (?!\W{1,4}\d{1,3}\b)
-             | (?<![a-z].)(?<!(?:routing|primary|foreign)..)(?<!(?:unique|public)..) ey
-             | (?-i:(?<=K)ey) | (?:pi|ccess|ecret|rivate)key )
-          (?: (?: \\?["'] )? \s{0,4} [=:]{1,2}>? \s{0,4}
-            | (?i: %3d ) | >(?=[^\s<>=]) | ["'],[ ]b?(?=["'][^"']*["']\)) )
-          (?i: (?:bearer|basic|token) \s{1,4} )?
-        | (?i: assword ) \s{1,4} (?=')
-        | [Yy] (?<=(?i:identified\sby)) \s{1,4} (?=['"])
-        | (?i: earer | asic ) \s{1,4} (?=[\w.~+/=-]{16}) ) )
-    (?: \*{3} | "(?:[^"\\]|\\.)*"? | '(?:[^'\\]|\\.)*'? | \\"[^"]*"? | \\'[^']*'?
-      | [\[{][^\]}]*[\]}]? | [|>]-?\s{1,9}\S+ | (?i:digest)\s[^\r\n]+
-      | (?(line) [^\r\n]+ | [^\s&]+ ) )
+_FLAGS = re.VERBOSE | re.DOTALL | re.ASCII
+_URL_AFTER_SCHEME = re.compile(r"//\S*")
+_URL_USER = re.compile(r"//[^/:@]*:")
+
+# Secrets after a name, such as `api_token=...` or `Authorization: Bearer ...`.
+#
+# The first letter of the name is matched apart from the rest, and case-sensitively. This lets the
+# regex engine skip most positions quickly. So the words below lack their first letter.
+_FIRST_LETTER = r"[AaBbCcKkPpSsTt?&] (?=[AaCcEeIiNnOoPpRrSsUuWwXxYy])"
+_REST_OF_SENSITIVE_NAME = r"""
+    (?i: asswo?r?[dt]                       # password, passwd, Passwort
+       | assphrase
+       | (?<!c)wd                           # pwd, but not cwd
+       | ecret
+       | uthorization
+       | ennwort                            # Kennwort
+       | redentials?
+       | ess(?:ion)?_?id                    # session_id, sessid
+       | oken (?: s(?=\W{1,5}\[) )?         # token; tokens only before a list
+       | (?P<cookie>ookie)
+       | (?<=[?&]) (?: x-amz-signature | sig )  # the signature of a URL
+       # pass: as a whole word, not in prose ("second pass: ..."), and not before a small number
+       | (?<![a-z].) ass (?: (?=\s?=) | (?<![a-z]\s....) ) (?!\W{1,4}\d{1,3}\b)
+       # key: as a whole word, except for the kinds of keys that are no secrets
+       | (?<![a-z].) (?<!(?:routing|primary|foreign)..) (?<!(?:unique|public)..) ey
+       | (?-i:(?<=K)ey)                     # camelCaseKey
+       | (?:pi|ccess|ecret|rivate)key       # apikey, accesskey, secretkey, privatekey
+    )
+"""
+_NAME_VALUE_SEPARATOR = r"""
+    (?: (?: \\?["'] )? \s{0,4} [=:]{1,2}>? \s{0,4}  # name=, "name":, name =>
+      | (?i: %3d )                                  # a URL-encoded =
+      | >(?=[^\s<>=])                               # <name>value
+      | ["'],[ ]b?(?=["'][^"']*["']\))              # ("name", "value")
+    )
+"""
+_OPTIONAL_AUTH_SCHEME = r"(?i: (?:bearer|basic|token) \s{1,4} )?"
+_KEYWORD_WITHOUT_SEPARATOR = r"""
+      (?i: assword ) \s{1,4} (?=')                      # SQL: PASSWORD '...'
+    | [Yy] (?<=(?i:identified\sby)) \s{1,4} (?=['"])    # SQL: IDENTIFIED BY '...'
+    | (?i: earer | asic ) \s{1,4} (?=[\w.~+/=-]{16})    # Bearer ..., Basic ...
+"""
+_SENSITIVE_VALUE = r"""
+    (?: \*{3}                                       # already masked
+      | "(?:[^"\\]|\\.)*"? | '(?:[^'\\]|\\.)*'?     # quoted, perhaps truncated
+      | \\"[^"]*"? | \\'[^']*'?                     # in escaped quotes
+      | [\[{][^\]}]*[\]}]?                          # a list or an object
+      | [|>]-?\s{1,9}\S+                            # a YAML block
+      | (?i:digest)\s[^\r\n]+                       # HTTP digest authentication
+      | (?(cookie) [^\r\n]+ | [^\s&]+ )             # a line of cookies, or one word
+    )
+"""
+_NAMED_SECRET = re.compile(
+    rf"""
+    ( {_FIRST_LETTER}
+      (?: {_REST_OF_SENSITIVE_NAME} {_NAME_VALUE_SEPARATOR} {_OPTIONAL_AUTH_SCHEME}
+        | {_KEYWORD_WITHOUT_SEPARATOR} ) )
+    {_SENSITIVE_VALUE}
     """,
-    re.VERBOSE | re.DOTALL | re.ASCII,
+    _FLAGS,
 )
-# Options of programs, and private keys.
-_DASHED = re.compile(
-    r"""
-    ( -(?<![\w-].) (?:
-        -[\w-]* (?: password | passphrase | secret | token | (?:api|access|secret|private)-?key )
-        \s{1,4} (?=[^\s-])
-      | (?: u | -user | -proxy-user ) [ =]? ["']? [^\s:"'/]+ : (?!\d+\b)
-      | (?<=sshpass\s-) p\s? )
-    | (?:mysql|mariadb) \w{0,5} (?: [ ] [^\s;|&]{1,64} ){0,8}? [ ]-p
-    | -----BEGIN[ ][A-Z ]{0,20}PRIVATE[ ]KEY[A-Z ]{0,9}----- )
-    (?: (?<=-) .*? (?: (?=-----END) | \Z ) | "[^"]*"? | '[^']*'? | [^\s"']+ )
+
+# Secrets in command lines, and private keys.
+_SENSITIVE_OPTION = r"""
+    -(?<![\w-].)                                    # a dash at the start of a word
+    (?: -[\w-]* (?: password | passphrase | secret | token | (?:api|access|secret|private)-?key )
+        \s{1,4} (?=[^\s-])                          # --db-password VALUE
+      | (?: u | -user | -proxy-user ) [ =]? ["']? [^\s:"'/]+ : (?!\d+\b)  # curl -u name:VALUE
+      | (?<=sshpass\s-) p\s?                        # sshpass -p VALUE
+    )
+"""
+_MYSQL_P_OPTION = r"(?:mysql|mariadb) \w{0,5} (?: [ ] [^\s;|&]{1,64} ){0,8}? [ ]-p"
+_PRIVATE_KEY_HEADER = r"-----BEGIN[ ][A-Z ]{0,20}PRIVATE[ ]KEY[A-Z ]{0,9}-----"
+_OPTION_VALUE_OR_KEY = r"""
+    (?: (?<=-) .*? (?: (?=-----END) | \Z )          # the body of a private key
+      | "[^"]*"? | '[^']*'?                         # quoted, perhaps truncated
+      | [^\s"']+                                    # one word
+    )
+"""
+_OPTION_OR_PRIVATE_KEY = re.compile(
+    rf"""
+    ( {_SENSITIVE_OPTION} | {_MYSQL_P_OPTION} | {_PRIVATE_KEY_HEADER} )
+    {_OPTION_VALUE_OR_KEY}
     """,
-    re.VERBOSE | re.DOTALL | re.ASCII,
+    _FLAGS,
 )
-# Tokens that tell by their beginning what they are. Nothing of them stays: the group is empty.
-_KNOWN = re.compile(
-    r"(?:eyJ|gh[oprsu]_(?<!\w....)|github_pat_|glpat-|xox[a-z]-|sk_live_|sk-(?<!\w...)|AIza"
-    r"|A[KS]IA(?<!\w....))[\w.-]{16,}()"
+
+# The lookbehinds require the start of a word. They follow the prefix because that is faster.
+_TOKEN_WITH_KNOWN_PREFIX = re.compile(
+    r"""
+    (?: eyJ                                         # JSON Web Token
+      | gh[oprsu]_(?<!\w....) | github_pat_         # GitHub
+      | glpat-                                      # GitLab
+      | xox[a-z]-                                   # Slack
+      | sk_live_ | sk-(?<!\w...)                    # Stripe, OpenAI and others
+      | AIza                                        # Google
+      | A[KS]IA(?<!\w....)                          # AWS
+    )
+    [\w.-]{16,}
+    ()                                              # Nothing is kept.
+    """,
+    re.VERBOSE,
 )
-# Hashes of passwords, as crypt, Django and PostgreSQL write them.
-_HASH = re.compile(
-    r"(\$(?:[156y]|2[aby]|argon2id?|scrypt|pbkdf2[\w-]{0,9})\$|pbkdf2_sha256\$|SCRAM-SHA-256\$)"
-    r"[\w$./+=,:-]{16,}"
+_PASSWORD_HASH = re.compile(
+    r"""
+    ( \$(?:[156y]|2[aby]|argon2id?|scrypt|pbkdf2[\w-]{0,9})\$   # crypt
+    | pbkdf2_sha256\$                                           # Django
+    | SCRAM-SHA-256\$                                           # PostgreSQL
+    )
+    [\w$./+=,:-]{16,}
+    """,
+    re.VERBOSE,
 )
-# Our own secrets, as they may be written, and what finds them. The last ones are kept: a password
-# that was changed may still stand in a message of a minute ago.
+_SECRET_PATTERNS = (_TOKEN_WITH_KNOWN_PREFIX, _PASSWORD_HASH, _OPTION_OR_PRIVATE_KEY, _NAMED_SECRET)
+
+# The pattern for each spelling of a registered secret, oldest first. Replaced passwords stay
+# registered, because a recent message may still contain them.
 _own: dict[str, re.Pattern[str]] = {}
-_MOST = 200
-_SHORT = 8  # characters: a shorter one may be a part of ordinary words
-_OF_USER = re.compile(r"[\w+]+://([^:/@]*):([^@]*)@")
-_OF_QUERY = re.compile(r"[?&](?:ssl)?password=([^&]+)")
+_MAX_REGISTERED_SPELLINGS = 200
+# A shorter secret may be part of ordinary words, so it is only masked as a whole word.
+_MIN_LENGTH_TO_MASK_INSIDE_WORDS = 8
+_URL_USER_AND_PASSWORD = re.compile(r"[\w+]+://(?P<user>[^:/@]*):(?P<password>[^@]*)@")
+_URL_PASSWORD_PARAMETER = re.compile(r"[?&](?:ssl)?password=([^&]+)")
 
 
 def hide(secret: str) -> None:
-    """Mask this secret of ours from now on, word for word and as URLs and JSON write it."""
-    for written in {secret, quote(secret, safe=""), json.dumps(secret)[1:-1]} - {""}:
-        word = re.escape(written)
-        pattern = word if len(written) >= _SHORT else rf"(?<!\w){word}(?!\w)"
-        _own.pop(written, None)  # now it is the last one
-        _own[written] = re.compile(pattern)
-    while len(_own) > _MOST:
-        del _own[next(iter(_own))]
+    """Register a secret to be masked from now on, also in its URL-encoded and JSON forms."""
+    spellings = {secret, quote(secret, safe=""), json.dumps(secret)[1:-1]} - {""}
+    for spelling in spellings:
+        pattern = re.escape(spelling)
+        if len(spelling) < _MIN_LENGTH_TO_MASK_INSIDE_WORDS:
+            pattern = rf"(?<!\w){pattern}(?!\w)"
+        _own.pop(spelling, None)  # Inserting it again makes it the newest.
+        _own[spelling] = re.compile(pattern)
+    while len(_own) > _MAX_REGISTERED_SPELLINGS:
+        oldest = next(iter(_own))
+        del _own[oldest]
 
 
 def hide_password(url: str) -> None:
-    # One that is its user's name, as `guest` is, is no secret: the name is shown everywhere.
-    if (match := _OF_USER.match(url)) and match[1] != match[2]:
-        hide(unquote(match[2]))
-    for password in _OF_QUERY.findall(url):
+    """Register the passwords in a URL to be masked from now on."""
+    match = _URL_USER_AND_PASSWORD.match(url)
+    # A password that equals the user name, as in guest:guest, is no secret: the name is shown.
+    if match and match["password"] != match["user"]:
+        hide(unquote(match["password"]))
+    for password in _URL_PASSWORD_PARAMETER.findall(url):
         hide(unquote(password))
 
 
 def shown_url(url: "URL") -> str:
-    """Return a database's URL for people: without passwords, and with readable hosts."""
+    """Format a database URL for display, with masked passwords and unescaped hosts."""
     address = url.set(query={}).render_as_string(hide_password=True)
     parameters = {
         name: _MASK if name.endswith("password") else value for name, value in url.query.items()
@@ -105,20 +178,25 @@ def shown_url(url: "URL") -> str:
 
 def without_secrets(text: str) -> str:
     """Return the text with passwords of URLs, and values of names such as `api_token`, masked."""
-    for secret, pattern in list(_own.items()):  # another thread may connect, and learn of one
+    for secret, pattern in list(_own.items()):  # a copy: another thread may register a secret
         if secret in text:
             text = pattern.sub(_MASK, text)
     if "@" in text:
-        text = _URL.sub(_masked_url, text)
-    for pattern in (_KNOWN, _HASH, _DASHED, _NAMED):
+        text = _URL_AFTER_SCHEME.sub(_masked_url, text)
+    for pattern in _SECRET_PATTERNS:
         text = pattern.sub(lambda match: match[1] + _MASK, text)
     return text
 
 
 def _masked_url(match: re.Match[str]) -> str:
-    """A password may hold any character, so the last @ of the word ends it."""
-    word = match[0]
-    before, at, host = word.rpartition("@")
-    if at and (user := _USER.match(before)):
+    """Mask the password in a matched URL, or all credentials if there is no `user:` part."""
+    url = match[0]
+    # A password may contain any character, so it extends to the last @.
+    credentials, at_sign, host = url.rpartition("@")
+    if not at_sign:
+        return url
+    if user := _URL_USER.match(credentials):
         return f"{user[0]}{_MASK}@{host}"
-    return f"//{_MASK}@{host}" if at and "/" not in before[2:] else word
+    if "/" in credentials.removeprefix("//"):
+        return url  # The @ is in the path.
+    return f"//{_MASK}@{host}"

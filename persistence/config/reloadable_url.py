@@ -4,17 +4,22 @@ from collections.abc import Callable
 
 
 class ReloadableUrl(str):
-    """A URL as its file had it at the start; `now` reads the file again, or raises `ValueError`."""
+    """A URL from a file, as it was at startup.
 
-    now: Callable[[], str]
+    Attributes:
+        reload: Reads the file again and returns its URL. May raise `ValueError`.
+    """
+
+    reload: Callable[[], str]
 
     @classmethod
-    def read_by(cls, now: Callable[[], str]) -> "ReloadableUrl":
-        url = cls(now())
-        url.now = now
+    def read_by(cls, reload: Callable[[], str]) -> "ReloadableUrl":
+        """Create a URL by calling `reload`, and keep that function for later calls."""
+        url = cls(reload())
+        url.reload = reload
         return url
 
 
 def latest(url: str) -> str:
-    """Return what the URL is now: its file may have another password by then."""
-    return url.now() if isinstance(url, ReloadableUrl) else url
+    """Return the current value of a URL, reading its file again if it came from one."""
+    return url.reload() if isinstance(url, ReloadableUrl) else url

@@ -8,22 +8,26 @@ from pathlib import Path
 
 
 def text_of(path: Path, errors: str = "strict") -> str:
+    """Read a text file, detecting its encoding. `errors` is passed to `bytes.decode`."""
     return whole_as_utf8(path.read_bytes()).decode(errors=errors)
 
 
 def whole_as_utf8(content: bytes) -> bytes:
+    """Convert the content of a file to UTF-8 without a byte order mark."""
     return b"".join(as_utf8([content]))
 
 
 def as_utf8(chunks: Iterable[bytes]) -> Iterator[bytes]:
-    """Give what a person's file holds as UTF-8, without the mark at its beginning.
+    """Convert a stream of bytes to UTF-8 without a byte order mark.
 
-    PowerShell's `>` writes UTF-16. Bytes that are no text stay none: the reader names their line.
+    PowerShell's `>` writes UTF-16, for example. Invalid bytes do not raise here, so that the caller
+    can report their line.
     """
-    rest, start = iter(chunks), b""
+    rest = iter(chunks)
+    start = b""
     for chunk in rest:
         start += chunk
-        if len(start) >= 4 or b"\n" in start:  # bytes that tell the encoding
+        if len(start) >= 4 or b"\n" in start:  # enough to detect the encoding
             break
     encoding = detect_encoding(start)
     if encoding.startswith("utf-8"):

@@ -1,1 +1,1 @@
-"""The database itself: connections, time, locks, errors, and rows in bulk."""
+"""Low-level database access: connections, time, locks, errors and bulk statements."""

@@ -1,8 +1,10 @@
-"""Statements for a whole batch: on PostgreSQL its rows travel together.
+"""Inserts and updates the rows of a whole batch with few statements.
 
-They are one parameter, JSON text; many new rows go by COPY. Rows with a column that JSON cannot
-carry exactly go one by one, and so do all on SQLite, where no round trip is to be saved. Whichever
-way a value goes, the type of its column makes it ready for the driver, as in any other statement.
+Rows are written in one of three ways:
+
+* by COPY, for many new rows on PostgreSQL;
+* as one JSON parameter, for other rows on PostgreSQL;
+* one by one, if JSON cannot carry a column exactly, and on SQLite, which has no round trips.
 """
 
 from collections.abc import Callable, Iterable, Sequence
@@ -23,15 +25,22 @@ from persistence.engine.row_encoding import goes_as_json as goes_as_json  # noqa
 from persistence.engine.row_encoding import plain as plain  # noqa  TEMPORARY
 from persistence.engine.value_checks import checked_rows
 
-MANY = 100  # rows from which on a COPY, which takes more round trips, is faster
+MANY = 100  # COPY needs more round trips, and is faster only from this many rows.
 
 Row = dict[str, Any]  # values by the keys of their columns
 
-Returning = ReturningInsert[Any] | ReturningUpdate[Any] | ReturningDelete[Any]
+ReturningStatement = ReturningInsert[Any] | ReturningUpdate[Any] | ReturningDelete[Any]
 
 
 class Part(NamedTuple):
-    """Rows of a table to insert; or to update, where they have a key as `update_rows` takes it."""
+    """Rows to write to one table.
+
+    Attributes:
+        table: The table.
+        rows: The rows, which all have the same columns.
+        key: The columns that identify the rows to update, as for `update_rows`. If it is empty, the
+            rows are inserted.
+    """
 
     table: sa.Table
     rows: Sequence[Row]
@@ -39,69 +48,91 @@ class Part(NamedTuple):
 
 
 class Change(NamedTuple):
-    """A statement that returns a column, its parameters, and what is done with the values."""
+    """A write statement that returns one column, with a callback for the returned values."""
 
-    statement: Returning
+    statement: ReturningStatement
     parameters: dict[str, Any]
-    take: Callable[[Sequence[Any]], None]
+    on_result: Callable[[Sequence[Any]], None]
 
 
 def insert_rows(transaction: Transaction, table: sa.Table, rows: Sequence[Row]) -> None:
-    """Insert rows of the same columns. Raises `Refused` where the database leaves one out."""
+    """Insert rows that all have the same columns.
+
+    Raises:
+        StatementRefused: A value cannot be stored, or the database skipped a row.
+    """
     rows = checked_rows(table, rows, transaction.database.engine.name)
-    names = tuple(rows[0])
-    is_complete = transaction.is_postgresql and not row_encoding._has_other_defaults(table, names)
-    if is_complete and len(rows) >= MANY and row_encoding._needs_no_sql(table):
-        statement, options = row_encoding._copy_statement(table, names)
-        result = transaction.connection.exec_driver_sql(
-            statement, row_encoding._values(table, rows), options
-        )
-    elif is_complete and row_encoding.goes_as_json(table):
-        result = transaction.execute(
-            row_encoding._json_statement(table, names), row_encoding._as_json(table, rows)
-        )
+    column_keys = tuple(rows[0])
+    can_send_in_bulk = transaction.is_postgresql and not row_encoding.omits_python_default(
+        table, column_keys
+    )
+    if can_send_in_bulk and len(rows) >= MANY and row_encoding.binds_without_sql(table):
+        copy, options = row_encoding.copy_statement(table, column_keys)
+        values = row_encoding.driver_values(table, rows)
+        result = transaction.connection.exec_driver_sql(copy, values, options)
+    elif can_send_in_bulk and row_encoding.goes_as_json(table):
+        statement = row_encoding.json_statement(table, column_keys)
+        result = transaction.execute(statement, row_encoding.json_parameter(table, rows))
     else:
         result = transaction.execute(table.insert(), rows)
-    require_all(table, len(rows), result.rowcount)
+    require_row_count(table, len(rows), result.rowcount)
 
 
 def update_rows(
     transaction: Transaction, table: sa.Table, key: Sequence[str], rows: Sequence[Row]
 ) -> None:
-    """Update rows, found by their columns `key`. Raises `Refused` where one stays as it was.
+    """Update rows that are identified by the columns in `key`.
 
-    With `was_status` in the key, say, a row must still have that `status`. Else this raises
-    `Collision`.
+    A key with the prefix `was_` is an optimistic check: with `was_status`, a row is only updated
+    if its `status` still has that value.
+
+    Raises:
+        ConcurrentWrite: A row no longer has its `was_` values.
+        StatementRefused: A value cannot be stored, or the database skipped a row.
     """
     rows = checked_rows(table, rows, transaction.database.engine.name)
-    names = tuple(rows[0])
+    column_keys = tuple(rows[0])
     if transaction.is_postgresql and row_encoding.goes_as_json(table):
-        statement = row_encoding._json_statement(table, names, tuple(key))
-        result = transaction.execute(statement, row_encoding._as_json(table, rows))
+        statement = row_encoding.json_statement(table, column_keys, tuple(key))
+        result = transaction.execute(statement, row_encoding.json_parameter(table, rows))
     else:
-        longest = max(names, key=len)
-        conditions = {name: f"key_{longest}_{name}" for name in key}  # no column has such a name
-        update = table.update().values({n: sa.bindparam(n) for n in names if n not in key})
-        for name, parameter in conditions.items():
-            update = update.where(row_encoding._column_of(table, name) == sa.bindparam(parameter))
-        parameters = [row | {p: row[name] for name, p in conditions.items()} for row in rows]
+        # A name that contains the longest column key cannot clash with any column.
+        longest_key = max(column_keys, key=len)
+        key_parameters = {name: f"key_{longest_key}_{name}" for name in key}
+        new_values: Row = {name: sa.bindparam(name) for name in column_keys if name not in key}
+        update = table.update().values(new_values)
+        for name, parameter in key_parameters.items():
+            column = row_encoding.column_for_key(table, name)
+            update = update.where(column == sa.bindparam(parameter))
+        parameters = [
+            row | {parameter: row[name] for name, parameter in key_parameters.items()}
+            for row in rows
+        ]
         result = transaction.execute(update, parameters)
-    require_all(table, len(rows), result.rowcount, key)
+    require_row_count(table, len(rows), result.rowcount, key)
 
 
-def require_all(table: sa.Table, rows: int, written: int, key: Sequence[str] = ()) -> None:
-    """Raise `Refused` unless a statement has written, or deleted, all rows that it was given."""
-    if written < rows and any(name not in table.c for name in key):
+def require_row_count(
+    table: sa.Table, expected: int, affected: int, key: Sequence[str] = ()
+) -> None:
+    """Check that a statement has written or deleted as many rows as it was given.
+
+    Raises:
+        ConcurrentWrite: Rows are missing, and `key` includes a `was_` check.
+        StatementRefused: Rows are missing for another reason.
+    """
+    if affected >= expected:
+        return
+    if any(name not in table.c for name in key):
         raise Collision(f"Another transaction has changed a row of {table.name} since it was read.")
-    if written < rows:
-        raise Refused(
-            f"{rows - written} of {rows} rows of {table.name} were left out by the database:"
-            " a trigger, a rule or a policy does that in silence."
-        )
+    raise Refused(
+        f"{expected - affected} of {expected} rows of {table.name} were left out by the database:"
+        " check the table's triggers, rules and row-level security policies."
+    )
 
 
 class Inserts:
-    """New rows of one table, gathered over a batch and written together with others."""
+    """Base class that collects a batch's new rows for one table, until the batch is written."""
 
     _table: sa.Table
 
@@ -111,12 +142,13 @@ class Inserts:
         self._rows: list[dict[str, Any]] = []
 
     def remove(self, ids: Iterable[int]) -> int:
-        """Delete rows that other transactions have written; return how many were there."""
+        """Delete stored rows by id, at once, and return how many were deleted."""
         conditions = self._table.c.component == self._component, queries.OneOf(self._table.c.id)
         with driver_errors():
-            removal = sa.delete(self._table).where(*conditions)
-            return int(self._transaction.execute(removal, {"ids": list(ids)}).rowcount)
+            statement = sa.delete(self._table).where(*conditions)
+            return int(self._transaction.execute(statement, {"ids": list(ids)}).rowcount)
 
     @property
     def new(self) -> Part:
+        """The collected rows, ready to be inserted."""
         return Part(self._table, self._rows)

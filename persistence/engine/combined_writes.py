@@ -11,27 +11,34 @@ from persistence.engine.bulk import (
     MANY,
     Change,
     Part,
-    Returning,
+    ReturningStatement,
     Row,
     insert_rows,
-    require_all,
+    require_row_count,
     update_rows,
 )
 from persistence.engine.database import Transaction
 
 
-def steps_to_write(
-    transaction: Transaction, writes: Iterable[Change | Part], channel: str, news: str
+def plan_writes(
+    transaction: Transaction, writes: Iterable[Change | Part], channel: str, payload: str
 ) -> Iterator[Callable[[], None]]:
-    """Yield the steps that write all this: on PostgreSQL one for what is few, and the news.
+    """Yield functions that execute the writes when they are called in order.
 
-    New rows come last, and no change finds one of them.
+    On PostgreSQL, all small writes share one statement. Large inserts come last. No update or
+    delete sees a row that these writes insert.
+
+    Args:
+        transaction: The transaction to write in.
+        writes: The statements and rows to write.
+        channel: The PostgreSQL channel to notify.
+        payload: The payload of the notification. If it is empty, none is sent.
     """
-    few: list[Change | Part] = []
-    inserts = []
+    small_writes: list[Change | Part] = []
+    separate_inserts = []
     for write in writes:
         if isinstance(write, Change):
-            few.append(write)
+            small_writes.append(write)
         elif not write.rows:
             continue
         elif (
@@ -39,47 +46,62 @@ def steps_to_write(
             and transaction.is_postgresql
             and row_encoding.goes_as_json(write.table)
         ):
-            few.append(write)
+            small_writes.append(write)
         elif write.key:
             yield partial(update_rows, transaction, write.table, write.key, write.rows)
         else:
-            inserts.append(partial(insert_rows, transaction, write.table, write.rows))
-    yield partial(_write_few, transaction, few, channel, news)
-    yield from inserts
+            separate_inserts.append(partial(insert_rows, transaction, write.table, write.rows))
+    yield partial(_execute_small_writes, transaction, small_writes, channel, payload)
+    yield from separate_inserts
 
 
-def _write_few(
-    transaction: Transaction, writes: Iterable[Change | Part], channel: str, news: str
+def _execute_small_writes(
+    transaction: Transaction, writes: Iterable[Change | Part], channel: str, payload: str
 ) -> None:
-    changes = [_change(*each) if isinstance(each, Part) else each for each in writes]
-    parameters = {"channel": channel, "news": news}
+    """Execute the writes: as one statement on PostgreSQL, and one by one on SQLite."""
+    changes = [_rows_to_statement(*write) if isinstance(write, Part) else write for write in writes]
     if not transaction.is_postgresql:
         for change in changes:
-            change.take(transaction.execute(change.statement, change.parameters).scalars().all())
-    elif changes or news:
+            result = transaction.execute(change.statement, change.parameters)
+            change.on_result(result.scalars().all())
+    elif changes or payload:
+        parameters = {"channel": channel, "news": payload}
         for change in changes:
             parameters |= change.parameters
-        statement = _together(tuple(change.statement for change in changes), notifies=bool(news))
-        row = transaction.execute(statement, parameters).one()
-        for change, returned in zip(changes, row, strict=False):
-            change.take(returned or [])
+        statements = tuple(change.statement for change in changes)
+        combined = _combine_statements(statements, notifies=bool(payload))
+        row = transaction.execute(combined, parameters).one()
+        for change, returned_values in zip(changes, row, strict=False):
+            change.on_result(returned_values or [])
 
 
 @cache
-def _together(statements: tuple[Returning, ...], *, notifies: bool) -> sa.Select[Any]:
-    parts = [statement.cte(f"part_{number}") for number, statement in enumerate(statements)]
-    returned = [sa.select(sa.func.array_agg(*part.c)).scalar_subquery() for part in parts]
-    notify = sa.func.pg_notify(sa.bindparam("channel"), sa.bindparam("news"))
-    return sa.select(*returned, *([notify] if notifies else []))
+def _combine_statements(
+    statements: tuple[ReturningStatement, ...], *, notifies: bool
+) -> sa.Select[Any]:
+    """Build a SELECT that runs each statement as a CTE, and returns an array for each."""
+    ctes = [statement.cte(f"part_{number}") for number, statement in enumerate(statements)]
+    columns: list[Any] = [sa.select(sa.func.array_agg(*cte.c)).scalar_subquery() for cte in ctes]
+    if notifies:
+        columns.append(sa.func.pg_notify(sa.bindparam("channel"), sa.bindparam("news")))
+    return sa.select(*columns)
 
 
-def _change(table: sa.Table, rows: Sequence[Row], key: tuple[str, ...]) -> Change:
-    statement = _returning(table, tuple(rows[0]), key)
-    parameter = row_encoding._as_json(table, rows)
-    return Change(statement, parameter, lambda ones: require_all(table, len(rows), len(ones), key))
+def _rows_to_statement(table: sa.Table, rows: Sequence[Row], key: tuple[str, ...]) -> Change:
+    """Build the statement that writes these rows, with a check that none was skipped."""
+    statement = _counting_statement(table, tuple(rows[0]), key)
+    parameters = row_encoding.json_parameter(table, rows)
+
+    def check_count(returned_values: Sequence[Any]) -> None:
+        require_row_count(table, len(rows), len(returned_values), key)
+
+    return Change(statement, parameters, check_count)
 
 
 @cache
-def _returning(table: sa.Table, names: tuple[str, ...], key: tuple[str, ...]) -> Returning:
+def _counting_statement(
+    table: sa.Table, column_keys: tuple[str, ...], key: tuple[str, ...]
+) -> ReturningStatement:
+    """Build an INSERT or UPDATE that returns 1 for each written row, so they can be counted."""
     one = sa.literal_column("1", sa.Integer).label("one")
-    return row_encoding._json_statement(table, names, key).returning(one)
+    return row_encoding.json_statement(table, column_keys, key).returning(one)

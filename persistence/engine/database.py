@@ -1,4 +1,4 @@
-"""The engine: one database as one process uses it, and whether it can keep our promises."""
+"""A process's connection pool and clock for one database, and transactions on it."""
 
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
@@ -17,23 +17,31 @@ from persistence.engine import errors, sessions
 from persistence.engine.errors import driver_errors
 from persistence.engine.identifiers import quote_all_keywords
 
-# How many rows an INSERT has written, too: `require_all` asks for it.
-_COUNTING = {"preserve_rowcount": True}
-_TIME = "SELECT extract(epoch FROM clock_timestamp())::float8"
+# Makes SQLAlchemy report the row count of an INSERT too, which `require_row_count` needs.
+_PRESERVE_ROW_COUNT = {"preserve_rowcount": True}
+_SERVER_TIME_QUERY = "SELECT extract(epoch FROM clock_timestamp())::float8"
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
-_STALE = 60.0  # seconds after which the database is asked for the time again, as it is asked anyway
-_ANOTHER_KIND = "the URL names another kind of database, which needs a new start"
+_CLOCK_SYNC_INTERVAL_SECONDS = 60.0
+_BACKEND_CHANGED_MESSAGE = "the URL now names another kind of database: restart the process"
 
 
 class Database(AbstractContextManager["Database"]):
-    """One database as one process uses it; a connection is opened when it is first needed.
+    """The connection pool for a PostgreSQL or SQLite database. Connections open on first use.
 
-    `url`: if it is a `ReloadableUrl`, its file is read for each connection of PostgreSQL.
-    `deadline`: seconds that any statement may take; a wait for a lock gets a third of it. None:
-    statements take as long as they need, as those that migrate do.
-    `connections`: how many it may hold at a time, 2 unless told (on SQLite 15). Who needs one more
-    waits for it, 30 seconds at most.
-    `lock_timeout`: seconds to wait for a lock on PostgreSQL, instead of a third of the deadline.
+    Args:
+        url: The database URL. The file of a `ReloadableUrl` is read again for each connection to
+            PostgreSQL.
+        deadline: The seconds that a statement may take. A wait for a lock gets a third of it. None
+            means no limit, as migrations need it.
+        read_only: On SQLite, begin transactions without taking the write lock.
+        connections: The maximum number of open connections: by default 2, and 15 on SQLite. A
+            caller that needs one more waits for up to 30 seconds.
+        lock_timeout: The seconds to wait for a lock on PostgreSQL, instead of a third of the
+            deadline.
+
+    Attributes:
+        engine: The SQLAlchemy engine.
+        errors: The number of database errors so far, by the label that the metrics use.
     """
 
     def __init__(
@@ -50,23 +58,24 @@ class Database(AbstractContextManager["Database"]):
         self.is_postgresql = self.url.get_backend_name() == "postgresql"
         self._deadline = deadline
         self._lock_timeout = lock_timeout
-        self._begin = "BEGIN" if read_only else "BEGIN IMMEDIATE"
-        self._asked_at, self._offset = -inf, 0.0  # when we asked for the time, and its lead
-        self._moment = 0
+        self._sqlite_begin_statement = "BEGIN" if read_only else "BEGIN IMMEDIATE"
+        self._clock_synced_at = -inf
+        self._clock_offset_seconds = 0.0  # the database's time minus `monotonic()`
+        self._last_microseconds = 0
         self._tables_with_rules: set[sa.Table] = set()
         if connections is None and self.is_postgresql:
             connections = 2
-        # One stays open; the others are closed when they are given back.
+        # One connection stays open. The others are closed when they return to the pool.
         pool = {"pool_size": 1, "max_overflow": connections - 1} if connections else {}
         self.engine = sa.create_engine(
-            self.url, creator=self._open, execution_options=_COUNTING, **pool
+            self.url, creator=self._open_connection, execution_options=_PRESERVE_ROW_COUNT, **pool
         )
         quote_all_keywords(self.engine.dialect)
         if self.is_postgresql:
-            sa.event.listen(self.engine, "do_executemany", _copy)
+            sa.event.listen(self.engine, "do_executemany", _execute_copy)
         else:
             sa.event.listen(self.engine, "begin", self._begin_sqlite)
-        sa.event.listen(self.engine, "checkout", self._keep_time)
+        sa.event.listen(self.engine, "checkout", self._sync_clock_if_due)
         sa.event.listen(self.engine, "handle_error", self._on_error)
         self.errors = Counter(dict.fromkeys(map(errors.name_of, errors.ERRORS), 0))
 
@@ -74,18 +83,19 @@ class Database(AbstractContextManager["Database"]):
         self.dispose()
 
     def autocommit_connection(self) -> sa.Connection:
+        """Return a connection that commits each statement at once."""
         option = {"isolation_level": "AUTOCOMMIT"} if self.is_postgresql else {"begin": False}
         return self.engine.connect().execution_options(**option)
 
     def in_transactions(self, connection: sa.Connection) -> None:
-        """Let what follows on such a connection be in transactions again."""
+        """Switch an autocommit connection back to using transactions."""
         connection.rollback()
         level = connection.default_isolation_level
         option = {"isolation_level": level} if self.is_postgresql else {"begin": True}
         connection.execution_options(**option)
 
     def dispose(self) -> None:
-        """Close what is open; the next use opens anew."""
+        """Close the pooled connections. The next use opens a new one."""
         self.engine.dispose()
 
     def read(self, query: sa.Executable, values: Mapping[str, Any] | None = None) -> Sequence[Any]:
@@ -94,85 +104,93 @@ class Database(AbstractContextManager["Database"]):
             return connection.execute(query, values).all()
 
     def write(self, statement: sa.Executable, values: Any = None) -> int:
-        """Run a statement in a transaction; count the changed rows. Raises `PersistenceError`."""
+        """Execute and commit a statement, and return its row count. Raises `PersistenceError`."""
         with driver_errors(), self.engine.begin() as connection:
             return connection.execute(statement, values).rowcount
 
-    def can_combine(self, table: sa.Table) -> bool:
+    def can_combine_writes(self, table: sa.Table) -> bool:
         """Tell whether one statement can change this table together with others."""
         return self.is_postgresql and table not in self._tables_with_rules
 
-    def note_rules(self, table: sa.Table) -> None:
+    def mark_table_with_rules(self, table: sa.Table) -> None:
         """Remember that a table has rules (`CREATE RULE`), and needs statements of its own."""
         self._tables_with_rules.add(table)
 
     def now(self) -> datetime:
-        """Return the database's time, by which ages and due times are counted."""
-        if self._asked_at == -inf:
+        """Return the current time by the database's clock, which all ages and due times use."""
+        if self._clock_synced_at == -inf:
             with driver_errors():
                 self.engine.connect().close()
-        return _EPOCH + timedelta(seconds=monotonic() + self._offset)
+        return _EPOCH + timedelta(seconds=monotonic() + self._clock_offset_seconds)
 
     def moment(self, after: int = 0) -> int:
-        """Return the time in microseconds. It is higher than `after`, and than at each call before.
+        """Return the time in microseconds, raised above `after` and above every earlier result.
 
-        Clocks may go back, and no process knows the database's time exactly.
+        The result is used for ordering. The plain time would not do: clocks may go back, and a
+        process knows the database's time only approximately.
         """
         now = int(self.now().timestamp() * 1_000_000)
-        self._moment = max(now, self._moment + 1, after + 1)
-        return self._moment
+        self._last_microseconds = max(now, self._last_microseconds + 1, after + 1)
+        return self._last_microseconds
 
-    def ask_time(self, connection: sa.Connection) -> datetime:
+    def fetch_server_time(self, connection: sa.Connection) -> datetime:
+        """Synchronize with the database's clock now, and return its time."""
         with driver_errors():
-            self._ask_time(connection.connection.driver_connection)
+            self._sync_clock(connection.connection.driver_connection)
         return self.now()
 
     def _on_error(self, context: sa.ExceptionContext) -> None:
+        """Mark and count a driver's error, and discard the connection if it may be unusable."""
         error = context.sqlalchemy_exception
         if not isinstance(error, sa.exc.DBAPIError):
             return
-        error.is_of_our_engine = True  # type: ignore[attr-defined]  # one of a handler may not
-        kind = errors.meaning(error)
-        if issubclass(kind, errors.StorageUnavailable | errors.Stale):
-            context.is_disconnect = True  # it would stay read-only after a switchover, say
-        self.errors[errors.name_of(kind)] += 1
+        error.is_from_own_database = True  # type: ignore[attr-defined]
+        error_class = errors.classify_error(error)
+        if issubclass(error_class, errors.StorageUnavailable | errors.Stale):
+            # After a switchover, for example, the connection would stay read-only.
+            context.is_disconnect = True
+        self.errors[errors.name_of(error_class)] += 1
 
-    def _keep_time(self, connection: Any, record: object, proxy: object) -> None:
-        if monotonic() - self._asked_at > _STALE:
-            self._ask_time(connection)
+    def _sync_clock_if_due(self, connection: Any, record: object, proxy: object) -> None:
+        if monotonic() - self._clock_synced_at > _CLOCK_SYNC_INTERVAL_SECONDS:
+            self._sync_clock(connection)
 
-    def _ask_time(self, connection: Any) -> None:
-        before = monotonic()
-        # SQLite works in our own process, by its clock.
-        seconds = connection.ask(_TIME) if self.is_postgresql else time()
-        self._asked_at = monotonic()
-        self._offset = seconds - (before + self._asked_at) / 2
+    def _sync_clock(self, connection: Any) -> None:
+        """Measure the offset between the database's clock and the monotonic clock."""
+        started_at = monotonic()
+        # SQLite runs in this process, so its clock is the system's.
+        server_time = connection.query_scalar(_SERVER_TIME_QUERY) if self.is_postgresql else time()
+        self._clock_synced_at = monotonic()
+        self._clock_offset_seconds = server_time - (started_at + self._clock_synced_at) / 2
 
-    def _open(self) -> sessions.Session | sessions.File:
-        """Make a session ours before SQLAlchemy asks it anything."""
-        self._asked_at = -inf  # another server may answer now
+    def _open_connection(self) -> sessions.PostgresConnection | sessions.SQLiteConnection:
+        """Open and configure a driver connection, before SQLAlchemy runs any query on it."""
+        self._clock_synced_at = -inf  # After a failover, this is another server's clock.
         if not self.is_postgresql:
             return sessions.open_sqlite(self.url, self._deadline)
         try:
             url = sa.make_url(latest(self._given))
         except ValueError as error:
-            raise sessions.NoAddress(str(error)) from error
+            raise sessions.UrlUnavailable(str(error)) from error
         if url.get_backend_name() != self.url.get_backend_name():
-            raise sessions.NoAddress(_ANOTHER_KIND)
+            raise sessions.UrlUnavailable(_BACKEND_CHANGED_MESSAGE)
         return sessions.open_postgresql(url, self._deadline, self._lock_timeout)
 
     def _begin_sqlite(self, connection: sa.Connection) -> None:
-        # A transaction that turned from reading to writing could not wait for its lock.
+        # Take the write lock at the start: SQLite does not wait for it when a reader starts to
+        # write.
         if connection.get_execution_options().get("begin", True):
-            connection.exec_driver_sql(self._begin)
+            connection.exec_driver_sql(self._sqlite_begin_statement)
 
 
-def _copy(cursor: psycopg.Cursor[Any], statement: str, rows: Iterable[Any], call: Any) -> bool:
-    """Run a COPY with its rows; leave any other statement with many parameters to SQLAlchemy."""
+def _execute_copy(
+    cursor: psycopg.Cursor[Any], statement: str, rows: Iterable[Any], context: Any
+) -> bool:
+    """Send the rows of a COPY statement. Return False to leave other statements to SQLAlchemy."""
     if not statement.startswith("COPY "):
         return False
     with cursor.copy(statement) as copy:
-        if types := call.execution_options.get("types"):
+        if types := context.execution_options.get("types"):
             copy.set_types(types)
         for row in rows:
             copy.write_row(row)
@@ -180,7 +198,7 @@ def _copy(cursor: psycopg.Cursor[Any], statement: str, rows: Iterable[Any], call
 
 
 class Transaction(AbstractContextManager["Transaction"]):
-    """One transaction at a time, each of which begins when it is first asked anything."""
+    """A database transaction that takes a connection and begins at its first statement."""
 
     def __init__(self, database: Database) -> None:
         self.database = database
@@ -208,24 +226,26 @@ class Transaction(AbstractContextManager["Transaction"]):
     def commit(self) -> None:
         try:
             self.connection.commit()
-        except sa.exc.IntegrityError:  # of a deferred constraint; SQLite keeps the transaction open
+        # After a deferred constraint has failed, SQLite keeps the transaction open.
+        except sa.exc.IntegrityError:
             self.connection.rollback()
             raise
 
     def close(self) -> None:
-        """Roll back what was not committed; where that fails, the session ends."""
-        connection, self._connection = self._connection, None
+        """Roll back uncommitted work and release the connection. Discard it if that fails."""
+        connection = self._connection
+        self._connection = None
         if connection is None:
             return
         try:
             connection.close()
-        except BaseException:  # it is raised again, whatever it is
+        except BaseException:  # also a stop signal: the connection must not return to the pool
             connection.invalidate()
             raise
 
 
-def database_file(connection: sa.Connection) -> Path:
-    """Return where the database really is: by whatever links two come to it, they must meet."""
+def sqlite_file_path(connection: sa.Connection) -> Path:
+    """Return the SQLite file's path with links resolved, so that all processes agree on it."""
     files = connection.exec_driver_sql("PRAGMA database_list").all()
     return Path(next(file for _, name, file in files if name == "main")).resolve()
 

@@ -6,72 +6,92 @@ from secrets import randbits
 import sqlalchemy as sa
 
 from persistence.engine import errors
-from persistence.engine.database import Database, database_file
+from persistence.engine.database import Database, sqlite_file_path
 from persistence.engine.errors import driver_errors
 
-_ANOTHER_FILE = "Correct DATABASE_URL, or what is there."
+_SQLITE_FILE_REMEDY = "Correct DATABASE_URL, or the file that it names."
 
 
 def check_database(database: Database) -> None:
-    """Raise `Unsuitable` where no waiting would help, another error where it might.
+    """Check the server's version, and the pooler or the SQLite file.
 
-    Asked once, before work begins, and only by who works: on a replica nothing can be locked or
-    written.
+    Call it once at startup, and only in processes that write: a replica allows no locks or writes.
+
+    Raises:
+        UnsuitableDatabase: An operator has to change something.
+        PersistenceError: The check failed for a reason that may pass.
     """
     if database.is_postgresql:
-        _check_sessions(database)
-        return
-    # An SQLite file is no server that may come back: what is wrong with it is a mistake.
+        _check_postgresql(database)
+    else:
+        _check_sqlite(database)
+
+
+def _check_sqlite(database: Database) -> None:
+    """Check that SQLite is recent enough, and that its file can be read and written."""
+    # Unlike a server, a file does not come back by itself. So no error here counts as an outage.
     try:
         with driver_errors(), database.autocommit_connection() as connection:
-            _check_version(connection)
-            connection.exec_driver_sql("PRAGMA schema_version")  # reads, and locks nobody out
-            path = database_file(connection)
+            _check_server_version(connection)
+            # reads the file without blocking writers
+            connection.exec_driver_sql("PRAGMA schema_version")
+            path = sqlite_file_path(connection)
     except errors.Conflict:
-        return  # somebody writes, so it can be written
+        return  # Another process is writing, so the file is writable.
     except errors.StorageUnavailable as error:
         raise errors.Unsuitable(
-            f"The SQLite file {database.url.database} is of no use: {error}.", _ANOTHER_FILE
+            f"The SQLite file {database.url.database} is of no use: {error}.", _SQLITE_FILE_REMEDY
         ) from error
-    for place in (path, path.parent):
-        if not os.access(place, os.W_OK):
+    for file_or_folder in (path, path.parent):
+        if not os.access(file_or_folder, os.W_OK):
             raise errors.Unsuitable(
-                f"The SQLite file {path} is of no use: {place} cannot be written.", _ANOTHER_FILE
+                f"The SQLite file {path} is of no use: {file_or_folder} cannot be written.",
+                _SQLITE_FILE_REMEDY,
             )
 
 
-def _check_version(connection: sa.Connection) -> None:
-    # Before, PostgreSQL does not end the silent session of a frozen relay, and SQLite has no
-    # RETURNING.
-    name, least, way_out = {
+def _check_server_version(connection: sa.Connection) -> None:
+    """Raise `UnsuitableDatabase` if the database is older than the oldest supported version."""
+    # PostgreSQL 14 added `idle_session_timeout`, which ends the session of a frozen relay. SQLite
+    # 3.35 added RETURNING.
+    name, minimum, remedy = {
         "postgresql": ("PostgreSQL", (14,), "Upgrade it."),
         "sqlite": ("SQLite", (3, 35), "Use a Python that has a newer one."),
     }[connection.dialect.name]
-    version = connection.dialect.server_version_info or least
-    if version < least:
-        actual, required = (".".join(map(str, numbers)) for numbers in (version, least))
-        raise errors.Unsuitable(f"{name} {actual} is too old: {required} is the least.", way_out)
+    version = connection.dialect.server_version_info or minimum
+    if version < minimum:
+        actual, required = (".".join(map(str, numbers)) for numbers in (version, minimum))
+        raise errors.Unsuitable(f"{name} {actual} is too old: {required} is the least.", remedy)
 
 
-def _check_sessions(database: Database) -> None:
-    """Leave a session for a moment while a transaction is open, and see whether it is the same."""
-    key, session = randbits(63), sa.func.pg_backend_pid()
+def _check_postgresql(database: Database) -> None:
+    """Check the version, and that no pooler shares server sessions between connections.
+
+    The test takes a lock on one connection and opens a transaction on another. The first connection
+    must still have its server session and its lock afterwards.
+    """
+    lock_key = randbits(63)
+    backend_pid = sa.func.pg_backend_pid()
     try:
         with driver_errors(), database.autocommit_connection() as connection:
-            _check_version(connection)
-            first = connection.execute(sa.select(session, sa.func.pg_try_advisory_lock(key))).one()
+            _check_server_version(connection)
+            take_lock = sa.select(backend_pid, sa.func.pg_try_advisory_lock(lock_key))
+            release_lock = sa.select(backend_pid, sa.func.pg_advisory_unlock(lock_key))
+            pid_and_lock = connection.execute(take_lock).one()
             with database.engine.connect() as other:
-                # A pooler gives it the session that has just become free: ours.
-                is_ours = other.scalar(sa.select(session)) != first[0]
-                again = sa.select(session, sa.func.pg_advisory_unlock(key))
-                is_ours = is_ours and connection.execute(again).one() == first
+                # A transaction pooler would give it the session that has just become idle.
+                has_own_session = other.scalar(sa.select(backend_pid)) != pid_and_lock[0]
+                has_own_session = (
+                    has_own_session and connection.execute(release_lock).one() == pid_and_lock
+                )
     except errors.StorageUnavailable as error:
-        if "statement pooling mode" not in str(error):  # with which PgBouncer refuses a BEGIN
+        if "statement pooling mode" not in str(error):  # PgBouncer's refusal of a BEGIN
             raise
-        is_ours = False
-    if not is_ours:
+        has_own_session = False
+    if not has_own_session:
         raise errors.Unsuitable(
             "The database is behind a pooler that gives each transaction another session (PgBouncer"
-            " with pool_mode transaction or statement): locks and plans need one of our own.",
+            " with pool_mode transaction or statement): locks and prepared statements need a fixed"
+            " session.",
             "Set pool_mode = session, or connect to PostgreSQL itself.",
         )

@@ -1,6 +1,8 @@
-"""What the rest of the program hears of the database: never a driver's exception."""
+"""Database exceptions, and the translation of the drivers' errors into them.
 
-import re
+Code outside `persistence` never sees an exception of SQLAlchemy, psycopg or sqlite3.
+"""
+
 import sqlite3
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -10,62 +12,71 @@ from sqlalchemy import exc
 
 
 class NoAnswer(psycopg.OperationalError):
-    """Our own deadline has passed."""
+    """Raised by our psycopg connection when the server does not answer within the deadline."""
 
 
 class PersistenceError(Exception):
-    """The database did not do what was asked; the message says why, without any value.
+    """Base class of database errors. The message quotes no stored or sent data.
 
-    `said`: the database's own words, which may hold what a sender wrote: for our tables alone.
+    Attributes:
+        server_message: The database's own message. It may quote a sender's data, so it may be
+            stored in the component's tables, but must not be logged or sent.
     """
 
     said: str | None = None
 
 
 class StorageUnavailable(PersistenceError):
-    """The database is away, full, read-only, shutting down or silent: hold and ask again."""
+    """The database is unreachable, full, read-only or shutting down. Wait and try again."""
 
 
 class Silent(StorageUnavailable):
-    """Nothing was heard within our own deadline: it is away, or was asked for too much at once."""
+    """The database did not answer within the deadline: it is down, or the batch is too large."""
 
 
 class TooSlow(StorageUnavailable):
-    """The database ended a transaction that took too long: ask for less at once."""
+    """The database cancelled a statement or transaction that took too long. Try a smaller batch."""
 
 
 class Doubtful(StorageUnavailable):
-    """The database refuses, for all or for one command alone: its rights, tables or functions."""
+    """A database error that may be an outage, or may be caused by a single command.
+
+    Examples are a missing privilege, table or function.
+    """
 
 
 class Conflict(PersistenceError):
-    """Another transaction was in the way (deadlock, serialization, a lock): do it again."""
+    """A deadlock, serialization failure or lock stopped the transaction. Repeat it."""
 
 
 class Locked(Conflict):
-    """Another transaction holds a lock for longer than we wait for it."""
+    """Another transaction held a lock for longer than the lock timeout.
 
-    kind: str | None = None  # of the aggregates that were to be locked, where it was then
+    Attributes:
+        aggregate_type: The type of the aggregates that were being locked, if any were.
+    """
+
+    kind: str | None = None
 
 
 class Stale(Conflict):
-    """The session remembers tables or statements as they were: do it again on a new one."""
+    """The session's cached schema or prepared statements are outdated. Retry on a new session."""
 
 
 class Collision(PersistenceError):
-    """Another transaction wrote a row of the same key first: read again, then do it again."""
+    """Another transaction wrote a row with the same key first. Read again, then retry."""
 
 
 class Refused(PersistenceError):
-    """The database will not take a value of this batch, however often it is asked."""
+    """The database rejects a value or a statement of this batch. A retry cannot help."""
 
 
 class NotUndone(PersistenceError):
-    """A command failed, and memory cannot undo what it did: do the batch with savepoints."""
+    """A failed command's changes cannot be undone in memory. Repeat the batch with savepoints."""
 
 
 class CommandRefused(Exception):
-    """The database refused what one command wrote; that is undone, and its neighbours are not."""
+    """The database rejected one command's writes. Only that command was rolled back."""
 
     def __init__(self, refusal: PersistenceError) -> None:
         super().__init__(str(refusal))
@@ -73,11 +84,16 @@ class CommandRefused(Exception):
 
 
 class MappingError(Exception):
-    """A DTO is mapped in a way that we cannot load, undo and save: found at start."""
+    """The mapping of a DTO to its table is invalid. Raised at startup."""
 
 
 class Unsuitable(PersistenceError):
-    """The database is not one that we can work with, and what to do then. Not an outage."""
+    """The database cannot be used until an operator changes something. Waiting does not help.
+
+    Attributes:
+        problem: A sentence that describes the problem.
+        remedy: A sentence that tells the operator how to solve it.
+    """
 
     def __init__(self, what: str, way_out: str = "") -> None:
         super().__init__(f"{what} {way_out}".strip())
@@ -86,64 +102,95 @@ class Unsuitable(PersistenceError):
 
 
 class DatabaseBehind(Unsuitable):
-    """The database lacks migrations that this program needs."""
+    """The database lacks migrations that this release needs."""
 
 
 class MigrationMissing(Unsuitable):
-    """The program has tables or columns that none of its migrations makes."""
+    """The code defines tables or columns that no migration creates."""
 
 
-# Beginnings of SQLSTATEs, and of the names that SQLite gives its errors, by what they mean. The
-# longest one that fits counts; where none does, it is `Refused`.
-# worker/consumer/recovery.py says what a consumer does about each class.
-_CODES: dict[type[PersistenceError], str] = {
-    StorageUnavailable: "08 25 28 3D 53 57 58 SQLITE",  # an outage; 28: no rights
-    # Idle in a transaction for too long; the timeout of a transaction; that of a statement.
+# Prefixes of SQLSTATEs and of SQLite's error names, by exception class. The longest matching prefix
+# decides; without a match, the class is `StatementRefused`. The consumer's reaction to each class
+# is described in worker/consumer/recovery.py.
+_CODE_PREFIXES: dict[type[PersistenceError], str] = {
+    StorageUnavailable: "08 25 28 3D 53 57 58 SQLITE",  # 28: authentication failed
+    # The timeouts for an idle transaction, for a whole transaction, and for a statement.
     TooSlow: "25P03 25P04 57014 SQLITE_INTERRUPT",
-    # A sequence has no more numbers. The others may be a trigger of one command's own, too.
+    # 2200H: a sequence is exhausted. The others can also come from a trigger that only one command
+    # fires.
     Doubtful: "2200H 3F 42 XX",
     Conflict: "40 SQLITE_BUSY SQLITE_LOCKED",
     Locked: "55P03",
-    Stale: "26 42P05 SQLITE_SCHEMA",  # a prepared statement
+    Stale: "26 42P05 SQLITE_SCHEMA",  # a prepared statement is missing or duplicated
     Collision: "23505 SQLITE_CONSTRAINT_PRIMARYKEY SQLITE_CONSTRAINT_UNIQUE",
-    # Somebody went on after an error of his own; a view takes rows by INSERT, but not by the COPY
-    # of a large batch; XX001, XX002: what is corrupt is a row, or a page.
+    # 25P02: a handler ignored a database error and continued. 42809: a view accepts INSERT, but not
+    # the COPY of a large batch. XX001, XX002: a single row or page is corrupt.
     Refused: "25P02 42809 XX001 XX002 SQLITE_CONSTRAINT SQLITE_MISMATCH SQLITE_RANGE SQLITE_TOOBIG",
 }
-_MEANINGS = {code: meaning for meaning, codes in _CODES.items() for code in codes.split()}
-# Some SQLSTATEs say too little, and words may be in any language; so the function of the server
-# tells, too.
-_MEANINGS_BY_FUNCTION: dict[str | None, type[PersistenceError]] = {
+_CLASS_BY_CODE_PREFIX = {
+    prefix: error_class
+    for error_class, prefixes in _CODE_PREFIXES.items()
+    for prefix in prefixes.split()
+}
+# Some SQLSTATEs are too general, and messages may be in any language. For those, the C function of
+# the server that raised the error decides.
+_CLASS_BY_SERVER_FUNCTION: dict[str | None, type[PersistenceError]] = {
     "RevalidateCachedQuery": Stale,  # 0A000: a table has changed
     "ExecWithCheckOptions": Refused,  # 42501, 44000: policy or view
 }
-_NOT_UTF_8 = "Could not decode to UTF-8"  # the sqlite3 module's error for one stored text
-_RAISE = "exec_stmt_raise"  # a trigger says so itself, of the row that it was given
+_SQLITE_DECODING_ERROR = (
+    "Could not decode to UTF-8"  # the sqlite3 module's error for one stored text
+)
+_PLPGSQL_RAISE_FUNCTION = "exec_stmt_raise"  # reported for a RAISE in a trigger
 
-# What `Database.errors` counts.
-ERRORS = (*_CODES, Silent)
+_METRIC_LABELS: dict[type[PersistenceError], str] = {
+    StorageUnavailable: "storage-unavailable",
+    TooSlow: "too-slow",
+    Doubtful: "doubtful",
+    Conflict: "conflict",
+    Locked: "locked",
+    Stale: "stale",
+    Collision: "collision",
+    Refused: "refused",
+    Silent: "silent",
+}
+ERRORS = tuple(_METRIC_LABELS)
 
-# Without a code, these are about a connection: no database has said them.
-_OF_CONNECTIONS = (
-    *(exc.OperationalError, exc.InterfaceError, exc.DisconnectionError, exc.TimeoutError, OSError),
-    *(psycopg.OperationalError, psycopg.InterfaceError, sqlite3.OperationalError),
+# Without an error code, these come from the connection and not from the database server.
+_CONNECTION_ERRORS = (
+    exc.OperationalError,
+    exc.InterfaceError,
+    exc.DisconnectionError,
+    exc.TimeoutError,
+    OSError,
+    psycopg.OperationalError,
+    psycopg.InterfaceError,
+    sqlite3.OperationalError,
+)
+_DRIVER_ERRORS = (
+    exc.SQLAlchemyError,
+    psycopg.Error,
+    sqlite3.Error,
+    OSError,
+    ValueError,  # a stored value cannot be converted
+    OverflowError,  # an integer is too large for SQLite
 )
 
-# The server's own words for these SQLSTATEs name no values: connections, rights, locks, disks.
-_NO_VALUES = "08", "25", "28", "3D", "3F", "40", "42501", "53", "55", "57", "58"
-# SQLite's words for these hold a piece of the statement, or what a trigger says.
-_MAY_HOLD_VALUES = "SQLITE_ERROR", "SQLITE_CONSTRAINT_TRIGGER"
+# PostgreSQL's messages for these quote no data: connections, privileges, locks and disks.
+_SQLSTATES_WITHOUT_DATA = "08", "25", "28", "3D", "3F", "40", "42501", "53", "55", "57", "58"
+# SQLite's messages for these quote a part of the statement, or the message of a trigger.
+_SQLITE_CODES_WITH_DATA = "SQLITE_ERROR", "SQLITE_CONSTRAINT_TRIGGER"
 
-_MISSING_TABLE = "a table is missing: has this database been migrated?"
-# What a person can do, by the SQLSTATE or by words of PostgreSQL, SQLite or a library.
-_HINTS = {
-    "42P01": _MISSING_TABLE,
-    "no such table": _MISSING_TABLE,
+_MISSING_TABLE_HINT = "a table is missing: has this database been migrated?"
+# Advice for the operator, by SQLSTATE or by a fragment of the error message.
+_HINT_BY_ERROR_TEXT = {
+    "42P01": _MISSING_TABLE_HINT,
+    "no such table": _MISSING_TABLE_HINT,
     "certificate verify failed": "sslrootcert must name its authority, and its certificate may"
     " have expired",
     "does not match host name": "the URL must name the host as the certificate does",
-    "requires a valid client certificate": "name one of ours by sslcert and sslkey",
-    "alert unknown ca": "it does not accept ours, sslcert",
+    "requires a valid client certificate": "set sslcert and sslkey in the URL",
+    "alert unknown ca": "the server does not accept the client certificate in sslcert",
     "permission denied for schema": "migrations need GRANT CREATE ON SCHEMA for their user",
     "row-level security": "our role needs BYPASSRLS, or the table no row-level security",
     "no schema has been selected": "search_path must name one that exists",
@@ -153,90 +200,120 @@ _HINTS = {
 
 @contextmanager
 def driver_errors() -> Iterator[None]:
-    """Turn every error of SQLAlchemy, a driver or the system into a `PersistenceError`."""
+    """Translate errors of SQLAlchemy, the driver and the OS into a `PersistenceError`."""
     try:
         yield
-    except (
-        *(exc.SQLAlchemyError, psycopg.Error, sqlite3.Error, OSError),
-        *(ValueError, OverflowError),  # of a row that cannot be read; of a number beyond SQLite's
-    ) as error:
-        # SQLAlchemy's frames and it refer to each other, and they to all that the batch holds.
+    except _DRIVER_ERRORS as error:
+        # The error and SQLAlchemy's frames form a cycle that would keep the batch in memory.
         error.__traceback__ = None
-        raise _translated(error) from None  # a traceback would lead to words that hold rows
+        # Do not chain the original error: its message may quote rows.
+        raise _to_persistence_error(error) from None
 
 
-def name_of(error: type[PersistenceError]) -> str:
-    """Return the error as people read it: `too-slow`."""
-    return re.sub(r"(?!^)(?=[A-Z])", "-", error.__name__).lower()
+def name_of(error_class: type[PersistenceError]) -> str:
+    """Return the label under which the metrics count this class of error, such as `too-slow`."""
+    return _METRIC_LABELS[error_class]
 
 
-def of_our_engine(error: Exception) -> PersistenceError | None:
-    """Return what an error says that left a handler, where it is the answer of our database."""
+def translate_own_database_error(error: Exception) -> PersistenceError | None:
+    """Translate a handler's exception if it came from the component's database; else return None.
+
+    A handler may use other databases. Their errors count as bugs of the handler.
+    """
     if isinstance(error, PersistenceError):
         return error
-    # A handler may have others to talk to; and what it raises itself is a bug of its own.
-    return _translated(error) if getattr(error, "is_of_our_engine", False) else None
+    if getattr(error, "is_from_own_database", False):
+        return _to_persistence_error(error)
+    return None
 
 
 def is_database_failure(error: BaseException) -> bool:
-    """Tell whether an error is the database's, and not one of converting a value that was read."""
+    """Tell whether the database failed, as opposed to the conversion of a value that was read."""
     if isinstance(error, PersistenceError):
         return True
-    if not (isinstance(error, exc.DBAPIError) and getattr(error, "is_of_our_engine", False)):
+    if not (isinstance(error, exc.DBAPIError) and getattr(error, "is_from_own_database", False)):
         return False
     cause = error.orig if isinstance(error.orig, Exception) else error
-    return _code(cause) is not None or meaning(error) is not Refused
+    return _error_code(cause) is not None or classify_error(error) is not Refused
 
 
-def meaning(error: Exception) -> type[PersistenceError]:
-    """Return the class of `PersistenceError` that says what an error of a driver means."""
+def classify_error(error: Exception) -> type[PersistenceError]:
+    """Return the subclass of `PersistenceError` that corresponds to a driver's error."""
     cause = getattr(error, "orig", None) or error
     if isinstance(cause, NoAnswer):
         return Silent
-    if isinstance(cause, sqlite3.OperationalError) and str(cause).startswith(_NOT_UTF_8):
+    if isinstance(cause, sqlite3.OperationalError) and str(cause).startswith(
+        _SQLITE_DECODING_ERROR
+    ):
         return Refused
-    if not (code := _code(cause)):  # the database has said nothing
-        lost = isinstance(error, _OF_CONNECTIONS) or getattr(error, "connection_invalidated", False)
-        return StorageUnavailable if lost else Refused
-    function = _diagnosis(cause, "source_function")
-    if function in _MEANINGS_BY_FUNCTION:
-        return _MEANINGS_BY_FUNCTION[function]
-    beginning = max(filter(code.startswith, _MEANINGS), key=len, default="")
-    by_code = _MEANINGS.get(beginning, Refused)
-    return Refused if by_code is Doubtful and function == _RAISE else by_code
+    code = _error_code(cause)
+    if not code:  # The error does not come from the server.
+        is_invalidated = getattr(error, "connection_invalidated", False)
+        is_connection_lost = isinstance(error, _CONNECTION_ERRORS) or is_invalidated
+        return StorageUnavailable if is_connection_lost else Refused
+    server_function = _diagnostic_field(cause, "source_function")
+    if server_function in _CLASS_BY_SERVER_FUNCTION:
+        return _CLASS_BY_SERVER_FUNCTION[server_function]
+    longest_prefix = max(filter(code.startswith, _CLASS_BY_CODE_PREFIX), key=len, default="")
+    error_class = _CLASS_BY_CODE_PREFIX.get(longest_prefix, Refused)
+    return (
+        Refused
+        if error_class is Doubtful and server_function == _PLPGSQL_RAISE_FUNCTION
+        else error_class
+    )
 
 
-def _code(error: Exception) -> str | None:
+def _error_code(error: Exception) -> str | None:
+    """Return the SQLSTATE or SQLite's error name, if the error has one."""
     return getattr(error, "sqlstate", None) or getattr(error, "sqlite_errorname", None)
 
 
-def _translated(error: Exception) -> PersistenceError:
-    """Name the error's class, its cause, and what may help; no words that may hold a value."""
+def _to_persistence_error(error: Exception) -> PersistenceError:
+    """Build the `PersistenceError` for a driver's error, with a message that quotes no data."""
     cause = getattr(error, "orig", None) or error
-    code, text = _code(cause), type(cause).__name__
+    code = _error_code(cause)
     first_line = str(cause).strip().partition("\n")[0]
-    if _names_no_values(cause, code):
-        text += f": {first_line}"
+
+    message = type(cause).__name__
+    if _is_message_free_of_data(cause, code):
+        message += f": {first_line}"
     elif code:
-        parts = ("table", "column", "constraint")
-        named = [f"{p} {name}" for p in parts if (name := _diagnosis(cause, f"{p}_name"))]
-        text += f" ({code}){': ' if named else ''}{', '.join(named)}"
-    hints = [hint for words, hint in _HINTS.items() if words in f"{code} {first_line}"]
-    translated = meaning(error)(f"{text} ({hints[0]})" if hints else text)
+        message += f" ({code})"
+        if affected := _affected_objects(cause):
+            message += f": {', '.join(affected)}"
+    for fragment, hint in _HINT_BY_ERROR_TEXT.items():
+        if fragment in f"{code} {first_line}":
+            message += f" ({hint})"
+            break
+
+    translated = classify_error(error)(message)
     translated.said = f"{type(cause).__name__}: {first_line}"
     return translated
 
 
-def _names_no_values(error: Exception, code: str | None) -> bool:
+def _affected_objects(error: Exception) -> list[str]:
+    """List the table, column and constraint that a PostgreSQL error names."""
+    return [
+        f"{object_type} {name}"
+        for object_type in ("table", "column", "constraint")
+        if (name := _diagnostic_field(error, f"{object_type}_name"))
+    ]
+
+
+def _is_message_free_of_data(error: Exception, code: str | None) -> bool:
+    """Tell whether the error's message is safe to log, because it cannot quote a row."""
     if not isinstance(error, psycopg.Error | sqlite3.Error):
-        return True  # of a type of a column, say: no words of a driver
+        return True  # not from a driver, but from a column type, for example
     if code is None:
-        return isinstance(error, _OF_CONNECTIONS) and not str(error).startswith(_NOT_UTF_8)
+        return isinstance(error, _CONNECTION_ERRORS) and not str(error).startswith(
+            _SQLITE_DECODING_ERROR
+        )
     if isinstance(error, sqlite3.Error):
-        return code not in _MAY_HOLD_VALUES
-    # A function of somebody's own can say anything under any SQLSTATE. Then there is a context.
-    return code.startswith(_NO_VALUES) and _diagnosis(error, "context") is None
+        return code not in _SQLITE_CODES_WITH_DATA
+    # A user-defined function can raise any message under any SQLSTATE. Such errors have a context.
+    return code.startswith(_SQLSTATES_WITHOUT_DATA) and _diagnostic_field(error, "context") is None
 
 
-def _diagnosis(error: Exception, name: str) -> str | None:
+def _diagnostic_field(error: Exception, name: str) -> str | None:
+    """Return a field of PostgreSQL's error report, such as `table_name`."""
     return getattr(getattr(error, "diag", None), name, None)

@@ -1,4 +1,4 @@
-"""Names of tables and columns: which need quotes, and which PostgreSQL cannot have."""
+"""Quotes reserved words, and rejects column names that PostgreSQL does not allow."""
 
 import logging
 from functools import cache
@@ -14,7 +14,7 @@ _MAX_NAME_BYTES = 63  # PostgreSQL truncates a longer name
 _SYSTEM_COLUMNS = frozenset({"cmax", "cmin", "ctid", "tableoid", "xmax", "xmin"})
 
 # Keywords that a database refuses as a bare name, and that SQLAlchemy does not always quote.
-_MORE_KEYWORDS = {
+_EXTRA_RESERVED_WORDS = {
     "postgresql": {
         "collation",
         "concurrently",
@@ -30,7 +30,9 @@ _MORE_KEYWORDS = {
 def quote_all_keywords(dialect: sa.Dialect) -> None:
     """Make the dialect quote every name that is a reserved word of its database."""
     preparer = dialect.identifier_preparer
-    preparer.reserved_words = preparer.reserved_words | _MORE_KEYWORDS.get(dialect.name, set())
+    preparer.reserved_words = preparer.reserved_words | _EXTRA_RESERVED_WORDS.get(
+        dialect.name, set()
+    )
 
 
 def check_column_name(column: sa.Column[Any], field: str, *, is_postgresql: bool) -> None:

@@ -1,4 +1,7 @@
-"""One holder at a time, on this database: a lock that ends with its holder, whatever ends it."""
+"""Named locks between processes, which are released when their holder dies.
+
+PostgreSQL has advisory locks. With SQLite, a file beside the database is locked.
+"""
 
 import fcntl
 import os
@@ -12,26 +15,30 @@ from typing import IO, Any, Self
 
 from sqlalchemy import Connection, func, select, text
 
-from persistence.engine.database import Database, database_file
+from persistence.engine.database import Database, sqlite_file_path
 from persistence.engine.errors import PersistenceError, driver_errors
 from persistence.engine.sessions import SILENCE
 
-LOOK_AGAIN = 0.3  # seconds between two tries of who waits
-# Who may write to the folder shall neither have us change the file of a link, nor wait for a pipe.
-_ITSELF = os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC
+LOCK_POLL_INTERVAL_SECONDS = 0.3
+# Another user who can write to the folder must not be able to make this process change a file
+# through a symbolic link, or block on a named pipe.
+_SAFE_OPEN_FLAGS = os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC
 
 
 class Lock(ABC):
-    """Waits by asking again: a statement that waits would be a transaction for others to wait for.
+    """An exclusive lock that is shared between processes.
 
-    An index that is built concurrently, for one, waits for every transaction there is.
+    Waiting is done by polling. A blocked statement would be an open transaction, and CREATE INDEX
+    CONCURRENTLY, for example, waits for all open transactions.
     """
 
     def acquire(self, *, wait: bool) -> bool:
-        """Take the lock; without `wait`, return False where another holds it."""
-        while not (taken := self._take()) and wait:
-            sleep(LOOK_AGAIN)
-        return taken
+        """Take the lock. If it is held by another process and `wait` is false, return False."""
+        while not self._take():
+            if not wait:
+                return False
+            sleep(LOCK_POLL_INTERVAL_SECONDS)
+        return True
 
     @abstractmethod
     def _take(self) -> bool:
@@ -39,25 +46,33 @@ class Lock(ABC):
 
     @abstractmethod
     def is_held(self) -> bool:
-        """Take it for a moment, shared with others who ask: who wants it for himself asks again."""
+        """Tell whether another session or process holds the lock.
+
+        The test takes the lock in shared mode for a moment. A concurrent `acquire` may fail because
+        of that, and has to try again.
+        """
 
     @abstractmethod
-    def release(self) -> None: ...
+    def release(self) -> None:
+        """Release the lock."""
 
 
 def lock(database: Database, connection: Connection, name: str) -> Lock:
-    """Return the lock of that name. On PostgreSQL it ends with this autocommit connection."""
+    """Create the named lock, not yet acquired. On PostgreSQL, it ends with `connection`.
+
+    The connection must be in autocommit mode.
+    """
     if database.is_postgresql:
         return _AdvisoryLock(connection, name)
-    return FileLock(Path(f"{database_file(connection)}.{name}.lock"))
+    return FileLock(Path(f"{sqlite_file_path(connection)}.{name}.lock"))
 
 
 class _AdvisoryLock(Lock):
-    """Held by a PostgreSQL session. Its key: the first 8 bytes of the SHA-256 of its name."""
+    """A PostgreSQL advisory lock. Its key is the first 8 bytes of the SHA-256 of its name."""
 
     def __init__(self, connection: Connection, name: str) -> None:
         self._connection = connection
-        # The locks of PostgreSQL are the whole database's, so another schema is part of the name.
+        # Advisory locks are global to a database, so the name includes any schema but `public`.
         schema = connection.scalar(select(func.current_schema()))
         full_name = name if schema in (None, "public") else f"{schema}.{name}"
         self._key = int.from_bytes(sha256(full_name.encode()).digest()[:8], signed=True)
@@ -74,7 +89,7 @@ class _AdvisoryLock(Lock):
 
 
 class FileLock(Lock):
-    """Held by a process, on a file beside the SQLite database that nobody else can open."""
+    """A lock for SQLite: `flock` on a file beside the database, which only its owner can open."""
 
     def __init__(self, path: Path) -> None:
         self._path = path
@@ -82,16 +97,16 @@ class FileLock(Lock):
 
     def _take(self) -> bool:
         if self._file is None:
-            file = os.open(self._path, os.O_WRONLY | os.O_CREAT | _ITSELF, 0o600)
-            if os.fstat(file).st_uid == os.geteuid():
-                os.fchmod(file, 0o600)  # earlier releases left it to the umask
-            self._file = os.fdopen(file, "ab")
+            descriptor = os.open(self._path, os.O_WRONLY | os.O_CREAT | _SAFE_OPEN_FLAGS, 0o600)
+            if os.fstat(descriptor).st_uid == os.geteuid():
+                os.fchmod(descriptor, 0o600)  # earlier releases left it to the umask
+            self._file = os.fdopen(descriptor, "ab")
         return _try_flock(self._file, fcntl.LOCK_EX)
 
     def is_held(self) -> bool:
         if not self._path.exists():
             return False
-        with os.fdopen(os.open(self._path, os.O_RDONLY | _ITSELF), "rb") as file:
+        with os.fdopen(os.open(self._path, os.O_RDONLY | _SAFE_OPEN_FLAGS), "rb") as file:
             return not _try_flock(file, fcntl.LOCK_SH)
 
     def release(self) -> None:
@@ -101,6 +116,7 @@ class FileLock(Lock):
 
 
 def _try_flock(file: IO[bytes], mode: int) -> bool:
+    """Lock a file without blocking, and tell whether that succeeded."""
     with suppress(BlockingIOError):
         fcntl.flock(file, mode | fcntl.LOCK_NB)
         return True
@@ -108,9 +124,9 @@ def _try_flock(file: IO[bytes], mode: int) -> bool:
 
 
 class LockSession:
-    """A database session of its own, without transactions, that holds locks: all end together.
+    """A dedicated autocommit connection that holds locks. Closing it releases all of them.
 
-    Every method may raise a `PersistenceError`; the session is of no use after that.
+    Every method may raise a `PersistenceError`. The session cannot be used after that.
     """
 
     def __init__(self, database: Database, name: str) -> None:
@@ -129,74 +145,77 @@ class LockSession:
 
     def close(self) -> None:
         """End the session, and release its locks."""
-        # We discard the connection instead of giving it back to the pool: whatever state it is in,
-        # the lock ends with it.
+        # Discard the connection instead of returning it to the pool. That releases its locks,
+        # whatever state it is in.
         with driver_errors():
             try:
                 self._connection.invalidate()
                 self._connection.close()
             finally:
-                for each in self._locks.values():
-                    each.release()
+                for item in self._locks.values():
+                    item.release()
 
     @contextmanager
-    def _asking(self) -> Iterator[None]:
-        """Repeat the first error later: the driver only says that the session is of no use."""
+    def _translating_errors(self) -> Iterator[None]:
+        """Translate driver errors, and report the session's first error for all later ones.
+
+        After a failure, the driver only says that the connection is closed, which hides the cause.
+        """
         try:
             with driver_errors():
                 yield
         except PersistenceError as error:
             if self._first_error:
-                kind, message = self._first_error
-                raise kind(message) from error
-            # Not the error itself: its traceback would keep the rows in memory.
+                error_class, message = self._first_error
+                raise error_class(message) from error
+            # Do not keep the exception: its traceback would keep rows in memory.
             self._first_error = type(error), str(error)
             raise
 
     def acquire(self, name: str | None = None) -> bool:
-        """Take the lock, or another one; False if another session has it."""
+        """Take the named lock, by default the session's own. Return False if it is taken."""
         name = name or self._name
-        with self._asking():
+        with self._translating_errors():
             if name not in self._locks:
                 self._locks[name] = lock(self._database, self._connection, name)
             if not self._locks[name].acquire(wait=False):
                 return False
             if self._database.is_postgresql:
-                self._prepare()
+                self._configure_session()
             return True
 
-    def _prepare(self) -> None:
-        """Have the server end the session when our process is frozen, or its host is gone."""
+    def _configure_session(self) -> None:
+        """Make the server end the session if this process freezes or its host disappears."""
         for name in ("tcp_user_timeout", "idle_session_timeout"):
             self._connection.execute(text(f"SET {name} = {SILENCE * 1000:.0f}"))
         self._connection.execute(text("SET tcp_keepalives_idle = 10"))
         self._connection.execute(text("SET tcp_keepalives_interval = 5"))
 
     def touch(self) -> None:
-        """Run a query, so that the server does not end the session after `SILENCE`."""
-        with self._asking():
+        """Run a query, so that the server does not end the session for being idle."""
+        with self._translating_errors():
             self._connection.execute(select(1))
 
     def listen(self, channel: str) -> None:
         """Receive the notifications of a channel from now on. SQLite has none."""
         if self._database.is_postgresql:
             name = self._connection.dialect.identifier_preparer.quote_identifier(channel)
-            with self._asking():
+            with self._translating_errors():
                 self._connection.execute(text(f"LISTEN {name}"))
 
     def fileno(self) -> int | None:
         """Return the descriptor that a notification makes readable; None for SQLite."""
         if not self._database.is_postgresql:
             return None
-        with self._asking():
+        with self._translating_errors():
             return int(self._driver_connection().fileno())
 
     def notifications(self) -> list[str]:
         """Return the payloads of the notifications since the last call, without waiting."""
         if not self._database.is_postgresql:
             return []
-        with self._asking():
-            return [each.payload for each in self._driver_connection().notifies(timeout=0)]
+        with self._translating_errors():
+            return [item.payload for item in self._driver_connection().notifies(timeout=0)]
 
     def _driver_connection(self) -> Any:
         return self._connection.connection.driver_connection

@@ -1,7 +1,7 @@
-"""Marks tell a search for the first rows where to begin.
+"""Low-water marks, which let a query for the oldest rows skip rows that were deleted.
 
-While any transaction is open, PostgreSQL keeps the rows that were deleted since it began. Each
-query for the oldest row would read all of them, unless it begins at a mark.
+While any transaction is open, PostgreSQL keeps the rows that were deleted since it began. A query
+for the oldest row would read all of them, unless it starts at a mark.
 """
 
 from collections.abc import Callable, Sequence
@@ -9,60 +9,73 @@ from datetime import UTC, datetime
 from time import monotonic
 from typing import Any, Generic, TypeVar
 
-# The pause between two full searches: in seconds, and as a multiple of the time that one takes.
-FULL_INTERVAL, FULL_SHARE = 5.0, 20
-WORTH = 2000  # ids by which a new mark of ids must be higher
-EVER = datetime(1, 1, 1, tzinfo=UTC)  # the lowest mark of times
+# A full scan ignores the mark. The pause between two of them is at least this long, and at least
+# this multiple of the time that the last one took.
+FULL_INTERVAL = 5.0
+FULL_SCAN_PAUSE_FACTOR = 20
+WORTH = 2000  # A mark of ids is only raised by this many ids or more.
+EVER = datetime(1, 1, 1, tzinfo=UTC)  # the initial value of a mark of times
 
 Value = TypeVar("Value")
 Result = TypeVar("Result")
 
 
 class Mark(Generic[Value]):
-    """A value below which no row waits. The caller sets it; a full search sometimes ignores it."""
+    """The position at which a query for the oldest rows starts. The caller advances `value`."""
 
     def __init__(self, lowest: Value) -> None:
         self.value = self._lowest = lowest
-        self._full_at = 0.0
+        self._next_full_scan_at = 0.0
 
     def look(self, read: Callable[[Value], Result]) -> Result:
-        """Return what `read` finds from the mark on, or from the lowest value if it is time to."""
-        started = monotonic()
-        if started < self._full_at:
+        """Call `read` with the mark, or with the lowest value if a full scan is due."""
+        started_at = monotonic()
+        if started_at < self._next_full_scan_at:
             return read(self.value)
         result = read(self._lowest)
-        ended = monotonic()
-        self._full_at = ended + max(FULL_INTERVAL, FULL_SHARE * (ended - started))
+        ended_at = monotonic()
+        self._next_full_scan_at = ended_at + max(
+            FULL_INTERVAL, FULL_SCAN_PAUSE_FACTOR * (ended_at - started_at)
+        )
         return result
 
 
 class LowWater(Mark[int]):
-    """An id up to which no row waits, or will wait later.
+    """A mark that advances by itself, and stays below every id that is or will be in the table.
 
     A lower id may be committed after a higher one. So the mark rises to the lowest id found only
-    when all transactions that were writing at that time have ended, and another search has found no
-    lower one. Full searches find ids that are lower all the same.
+    after all transactions that were writing at that time have ended, and another query has found no
+    lower id. The periodic full scan finds any id that is below the mark nevertheless.
     """
 
-    def __init__(self, writers: Callable[[], set[str]]) -> None:
-        """`writers` returns the open transactions that have written to the table."""
+    def __init__(self, open_writers: Callable[[], set[str]]) -> None:
+        """Start at 0. `open_writers` returns the open transactions that write to the table."""
         super().__init__(0)
-        self._writers = writers
-        self._candidate: int | None = None
-        self._awaited: set[str] = set()
+        self._open_writers = open_writers
+        self._candidate_mark: int | None = None
+        self._awaited_writers: set[str] = set()
 
     def rows(self, read: Callable[[int], Sequence[Any]]) -> Sequence[Any]:
-        """Return the rows that `read` finds above an id: the mark, or 0. They have an `id`."""
+        """Call `read` with the id to start above, adjust the mark, and return the rows.
+
+        The rows must have an `id`, and be sorted by it.
+        """
         rows = self.look(read)
-        below = rows[0].id - 1 if rows else None
-        if below is not None and below < self.value:
-            self.value, self._candidate = below, None
-        elif self._candidate is None:
-            if below is not None and below - self.value >= WORTH:
-                self._candidate, self._awaited = below, self._writers()
-        elif self._awaited:
-            self._awaited &= self._writers()  # when all have ended, the next search decides
+        below_first_id = rows[0].id - 1 if rows else None
+        if below_first_id is not None and below_first_id < self.value:
+            # A full scan has found a row below the mark.
+            self.value = below_first_id
+            self._candidate_mark = None
+        elif self._candidate_mark is None:
+            if below_first_id is not None and below_first_id - self.value >= WORTH:
+                self._awaited_writers = self._open_writers()
+                self._candidate_mark = below_first_id
+        elif self._awaited_writers:
+            # When all of them have ended, the next query decides.
+            self._awaited_writers &= self._open_writers()
         else:
-            self.value = self._candidate if below is None else min(self._candidate, below)
-            self._candidate = None
+            self.value = self._candidate_mark
+            if below_first_id is not None:
+                self.value = min(self.value, below_first_id)
+            self._candidate_mark = None
         return rows

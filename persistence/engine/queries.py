@@ -11,42 +11,42 @@ from sqlalchemy.sql.compiler import SQLCompiler
 from sqlalchemy.sql.functions import FunctionElement
 from sqlalchemy.types import UserDefinedType
 
-PAGE_BYTES = 8 * 2**20  # of bodies read at a time
-# Sorts UUIDs as PostgreSQL does; their own comparison is written in Python.
+PAGE_BYTES = 8 * 2**20  # The total size of the message bodies that one query reads.
+# A sort key that orders UUIDs as PostgreSQL does, faster than their own comparison.
 by_uuid = attrgetter("int")
 
 
-class _IdsAsText(UserDefinedType[Any]):
-    """A list of ids in PostgreSQL's words: the driver would escape each one."""
+class _IdArrayLiteral(UserDefinedType[Any]):
+    """Sends a list of ids as one array literal, which is faster than the driver's escaping."""
 
     cache_ok = True
 
     def bind_processor(self, dialect: sa.Dialect) -> Any:
-        def text(ids: Iterable[UUID | int]) -> str:
-            texts = [i.int.to_bytes(16).hex() if isinstance(i, UUID) else str(i) for i in ids]
+        def to_literal(ids: Iterable[UUID | int]) -> str:
+            texts = [id.int.to_bytes(16).hex() if isinstance(id, UUID) else str(id) for id in ids]
             return "{" + ",".join(texts) + "}"
 
-        return text
+        return to_literal
 
 
 class OneOf(FunctionElement[bool]):
-    """The condition that a column has one of the values of a parameter, which is a list."""
+    """The SQL condition that a column's value is in a list, which is passed as one parameter."""
 
     inherit_cache = True
 
     def __init__(self, column: sa.ColumnElement[Any], parameter: str = "ids") -> None:
-        super().__init__(column, sa.bindparam(parameter, type_=_IdsAsText()))
+        super().__init__(column, sa.bindparam(parameter, type_=_IdArrayLiteral()))
 
 
 @compiles(OneOf)
-def _compile(condition: OneOf, compiler: SQLCompiler, **options: Any) -> str:
+def _compile_as_in_list(condition: OneOf, compiler: SQLCompiler, **options: Any) -> str:
     column, parameter = condition.clauses
     values: Any = sa.bindparam(parameter.key, expanding=True)
     return compiler.process(column.in_(values), **options)
 
 
 @compiles(OneOf, "postgresql")
-def _compile_for_postgresql(condition: OneOf, compiler: SQLCompiler, **options: Any) -> str:
+def _compile_as_any_array(condition: OneOf, compiler: SQLCompiler, **options: Any) -> str:
     # For many ids the planner may read the whole table. Hiding the ids from it in a subselect, or
     # forcing generic plans, was slower.
     column, parameter = condition.clauses
@@ -55,18 +55,21 @@ def _compile_for_postgresql(condition: OneOf, compiler: SQLCompiler, **options: 
 
 
 def own(table: sa.Table, *columns: Any) -> sa.Select[Any]:
-    """Select columns of the rows of a component, which is a parameter."""
+    """Select columns from the rows of the component that the parameter `component` names."""
     return sa.select(*columns).where(table.c.component == sa.bindparam("component"))
 
 
-def first_rows(
+def select_first_page(
     table: sa.Table, order: sa.ColumnElement[Any], *conditions: sa.ColumnElement[bool]
 ) -> sa.Select[Any]:
-    """Return the first rows of a component, until their bodies fill `PAGE_BYTES`; at least one."""
+    """Select a component's first rows, up to the parameter `limit` and about `MAX_PAGE_BYTES`.
+
+    The first row is always included, however large its body is.
+    """
     query = own(table, table, order.label("position")).where(*conditions)
     rows = query.order_by(order, table.c.id).limit(sa.bindparam("limit")).subquery()
-    before = sa.func.sum(sa.func.length(rows.c.body)).over(
+    bytes_before = sa.func.sum(sa.func.length(rows.c.body)).over(
         order_by=(rows.c.position, rows.c.id), rows=(None, -1)
     )
-    sized = sa.select(rows, sa.func.coalesce(before, 0).label("before")).subquery()
+    sized = sa.select(rows, sa.func.coalesce(bytes_before, 0).label("before")).subquery()
     return sa.select(sized).where(sized.c.before < PAGE_BYTES).order_by("position", "id")

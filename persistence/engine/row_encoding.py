@@ -1,4 +1,7 @@
-"""Encodes many rows for one PostgreSQL statement."""
+"""Encodes many rows for one PostgreSQL statement: as a JSON parameter, or for COPY.
+
+Either way, the type of each column converts its values, as it does in an ordinary statement.
+"""
 
 import json
 from collections.abc import Sequence
@@ -20,137 +23,181 @@ from persistence.columns import FiniteFloat
 from persistence.engine.errors import Refused
 from persistence.engine.identifiers import quote_all_keywords
 
-WAS = "was_"  # before a column's key: the value that the row must still have to be updated
-# Values travel together only to PostgreSQL, so its types make them ready.
-_POSTGRESQL = sa.create_engine("postgresql+psycopg://").dialect
-quote_all_keywords(_POSTGRESQL)
+# Prefix of a key in a row to update: `was_status` is the `status` that the row must still have.
+WAS = "was_"
+# Only PostgreSQL gets rows in bulk, so its dialect converts the values.
+_POSTGRESQL_DIALECT = sa.create_engine("postgresql+psycopg://").dialect
+quote_all_keywords(_POSTGRESQL_DIALECT)
 
 
 @cache
-def _json_statement(
-    table: sa.Table, names: tuple[str, ...], key: tuple[str, ...] = ()
+def json_statement(
+    table: sa.Table, column_keys: tuple[str, ...], key: tuple[str, ...] = ()
 ) -> sa.Insert | sa.Update:
-    """Return the statement that inserts the rows of `_as_json`, or updates those with the key."""
-    # The values are ready: what decorates a type has had its turn.
-    types = {name: plain(_types(table)[name]) for name in names}
-    # JSON in JSON is text at first: so it may be null, and is what a COPY would bring.
-    nested = {name for name in names if isinstance(types[name], sa.JSON)}
-    columns = (sa.column(n, sa.Text() if n in nested else types[n]) for n in names)
-    parameter = sa.bindparam(_parameter(table, names), type_=NullType())
-    records = sa.func.json_to_recordset(parameter).table_valued(*columns)
+    """Build an INSERT of the rows in a `json_parameter`, or an UPDATE if `key` is given."""
+    # `json_parameter` has already applied the type decorators.
+    types = {name: plain(_column_types(table)[name]) for name in column_keys}
+    # A JSON column is sent as text and cast. So it can be NULL, and equals the result of a COPY.
+    json_keys = {name for name in column_keys if isinstance(types[name], sa.JSON)}
+    record_columns = [
+        sa.column(name, sa.Text() if name in json_keys else types[name]) for name in column_keys
+    ]
+    parameter = sa.bindparam(_json_parameter_name(table, column_keys), type_=NullType())
+    records = sa.func.json_to_recordset(parameter).table_valued(*record_columns)
     fields = records.render_derived(f"given_{table.name}", with_types=True).c
-    values = {n: sa.cast(fields[n], types[n]) if n in nested else fields[n] for n in names}
+    values = {
+        name: sa.cast(fields[name], types[name]) if name in json_keys else fields[name]
+        for name in column_keys
+    }
     if not key:
-        return table.insert().from_select(names, sa.select(*values.values()))
-    update = table.update().values({name: values[name] for name in names if name not in key})
-    return update.where(*(_column_of(table, name) == values[name] for name in key))
+        return table.insert().from_select(column_keys, sa.select(*values.values()))
+    update = table.update().values({name: values[name] for name in column_keys if name not in key})
+    return update.where(*(column_for_key(table, name) == values[name] for name in key))
 
 
-def _as_json(table: sa.Table, rows: Sequence[dict[str, Any]]) -> dict[str, str]:
-    """Return the parameter of `_json_statement`; raise `Refused` where a value is none."""
-    names = list(map(str, rows[0]))  # SQLAlchemy's own kind of text is no key for orjson
-    items = [dict(zip(names, row, strict=True)) for row in _values(table, rows)]
-    # What `_text` writes, or refuses: orjson rounds an offset of seconds, and dumps any class.
+def json_parameter(table: sa.Table, rows: Sequence[dict[str, Any]]) -> dict[str, str]:
+    """Encode rows as the one parameter of a `json_statement`.
+
+    Raises:
+        StatementRefused: A value cannot be encoded.
+    """
+    column_keys = list(map(str, rows[0]))  # orjson refuses SQLAlchemy's subclass of str as a key.
+    records = [dict(zip(column_keys, row, strict=True)) for row in driver_values(table, rows)]
+    # Leave these to `_encode_for_json`: orjson would round a UTC offset that has seconds, and
+    # would accept any dataclass.
     options = orjson.OPT_PASSTHROUGH_DATETIME | orjson.OPT_PASSTHROUGH_DATACLASS
     try:
-        return {_parameter(table, names): orjson.dumps(items, _text, options).decode()}
+        encoded = orjson.dumps(records, _encode_for_json, options).decode()
     except TypeError as error:
-        why = error.__cause__ or error  # orjson hides what one of our own types says
-        raise Refused(f"A row of {table.name} has a value that cannot be sent: {why}.") from error
+        reason = error.__cause__ or error  # orjson wraps the error of `_encode_for_json`.
+        raise Refused(
+            f"A row of {table.name} has a value that cannot be sent: {reason}."
+        ) from error
+    return {_json_parameter_name(table, column_keys): encoded}
 
 
-def _parameter(table: sa.Table, names: Sequence[str]) -> str:
-    # A statement may insert rows of a table, and update others, which have more columns.
-    return f"rows_{table.name}_{len(names)}"
+def _json_parameter_name(table: sa.Table, column_keys: Sequence[str]) -> str:
+    # One statement may both insert and update rows of a table. The number of keys differs then.
+    return f"rows_{table.name}_{len(column_keys)}"
 
 
-def _text(value: object) -> str:
-    """Return the text that PostgreSQL reads for a value that JSON does not know."""
-    if isinstance(value, UUID | Decimal):  # of other classes than Python's own, too
+def _encode_for_json(value: object) -> str:
+    """Convert a value that has no JSON type to the text form that PostgreSQL parses."""
+    if isinstance(value, UUID | Decimal):  # orjson does not encode subclasses of UUID.
         return str(value)
-    if isinstance(value, date):  # or a datetime, which is one
+    if isinstance(value, date):  # includes datetime
         return value.isoformat()
     if isinstance(value, Binary):
         return f"\\x{bytes(value.obj).hex()}"
     if isinstance(value, Json | Jsonb):
-        written = (value.dumps or json.dumps)(value.obj)  # the driver's way
-        return written if isinstance(written, str) else written.decode()
-    raise TypeError(f"a {type(value).__name__} is no value of a column")
+        encoded = (value.dumps or json.dumps)(value.obj)  # as psycopg does it
+        return encoded if isinstance(encoded, str) else encoded.decode()
+    raise TypeError(f"a column cannot store a {type(value).__name__}")
 
 
-def _values(table: sa.Table, rows: Sequence[dict[str, Any]]) -> list[tuple[Any, ...]]:
-    """Return the values as the driver takes them; raise `Refused` where one is none."""
+def driver_values(table: sa.Table, rows: Sequence[dict[str, Any]]) -> list[tuple[Any, ...]]:
+    """Convert rows to tuples for the driver, by applying the type of each column.
+
+    Raises:
+        StatementRefused: The type of a column does not accept a value.
+    """
     columns = []
-    for name, process in _processors(table, tuple(rows[0])).items():
-        values = [*map(itemgetter(name), rows)]
-        # JSON would take an enumeration's value, a COPY its name, and neither comes back as it was.
-        kinds = () if process else set(map(type, values))
-        if any(issubclass(kind, Enum) and not issubclass(kind, str | int) for kind in kinds):
+    for name, convert in _bind_processors(table, tuple(rows[0])).items():
+        values = list(map(itemgetter(name), rows))
+        if convert:
+            try:
+                values = list(map(convert, values))
+            except Exception as error:  # A project's own column type can raise anything.
+                reason = f"{type(error).__name__}: {error}"
+                raise Refused(
+                    f"Column {table.name}.{name} cannot take a value: {reason}."
+                ) from error
+        elif any(
+            issubclass(value_type, Enum) and not issubclass(value_type, str | int)
+            for value_type in set(map(type, values))
+        ):
+            # JSON would store the member's value and COPY its name. Neither loads as a member.
             raise Refused(f"Column {table.name}.{name} cannot take an enumeration: use Choice.")
-        try:
-            columns.append([*map(process, values)] if process else values)
-        except Exception as error:  # a type of anybody's own can raise anything
-            why = f"{type(error).__name__}: {error}"
-            raise Refused(f"Column {table.name}.{name} cannot take a value: {why}.") from error
+        columns.append(values)
     return list(zip(*columns, strict=True))
 
 
-# Built once a table: to build them takes longer than to run them for a single row.
+# Cached, because building them takes longer than converting a single row.
 @cache
-def _processors(table: sa.Table, names: tuple[str, ...]) -> dict[str, Any]:
-    return {name: _types(table)[name].bind_processor(_POSTGRESQL) for name in names}
+def _bind_processors(table: sa.Table, column_keys: tuple[str, ...]) -> dict[str, Any]:
+    """Return each column's function that converts a value for the driver, or None."""
+    return {
+        name: _column_types(table)[name].bind_processor(_POSTGRESQL_DIALECT) for name in column_keys
+    }
 
 
 @cache
-def _types(table: sa.Table) -> dict[str, TypeEngine[Any]]:
-    types = {column.key: column.type.dialect_impl(_POSTGRESQL) for column in table.columns}
+def _column_types(table: sa.Table) -> dict[str, TypeEngine[Any]]:
+    """Return the PostgreSQL type of each column, by its key and by its `was_` key."""
+    types = {column.key: column.type.dialect_impl(_POSTGRESQL_DIALECT) for column in table.columns}
     return {f"{WAS}{name}": type_ for name, type_ in types.items()} | types
 
 
-def _column_of(table: sa.Table, name: str) -> sa.Column[Any]:
+def column_for_key(table: sa.Table, name: str) -> sa.Column[Any]:
+    """Return the column that a key of a row refers to, with or without the prefix `was_`."""
     return table.c[name] if name in table.c else table.c[name.removeprefix(WAS)]
 
 
-def plain(type: TypeEngine[Any]) -> TypeEngine[Any]:
-    """Return what the database knows a type as, without what decorates it."""
-    while isinstance(type, TypeDecorator):
-        type = type.impl_instance
-    return type
+def plain(column_type: TypeEngine[Any]) -> TypeEngine[Any]:
+    """Return the underlying SQL type of a column type, without its `TypeDecorator` layers."""
+    while isinstance(column_type, TypeDecorator):
+        column_type = column_type.impl_instance
+    return column_type
 
 
 @cache
 def goes_as_json(table: sa.Table) -> bool:
-    """Tell whether JSON carries every column exactly, whatever types decorate what it carries."""
-    carried = (
-        *(sa.Boolean, sa.Date, sa.DateTime, sa.Integer, sa.JSON),
-        *(sa.LargeBinary, sa.Numeric, sa.String, sa.Uuid),
+    """Tell whether every column of the table can be sent as JSON without loss."""
+    exact_types = (
+        sa.Boolean,
+        sa.Date,
+        sa.DateTime,
+        sa.Integer,
+        sa.JSON,
+        sa.LargeBinary,
+        sa.Numeric,
+        sa.String,
+        sa.Uuid,
     )
-    # JSON has no infinity, so it carries only the floats of a `FiniteFloat`.
-    types = [plain(t) for t in _types(table).values() if not isinstance(t, FiniteFloat)]
-    are_carried = all(isinstance(t, carried) and not isinstance(t, sa.Float) for t in types)
-    return are_carried and _needs_no_sql(table)
+    for column_type in _column_types(table).values():
+        if isinstance(column_type, FiniteFloat):
+            continue  # Other floats may be infinite, which JSON cannot express.
+        sql_type = plain(column_type)
+        if not isinstance(sql_type, exact_types) or isinstance(sql_type, sa.Float):
+            return False
+    return binds_without_sql(table)
 
 
 @cache
-def _needs_no_sql(table: sa.Table) -> bool:
-    """Tell whether rows can travel together: no type wraps its values in SQL of a statement."""
+def binds_without_sql(table: sa.Table) -> bool:
+    """Tell whether no column type wraps its values in SQL, which JSON and COPY would skip."""
     no_value: sa.BindParameter[Any] = sa.bindparam(None)
-    return all(type_.bind_expression(no_value) is None for type_ in _types(table).values())
+    return all(type_.bind_expression(no_value) is None for type_ in _column_types(table).values())
 
 
 @cache
-def _has_other_defaults(table: sa.Table, names: tuple[str, ...]) -> bool:
-    """Tell whether SQLAlchemy makes a value for each row, of a column that is none of these."""
-    return any(column.key not in names and column.default is not None for column in table.columns)
+def omits_python_default(table: sa.Table, column_keys: tuple[str, ...]) -> bool:
+    """Tell whether the keys leave out a column whose default SQLAlchemy has to compute."""
+    return any(
+        column.key not in column_keys and column.default is not None for column in table.columns
+    )
 
 
 @cache
-def _copy_statement(table: sa.Table, names: tuple[str, ...]) -> tuple[str, dict[str, Any]]:
-    """Return the statement and its options; the `Database` runs it with its rows."""
-    quote = _POSTGRESQL.identifier_preparer
-    columns = ", ".join(quote.quote(table.c[name].name) for name in names)
-    statement = f"COPY {quote.format_table(table)} ({columns}) FROM STDIN"
+def copy_statement(table: sa.Table, column_keys: tuple[str, ...]) -> tuple[str, dict[str, Any]]:
+    """Build the COPY statement for these columns, and its execution options."""
+    preparer = _POSTGRESQL_DIALECT.identifier_preparer
+    columns = ", ".join(preparer.quote(table.c[name].name) for name in column_keys)
+    statement = f"COPY {preparer.format_table(table)} ({columns}) FROM STDIN"
     if not table.info.get("binary"):
-        return statement.replace("%%", "%"), {}  # doubled for a driver that looks for parameters
-    types = [table.c[name].type.compile(_POSTGRESQL).lower() for name in names]
-    return f"{statement} (FORMAT binary)", {"types": ["text" if t == "json" else t for t in types]}
+        # SQLAlchemy escapes %, but COPY does not unescape it.
+        return statement.replace("%%", "%"), {}
+    types = [table.c[name].type.compile(_POSTGRESQL_DIALECT).lower() for name in column_keys]
+    return f"{statement} (FORMAT binary)", {
+        "types": ["text" if type_name == "json" else type_name for type_name in types]
+    }

@@ -1,4 +1,9 @@
-"""Sessions: no wait is without an end, and no role, server or file breaks a promise."""
+"""Opens connections to PostgreSQL and SQLite, with the settings that the guarantees need.
+
+Every wait has a timeout, and no default of a role or a server can weaken durability or isolation.
+Two settings are left to the administrator: the search path, and read-only mode, which must show up
+as an outage.
+"""
 
 import json
 import os
@@ -16,21 +21,21 @@ from sqlalchemy import URL
 from persistence.config import hosts
 from persistence.engine.errors import NoAnswer, Unsuitable
 
-# Left to the administrator: what is read-only (an outage that must be seen), and the search path.
-
-# Seconds without a word after which the server ends a session that migrates: it holds locks, and
-# whoever was to let go of them may be frozen. A statement of hours is not silence.
+# The server ends a session that holds locks after it was idle for this long, because its process
+# may be frozen. A long statement does not count as idle.
 SILENCE = 60.0
-APPLICATION = "ddd-component"  # with the process id, the name of our sessions in pg_stat_activity
+# Followed by the process id, this names the sessions in pg_stat_activity.
+APPLICATION = "ddd-component"
 
-_POSTGRESQL = {
-    # What is acknowledged is on disk; `remote_apply`, which promises more, stays as it is.
+_REQUIRED_SETTINGS = {
+    # A commit must be on disk before its message is acknowledged. The stronger `remote_apply` is
+    # kept if it is set.
     "synchronous_commit": "on",
     "default_transaction_isolation": "read committed",
     "default_transaction_deferrable": "off",
-    "session_replication_role": "origin",  # else triggers and foreign keys sleep
-    "row_security": "off",  # else policies hide rows from us, and we say that there are none
-    # What values look like on their way: numbers, times, bytes and texts as both sides read them.
+    "session_replication_role": "origin",  # `replica` disables triggers and foreign keys
+    "row_security": "off",  # fail instead of silently hiding rows
+    # The formats of numbers, times, bytes and text.
     "client_encoding": "UTF8",
     "DateStyle": "ISO, MDY",
     "IntervalStyle": "postgres",
@@ -40,7 +45,7 @@ _POSTGRESQL = {
     "array_nulls": "on",
     "standard_conforming_strings": "on",
     "transform_null_equals": "off",
-    # What would end a session in the midst of its work, or never.
+    # Do not end a working session, and do end one whose client has disappeared.
     "exit_on_error": "off",
     "transaction_timeout": "0",
     "tcp_keepalives_idle": "30",
@@ -49,10 +54,10 @@ _POSTGRESQL = {
     "tcp_user_timeout": "60000",
 }
 
-# Also what is right already is set: else it would follow a server that is told otherwise later.
-# Left out are settings that this server does not know yet: their current value is NULL. The role of
-# replication only a superuser may set, even to what it is.
-_PREPARE = """
+# Settings that already have the right value are set too, so that a later reload of the server's
+# configuration cannot change them. Settings that the server does not know (NULL) are skipped. Only
+# a superuser may set `session_replication_role`, even to its current value.
+_APPLY_SETTINGS_SQL = """
     SELECT count(set_config(name, CASE
         WHEN name = 'synchronous_commit' AND found = 'remote_apply' THEN found ELSE value
     END, false))
@@ -60,86 +65,102 @@ _PREPARE = """
     WHERE found <> value OR found IS NOT NULL
     AND (name <> 'session_replication_role' OR current_setting('is_superuser') = 'on')
 """
-_OPTION = re.compile(r"(?:-c\s*|--)([\w.-]+)=((?:\\.|\S)*)")
-_SET = """
+_STARTUP_OPTION_PATTERN = re.compile(r"(?:-c\s*|--)([\w.-]+)=((?:\\.|\S)*)")
+_APPLY_ONE_SETTING_SQL = """
     SELECT set_config(name, value, false) FROM (VALUES (%s, %s)) AS asked (name, value)
     WHERE current_setting(name, true) <> value
 """
 
-# Where there is no deadline, a server that has vanished is noticed within a minute or so.
-_KEEPALIVES = {"keepalives_idle": 30, "keepalives_interval": 10, "keepalives_count": 3}
+# Without a deadline, these detect a vanished server within about a minute.
+_CLIENT_KEEPALIVE_OPTIONS = {
+    "keepalives_idle": 30,
+    "keepalives_interval": 10,
+    "keepalives_count": 3,
+}
 
-# Found in the words with which a pooler refuses options, and a server a setting that is younger.
-_NO_OPTIONS = "options", "idle_session_timeout"
-_FAILURE_OF_HOST = re.compile(r"^- (host: .*)$", re.MULTILINE)
-PLANS_KEPT = 1.0  # seconds until all statements are planned anew
-_OPEN = {pq.TransactionStatus.IDLE, pq.TransactionStatus.INTRANS}
+# Parts of the errors with which a pooler refuses startup options, or an old server a new setting.
+_OPTIONS_REFUSED_FRAGMENTS = "options", "idle_session_timeout"
+_HOST_FAILURE_PATTERN = re.compile(r"^- (host: .*)$", re.MULTILINE)
+PLANS_KEPT = 1.0  # Cached query plans are discarded this often.
+_USABLE_STATUSES = {pq.TransactionStatus.IDLE, pq.TransactionStatus.INTRANS}
 
 
-def options_of_postgresql(deadline: float | None) -> str:
-    """Return the options with which no inherited timeout ends a session before it is ours."""
-    return " ".join(f"-c {name}={value}" for name, value in _timeouts(deadline).items())
+def timeout_startup_options(deadline: float | None) -> str:
+    """Return libpq `options` that replace inherited timeouts from the start of a session."""
+    return " ".join(f"-c {name}={value}" for name, value in _timeout_settings(deadline).items())
 
 
-def _prepare(session: "Session", lock_timeout: float | None) -> None:
-    """Make the session ours, in one round trip."""
+def _apply_settings(session: "PostgresConnection", lock_timeout: float | None) -> None:
+    """Check the encoding, and apply the required settings in one round trip."""
     encoding = session.info.parameter_status("server_encoding")
     if encoding != "UTF8":
         raise Unsuitable(
-            f"The database's encoding is {encoding}, which cannot hold every text that may come:",
+            f"The database's encoding is {encoding}, which cannot store all Unicode text:",
             "make a new one with CREATE DATABASE … ENCODING 'UTF8' TEMPLATE template0.",
         )
-    settings = _POSTGRESQL | _timeouts(session.deadline)
+    settings = _REQUIRED_SETTINGS | _timeout_settings(session.deadline)
     if lock_timeout is not None:
         settings["lock_timeout"] = str(int(lock_timeout * 1000))
     try:
-        session.ask(_PREPARE, json.dumps(settings))
+        session.query_scalar(_APPLY_SETTINGS_SQL, json.dumps(settings))
     except errors.InsufficientPrivilege as error:
         raise Unsuitable(
-            f"A setting of the role or the database is against our promises, and stays: {error}.",
-            "Let an administrator take it back: ALTER ROLE … RESET, ALTER DATABASE … RESET.",
+            f"A setting of the role or the database is unsafe, and cannot be overridden: {error}.",
+            "Ask an administrator to reset it: ALTER ROLE … RESET, ALTER DATABASE … RESET.",
         ) from error
 
 
-def _timeouts(deadline: float | None) -> dict[str, str]:
-    names = (
-        *("statement_timeout", "lock_timeout"),
-        *("idle_in_transaction_session_timeout", "idle_session_timeout"),
-    )
-    seconds = 0.0, 0.0, SILENCE, SILENCE
-    if deadline is not None:
-        # A statement's time ends before our own deadline: an answer tells more than none. A handler
-        # may take three deadlines: the watchdog ends who hangs, and the server only whom it missed.
-        seconds = deadline * 0.9, deadline / 3, 4 * deadline, 0.0
-    return {name: f"{int(s * 1000)}" for name, s in zip(names, seconds, strict=True)}
+def _timeout_settings(deadline: float | None) -> dict[str, str]:
+    """Return the server's timeouts for a deadline, in milliseconds. 0 disables a timeout."""
+    if deadline is None:
+        timeouts = {
+            "statement_timeout": 0.0,
+            "lock_timeout": 0.0,
+            "idle_in_transaction_session_timeout": SILENCE,
+            "idle_session_timeout": SILENCE,
+        }
+    else:
+        timeouts = {
+            # Before the client's deadline, because the server's error tells more than no answer.
+            "statement_timeout": deadline * 0.9,
+            "lock_timeout": deadline / 3,
+            # The watchdog ends a handler after three deadlines. This applies if it has failed to.
+            "idle_in_transaction_session_timeout": 4 * deadline,
+            "idle_session_timeout": 0.0,
+        }
+    return {name: str(int(seconds * 1000)) for name, seconds in timeouts.items()}
 
 
-class NoAddress(psycopg.OperationalError):
-    """The file with the URL cannot be used now; it may be in a moment."""
+class UrlUnavailable(psycopg.OperationalError):
+    """The file that holds the database URL is unreadable or invalid, perhaps only for a moment."""
 
 
-class Session(psycopg.Connection[Any]):
-    """A connection of PostgreSQL on which no wait for an answer is longer than its deadline.
+class PostgresConnection(psycopg.Connection[Any]):
+    """A psycopg connection that waits at most `deadline` seconds for each answer.
 
-    libpq's timeouts do not see a peer whose system still acknowledges packets, or a proxy that
-    swallows them; so the wait is bounded here, on our side of the socket.
+    libpq's timeouts do not detect a hung server whose system still acknowledges packets, or a proxy
+    that drops them. So the client limits the wait itself.
     """
 
     deadline: float | None = None  # seconds
-    _plans_until = 0.0
+    _discard_plans_at = 0.0
 
     def cursor(self, *arguments: Any, **options: Any) -> Any:
-        # The server keeps plans, and one made for an empty table reads all of it when it has grown.
-        if monotonic() > self._plans_until and self.info.transaction_status in _OPEN:
-            self._plans_until = monotonic() + PLANS_KEPT
+        # The server caches plans. One made for an empty table would scan it after it has grown.
+        if (
+            monotonic() > self._discard_plans_at
+            and self.info.transaction_status in _USABLE_STATUSES
+        ):
+            self._discard_plans_at = monotonic() + PLANS_KEPT
             super().cursor().execute("DISCARD PLANS")
         return super().cursor(*arguments, **options)
 
-    def ask(self, query: LiteralString, *parameters: str) -> Any:
-        """Return the value that the query finds, outside of any transaction."""
-        before, self.autocommit = self.autocommit, True
+    def query_scalar(self, query: LiteralString, *parameters: str) -> Any:
+        """Run a query outside any transaction, and return its first value."""
+        was_autocommit = self.autocommit
+        self.autocommit = True
         row = self.execute(query, parameters).fetchone()
-        self.autocommit = before
+        self.autocommit = was_autocommit
         return row and row[0]
 
     def wait(self, gen: Any, interval: float = 0.1, timeout: float | None = None) -> Any:
@@ -148,42 +169,54 @@ class Session(psycopg.Connection[Any]):
         try:
             return super().wait(gen, interval, self.deadline)
         except errors._WaitTimeout as error:
-            self.pgconn.finish()  # what is still to come would answer the wrong question
+            self.pgconn.finish()  # A late answer would be taken for that of the next query.
             raise NoAnswer(f"no answer within {self.deadline:g} s") from error
 
 
-def open_postgresql(url: URL, deadline: float | None, lock_timeout: float | None = None) -> Session:
-    """Open a session that is ours. `deadline`: None for one that migrates."""
-    of_url = hosts.connection_options(url)
-    options = {**_KEEPALIVES, "connect_timeout": max(2, int((deadline or 0) / 2)), **of_url}
+def open_postgresql(
+    url: URL, deadline: float | None, lock_timeout: float | None = None
+) -> PostgresConnection:
+    """Connect to PostgreSQL and configure the session. `deadline` is None for migrations."""
+    url_options = hosts.connection_options(url)
+    options = {
+        **_CLIENT_KEEPALIVE_OPTIONS,
+        "connect_timeout": max(2, int((deadline or 0) / 2)),
+        **url_options,
+    }
     options["fallback_application_name"] = f"{APPLICATION} {os.getpid()}"
     with_timeouts = options
-    before = str(options.get("options") or os.environ.get("PGOPTIONS", ""))
-    if "service" not in options:  # whose file may have options of its own
-        with_timeouts = {**options, "options": f"{before} {options_of_postgresql(deadline)}"}
+    user_options = str(options.get("options") or os.environ.get("PGOPTIONS", ""))
+    if "service" not in options:  # A service file may set `options`, which must not be replaced.
+        with_timeouts = {
+            **options,
+            "options": f"{user_options} {timeout_startup_options(deadline)}",
+        }
     try:
         session = _connect(with_timeouts)
     except psycopg.OperationalError as error:
-        if not any(word in str(error) for word in _NO_OPTIONS):
+        if not any(fragment in str(error) for fragment in _OPTIONS_REFUSED_FRAGMENTS):
             raise
         session = _connect(options)
     session.deadline = deadline
-    with ExitStack() as unless_ready:
-        unless_ready.callback(session.close)
-        for name, value in _OPTION.findall(before):  # a pooler may have left them out
-            session.ask(_SET, name.replace("-", "_"), re.sub(r"\\(.)", r"\1", value))
-        _prepare(session, lock_timeout)
-        unless_ready.pop_all()
+    with ExitStack() as close_on_error:
+        close_on_error.callback(session.close)
+        # A pooler may have dropped the startup options.
+        for name, value in _STARTUP_OPTION_PATTERN.findall(user_options):
+            session.query_scalar(
+                _APPLY_ONE_SETTING_SQL, name.replace("-", "_"), re.sub(r"\\(.)", r"\1", value)
+            )
+        _apply_settings(session, lock_timeout)
+        close_on_error.pop_all()
     return session
 
 
-def _connect(options: hosts.Options) -> Session:
+def _connect(options: hosts.Options) -> PostgresConnection:
     """Connect to the first suitable host. The first line of an error has each host's reason."""
     try:
-        session = Session.connect(**hosts.with_last_primary_first(options))
+        session = PostgresConnection.connect(**hosts.with_last_primary_first(options))
     except psycopg.OperationalError as error:
         # psycopg begins with the reason of the last host only, and lists all further down.
-        failures = _FAILURE_OF_HOST.findall(str(error))
+        failures = _HOST_FAILURE_PATTERN.findall(str(error))
         if failures and hosts.has_several_hosts(options):
             raise psycopg.OperationalError("; ".join(failures)) from error
         raise
@@ -191,49 +224,57 @@ def _connect(options: hosts.Options) -> Session:
     return session
 
 
-class File(sqlite3.Connection):
-    """A connection of SQLite that takes nothing for a file which was removed or replaced."""
+class SQLiteConnection(sqlite3.Connection):
+    """An SQLite connection that refuses to work after its file was deleted or replaced."""
 
     path = Path()
-    opened: tuple[int, int] | None = None
+    opened_file_id: tuple[int, int] | None = None
 
     def cursor(self, *arguments: Any) -> Any:
-        if self.opened != _identity(self.path):
-            # What we write would be lost. The next connection opens what is there then.
+        if self.opened_file_id != _file_id(self.path):
+            # Writes would be lost. The next connection opens the file that is at the path then.
             raise sqlite3.OperationalError(f"{self.path} is not the file any more that was opened")
         return super().cursor(*arguments)
 
 
-def open_sqlite(url: URL, deadline: float | None) -> File:
-    """Open a session that keeps what one of PostgreSQL does. Raises `OSError`, too."""
-    _create_private(Path(os.path.realpath(url.database or "")))
+def open_sqlite(url: URL, deadline: float | None) -> SQLiteConnection:
+    """Open an SQLite file with the same durability and integrity as on PostgreSQL.
+
+    Raises:
+        OSError: The file cannot be created.
+    """
+    _create_private_file(Path(os.path.realpath(url.database or "")))
     (path, *_), options = url.get_dialect()().create_connect_args(url)
-    file = File(path, **{**options, "isolation_level": None, "timeout": (deadline or 15) / 3})
-    with ExitStack() as unless_ready:
-        unless_ready.callback(file.close)
-        file.path = Path(url.database or "")
-        file.opened = _identity(file.path)
-        file.execute("PRAGMA synchronous = FULL")
-        # A migration may make a table anew, and rows that refer to it must not go with the old one.
-        file.execute(f"PRAGMA foreign_keys = {'OFF' if deadline is None else 'ON'}")
-        unless_ready.pop_all()
-    return file
+    connection = SQLiteConnection(
+        path, **{**options, "isolation_level": None, "timeout": (deadline or 15) / 3}
+    )
+    with ExitStack() as close_on_error:
+        close_on_error.callback(connection.close)
+        connection.path = Path(url.database or "")
+        connection.opened_file_id = _file_id(connection.path)
+        connection.execute("PRAGMA synchronous = FULL")
+        # Migrations, which have no deadline, may recreate a table. That must not delete the rows
+        # that refer to it.
+        connection.execute(f"PRAGMA foreign_keys = {'OFF' if deadline is None else 'ON'}")
+        close_on_error.pop_all()
+    return connection
 
 
-def _create_private(path: Path) -> None:
-    """Create the file where there is none, for us alone: SQLite itself asks the umask."""
-    # A new file would take the log of one that was moved away, which has what was committed last.
-    # What SQLite puts beside the file has the file's own mode.
+def _create_private_file(path: Path) -> None:
+    """Create a missing database file with mode 0600. SQLite would follow the umask."""
+    # A new file would adopt the write-ahead log of a moved one, with its latest commits. SQLite
+    # gives its auxiliary files the mode of the database file.
     log = path.with_name(f"{path.name}-wal")
     if log.exists() and not path.exists():
         raise OSError(f"{path} is gone, and {log} belongs to it: put it back, or remove both")
-    # A file that is there is never opened here: to close it would drop the locks that the other
-    # connections of this process have on it, and another process would take the log away.
+    # Never open an existing file here. Closing it would release the POSIX locks of this process's
+    # other connections, and another process could then delete the log.
     with suppress(FileExistsError):
         os.close(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600))
 
 
-def _identity(path: Path) -> tuple[int, int] | None:
+def _file_id(path: Path) -> tuple[int, int] | None:
+    """Return the device and inode of a file, or None if it does not exist."""
     with suppress(FileNotFoundError):
         status = path.stat()
         return status.st_dev, status.st_ino

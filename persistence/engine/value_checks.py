@@ -19,7 +19,7 @@ from persistence.columns import FiniteFloat, Timestamp
 from persistence.columns.floats import finite_float
 from persistence.engine.errors import Refused
 
-_FIELD = "dto_field"  # key in `Column.info`
+_FIELD_INFO_KEY = "dto_field"  # key in `Column.info`
 _INTEGER_LIMIT = 2**63
 _DIALECTS = {
     url.get_backend_name(): url.get_dialect()()
@@ -36,7 +36,7 @@ class ValueCheck(NamedTuple):
     convert: Callable[[Any], Any]
 
     def apply(self, value: object) -> object:
-        """Return the value to store; raise `Refused` if it would come back different."""
+        """Return the value to store. Raise `StatementRefused` if storing would change it."""
         try:
             return None if value is None else self.convert(value)
         except (TypeError, ValueError) as error:
@@ -45,14 +45,14 @@ class ValueCheck(NamedTuple):
 
 def enable_value_check(column: sa.Column[Any], field: str) -> None:
     """Have the values of a column checked. `field` names its class and field in messages."""
-    column.info = {**column.info, _FIELD: field}  # columns may share one dictionary
+    column.info = {**column.info, _FIELD_INFO_KEY: field}  # columns may share one dictionary
     _checks_by_key.cache_clear()
 
 
 def checked_rows(
     table: sa.Table, rows: Sequence[dict[str, Any]], dialect_name: str
 ) -> Sequence[dict[str, Any]]:
-    """Return the rows to store; raise `Refused` if a value would come back different."""
+    """Return the rows to store. Raise `StatementRefused` if storing would change a value."""
     checks = _checks_by_key(table, dialect_name)
     if not checks:
         return rows
@@ -62,7 +62,7 @@ def checked_rows(
     ]
 
 
-def check_of(column: sa.Column[Any], dialect_name: str) -> ValueCheck | None:
+def check_for_column(column: sa.Column[Any], dialect_name: str) -> ValueCheck | None:
     """Return the check of a column, or None if it needs none."""
     return _checks_by_key(column.table, dialect_name).get(column.key)
 
@@ -72,39 +72,41 @@ def _checks_by_key(table: sa.Table, dialect_name: str) -> dict[str, ValueCheck]:
     dialect = _DIALECTS[dialect_name]
     checks = {}
     for column in table.columns:
-        field = column.info.get(_FIELD)
-        if field and (convert := _converter(column, dialect)):
+        field = column.info.get(_FIELD_INFO_KEY)
+        if field and (convert := _check_function_for(column, dialect)):
             checks[column.key] = ValueCheck(field, convert)
     return checks
 
 
-def _converter(  # noqa: PLR0911 - one return for each column type
+def _check_function_for(  # noqa: PLR0911 - one return for each column type
     column: sa.Column[Any], dialect: sa.Dialect
 ) -> Callable[[Any], Any] | None:
     """Return the function that checks the values of a column, if it needs one."""
     column_type = column.type.dialect_impl(dialect)
     is_postgresql = dialect.name == "postgresql"
     if isinstance(column_type, Timestamp):
-        return partial(_timestamp, column)
+        return partial(_check_timestamp, column)
     if isinstance(column_type, FiniteFloat):
         return finite_float
     if not type(column_type).__module__.startswith("sqlalchemy."):
         return None  # a project's own type decides which values it takes
     if isinstance(column_type, sa.Integer):
-        return _integer
+        return _check_integer
     if isinstance(column_type, sa.Float):
         return finite_float
     if isinstance(column_type, sa.String) and not isinstance(column_type, sa.Enum):
         if is_postgresql and column_type.length:
-            return partial(_limited_text, column_type.length, isinstance(column.type, sa.CHAR))
-        return _text
+            return partial(
+                _check_limited_text, column_type.length, isinstance(column.type, sa.CHAR)
+            )
+        return _check_text
     if isinstance(column_type, sa.Uuid) and column_type.as_uuid:
-        return _uuid
+        return _check_uuid
     if isinstance(column_type, sa.Date):
-        return _date
+        return _check_date
     if isinstance(column_type, sa.DateTime):
         keeps_zone = is_postgresql and column_type.timezone
-        return partial(_timestamp, column) if keeps_zone else _datetime_without_zone
+        return partial(_check_timestamp, column) if keeps_zone else _check_naive_datetime
     return None
 
 
@@ -112,7 +114,7 @@ def _wrong_type(expected: str, value: object) -> TypeError:
     return TypeError(f"expected {expected}, got {type(value).__name__}")
 
 
-def _integer(value: object) -> int:
+def _check_integer(value: object) -> int:
     if type(value) is not int:
         if not isinstance(value, int | float | Decimal):
             raise _wrong_type("int", value)
@@ -124,22 +126,22 @@ def _integer(value: object) -> int:
     return int(value)
 
 
-def _text(value: object) -> str:
+def _check_text(value: object) -> str:
     if not isinstance(value, str):
         raise _wrong_type("str", value)
     return str.__str__(value)  # of a subclass, the text itself: `str()` may give an enum's name
 
 
-def _limited_text(length: int, is_padded: bool, value: object) -> str:
+def _check_limited_text(length: int, is_padded: bool, value: object) -> str:
     """Check a text for PostgreSQL, which removes excess spaces, and pads a CHAR with spaces."""
-    text = _text(value)
+    text = _check_text(value)
     if len(text) > length or (is_padded and len(text) < length):
         allowed = f"{'exactly' if is_padded else 'at most'} {length}"
         raise ValueError(f"the text has {len(text)} characters, and its column holds {allowed}")
     return text
 
 
-def _uuid(value: object) -> UUID:
+def _check_uuid(value: object) -> UUID:
     if isinstance(value, UUID):
         return value
     if isinstance(value, str) and str(parsed := UUID(value)) == value.lower():
@@ -147,13 +149,13 @@ def _uuid(value: object) -> UUID:
     raise _wrong_type("UUID", value)
 
 
-def _date(value: object) -> date:
+def _check_date(value: object) -> date:
     if not isinstance(value, date) or isinstance(value, datetime):
         raise _wrong_type("date", value)
     return value
 
 
-def _timestamp(column: sa.Column[Any], value: object) -> datetime:
+def _check_timestamp(column: sa.Column[Any], value: object) -> datetime:
     if not isinstance(value, datetime):
         raise _wrong_type("datetime", value)
     if value.utcoffset() is None:
@@ -166,11 +168,11 @@ def _warn_of_naive_datetime(column: sa.Column[Any]) -> None:
     _log.warning(
         "%s holds a datetime without a time zone, which is stored as if it were local time. Give it"
         " a time zone: use datetime.now(UTC) instead of datetime.utcnow() or datetime.now().",
-        column.info[_FIELD],
+        column.info[_FIELD_INFO_KEY],
     )
 
 
-def _datetime_without_zone(value: object) -> datetime:
+def _check_naive_datetime(value: object) -> datetime:
     if not isinstance(value, datetime):
         raise _wrong_type("datetime", value)
     if value.utcoffset():

@@ -59,8 +59,8 @@ def test_time_passes_without_a_question(database, later):
 
 def asked_for_the_time(database: Database, monkeypatch: pytest.MonkeyPatch) -> list[Any]:
     asked: list[Any] = []
-    ask = database._ask_time
-    monkeypatch.setattr(database, "_ask_time", lambda c: (asked.append(c), ask(c)))
+    ask = database._sync_clock
+    monkeypatch.setattr(database, "_sync_clock", lambda c: (asked.append(c), ask(c)))
     return asked
 
 

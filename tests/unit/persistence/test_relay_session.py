@@ -9,7 +9,7 @@ from uuid import uuid4
 import pytest
 from sqlalchemy import Select, func, select, text
 
-from persistence import relay
+from persistence import outbox_rows, retention
 from persistence.engine import locks, marks
 from persistence.engine.bulk import PAGE_BYTES
 from persistence.engine.database import Database
@@ -230,7 +230,7 @@ def test_a_look_does_not_grow_with_rows_that_are_dead_but_kept(
             text("SELECT count(*) FROM outbox")
         )  # from here on nothing is cleaned up
         pass_through(session, postgresql, count, kind)
-        look, mark = relay.OLDEST[kind], session._marks[kind]
+        look, mark = outbox_rows.OLDEST[kind], session._outbox_marks[kind]
         assert pages(session, look, mark=0) > count / 100, "the dead rows are in the way"
         assert pages(session, look, mark=mark.value) < 100
 
@@ -249,9 +249,9 @@ def test_an_id_that_is_committed_late_is_seen_at_once(postgresql, second_postgre
         late._transaction.commit()
         assert [row.message.message_id for row in session.oldest(1)] == ["late"]
         session.delete_outbox([row.id for row in session.oldest(1)])
-        before = session._marks["event"].value
+        before = session._outbox_marks["event"].value
         pass_through(session, postgresql, 10_000)
-        assert session._marks["event"].value > before + 5000, "the mark goes on"
+        assert session._outbox_marks["event"].value > before + 5000, "the mark goes on"
 
 
 def test_the_oldest_messages_come_first(database, session):
@@ -374,11 +374,16 @@ def test_to_forget_takes_no_longer_the_more_was_forgotten_and_is_kept(
         while session.purge(OLD_COMMANDS, 10) == OLD_COMMANDS.limit:
             pass
         border = datetime.now(UTC) - timedelta(days=10)
-        for query in (relay.REMEMBERED, relay.FORGETTING):
+        for query in (retention.REMEMBERED, retention.FORGETTING):
             everything = pages(session, query, since=marks.EVER, border=border)
             assert everything > 250, "the dead rows are in the way"
             assert (
-                pages(session, query, since=session._kept[relay.OLD_COMMANDS].value, border=border)
+                pages(
+                    session,
+                    query,
+                    since=session._purge_marks[retention.OLD_COMMANDS].value,
+                    border=border,
+                )
                 < 50
             )
 

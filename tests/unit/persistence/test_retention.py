@@ -209,4 +209,4 @@ def test_to_purge_takes_no_longer_the_more_was_purged_and_is_kept(
             while session.purge(ending, DAYS) == ending.limit:
                 pass
             everything = pages(session, ending, ending.lowest)
-            assert everything > 3 * pages(session, ending, session._kept[ending].value)
+            assert everything > 3 * pages(session, ending, session._purge_marks[ending].value)

@@ -122,7 +122,7 @@ def test_a_server_that_does_not_know_a_timeout_is_connected_to_without(
     postgresql_database, monkeypatch
 ):
     younger = "-c idle_session_timeout_of_tomorrow=1"
-    monkeypatch.setattr(sessions, "options_of_postgresql", lambda deadline: younger)
+    monkeypatch.setattr(sessions, "timeout_startup_options", lambda deadline: younger)
     with Database(postgresql_database) as database:
         assert settings(database)["idle_session_timeout"] == "0"
 
