@@ -1,10 +1,8 @@
 """Dead letters: the fingerprint of a cause, and how a transaction writes them."""
 
-import re
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from datetime import datetime
-from hashlib import sha256
 from typing import Any
 from uuid import UUID
 
@@ -14,6 +12,16 @@ from persistence.config.masking import without_secrets
 from persistence.engine.bulk import Inserts, OneOf, own, update_rows
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import driver_errors
+from persistence.messages.causes import _CLASS as _CLASS  # noqa  TEMPORARY
+from persistence.messages.causes import _COMPARED as _COMPARED  # noqa  TEMPORARY
+from persistence.messages.causes import _FRAME as _FRAME  # noqa  TEMPORARY
+from persistence.messages.causes import _NOT_OURS as _NOT_OURS  # noqa  TEMPORARY
+from persistence.messages.causes import _SEVERAL as _SEVERAL  # noqa  TEMPORARY
+from persistence.messages.causes import _VARIABLE as _VARIABLE  # noqa  TEMPORARY
+from persistence.messages.causes import LENGTH as LENGTH  # noqa  TEMPORARY
+from persistence.messages.causes import fingerprint as fingerprint  # noqa  TEMPORARY
+from persistence.messages.causes import normal as normal  # noqa  TEMPORARY
+from persistence.messages.causes import own_frame as own_frame  # noqa  TEMPORARY
 from persistence.messages.outbox import DeadLetter
 from persistence.tables import dead_letters
 
@@ -90,50 +98,6 @@ def with_texts(value: Any, change: Callable[[str], str]) -> Any:
     if isinstance(value, dict):
         return {name: with_texts(each, change) for name, each in value.items()}
     return value
-
-
-LENGTH = 12  # hexadecimal digits: few enough to copy, and enough to differ
-_COMPARED = 2000  # characters of a reason
-
-_FRAME = re.compile(r'^[ |]*File "([^"\n]+)", line \d+, in (.+)$', re.MULTILINE)
-_CLASS = re.compile(r"^(?: *\| )?([A-Za-z_][\w.]*)(?=:|$)", re.MULTILINE)
-_NOT_OURS = re.compile(r"[/\\](site|dist)-packages[/\\]|[/\\]lib(64)?[/\\]python\d|^<")
-_VARIABLE = re.compile(
-    r"""(?<!\w)'[^'\n]*'(?!\w) | "[^"\n]*" | `[^`\n]*`
-    | \b[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}\b
-    | \b0[xX][0-9a-fA-F]+\b
-    | \b(?=[a-fA-F]*\d)[0-9a-fA-F]{8,}\b
-    | (?:(?<!\w)[+-])?\d+(?:[.,:T+-]\d+)*(?:[eE][+-]?\d+|Z\b)?""",
-    re.VERBOSE,
-)
-_SEVERAL = re.compile("#(?:, #)+")
-
-
-def fingerprint(kind: str, type: str | None, reason: str, traceback: str | None) -> str:
-    """Return a short hash that is the same for all dead letters with the same cause.
-
-    Line numbers and most folders of the traceback are left out, because they differ between
-    releases and machines.
-    """
-    traceback, place = traceback or "", ""
-    frames = list(_FRAME.finditer(traceback))
-    raised = _CLASS.search(traceback, frames[-1].end() + 1) if frames else None
-    if frame := own_frame(traceback):
-        folder_and_file = re.split(r"[/\\]", frame[1])[-2:]
-        place = f"{'/'.join(folder_and_file)} {frame[2]}"
-    parts = kind, type or "", raised[1] if raised else "", place, normal(reason)
-    return sha256("\n".join(parts).encode(errors="replace")).hexdigest()[:LENGTH]
-
-
-def normal(reason: str) -> str:
-    """Return the reason with `#` for each id, number and quoted part, or for a list of them."""
-    return _SEVERAL.sub("#", _VARIABLE.sub("#", reason[:_COMPARED]))
-
-
-def own_frame(traceback: str) -> re.Match[str] | None:
-    """Return the line of the innermost frame that is not in a library."""
-    frames = [frame for frame in _FRAME.finditer(traceback) if not _NOT_OURS.search(frame[1])]
-    return frames[-1] if frames else None
 
 
 class DeadLetters(Inserts):

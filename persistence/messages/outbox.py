@@ -1,71 +1,27 @@
 """The outbox, and messages in the form in which they are stored."""
 
-from collections.abc import Mapping
-from dataclasses import dataclass, field
-from typing import Any, Final, Literal, NamedTuple, Self, get_args
 from uuid import UUID
 
 from persistence.engine.bulk import Inserts
+from persistence.messages.models import DeadLetter as DeadLetter  # noqa  TEMPORARY
+from persistence.messages.models import OutgoingMessage as OutgoingMessage  # noqa  TEMPORARY
+from persistence.messages.models import StoredCommand as StoredCommand  # noqa  TEMPORARY
+from persistence.messages.results import APPLIED as APPLIED  # noqa  TEMPORARY
+from persistence.messages.results import DEAD as DEAD  # noqa  TEMPORARY
+from persistence.messages.results import DUPLICATE as DUPLICATE  # noqa  TEMPORARY
+from persistence.messages.results import ENDINGS as ENDINGS  # noqa  TEMPORARY
+from persistence.messages.results import FAILED as FAILED  # noqa  TEMPORARY
+from persistence.messages.results import IGNORED as IGNORED  # noqa  TEMPORARY
+from persistence.messages.results import REJECTED as REJECTED  # noqa  TEMPORARY
+from persistence.messages.results import RETRYING as RETRYING  # noqa  TEMPORARY
+from persistence.messages.results import Ending as Ending  # noqa  TEMPORARY
+from persistence.messages.results import Status as Status  # noqa  TEMPORARY
 from persistence.tables import outbox
 
 # Header of a replayed command: the time of its first attempt, and the id of its first dead letter.
 ORIGIN_HEADER = "retry-origin"
 EVENT, REPLY = "event", "reply"  # what the relay sends
 RETRY = "retry"  # in metrics: a waiting command
-# The status of a command in the inbox.
-Status = Literal["applied", "rejected", "failed", "retrying"]
-# Besides these: `duplicate`, a command that the inbox knew already; `dead`, a dead letter without
-# an inbox row of its own; `ignored`, an event that came because a `reply_to` named our queue.
-Ending = Literal[Status, "duplicate", "dead", "ignored"]
-
-APPLIED: Final = "applied"
-REJECTED: Final = "rejected"
-FAILED: Final = "failed"
-RETRYING: Final = "retrying"
-DUPLICATE: Final = "duplicate"
-DEAD: Final = "dead"
-IGNORED: Final = "ignored"
-
-ENDINGS: tuple[Ending, ...] = (*get_args(Status), DUPLICATE, DEAD, IGNORED)
-
-
-class OutgoingMessage(NamedTuple):
-    """An event or a reply as it will be published; `headers` have scalar values."""
-
-    type: str
-    body: str
-    message_id: str
-    correlation_id: str
-    timestamp: int
-    headers: dict[str, Any]
-
-    @classmethod
-    def restored(cls, stored: Mapping[str, Any]) -> Self:
-        """Return the message with these fields; others, from a newer release, are left out."""
-        return cls(**{name: stored[name] for name in cls._fields})
-
-
-@dataclass(frozen=True, slots=True)
-class StoredCommand:
-    """A command as it was received, to send it again; `properties` are JSON values."""
-
-    body: bytes
-    properties: dict[str, Any] = field(default_factory=dict)
-
-
-@dataclass(frozen=True, slots=True)
-class DeadLetter:
-    """A message that will not be applied, and why: `kind` for programs, `reason` for people."""
-
-    kind: str
-    reason: str
-    command: StoredCommand
-    command_id: UUID | None = None
-    type: str | None = None
-    errors: dict[str, list[str]] = field(default_factory=dict)
-    traceback: str | None = None
-    attempts: list[str] = field(default_factory=list)
-    is_too_large: bool = False  # so that only the beginning of its body is kept
 
 
 def relay_name(component: str) -> str:

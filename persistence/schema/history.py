@@ -1,7 +1,7 @@
 """The histories of migrations: which there are, and what a database has and lacks of them."""
 
 import re
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection
 from dataclasses import dataclass
 from functools import cached_property
 from importlib import import_module
@@ -12,22 +12,28 @@ from pkgutil import walk_packages
 
 import sqlalchemy as sa
 from alembic.runtime.migration import MigrationContext
-from alembic.script import Script, ScriptDirectory
-from alembic.script.revision import Revision, RevisionMap, tuple_rev_as_scalar
+from alembic.script import ScriptDirectory
+from alembic.script.revision import RevisionMap, tuple_rev_as_scalar
 from alembic.util import to_tuple
 
 from persistence.columns import metadata
 from persistence.config import project
 from persistence.engine.database import Database
-from persistence.engine.errors import MigrationMissing, Unsuitable, driver_errors
-from persistence.tables import MACHINERY, dead_letters, inbox, outbox, retries, senders
+from persistence.engine.errors import driver_errors
+from persistence.schema.additive_check import _HARMS as _HARMS  # noqa  TEMPORARY
+from persistence.schema.additive_check import require_additions as require_additions  # noqa  TEMPORARY
+from persistence.schema.inspection import all_missing as all_missing  # noqa  TEMPORARY
+from persistence.schema.inspection import is_no_file as is_no_file  # noqa  TEMPORARY
+from persistence.schema.migration_state import State as State  # noqa  TEMPORARY
+from persistence.schema.remaining_data import leftovers as leftovers  # noqa  TEMPORARY
+from persistence.schema.revision_names import is_of_the_component as is_of_the_component  # noqa  TEMPORARY
+from persistence.schema.revision_names import is_ours as is_ours  # noqa  TEMPORARY
+from persistence.schema.revision_names import number_of as number_of  # noqa  TEMPORARY
+from persistence.schema.table_check import _made as _made  # noqa  TEMPORARY
+from persistence.schema.table_check import check_tables as check_tables  # noqa  TEMPORARY
+from persistence.tables import MACHINERY
 
 MIGRATIONS = Path(__file__).parents[1] / "migrations"
-# Steps that may change existing rows, such as all SQL but CREATE, or that need a person's decision.
-_HARMS = re.compile(
-    r"\b(drop_\w+|alter_column|rename_table|get_bind|execute(?!\(\W*CREATE ))\(|: choose it\."
-    r"|\bsteps\.(?!fill_with_class_default)[a-z_]+\("
-)
 
 
 @dataclass(frozen=True)
@@ -113,77 +119,6 @@ def histories() -> list[History]:
     return [History(), *([History((folder,), project.package())] if folder else [])]
 
 
-class State:
-    """A history in a database, which lacks the `missing` ones; `is_newer`: of a later release."""
-
-    def __init__(self, history: History, connection: sa.Connection) -> None:
-        """Raise `Unsuitable` if it was somebody else who has migrated."""
-        self.history, self.connection = history, connection
-        self.current = history.taken_by(connection)
-        later = self.current - history.names
-        self.is_newer = bool(later)
-        # Others may number theirs as we do.
-        if self.current and inbox.name in all_missing(connection, [inbox]):
-            raise self._of_others(f"and has no table {inbox.name}")
-        self._require_no_interrupted_upgrade()
-        absent = all_missing(connection, history.tables) if later else []
-        taken = self.current.union(*map(history.before, later))
-        if later and not absent and not any(map(is_of_the_component, self.current)):
-            # All that we need is there: a team's migration may have joined the branches.
-            taken.update(filter(is_of_the_component, history.names))
-        followed = history.followed_by(taken)
-        if behind := self.current & followed:
-            raise self._of_others(f"but for {min(behind)}, which is behind")
-        taken |= followed
-        migrations = reversed([*history.script.walk_revisions()])
-        self.missing = [m for m in migrations if m.revision not in taken]
-        tables = [name for name in absent if "." not in name]
-        if tables and not self.missing:
-            raise self._of_others(f"and has no table {tables[0]}")
-        for name in later:  # Alembic looks them up where one of ours joins branches
-            history.script.revision_map.add_revision(Revision(name, None))
-
-    def _of_others(self, why: str) -> Unsuitable:
-        at = f"The database is at {', '.join(sorted(self.current))}"
-        at += ", which is no migration of ours" if self.is_newer else ""
-        return Unsuitable(
-            f"{at}, {why}: another program keeps its versions in {self.history.version_table}.",
-            "Give each program a database or a PostgreSQL schema of its own.",
-        )
-
-    def _require_no_interrupted_upgrade(self) -> None:
-        """Raise `Unsuitable` at a step that only former releases had between two of ours."""
-        if self.history.of:
-            return
-        former = {name for name in self.current if re.fullmatch(r"000[3-8]|c01[12]", name)}
-        if "0009" in self.current and all_missing(self.connection, [senders]):
-            former.add("0009")  # theirs made less than ours
-        if former:
-            raise Unsuitable(
-                f"An upgrade of the database was interrupted at {min(former)}:",
-                "finish it with the release that began it, then migrate with this one.",
-            )
-
-
-# The first are called 0001 to 0010. Then there are two branches: the component goes on with c013,
-# c014, ..., a team with 0011_colour, 0012_size, ...: two who write one at the same time seldom call
-# them the same. In a clone, both branches are in one folder, and a team may merge them.
-
-
-def is_of_the_component(revision: str) -> bool:
-    return bool(re.fullmatch(r"c\d{3}", revision))
-
-
-def is_ours(revision: str) -> bool:
-    return bool(re.fullmatch(r"000\d|0010|c\d{3}", revision))
-
-
-def number_of(revision: str) -> int:
-    """Return the number by which a team's migration is called; 0 if it has none."""
-    match = re.match(r"(\d{4})(?:_|$)", revision)
-    return int(match[1]) if match else 0
-
-
 def load_all_tables() -> None:
     """Import the aggregates, and every module that defines tables of a project or a clone."""
     project.module()
@@ -200,111 +135,3 @@ def revisions(database: Database) -> set[str]:
         return set()
     with driver_errors(), database.engine.connect() as connection:
         return set().union(*(history.taken_by(connection) for history in histories()))
-
-
-def is_no_file(database: Database) -> bool:
-    """Tell whether there is no database to look at; a look would make the file of SQLite."""
-    return not database.is_postgresql and not Path(database.url.database or "").exists()
-
-
-def leftovers(database: Database, tables: Sequence[sa.Table], types: Collection[str]) -> list[str]:
-    """Return what is there, in words. `types`: the wire names of commands and events."""
-    if is_no_file(database):
-        return []
-    kept = retries.c.properties
-    waiting = (kept[path].as_string().in_(types) for path in ("type", ("headers", "type")))
-    questions: list[tuple[sa.Table, str, sa.ColumnElement[bool]]] = [
-        *((table, f"rows in {table.name}", sa.literal(True)) for table in tables),
-        (outbox, "events that are not published yet", outbox.c.type.in_(types)),
-        (retries, "commands that wait to be tried again", sa.or_(*waiting)),
-        (dead_letters, "dead letters", dead_letters.c.type.in_(types)),
-    ]
-    with driver_errors(), database.engine.connect() as connection:
-        existing = sa.inspect(connection).get_table_names()
-        return [
-            words
-            for table, words, condition in questions
-            if table.name in existing
-            and connection.scalar(sa.select(sa.select(table).where(condition).exists()))
-        ]
-
-
-def require_additions(database: Database) -> None:
-    """Raise `Unsuitable` if a migration of the team's that is missing may harm what is there."""
-    history = histories()[-1]
-    current = revisions(database) & history.names
-    missing = history.of_team - current - history.followed_by(current) if current else set()
-    for name in sorted(missing):
-        path = Path(history.script.get_revision(name).path)
-        if _HARMS.search(path.read_text().partition("\ndef downgrade(")[0]):
-            way_out = f"Read it, and run `{project.program()} migrate`."
-            raise Unsuitable(f"{path.name} does more than add, so it waits.", way_out)
-
-
-def check_tables(database: Database) -> None:
-    """Raise `MigrationMissing` if the program has a table or a column that no migration makes.
-
-    `Unsuitable` if one makes it that the database has taken: somebody has changed the file since.
-    For a database that has all our migrations. What it has besides, a newer release may need.
-    """
-    with driver_errors(), database.autocommit_connection() as connection:
-        missing = all_missing(connection, metadata.tables.values())
-    if not missing:
-        return
-    made = _made()
-    if migration := next((made[name] for name in missing if name in made), None):
-        gone = ", ".join(name for name in missing if made.get(name) is migration)
-        before, *_ = to_tuple(migration.down_revision, default=("base",))
-        raise Unsuitable(
-            f"{Path(migration.path).name} was changed after this database had taken it: it makes"
-            f" {gone}, which is not there.",
-            f"`alembic downgrade {migration.revision}@{before}` drops what it made, with all rows;"
-            f" then run `{project.program()} migrate`. To keep the rows, take the change back, and"
-            " write another migration.",
-        )
-    raise MigrationMissing(
-        f"The program has tables or columns that no migration makes: {', '.join(missing)}.",
-        f'Write one: `{project.program()} new migration "what it does"`.',
-    )
-
-
-def all_missing(connection: sa.Connection, tables: Iterable[sa.Table]) -> list[str]:
-    """Return those of the tables, and of their columns, that the database does not have."""
-    # Neither asks for a right on the table, and both find what a statement would find.
-    names_of_columns = {
-        "postgresql": "SELECT attname FROM pg_attribute"
-        " WHERE attrelid = to_regclass(:table) AND attnum > 0 AND NOT attisdropped",
-        "sqlite": "SELECT name FROM pragma_table_xinfo(:table)",
-    }
-    dialect, missing = connection.dialect, []
-    for table in tables:
-        quoted = dialect.identifier_preparer.format_table(table)
-        name = quoted if dialect.name == "postgresql" else table.name
-        present = set(connection.scalars(sa.text(names_of_columns[dialect.name]), {"table": name}))
-        absent = [f"{table.name}.{column.name}" for column in table.c if column.name not in present]
-        missing += absent if present else [table.name]
-    return missing
-
-
-def _made() -> dict[str, Script]:
-    """Return which migration makes a table or a column, such as `orders.paid`, as it is today."""
-    calls = re.compile(
-        r"""\b(create_table|batch_alter_table|add_column|Column|drop_column|drop_table)"""
-        r"""\(\s*["'](\w+)["'](?:,\s*["'](\w+)["'])?"""
-    )
-    made: dict[str, Script] = {}
-    for migration in (m for h in histories() for m in reversed([*h.script.walk_revisions()])):
-        _, _, text = Path(migration.path).read_text().partition("def upgrade(")
-        table = ""
-        for call, name, column in calls.findall(text.partition("\ndef ")[0]):
-            if call == "Column":
-                made[f"{table}.{name}"] = migration
-            elif call == "drop_column":
-                made.pop(f"{name}.{column}" if column else f"{table}.{name}", None)
-            elif call == "drop_table":
-                made = {n: m for n, m in made.items() if n.partition(".")[0] != name}
-            else:
-                table = name
-                if call == "create_table":
-                    made[name] = migration
-    return made

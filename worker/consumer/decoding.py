@@ -13,6 +13,12 @@ from schemas.codec import Codec, digest, parse, uuid_or_none
 from schemas.message import Undecodable
 from worker.amqp import wire
 from worker.amqp.wire import Message, from_store
+from worker.consumer.content_types import _JSON as _JSON  # noqa  TEMPORARY
+from worker.consumer.content_types import _PARAMETER as _PARAMETER  # noqa  TEMPORARY
+from worker.consumer.content_types import _PLAIN as _PLAIN  # noqa  TEMPORARY
+from worker.consumer.content_types import _USUAL as _USUAL  # noqa  TEMPORARY
+from worker.consumer.content_types import _normal as _normal  # noqa  TEMPORARY
+from worker.consumer.content_types import wrong_format as wrong_format  # noqa  TEMPORARY
 from worker.consumer.headers import schema_version
 from worker.runtime.exceptions import Quit
 
@@ -160,40 +166,3 @@ def _faulty(
     if command_id is None and not isinstance(error, Undecodable):  # without an id, no other attempt
         error = Undecodable("invalid", "The program could make no command of it.", bug=error)
     return Decoded(message, command_id, content_digest, fault=error)
-
-
-# Content types that client libraries set for JSON. Only parsing shows whether the body is JSON.
-_JSON = re.compile(
-    r"(application/json|text/json|[\w.-]+/[\w.+-]+\+json|text/plain|application/octet-stream)",
-    re.ASCII | re.IGNORECASE,
-)
-_PARAMETER = re.compile(r';\s*([^=;\s]+)\s*=\s*("[^"]*"|[^;]*)')
-_PLAIN = ("identity", "utf8", "usascii", "ascii")
-_USUAL = (None, "", "application/json")
-
-
-def wrong_format(message: Message) -> str | None:
-    """Return what to change if the properties name another format than plain JSON in UTF-8."""
-    if wire.UNREADABLE in message.headers:
-        return "The headers cannot be decoded."
-    if message.content_encoding and _normal(message.content_encoding) not in _PLAIN:
-        return (
-            f"The content encoding is {message.content_encoding!r}: send the body plain,"
-            " in UTF-8, with this property absent or 'utf-8'."
-        )
-    if message.content_type in _USUAL:
-        return None
-    content_type = message.content_type or ""
-    if not _JSON.fullmatch(content_type.partition(";")[0].strip()):
-        return (
-            f"The content type is {content_type!r}: send JSON, with this property absent or"
-            " 'application/json'."
-        )
-    for name, value in _PARAMETER.findall(content_type):
-        if name.lower() == "charset" and _normal(value.strip().strip("\"'")) not in _PLAIN[1:]:
-            return f"The content type is {content_type!r}: send JSON in UTF-8."
-    return None
-
-
-def _normal(name: str) -> str:
-    return re.sub(r"[\s_-]", "", name).lower()

@@ -1,0 +1,47 @@
+"""Groups dead letters by cause, with a hash that is stored in the column `fingerprint`."""
+
+import re
+from hashlib import sha256
+
+LENGTH = 12  # hexadecimal digits: few enough to copy, and enough to differ
+_COMPARED = 2000  # characters of a reason
+
+_FRAME = re.compile(r'^[ |]*File "([^"\n]+)", line \d+, in (.+)$', re.MULTILINE)
+_CLASS = re.compile(r"^(?: *\| )?([A-Za-z_][\w.]*)(?=:|$)", re.MULTILINE)
+_NOT_OURS = re.compile(r"[/\\](site|dist)-packages[/\\]|[/\\]lib(64)?[/\\]python\d|^<")
+_VARIABLE = re.compile(
+    r"""(?<!\w)'[^'\n]*'(?!\w) | "[^"\n]*" | `[^`\n]*`
+    | \b[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}\b
+    | \b0[xX][0-9a-fA-F]+\b
+    | \b(?=[a-fA-F]*\d)[0-9a-fA-F]{8,}\b
+    | (?:(?<!\w)[+-])?\d+(?:[.,:T+-]\d+)*(?:[eE][+-]?\d+|Z\b)?""",
+    re.VERBOSE,
+)
+_SEVERAL = re.compile("#(?:, #)+")
+
+
+def fingerprint(kind: str, type: str | None, reason: str, traceback: str | None) -> str:
+    """Return a short hash that is the same for all dead letters with the same cause.
+
+    Line numbers and most folders of the traceback are left out, because they differ between
+    releases and machines.
+    """
+    traceback, place = traceback or "", ""
+    frames = list(_FRAME.finditer(traceback))
+    raised = _CLASS.search(traceback, frames[-1].end() + 1) if frames else None
+    if frame := own_frame(traceback):
+        folder_and_file = re.split(r"[/\\]", frame[1])[-2:]
+        place = f"{'/'.join(folder_and_file)} {frame[2]}"
+    parts = kind, type or "", raised[1] if raised else "", place, normal(reason)
+    return sha256("\n".join(parts).encode(errors="replace")).hexdigest()[:LENGTH]
+
+
+def normal(reason: str) -> str:
+    """Return the reason with `#` for each id, number and quoted part, or for a list of them."""
+    return _SEVERAL.sub("#", _VARIABLE.sub("#", reason[:_COMPARED]))
+
+
+def own_frame(traceback: str) -> re.Match[str] | None:
+    """Return the line of the innermost frame that is not in a library."""
+    frames = [frame for frame in _FRAME.finditer(traceback) if not _NOT_OURS.search(frame[1])]
+    return frames[-1] if frames else None

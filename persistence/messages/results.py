@@ -1,0 +1,19 @@
+"""The ways in which a command can end, and its states in the inbox."""
+
+from typing import Final, Literal, get_args
+
+# The status of a command in the inbox.
+Status = Literal["applied", "rejected", "failed", "retrying"]
+# Besides these: `duplicate`, a command that the inbox knew already; `dead`, a dead letter without
+# an inbox row of its own; `ignored`, an event that came because a `reply_to` named our queue.
+Ending = Literal[Status, "duplicate", "dead", "ignored"]
+
+APPLIED: Final = "applied"
+REJECTED: Final = "rejected"
+FAILED: Final = "failed"
+RETRYING: Final = "retrying"
+DUPLICATE: Final = "duplicate"
+DEAD: Final = "dead"
+IGNORED: Final = "ignored"
+
+ENDINGS: tuple[Ending, ...] = (*get_args(Status), DUPLICATE, DEAD, IGNORED)

@@ -1,0 +1,42 @@
+"""Checks that the properties of a message announce plain JSON in UTF-8."""
+
+import re
+
+from worker.amqp import wire
+from worker.amqp.wire import Message
+
+# Content types that client libraries set for JSON. Only parsing shows whether the body is JSON.
+_JSON = re.compile(
+    r"(application/json|text/json|[\w.-]+/[\w.+-]+\+json|text/plain|application/octet-stream)",
+    re.ASCII | re.IGNORECASE,
+)
+_PARAMETER = re.compile(r';\s*([^=;\s]+)\s*=\s*("[^"]*"|[^;]*)')
+_PLAIN = ("identity", "utf8", "usascii", "ascii")
+_USUAL = (None, "", "application/json")
+
+
+def wrong_format(message: Message) -> str | None:
+    """Return what to change if the properties name another format than plain JSON in UTF-8."""
+    if wire.UNREADABLE in message.headers:
+        return "The headers cannot be decoded."
+    if message.content_encoding and _normal(message.content_encoding) not in _PLAIN:
+        return (
+            f"The content encoding is {message.content_encoding!r}: send the body plain,"
+            " in UTF-8, with this property absent or 'utf-8'."
+        )
+    if message.content_type in _USUAL:
+        return None
+    content_type = message.content_type or ""
+    if not _JSON.fullmatch(content_type.partition(";")[0].strip()):
+        return (
+            f"The content type is {content_type!r}: send JSON, with this property absent or"
+            " 'application/json'."
+        )
+    for name, value in _PARAMETER.findall(content_type):
+        if name.lower() == "charset" and _normal(value.strip().strip("\"'")) not in _PLAIN[1:]:
+            return f"The content type is {content_type!r}: send JSON in UTF-8."
+    return None
+
+
+def _normal(name: str) -> str:
+    return re.sub(r"[\s_-]", "", name).lower()

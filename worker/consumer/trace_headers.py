@@ -1,0 +1,20 @@
+"""Validates the W3C trace headers of a message."""
+
+import re
+from typing import Any
+
+_TRACEPARENT = re.compile(
+    r"(?!ff)[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}", re.ASCII
+)
+_TRACESTATE = re.compile(r"[ -~\t]{1,512}")
+
+
+def _trace(headers: dict[str, Any]) -> dict[str, str]:
+    if not headers:
+        return {}
+    parent, state = headers.get("traceparent"), headers.get("tracestate")
+    if not isinstance(parent, str) or not _TRACEPARENT.fullmatch(parent):
+        return {}
+    if not isinstance(state, str) or not _TRACESTATE.fullmatch(state):
+        return {"traceparent": parent}
+    return {"traceparent": parent, "tracestate": state}
