@@ -3,8 +3,8 @@
 import re
 from hashlib import sha256
 
-LENGTH = 12  # hexadecimal digits: few enough to copy, and enough to differ
-_COMPARED = 2000  # characters of a reason
+LENGTH = 12  # few enough to copy, and enough to differ
+_COMPARED = 2000
 
 _FRAME = re.compile(r'^[ |]*File "([^"\n]+)", line \d+, in (.+)$', re.MULTILINE)
 _CLASS = re.compile(r"^(?: *\| )?([A-Za-z_][\w.]*)(?=:|$)", re.MULTILINE)
@@ -26,7 +26,8 @@ def fingerprint(kind: str, type: str | None, reason: str, traceback: str | None)
     Line numbers and most folders of the traceback are left out, because they differ between
     releases and machines.
     """
-    traceback, place = traceback or "", ""
+    traceback = traceback or ""
+    place = ""
     frames = list(_FRAME.finditer(traceback))
     raised = _CLASS.search(traceback, frames[-1].end() + 1) if frames else None
     if frame := own_frame(traceback):

@@ -1,4 +1,4 @@
-"""Dead letters: the fingerprint of a cause, and how a transaction writes them."""
+"""Stores dead letters, and reads them back without secrets."""
 
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
@@ -25,9 +25,9 @@ from persistence.messages.causes import own_frame as own_frame  # noqa  TEMPORAR
 from persistence.messages.outbox import DeadLetter
 from persistence.tables import dead_letters
 
-MAX_BODY_BYTES = 64 * 1024  # kept of a body that is too large, and shown in lists
+MAX_BODY_BYTES = 64 * 1024  # the part of an oversized body that is kept, or listed
 UNSENDABLE = "unsendable"  # the kind of messages that could not be sent
-CANCELLED = "cancelled"  # of commands that somebody wanted no more
+CANCELLED = "cancelled"  # the kind of waiting commands that were cancelled
 
 # The kinds of dead letters, which are also codes of `CommandFailed`: see docs/wire-format.md.
 KINDS = {
@@ -69,13 +69,13 @@ class DeadLetterView:
 
 
 def view(row: Row[Any]) -> DeadLetterView:
-    """Return the letter without secrets, which an earlier release may have stored."""
+    """Return the dead letter in a row, masking secrets that an older release may have stored."""
     values = {name: value for name, value in row._mapping.items() if name != "component"}
     return DeadLetterView(**values | _without_secrets(row))
 
 
 def words(letter: DeadLetter | DeadLetterView) -> dict[str, Any]:
-    """Return the columns with the texts of a letter, without secrets, and with its fingerprint."""
+    """Return a dead letter's text columns with secrets masked, and the hash of its cause."""
     texts = _without_secrets(letter)
     group = fingerprint(letter.kind, letter.type, texts["reason"], texts["traceback"])
     return texts | {"fingerprint": group}
@@ -135,7 +135,7 @@ _WITHOUT_FINGERPRINT = (
 
 
 def fill_in(database: Database, component: str) -> None:
-    """Give a fingerprint to every letter of the component that has none."""
+    """Compute the hash of the cause for each dead letter that was stored without one."""
     parameters = {"component": component, "last": 0}
     with driver_errors(), Transaction(database) as transaction:
         while rows := transaction.execute(_WITHOUT_FINGERPRINT, parameters).all():

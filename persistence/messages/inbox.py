@@ -19,7 +19,7 @@ _KEY = [column.name for column in inbox.primary_key]
 
 
 class InboxEntry(NamedTuple):
-    """What is known of one command: how it ended, or which attempt it waits for.
+    """The record of one command: how it ended, or which attempt it waits for.
 
     `Inbox.read` leaves out the outcome, which can be large; `Inbox.outcome` returns it.
     `aggregate_id` is kept with an outcome whose headers name no aggregate, so that people find it.
@@ -34,6 +34,8 @@ class InboxEntry(NamedTuple):
 
 
 class Inbox:
+    """The inbox entries that one transaction has read or recorded."""
+
     def __init__(self, transaction: Transaction, component: str) -> None:
         self._transaction = transaction
         self._component = component
@@ -97,7 +99,8 @@ class Inbox:
         return Part(inbox, rows, (*_KEY, "was_status", "was_attempt"))
 
     def _rows(self, command_ids: set[UUID]) -> list[dict[str, Any]]:
-        component, now = self._component, self._transaction.database.now()
+        component = self._component
+        now = self._transaction.database.now()
         entries = (self._entries[command_id] for command_id in sorted(command_ids, key=by_uuid))
         return [
             {

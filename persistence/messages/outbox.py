@@ -1,4 +1,4 @@
-"""The outbox, and messages in the form in which they are stored."""
+"""The outbox: events and replies that are stored until the relay has published them."""
 
 from uuid import UUID
 
@@ -20,7 +20,9 @@ from persistence.tables import outbox
 
 # Header of a replayed command: the time of its first attempt, and the id of its first dead letter.
 ORIGIN_HEADER = "retry-origin"
-EVENT, REPLY = "event", "reply"  # what the relay sends
+# The kinds of messages that the relay publishes.
+EVENT = "event"
+REPLY = "reply"
 RETRY = "retry"  # in metrics: a waiting command
 
 
@@ -30,6 +32,8 @@ def relay_name(component: str) -> str:
 
 
 class Outbox(Inserts):
+    """The messages that one transaction adds to the outbox."""
+
     _table = outbox
     _names = "component", "reply_to", "aggregate_id", *OutgoingMessage._fields
 

@@ -20,7 +20,11 @@ from persistence.tables import NEVER, inbox, retries
 # Why a command waits: for a lock, for another attempt, for its date, or behind others of its
 # aggregate. worker/consumer/decisions.py chooses the reason. A new one also belongs in the
 # console's macro `waits`, in docs/command-line.md and in docs/architecture.md.
-REASONS = LOCK, ATTEMPT, DATE, TURN = "lock", "attempt", "date", "turn"
+LOCK = "lock"
+ATTEMPT = "attempt"
+DATE = "date"
+TURN = "turn"
+REASONS = (LOCK, ATTEMPT, DATE, TURN)
 NOTIFICATION_HORIZON = timedelta(seconds=1)  # The consumer's polling finds later rows in time.
 
 has_no_date = retries.c.reason.is_distinct_from(DATE)  # it waits for something else
@@ -33,7 +37,7 @@ awaits = sa.and_(
 )
 # The offset makes PostgreSQL look up each key. Else it may read all that wait, for each command.
 awaited = sa.exists(sa.select(inbox.c.command_id).where(awaits).offset(0))
-MOST_ASKERS = 10  # who are told the outcome of one command, besides its first sender
+MOST_ASKERS = 10  # for one command, besides that of its first sender
 
 # The `reply_to` and `correlation_id` with which a sender asks for the outcome.
 Asker = list[str | None]
@@ -104,7 +108,7 @@ def notification_channel(component: str) -> str:
 
 
 class RowLocks(NamedTuple):
-    """The askers of each row that was locked, and the rows that other transactions hold."""
+    """The reply addresses of each row that we locked, and the rows that others hold."""
 
     askers: dict[int, list[Asker]]
     held_by_others: set[int]

@@ -1,4 +1,4 @@
-"""Run by Alembic's own command line, with DATABASE_URL; `worker migrate` does without it."""
+"""The environment for Alembic's own command line. `worker migrate` does not use it."""
 
 import os
 import re
@@ -23,20 +23,20 @@ from persistence.schema.history import check_tables, histories, load_all_tables
 from persistence.schema.rendering import flatten
 
 
-def finish(_: object, __: object, drafts: list[MigrationScript]) -> None:
+def finish_drafts(_: object, __: object, drafts: list[MigrationScript]) -> None:
     """Name Alembic's drafts, each on its own branch; refuse one that repeats a migration."""
     if not all(ops.is_empty() for draft in drafts for ops in draft.upgrade_ops_list):
-        with suppress(MigrationMissing):  # which is why there is a draft
+        with suppress(MigrationMissing):  # That is the reason for the draft.
             check_tables(database)
     for draft in drafts:
         refuse_type_changes(draft)
         name = draft.rev_id or ""
-        if re.fullmatch("[0-9a-f]{12}", name):  # as Alembic names what is given no name
+        if re.fullmatch("[0-9a-f]{12}", name):  # Alembic's random id: the user has given none.
             draft.rev_id = history.next_name(draft.message or "")
             context.script.file_template = "%(rev)s"
-        if draft.head in (None, "head"):  # the command line says None
+        if draft.head in (None, "head"):  # The command line passes None.
             draft.head = tuple_rev_as_scalar(history.before(name))  # type: ignore[assignment]  # takes several
-            draft.splice = True  # the other branch may begin there
+            draft.splice = True  # The other branch may begin at the same revision.
 
 
 def refuse_type_changes(draft: MigrationScript) -> None:
@@ -52,10 +52,10 @@ def refuse_type_changes(draft: MigrationScript) -> None:
 
 if aggregates := context.config.get_alembic_option("aggregates"):  # in a project's pyproject.toml
     os.environ.setdefault("AGGREGATES", aggregates)
-load_all_tables()  # so that a new aggregate's are found by themselves
+load_all_tables()  # Alembic then finds the tables of a new aggregate, too.
 history = replace(histories()[-1], folders=tuple(context.script._version_locations))
 context.script.revision_map = history.script.revision_map
-script = StringIO()  # of `--sql`, which is printed once all migrations have gone well
+script = StringIO()  # The output of `--sql` is printed only if all migrations succeed.
 try:
     with (
         Database(database_url("DATABASE_URL", "sqlite:///component.db", warn), None) as database,
@@ -65,7 +65,7 @@ try:
             connection=connection,
             version_table=history.version_table,
             **alembic_options(),
-            process_revision_directives=finish,
+            process_revision_directives=finish_drafts,
             output_buffer=script,
             transactional_ddl=True,  # SQLite can do it too, as our engine begins its transactions
             transaction_per_migration=True,
@@ -74,7 +74,7 @@ try:
             context.run_migrations()
 except (WrongVariable, Unsuitable) as error:
     raise CommandError(str(error)) from error
-except Exception as error:  # of any migration
+except Exception as error:  # A migration can raise anything.
     if not context.is_offline_mode():
         raise
     files = [Path(frame.filename) for frame in extract_tb(error.__traceback__)]

@@ -9,19 +9,22 @@ from persistence.engine.errors import Unsuitable
 from persistence.schema.history import histories, revisions
 
 # Steps that may change existing rows, such as all SQL but CREATE, or that need a person's decision.
-_HARMS = re.compile(
+_RISKY_STEP = re.compile(
     r"\b(drop_\w+|alter_column|rename_table|get_bind|execute(?!\(\W*CREATE ))\(|: choose it\."
     r"|\bsteps\.(?!fill_with_class_default)[a-z_]+\("
 )
 
 
 def require_additions(database: Database) -> None:
-    """Raise `Unsuitable` if a migration of the team's that is missing may harm what is there."""
+    """Raise `Unsuitable` if a pending migration of the project may change or drop stored data."""
     history = histories()[-1]
-    current = revisions(database) & history.names
-    missing = history.of_team - current - history.followed_by(current) if current else set()
-    for name in sorted(missing):
+    applied = revisions(database) & history.names
+    if not applied:
+        return  # A new database has no data to lose.
+    pending = history.of_team - applied - history.followed_by(applied)
+    for name in sorted(pending):
         path = Path(history.script.get_revision(name).path)
-        if _HARMS.search(path.read_text().partition("\ndef downgrade(")[0]):
-            way_out = f"Read it, and run `{project.program()} migrate`."
-            raise Unsuitable(f"{path.name} does more than add, so it waits.", way_out)
+        upgrade_source, _, _ = path.read_text().partition("\ndef downgrade(")
+        if _RISKY_STEP.search(upgrade_source):
+            remedy = f"Read it, and run `{project.program()} migrate`."
+            raise Unsuitable(f"{path.name} does more than add, so it waits.", remedy)

@@ -1,4 +1,4 @@
-"""The histories of migrations: which there are, and what a database has and lacks of them."""
+"""The migration histories: that of the component and, if there is a project, the project's."""
 
 import re
 from collections.abc import Collection
@@ -20,7 +20,6 @@ from persistence.columns import metadata
 from persistence.config import project
 from persistence.engine.database import Database
 from persistence.engine.errors import driver_errors
-from persistence.schema.additive_check import _HARMS as _HARMS  # noqa  TEMPORARY
 from persistence.schema.additive_check import require_additions as require_additions  # noqa  TEMPORARY
 from persistence.schema.inspection import all_missing as all_missing  # noqa  TEMPORARY
 from persistence.schema.inspection import is_no_file as is_no_file  # noqa  TEMPORARY
@@ -29,18 +28,22 @@ from persistence.schema.remaining_data import leftovers as leftovers  # noqa  TE
 from persistence.schema.revision_names import is_of_the_component as is_of_the_component  # noqa  TEMPORARY
 from persistence.schema.revision_names import is_ours as is_ours  # noqa  TEMPORARY
 from persistence.schema.revision_names import number_of as number_of  # noqa  TEMPORARY
-from persistence.schema.table_check import _made as _made  # noqa  TEMPORARY
 from persistence.schema.table_check import check_tables as check_tables  # noqa  TEMPORARY
 from persistence.tables import MACHINERY
 
 MIGRATIONS = Path(__file__).parents[1] / "migrations"
+MAX_REVISION_ID_CHARACTERS = 32  # the size of the column in Alembic's version table
 
 
 @dataclass(frozen=True)
 class History:
-    """One line of migrations. `folders`: where they are. `of`: the project's package, if it is its.
+    """The migrations that share one Alembic version table.
 
-    In a clone, the component's has those of the team, too.
+    In a clone, the component's history also contains the migrations that its users have added.
+
+    Attributes:
+        folders: The folders with the migration files.
+        of: The package of the project that owns the history; None for the component's history.
     """
 
     folders: tuple[Path, ...] = (MIGRATIONS / "versions",)
@@ -52,86 +55,105 @@ class History:
 
     @property
     def tables(self) -> list[sa.Table]:
-        """Return the tables of the program that these migrations make."""
+        """The program's tables that these migrations must create."""
         if not project.migrations():
             return metadata.sorted_tables
-        return [t for t in metadata.sorted_tables if (t in MACHINERY) is (self.of is None)]
+        if self.of is None:
+            return [table for table in metadata.sorted_tables if table in MACHINERY]
+        return [table for table in metadata.sorted_tables if table not in MACHINERY]
 
     @cached_property
     def script(self) -> ScriptDirectory:
-        """Return them as Alembic has them.
+        """The migrations as Alembic's script directory.
 
-        A project's follow none of the component's, though in a clone, they did.
+        Migrations that were moved from a clone into a project may name one of the component's as
+        their parent. That parent belongs to another history now, so the link is dropped.
         """
         script = ScriptDirectory(str(MIGRATIONS), version_locations=self.folders)
-        migrations = [*script._load_revisions()]
+        migrations = list(script._load_revisions())
         known = {migration.revision for migration in migrations}
         for migration in migrations:
-            before = to_tuple(migration.down_revision, default=())
-            kept = tuple(name for name in before if name in known or not is_ours(name))
+            parents = to_tuple(migration.down_revision, default=())
+            kept = tuple(name for name in parents if name in known or not is_ours(name))
             migration.down_revision = tuple_rev_as_scalar(kept)
         script.revision_map = RevisionMap(lambda: migrations)
         return script
 
     @cached_property
     def names(self) -> set[str]:
+        """The revision ids of all migrations in this history."""
         return {migration.revision for migration in self.script.walk_revisions()}
 
     @property
     def of_team(self) -> set[str]:
-        """Return the names of those that the component does not bring along."""
+        """The revision ids of the migrations that the component does not ship."""
         return {name for name in self.names if not is_ours(name)}
 
     def next_name(self, words: str, *, instead_of: str = "") -> str:
-        """Return what a team's next migration is called, and its file."""
-        number = number_of(instead_of) or max(map(number_of, self.names), default=0) + 1
-        name = "_".join([f"{number:04}", *re.findall(r"\w+", words.lower())])
-        return name[:32].rstrip("_")  # Alembic's table has room for no more
+        """Return the revision id, which is also the file name, of a project's next migration.
 
-    def followed_by(self, later: Collection[str]) -> set[str]:
-        followed: set[str] = set()
-        for migration in self.script.walk_revisions():  # the newest first
-            if migration.revision in later or migration.revision in followed:
-                followed.update(migration._all_down_revisions)
-        return followed
-
-    def before(self, later: str = "") -> tuple[str, ...]:
-        """Return what a migration of this name follows: one, or several that none has joined.
-
-        As far as its name tells; without a name, it is the next one of a team's.
+        Args:
+            words: The description of the migration.
+            instead_of: A migration that the new one replaces, and whose number it takes.
         """
-        branch, number = self.names - self.of_team, number_of(later) or inf
-        if not is_of_the_component(later):
-            branch = {n for n in self.names if number_of(n) < number and not is_of_the_component(n)}
+        highest_number = max(map(number_of, self.names), default=0)
+        number = number_of(instead_of) or highest_number + 1
+        name = "_".join([f"{number:04}", *re.findall(r"\w+", words.lower())])
+        return name[:MAX_REVISION_ID_CHARACTERS].rstrip("_")
+
+    def followed_by(self, revisions: Collection[str]) -> set[str]:
+        """Return the ids of all migrations that must be applied before one of these."""
+        ancestors: set[str] = set()
+        for migration in self.script.walk_revisions():  # the newest first
+            if migration.revision in revisions or migration.revision in ancestors:
+                ancestors.update(migration._all_down_revisions)
+        return ancestors
+
+    def before(self, revision: str = "") -> tuple[str, ...]:
+        """Return the parents that a migration with this id would have, judging by the id alone.
+
+        There are several if branches have not been merged. Without an id, return the parents of
+        the project's next migration.
+        """
+        if is_of_the_component(revision):
+            branch = self.names - self.of_team
+        else:
+            number = number_of(revision) or inf
+            candidates = (name for name in self.names if not is_of_the_component(name))
+            branch = {name for name in candidates if number_of(name) < number}
         return tuple(sorted(branch - self.followed_by(branch)))
 
     def taken_by(self, connection: sa.Connection) -> set[str]:
-        """Return the newest of them that the database has."""
+        """Return the revision ids in the database's version table: the newest of each branch."""
         return set(self.context(connection).get_current_heads())
 
     def context(self, connection: sa.Connection) -> MigrationContext:
+        """Return Alembic's migration context for this history's version table."""
         return MigrationContext.configure(connection, opts={"version_table": self.version_table})
 
 
 def histories() -> list[History]:
-    """Return the component's and, where there is a project of one's own, the project's."""
+    """Return the component's migration history, followed by the project's if there is one."""
     folder = project.migrations()
-    return [History(), *([History((folder,), project.package())] if folder else [])]
+    if folder is None:
+        return [History()]
+    return [History(), History((folder,), project.package())]
 
 
 def load_all_tables() -> None:
     """Import the aggregates, and every module that defines tables of a project or a clone."""
     project.module()
     package = f"{project.package()}.persistence" if project.migrations() else "persistence"
-    folders = import_module(package).__path__ if find_spec(package) else []
-    for module in walk_packages(folders, f"{package}."):
+    if find_spec(package) is None:
+        return
+    for module in walk_packages(import_module(package).__path__, f"{package}."):
         if ".migrations" not in module.name:
             import_module(module.name)
 
 
 def revisions(database: Database) -> set[str]:
-    """Return the newest migrations that the database has."""
+    """Return the ids of the newest migrations that have been applied, of all histories."""
     if is_no_file(database):
         return set()
     with driver_errors(), database.engine.connect() as connection:
-        return set().union(*(history.taken_by(connection) for history in histories()))
+        return {head for history in histories() for head in history.taken_by(connection)}

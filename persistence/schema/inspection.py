@@ -8,24 +8,38 @@ import sqlalchemy as sa
 from persistence.engine.database import Database
 
 
+# Neither query needs a privilege on the table, and both resolve its name as a statement would.
+_COLUMN_NAME_QUERIES = {
+    "postgresql": sa.text(
+        "SELECT attname FROM pg_attribute"
+        " WHERE attrelid = to_regclass(:table) AND attnum > 0 AND NOT attisdropped"
+    ),
+    "sqlite": sa.text("SELECT name FROM pragma_table_xinfo(:table)"),
+}
+
+
 def is_no_file(database: Database) -> bool:
-    """Tell whether there is no database to look at; a look would make the file of SQLite."""
+    """Tell whether this is a SQLite database without a file. Connecting would create the file."""
     return not database.is_postgresql and not Path(database.url.database or "").exists()
 
 
 def all_missing(connection: sa.Connection, tables: Iterable[sa.Table]) -> list[str]:
-    """Return those of the tables, and of their columns, that the database does not have."""
-    # Neither asks for a right on the table, and both find what a statement would find.
-    names_of_columns = {
-        "postgresql": "SELECT attname FROM pg_attribute"
-        " WHERE attrelid = to_regclass(:table) AND attnum > 0 AND NOT attisdropped",
-        "sqlite": "SELECT name FROM pragma_table_xinfo(:table)",
-    }
-    dialect, missing = connection.dialect, []
+    """Return the tables (`orders`) and columns (`orders.paid`) that the database lacks."""
+    missing = []
     for table in tables:
-        quoted = dialect.identifier_preparer.format_table(table)
-        name = quoted if dialect.name == "postgresql" else table.name
-        present = set(connection.scalars(sa.text(names_of_columns[dialect.name]), {"table": name}))
-        absent = [f"{table.name}.{column.name}" for column in table.c if column.name not in present]
-        missing += absent if present else [table.name]
+        present = _column_names(connection, table)
+        if not present:
+            missing.append(table.name)
+            continue
+        for column in table.columns:
+            if column.name not in present:
+                missing.append(f"{table.name}.{column.name}")
     return missing
+
+
+def _column_names(connection: sa.Connection, table: sa.Table) -> set[str]:
+    dialect = connection.dialect
+    name = table.name
+    if dialect.name == "postgresql":
+        name = dialect.identifier_preparer.format_table(table)
+    return set(connection.scalars(_COLUMN_NAME_QUERIES[dialect.name], {"table": name}))

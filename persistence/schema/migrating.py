@@ -1,4 +1,4 @@
-"""Migrations: bring the database up to date, or say that it is not."""
+"""Applies the migrations to a database, or checks that they have been applied."""
 
 import os
 from collections.abc import Callable, Iterator
@@ -24,75 +24,107 @@ from persistence.engine.locks import lock
 from persistence.schema.history import State, check_tables, histories, is_no_file, load_all_tables
 from persistence.schema.privileges import reset_privileges
 
-LOCK_WAIT = 2.0  # seconds for which a migration asks for a lock, and then lets others work
-LOCKED = "55P03", "40P01"  # it was not free in time; a deadlock
-Tell = Callable[..., object]
+# A migration waits this long for a lock. It then lets others work for as long, and tries again.
+LOCK_WAIT = 2.0
+_LOCK_FAILURE_SQLSTATES = ("55P03", "40P01")  # lock_not_available, deadlock_detected
+
+# Called with the keywords `pid`, `application` and `since` of a session that blocks a migration.
+ReportBlocker = Callable[..., object]
+
+_BLOCKING_SESSIONS = text("""
+    SELECT other AS pid, application_name AS application, xact_start::text AS since
+    FROM pg_locks AS lock, unnest(pg_blocking_pids(lock.pid)) AS other
+    LEFT JOIN pg_stat_activity AS session ON session.pid = other
+    WHERE lock.pid = :pid AND waitstart < clock_timestamp() - interval '1 s'
+""")
+
+
+def _ignore_blocker(**_session: object) -> None:
+    """Report nothing about a session that blocks a migration."""
 
 
 def check_schema(database: Database) -> bool:
-    """Raise `DatabaseBehind` if a migration is missing; return False if the database is newer."""
+    """Check that all migrations are applied; return False if a later release has added more.
+
+    Raises:
+        DatabaseBehind: A migration is missing.
+    """
     path = Path(database.url.database or "")
     if is_no_file(database) and not os.access(path.parent, os.W_OK | os.X_OK):
-        # SQLite can neither find nor make its file, and that is no outage.
+        # SQLite can neither find nor create its file. Waiting, as in an outage, would not help.
         raise PersistenceError(f"there is no file {path}, and none can be made")
-    with _errors(), database.autocommit_connection() as connection:
+    with _migration_errors(), database.autocommit_connection() as connection:
         states = [State(history, connection) for history in histories()]
     if any(state.missing for state in states):
-        at = ", ".join(sorted(set().union(*(state.current for state in states)))) or "nothing"
-        way_out = f"run `{program()} migrate`."
-        raise DatabaseBehind(f"The database schema is behind (at {at}):", way_out)
+        heads = {head for state in states for head in state.current}
+        position = ", ".join(sorted(heads)) or "nothing"
+        remedy = f"run `{program()} migrate`."
+        raise DatabaseBehind(f"The database schema is behind (at {position}):", remedy)
     return not any(state.is_newer for state in states)
 
 
-def migrate(database: Database, tell: Tell = lambda **_: None) -> bool:
-    """Apply every migration that is missing; several at once take turns.
+def migrate(database: Database, report_blocker: ReportBlocker = _ignore_blocker) -> bool:
+    """Apply all missing migrations, and check the result. Concurrent calls run one at a time.
 
-    `tell` hears of each session for whose lock a migration has to wait: its pid, and more.
-    Returns False where a later release has migrated too: that is fine, and stays as it is.
-    Raises `MigrationMissing` where all of them together do not make what the program has.
+    Args:
+        database: The database. Its connections are closed afterwards.
+        report_blocker: Called once for each session whose lock delays a migration.
+
+    Returns:
+        False if a later release has migrated the database, too. Its changes are kept.
+
+    Raises:
+        MigrationMissing: The program has a table or column that no migration creates.
     """
-    with database:  # nothing of it stays open
-        if is_ours := apply(database, tell):
+    with database:
+        is_at_our_revision = apply(database, report_blocker)
+        if is_at_our_revision:
             check_tables(database)
-    return is_ours
+    return is_at_our_revision
 
 
-def apply(database: Database, tell: Tell = lambda **_: None) -> bool:
-    """Do the same, but for the check that the migrations make all that the program has."""
+def apply(database: Database, report_blocker: ReportBlocker = _ignore_blocker) -> bool:
+    """Apply all missing migrations as `migrate` does, but without checking the tables."""
     if database.is_postgresql:
-        check_database(database)  # before a lock of its sessions is relied on
-    database.dispose()  # what it has open knows the tables as they are before
-    patient = Database(database._given, deadline=None)
-    with _errors(), patient, patient.autocommit_connection() as connection:
-        turn, is_over = lock(database, connection, "migrate"), Event()
+        check_database(database)  # The lock below needs real sessions, which a pooler may not give.
+    database.dispose()  # Open connections have cached the old tables.
+    without_deadline = Database(database._given, deadline=None)
+    with (
+        _migration_errors(),
+        without_deadline,
+        without_deadline.autocommit_connection() as connection,
+    ):
+        migration_lock = lock(database, connection, "migrate")
+        finished = Event()
         try:
-            turn.acquire(wait=True)
+            migration_lock.acquire(wait=True)
             if not database.is_postgresql:
-                # Readers and the writer do not wait for each other then. The file remembers it.
+                # Readers and the writer then do not wait for each other. The file keeps this mode.
                 connection.exec_driver_sql("PRAGMA journal_mode = WAL")
             database.in_transactions(connection)
-            _leave_clone(connection)
+            _move_versions_to_project(connection)
             states = [State(history, connection) for history in histories()]
             if database.is_postgresql:
                 pid = connection.scalar(text("SELECT pg_backend_pid()"))
-                arguments = Database(database._given), pid, is_over, tell
-                Thread(target=_name_blockers, args=arguments).start()
-            load_all_tables()  # which a migration may need
+                arguments = (Database(database._given), pid, finished, report_blocker)
+                Thread(target=_report_blockers, args=arguments).start()
+            load_all_tables()  # A migration may need the project's classes.
             for state in states:
                 for migration in state.missing:
                     apply_migration(state, migration)
-            if database.is_postgresql and not states[0].is_newer:  # else a later release decides
+            if database.is_postgresql and not states[0].is_newer:  # Else the later release decides.
                 reset_privileges(connection)
         finally:
-            is_over.set()
-            # Who has the lock is who migrates, by the same session: whatever ends it ends both.
+            finished.set()
+            # One session holds the lock and runs the migrations, so neither can outlive the other.
             connection.invalidate()
-            turn.release()
+            migration_lock.release()
     return not any(state.is_newer for state in states)
 
 
 @contextmanager
-def _errors() -> Iterator[None]:
+def _migration_errors() -> Iterator[None]:
+    """Translate the errors of Alembic and of the database driver."""
     try:
         with driver_errors():
             yield
@@ -100,31 +132,30 @@ def _errors() -> Iterator[None]:
         raise Unsuitable(f"The migrations cannot be applied: {error}.") from error
 
 
-def _name_blockers(database: Database, pid: int, is_over: Event, tell: Tell) -> None:
-    """Tell once of each session for which the one that migrates has to wait."""
-    query = text("""
-        SELECT other AS pid, application_name AS application, xact_start::text AS since
-        FROM pg_locks AS lock, unnest(pg_blocking_pids(lock.pid)) AS other
-        LEFT JOIN pg_stat_activity AS session ON session.pid = other
-        WHERE lock.pid = :pid AND waitstart < clock_timestamp() - interval '1 s'
-    """)
+def _report_blockers(
+    database: Database, migrating_pid: int, finished: Event, report_blocker: ReportBlocker
+) -> None:
+    """Report each session that blocks the migrating session once, until the migrations end."""
     reported: set[Any] = set()
     with suppress(PersistenceError), database:
-        while not is_over.wait(LOCK_WAIT / 4):
-            for blocker in {*database.read(query, {"pid": pid})} - reported:
-                tell(**blocker._mapping)
+        while not finished.wait(LOCK_WAIT / 4):
+            blockers = set(database.read(_BLOCKING_SESSIONS, {"pid": migrating_pid}))
+            for blocker in blockers - reported:
+                report_blocker(**blocker._mapping)
                 reported.add(blocker)
 
 
-def _leave_clone(connection: Connection) -> None:
-    """Where a clone has become a project, let the team's migrations change their table."""
+def _move_versions_to_project(connection: Connection) -> None:
+    """Move the revisions of a clone that has become a project to the project's version table."""
     component, *projects = histories()
     for project in projects:
-        if not (moved := tuple(component.taken_by(connection) & project.of_team)):
+        moved = tuple(component.taken_by(connection) & project.of_team)
+        if not moved:
             continue
-        gone = text("DELETE FROM alembic_version WHERE version_num = :name")
-        connection.execute(gone, [{"name": name} for name in moved])
-        if not component.taken_by(connection):  # they came after its own, or had joined them
+        deletion = text("DELETE FROM alembic_version WHERE version_num = :name")
+        connection.execute(deletion, [{"name": name} for name in moved])
+        if not component.taken_by(connection):
+            # The moved migrations followed the component's, whose newest must be recorded again.
             clone = replace(component, folders=component.folders + project.folders)
             newest = max(clone.followed_by(moved) - clone.of_team)
             component.context(connection).stamp(component.script, newest)
@@ -133,38 +164,43 @@ def _leave_clone(connection: Connection) -> None:
 
 
 def apply_migration(state: State, migration: Script) -> None:
-    """Apply a migration; others who hold a lock that it needs work between the tries."""
-    commits: list[Connection] = []  # of a part of it, which cannot begin again
+    """Apply one migration. If it cannot get a lock, let others work for a while and try again."""
+    commits: list[Connection] = []  # A migration that has committed a part cannot be repeated.
     event.listen(state.connection, "commit", commits.append)
     while True:
         try:
-            return _try(state, migration)
-        except Exception as error:  # code of a migration can raise anything
+            return _run_upgrade(state, migration)
+        except Exception as error:  # The code of a migration can raise anything.
             cause = getattr(error, "orig", None) or error
-            if not commits and getattr(cause, "sqlstate", 0) in LOCKED:
-                sleep(LOCK_WAIT)
-                continue
-            path, frames = Path(migration.path), extract_tb(error.__traceback__)
-            lines = [frame.lineno for frame in frames if frame.filename == str(path)]
-            place = f"{path.name}, line {lines[-1]}" if lines else path.name
-            # Their SQL holds nothing that a sender wrote, so the driver's words may be told.
-            message = str(cause).strip().partition("\n")[0]
-            why = f"{type(cause).__name__}: {message}"
-            raise Unsuitable(f"The migration {place}, has failed: {why}.") from None
+            if commits or getattr(cause, "sqlstate", None) not in _LOCK_FAILURE_SQLSTATES:
+                raise _failed_migration_error(migration, error, cause) from None
+        sleep(LOCK_WAIT)
 
 
-def _try(state: State, migration: Script) -> None:
-    script, connection = state.history.script, state.connection
-    connection.rollback()  # what was read began a transaction
+def _failed_migration_error(migration: Script, error: Exception, cause: object) -> Unsuitable:
+    path = Path(migration.path)
+    frames = extract_tb(error.__traceback__)
+    lines = [frame.lineno for frame in frames if frame.filename == str(path)]
+    place = f"{path.name}, line {lines[-1]}" if lines else path.name
+    # The SQL of a migration contains no data of senders, so the driver's message may be shown.
+    message, _, _ = str(cause).strip().partition("\n")
+    return Unsuitable(f"The migration {place}, has failed: {type(cause).__name__}: {message}.")
+
+
+def _run_upgrade(state: State, migration: Script) -> None:
+    """Run a migration's `upgrade` function in one transaction."""
+    script = state.history.script
+    connection = state.connection
+    connection.rollback()  # Earlier reads have begun a transaction.
     step = RevisionStep(script.revision_map, migration, is_upgrade=True)
-    # As `command.upgrade` does it, which knows none of a later release.
+    # Alembic's `command.upgrade` does the same, but fails on the revisions of a later release.
     with EnvironmentContext(Config(), script, fn=lambda *_: [step]) as environment:
         environment.configure(
             connection=connection,
             version_table=state.history.version_table,
-            transactional_ddl=True,  # as our engine begins SQLite's, too
+            transactional_ddl=True,  # also on SQLite, whose transactions our engine begins itself
         )
         with environment.begin_transaction():
-            if connection.dialect.name == "postgresql":  # until it commits
+            if connection.dialect.name == "postgresql":
                 connection.execute(text(f"SET LOCAL lock_timeout = '{LOCK_WAIT}s'"))
             environment.run_migrations()

@@ -12,53 +12,80 @@ from persistence.schema.revision_names import is_of_the_component
 from persistence.tables import inbox, senders
 
 
+# Revisions that older releases passed through during an upgrade, and that no longer exist.
+_INTERMEDIATE_REVISION = re.compile(r"000[3-8]|c01[12]")
+
+
 class State:
-    """A history in a database, which lacks the `missing` ones; `is_newer`: of a later release."""
+    """The progress of one database through one history of migrations.
+
+    Attributes:
+        current: The revision ids in the database's version table.
+        is_newer: A later release has migrated the database, too.
+        missing: The migrations that still have to be applied, the oldest first.
+
+    Raises:
+        Unsuitable: Another program uses the version table, or an upgrade was interrupted.
+    """
 
     def __init__(self, history: History, connection: sa.Connection) -> None:
-        """Raise `Unsuitable` if it was somebody else who has migrated."""
-        self.history, self.connection = history, connection
+        self.history = history
+        self.connection = connection
         self.current = history.taken_by(connection)
-        later = self.current - history.names
-        self.is_newer = bool(later)
-        # Others may number theirs as we do.
+        unknown_revisions = self.current - history.names
+        self.is_newer = bool(unknown_revisions)
+        # Another program may number its migrations as we do.
         if self.current and inbox.name in all_missing(connection, [inbox]):
-            raise self._of_others(f"and has no table {inbox.name}")
+            raise self._foreign_database_error(f"and has no table {inbox.name}")
         self._require_no_interrupted_upgrade()
-        absent = all_missing(connection, history.tables) if later else []
-        taken = self.current.union(*map(history.before, later))
-        if later and not absent and not any(map(is_of_the_component, self.current)):
-            # All that we need is there: a team's migration may have joined the branches.
-            taken.update(filter(is_of_the_component, history.names))
-        followed = history.followed_by(taken)
-        if behind := self.current & followed:
-            raise self._of_others(f"but for {min(behind)}, which is behind")
-        taken |= followed
-        migrations = reversed([*history.script.walk_revisions()])
-        self.missing = [m for m in migrations if m.revision not in taken]
-        tables = [name for name in absent if "." not in name]
-        if tables and not self.missing:
-            raise self._of_others(f"and has no table {tables[0]}")
-        for name in later:  # Alembic looks them up where one of ours joins branches
+
+        absent = all_missing(connection, history.tables) if unknown_revisions else []
+        applied = self._applied_revisions(unknown_revisions, has_all_columns=not absent)
+        oldest_first = reversed(list(history.script.walk_revisions()))
+        self.missing = [
+            migration for migration in oldest_first if migration.revision not in applied
+        ]
+        absent_tables = [name for name in absent if "." not in name]
+        if absent_tables and not self.missing:
+            raise self._foreign_database_error(f"and has no table {absent_tables[0]}")
+        for name in unknown_revisions:  # Alembic looks them up if one of ours merges branches.
             history.script.revision_map.add_revision(Revision(name, None))
 
-    def _of_others(self, why: str) -> Unsuitable:
-        at = f"The database is at {', '.join(sorted(self.current))}"
-        at += ", which is no migration of ours" if self.is_newer else ""
+    def _applied_revisions(self, unknown_revisions: set[str], *, has_all_columns: bool) -> set[str]:
+        """Infer from the version table which migrations the database has."""
+        history = self.history
+        heads = set(self.current)
+        for name in unknown_revisions:
+            heads.update(history.before(name))
+        has_component_head = any(map(is_of_the_component, self.current))
+        if unknown_revisions and has_all_columns and not has_component_head:
+            # Nothing is missing, so a newer migration of the project must have merged the branches.
+            heads.update(filter(is_of_the_component, history.names))
+        ancestors = history.followed_by(heads)
+        outdated_heads = self.current & ancestors
+        if outdated_heads:
+            raise self._foreign_database_error(f"but for {min(outdated_heads)}, which is behind")
+        return heads | ancestors
+
+    def _foreign_database_error(self, evidence: str) -> Unsuitable:
+        position = f"The database is at {', '.join(sorted(self.current))}"
+        if self.is_newer:
+            position += ", which is no migration of ours"
+        version_table = self.history.version_table
         return Unsuitable(
-            f"{at}, {why}: another program keeps its versions in {self.history.version_table}.",
+            f"{position}, {evidence}: another program keeps its versions in {version_table}.",
             "Give each program a database or a PostgreSQL schema of its own.",
         )
 
     def _require_no_interrupted_upgrade(self) -> None:
-        """Raise `Unsuitable` at a step that only former releases had between two of ours."""
+        """Raise `Unsuitable` if an older release stopped at a migration that no longer exists."""
         if self.history.of:
             return
-        former = {name for name in self.current if re.fullmatch(r"000[3-8]|c01[12]", name)}
+        intermediate = set(filter(_INTERMEDIATE_REVISION.fullmatch, self.current))
         if "0009" in self.current and all_missing(self.connection, [senders]):
-            former.add("0009")  # theirs made less than ours
-        if former:
+            intermediate.add("0009")  # The older migration of this name created fewer tables.
+        if intermediate:
             raise Unsuitable(
-                f"An upgrade of the database was interrupted at {min(former)}:",
+                f"An upgrade of the database was interrupted at {min(intermediate)}:",
                 "finish it with the release that began it, then migrate with this one.",
             )

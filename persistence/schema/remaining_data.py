@@ -11,22 +11,29 @@ from persistence.tables import dead_letters, outbox, retries
 
 
 def leftovers(database: Database, tables: Sequence[sa.Table], types: Collection[str]) -> list[str]:
-    """Return what is there, in words. `types`: the wire names of commands and events."""
+    """Describe each kind of data that an aggregate still has, such as "rows in orders".
+
+    Args:
+        database: The database to search.
+        tables: The aggregate's tables.
+        types: The message types of its commands and events.
+    """
     if is_no_file(database):
         return []
-    kept = retries.c.properties
-    waiting = (kept[path].as_string().in_(types) for path in ("type", ("headers", "type")))
-    questions: list[tuple[sa.Table, str, sa.ColumnElement[bool]]] = [
+    type_property = retries.c.properties["type"].as_string()
+    type_header = retries.c.properties["headers", "type"].as_string()
+    has_waiting_type = sa.or_(type_property.in_(types), type_header.in_(types))
+    searches: list[tuple[sa.Table, str, sa.ColumnElement[bool]]] = [
         *((table, f"rows in {table.name}", sa.literal(True)) for table in tables),
         (outbox, "events that are not published yet", outbox.c.type.in_(types)),
-        (retries, "commands that wait to be tried again", sa.or_(*waiting)),
+        (retries, "commands that wait to be tried again", has_waiting_type),
         (dead_letters, "dead letters", dead_letters.c.type.in_(types)),
     ]
+    found = []
     with driver_errors(), database.engine.connect() as connection:
-        existing = sa.inspect(connection).get_table_names()
-        return [
-            words
-            for table, words, condition in questions
-            if table.name in existing
-            and connection.scalar(sa.select(sa.select(table).where(condition).exists()))
-        ]
+        existing_tables = sa.inspect(connection).get_table_names()
+        for table, description, condition in searches:
+            has_row = sa.select(sa.select(table).where(condition).exists())
+            if table.name in existing_tables and connection.scalar(has_row):
+                found.append(description)
+    return found

@@ -14,52 +14,73 @@ from persistence.schema.history import histories
 from persistence.schema.inspection import all_missing
 
 
-def check_tables(database: Database) -> None:
-    """Raise `MigrationMissing` if the program has a table or a column that no migration makes.
+# A call in a migration that creates or drops something, with up to two names as arguments.
+_SCHEMA_CALL = re.compile(
+    r"""\b(create_table|batch_alter_table|add_column|Column|drop_column|drop_table)"""
+    r"""\(\s*["'](\w+)["'](?:,\s*["'](\w+)["'])?"""
+)
 
-    `Unsuitable` if one makes it that the database has taken: somebody has changed the file since.
-    For a database that has all our migrations. What it has besides, a newer release may need.
+
+def check_tables(database: Database) -> None:
+    """Check that a fully migrated database has every table and column of the program.
+
+    Further tables and columns are allowed, because a newer release may need them.
+
+    Raises:
+        MigrationMissing: No migration creates a table or column that the program has.
+        Unsuitable: An applied migration creates it, so its file was edited afterwards.
     """
     with driver_errors(), database.autocommit_connection() as connection:
         missing = all_missing(connection, metadata.tables.values())
     if not missing:
         return
-    made = _made()
-    if migration := next((made[name] for name in missing if name in made), None):
-        gone = ", ".join(name for name in missing if made.get(name) is migration)
-        before, *_ = to_tuple(migration.down_revision, default=("base",))
-        raise Unsuitable(
-            f"{Path(migration.path).name} was changed after this database had taken it: it makes"
-            f" {gone}, which is not there.",
-            f"`alembic downgrade {migration.revision}@{before}` drops what it made, with all rows;"
-            f" then run `{project.program()} migrate`. To keep the rows, take the change back, and"
-            " write another migration.",
-        )
+    creators = _creating_migrations()
+    for name in missing:
+        if name in creators:
+            edited = creators[name]
+            lacking = [other for other in missing if creators.get(other) is edited]
+            raise _edited_migration_error(edited, lacking)
     raise MigrationMissing(
         f"The program has tables or columns that no migration makes: {', '.join(missing)}.",
         f'Write one: `{project.program()} new migration "what it does"`.',
     )
 
 
-def _made() -> dict[str, Script]:
-    """Return which migration makes a table or a column, such as `orders.paid`, as it is today."""
-    calls = re.compile(
-        r"""\b(create_table|batch_alter_table|add_column|Column|drop_column|drop_table)"""
-        r"""\(\s*["'](\w+)["'](?:,\s*["'](\w+)["'])?"""
+def _edited_migration_error(migration: Script, lacking: list[str]) -> Unsuitable:
+    parent = to_tuple(migration.down_revision, default=("base",))[0]
+    return Unsuitable(
+        f"{Path(migration.path).name} was changed after this database had taken it: it makes"
+        f" {', '.join(lacking)}, which is not there.",
+        f"`alembic downgrade {migration.revision}@{parent}` drops what it made, with all rows;"
+        f" then run `{project.program()} migrate`. To keep the rows, take the change back, and"
+        " write another migration.",
     )
-    made: dict[str, Script] = {}
-    for migration in (m for h in histories() for m in reversed([*h.script.walk_revisions()])):
-        _, _, text = Path(migration.path).read_text().partition("def upgrade(")
-        table = ""
-        for call, name, column in calls.findall(text.partition("\ndef ")[0]):
-            if call == "Column":
-                made[f"{table}.{name}"] = migration
-            elif call == "drop_column":
-                made.pop(f"{name}.{column}" if column else f"{table}.{name}", None)
-            elif call == "drop_table":
-                made = {n: m for n, m in made.items() if n.partition(".")[0] != name}
-            else:
-                table = name
-                if call == "create_table":
-                    made[name] = migration
-    return made
+
+
+def _creating_migrations() -> dict[str, Script]:
+    """Map each table (`orders`) and column (`orders.paid`) to the migration that creates it."""
+    creators: dict[str, Script] = {}
+    for history in histories():
+        oldest_first = reversed(list(history.script.walk_revisions()))
+        for migration in oldest_first:
+            _update_creators(creators, migration)
+    return creators
+
+
+def _update_creators(creators: dict[str, Script], migration: Script) -> None:
+    """Add the tables and columns that a migration's source creates, and remove those it drops."""
+    _, _, after_signature = Path(migration.path).read_text().partition("def upgrade(")
+    upgrade_source, _, _ = after_signature.partition("\ndef ")
+    table = ""
+    for call, name, column in _SCHEMA_CALL.findall(upgrade_source):
+        if call == "Column":
+            creators[f"{table}.{name}"] = migration
+        elif call == "drop_column":
+            creators.pop(f"{name}.{column}" if column else f"{table}.{name}", None)
+        elif call == "drop_table":
+            for dropped in [key for key in creators if key.partition(".")[0] == name]:
+                del creators[dropped]
+        else:
+            table = name
+            if call == "create_table":
+                creators[name] = migration

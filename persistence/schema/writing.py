@@ -1,4 +1,4 @@
-"""The file of the next migration."""
+"""Writes the source file of a project's next migration."""
 
 import re
 from collections.abc import Iterable, Sequence
@@ -53,20 +53,31 @@ class Differences:
         return {migration.path: migration.source(text, self._upgrade, self._downgrade)}
 
 
-def _in_words(step: Any) -> str:
-    words = re.findall(r"[A-Z][a-z]+", type(step).__name__.removesuffix("Op"))
-    parts = vars(step)
-    name = parts.get("index_name") or parts.get("constraint_name")
-    column = parts["column"].name if "column" in parts else parts.get("column_name")
-    name = name or ".".join(filter(None, (step.table_name, column)))
-    return f"{' '.join(words).lower()} {name}"
+def _in_words(operation: Any) -> str:
+    """Describe one of Alembic's operations in words, such as `add column orders.colour`."""
+    words = re.findall(r"[A-Z][a-z]+", type(operation).__name__.removesuffix("Op"))
+    attributes = vars(operation)
+    column = attributes["column"].name if "column" in attributes else attributes.get("column_name")
+    target = attributes.get("index_name") or attributes.get("constraint_name")
+    if not target:
+        target = ".".join(filter(None, (operation.table_name, column)))
+    return f"{' '.join(words).lower()} {target}"
 
 
 class NextMigration:
-    """The migration after the newest one of a team's own. `path`: from the project's folder."""
+    """The migration that follows the project's newest one.
+
+    Args:
+        words: The description from which its name is made.
+        instead_of_newest: Take the place of the newest migration, instead of following it.
+
+    Attributes:
+        name: Its revision id.
+        after: The revision that it follows, or several.
+        path: Its file, relative to the project's root folder.
+    """
 
     def __init__(self, words: str, *, instead_of_newest: bool = False) -> None:
-        """`instead_of_newest`: the newest one itself, as it would be written today."""
         history = histories()[-1]
         newest = history.before()
         self.after: Any = tuple_rev_as_scalar(newest)
@@ -77,10 +88,12 @@ class NextMigration:
         self.path = str(history.folders[0].relative_to(project.root()) / f"{self.name}.py")
 
     def creating(self, tables: Sequence[Table]) -> str:
+        """Return the source of a migration that creates these tables."""
         create, drop = map(render_operations, _creation_and_removal(tables))
         return self.source(f"Create the table {tables[0]}", create, drop)
 
     def dropping(self, tables: Sequence[Table]) -> str:
+        """Return the source of a migration that drops these tables."""
         create, drop = map(render_operations, _creation_and_removal(tables))
         return self.source(f"Drop the table {tables[0]}", drop, create)
 
@@ -106,7 +119,7 @@ class NextMigration:
 
 
 def tables_of(mapping: Mapping, files: Iterable[Path]) -> list[Table]:
-    """Return the tables of an aggregate and of its files, each behind those it refers to."""
+    """Return an aggregate's table and those that its files define, in dependency order."""
     texts = (path.read_text() for path in files)
     names = {name for text in texts for name in re.findall(r"""\bTable\(\s*["'](\w+)""", text)}
     load_all_tables()
@@ -114,8 +127,13 @@ def tables_of(mapping: Mapping, files: Iterable[Path]) -> list[Table]:
 
 
 def referring_to(tables: Sequence[Table]) -> list[str]:
+    """Return the names of the other tables that have a foreign key to one of these."""
     others = (table for table in metadata.sorted_tables if table not in tables)
-    return sorted(t.name for t in others if any(k.column.table in tables for k in t.foreign_keys))
+    return sorted(
+        table.name
+        for table in others
+        if any(key.column.table in tables for key in table.foreign_keys)
+    )
 
 
 def _creation_and_removal(tables: Sequence[Table]) -> tuple[Operations, Operations]:

@@ -49,7 +49,7 @@ class BatchResult(Counter[str]):
     """
 
     def __init__(self, settled: Sequence[tuple[Decoded, Ending]] = ()) -> None:
-        super().__init__([ending for _, ending in settled])
+        super().__init__([command_result for _, command_result in settled])
         self.settled = settled
         self.unfinished: Batch = ()
         self.locked_rows: Batch = ()
@@ -141,7 +141,7 @@ class BatchProcessor:
             return self._settle_and_commit(unit, batch, decide)
 
     def lower_crash_counts(self) -> None:
-        """Lower the counts that are still raised because the database was away after a batch."""
+        """Lower the counts that are still raised because the database was unavailable."""
         self._activity.crash_counts.lower_counts(self._component.database)
 
     # Transactions
@@ -303,12 +303,16 @@ class BatchProcessor:
                 if tracing.is_on:
                     queue = self._settings.command_queue
                     with tracing.command(queue, item.message.headers, item.message.message_id):
-                        ending = settle(item)
+                        command_result = settle(item)
                 else:  # Even an empty span takes time.
-                    ending = settle(item)
-                settled.append((item, ending))
+                    command_result = settle(item)
+                settled.append((item, command_result))
                 if is_logged:
-                    log.debug(**line_about(self._component, item, "command settled", ending=ending))
+                    log.debug(
+                        **line_about(
+                            self._component, item, "command settled", ending=command_result
+                        )
+                    )
                 if monotonic() > deadline:
                     break
         finally:
@@ -316,7 +320,7 @@ class BatchProcessor:
         return settled
 
     def _commit(self, unit: UnitOfWork, written: _Written) -> BatchResult:
-        """Commit, and then log what would have been untrue after a rollback."""
+        """Commit, and then write the log lines that a rollback would have made untrue."""
         unit.commit()
         self._activity.crash_counts.forget(written.deleted_row_ids)
         written.failures.report()

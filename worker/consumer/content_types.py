@@ -16,7 +16,7 @@ _USUAL = (None, "", "application/json")
 
 
 def wrong_format(message: Message) -> str | None:
-    """Return what to change if the properties name another format than plain JSON in UTF-8."""
+    """Return advice for the sender if the properties announce anything but JSON in UTF-8."""
     if wire.UNREADABLE in message.headers:
         return "The headers cannot be decoded."
     if message.content_encoding and _normal(message.content_encoding) not in _PLAIN:

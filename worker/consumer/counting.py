@@ -46,13 +46,16 @@ class Counting:
         self._metrics.ask_gauge("oldest_waiting_command_seconds", about, self._oldest)
 
     def settled(self, result: BatchResult, seconds: float) -> None:
+        """Count the commands of a committed batch that took `seconds`."""
         self._metrics.batches.observe(seconds)
         self._metrics.batch_commands.observe(result.total())
-        settled = [(item.message, ending) for item, ending in result.settled]
-        types = Counter([(message.type, ending) for message, ending in settled])
-        for (type_, ending), count in types.items():
-            self._metrics.settled(type_, ending, count)
-        times = Counter([message.timestamp for message, ending in settled if ending in _ENDED])
+        settled = [(item.message, command_result) for item, command_result in result.settled]
+        types = Counter([(message.type, command_result) for message, command_result in settled])
+        for (type_, command_result), count in types.items():
+            self._metrics.settled(type_, command_result, count)
+        times = Counter(
+            [message.timestamp for message, command_result in settled if command_result in _ENDED]
+        )
         for published, count in times.items():
             if (age := self._age(published)) is not None:
                 self._metrics.ages.observe(age, count)

@@ -9,7 +9,7 @@ from worker.consumer.error_texts import traceback_of
 
 
 def letter(
-    received: Decoded,
+    item: Decoded,
     kind: str,
     reason: str,
     *,
@@ -17,18 +17,28 @@ def letter(
     attempts: Sequence[str] = (),
     error: Exception | None = None,
 ) -> DeadLetter:
+    """Return the dead letter of a message.
+
+    Args:
+        item: The message.
+        kind: The kind of the dead letter, for programs.
+        reason: The explanation for people.
+        errors: The validation errors of each field.
+        attempts: The times of the failed attempts.
+        error: The exception whose traceback is kept.
+    """
     return DeadLetter(
         kind=kind,
         reason=reason,
-        command=received.message.stored(),
-        command_id=received.command_id,
-        type=received.message.type,
+        command=item.message.stored(),
+        command_id=item.command_id,
+        type=item.message.type,
         errors=dict(errors or {}),
         attempts=list(attempts),
         traceback=traceback_of(error) if error else None,
-        is_too_large=getattr(received.fault, "kind", None) == TOO_LARGE,
+        is_too_large=getattr(item.fault, "kind", None) == TOO_LARGE,
     )
 
 
-def letter_of_fault(received: Decoded, fault: Undecodable) -> DeadLetter:
-    return letter(received, fault.kind, fault.reason, errors=fault.errors, error=fault.bug)
+def letter_of_fault(item: Decoded, fault: Undecodable) -> DeadLetter:
+    return letter(item, fault.kind, fault.reason, errors=fault.errors, error=fault.bug)

@@ -105,7 +105,7 @@ Decision = Run | Wait | Duplicate | Reject | Fail | FailAttempt | Ignore
 
 
 class WaitListState(NamedTuple):
-    """What stands between a command and its aggregates.
+    """The obstacles to running a command: earlier commands of its aggregate, or a lock.
 
     Attributes:
         has_earlier_commands: Other commands of its aggregate wait, and come before it.

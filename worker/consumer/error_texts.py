@@ -7,13 +7,13 @@ from persistence.aggregates.load_errors import AggregateLoadError
 from persistence.config.masking import without_secrets
 from worker.amqp.wire import printable
 
-MAX_TRACEBACK = 8192  # bytes of a traceback that a dead letter keeps
-_MOST_CAUSES = 10  # exceptions of a chain of causes that are logged
-_MASKED = 2 * MAX_TRACEBACK  # bytes of a text that are searched for secrets, before it is cut
+MAX_TRACEBACK = 8192  # the part of a traceback that a dead letter keeps
+_MOST_CAUSES = 10
+_MASKED = 2 * MAX_TRACEBACK  # Secrets are masked before a text is cut to its size.
 
 
 def summary_of(error: Exception) -> str:
-    """Return what the log says of an error: nothing that could quote a sender's data."""
+    """Describe an error for the log, without its message, which could quote a sender's data."""
     name = type(error).__name__
     if isinstance(error, AggregateLoadError):
         return f"{name}: {error.failure.place} of {error.failure.aggregate_id}"

@@ -1,4 +1,4 @@
-"""Reads what a sender asks for in the headers of a command: a date, and two versions."""
+"""Reads the headers of a command: its date, its schema version and the expected version."""
 
 import re
 from collections.abc import Mapping
@@ -43,7 +43,8 @@ def _header_integer(value: object) -> int | None:
 
 def date_of(headers: Mapping[str, Any], now: datetime) -> datetime | None:
     """Return the date in the headers if it is still to come. Raises `Undecodable` if invalid."""
-    date, delay = headers.get(DELIVER_AT), headers.get(DELAY)
+    date = headers.get(DELIVER_AT)
+    delay = headers.get(DELAY)
     if date is None and delay is None:
         return None
     wait = _delay(delay) if date is None else _date(date) - now

@@ -17,25 +17,25 @@ from worker.consumer.error_texts import (
 from worker.consumer.trace_headers import _trace
 from worker.runtime.logs import log
 
-IN_DEV = "STARTED_BY_DEV" in os.environ  # who reads the log is who writes the program
+IN_DEV = "STARTED_BY_DEV" in os.environ  # Developers read this log, so it may show more.
 
-Line = dict[str, Any]  # of the log
+Line = dict[str, Any]  # the fields of one structured log line
 
 
-def line_about(component: Component, received: Decoded, event: str, **more: object) -> Line:
+def line_about(component: Component, item: Decoded, event: str, **more: object) -> Line:
     """Return a log line about a command, with the ids that people search for."""
-    message = received.message
-    named = {
+    message = item.message
+    ids = {
         "type": message.type,
-        "command_id": received.command_id,
-        "aggregate_id": component.aggregate_id(received.command),
-        "correlation_id": message.correlation_id or received.command_id,
+        "command_id": item.command_id,
+        "aggregate_id": component.aggregate_id(item.command),
+        "correlation_id": message.correlation_id or item.command_id,
     }
-    return _line(component, message.headers, event, named) | more
+    return _line(component, message.headers, event, ids) | more
 
 
 def line_about_outgoing(component: Component, row: OutboxRow, event: str, **more: object) -> Line:
-    named = {
+    ids = {
         "type": row.message.type,
         "message_id": row.message.message_id,
         "command_id": row.headers.get(wire.CAUSATION_HEADER),
@@ -43,17 +43,18 @@ def line_about_outgoing(component: Component, row: OutboxRow, event: str, **more
         "aggregate_version": row.headers.get("aggregate-version"),
         "correlation_id": row.message.correlation_id,
     }
-    return _line(component, row.headers, event, named) | more
+    return _line(component, row.headers, event, ids) | more
 
 
 def _line(
-    component: Component, headers: dict[str, Any], event: str, named: Mapping[str, object]
+    component: Component, headers: dict[str, Any], event: str, ids: Mapping[str, object]
 ) -> Line:
-    """Return the line without absent ids. A sender's header replaces no other field."""
+    """Return a log line with the known ids. A sender's header replaces no other field."""
     parent = _trace(headers).get("traceparent")
-    ids = {**named, "trace_id": parent.split("-")[1] if parent else None}
+    all_ids = {**ids, "trace_id": parent.split("-")[1] if parent else None}
+    known_ids = {name: value for name, value in all_ids.items() if value is not None}
     copied = carried(headers, component.settings.correlation_headers)
-    return {**copied, "event": event, **{n: v for n, v in ids.items() if v is not None}}
+    return {**copied, "event": event, **known_ids}
 
 
 class Failures:
@@ -63,15 +64,15 @@ class Failures:
         self._component = component
         self._lines: list[tuple[int, Line]] = []  # with their levels
 
-    def add(self, event: str, received: Decoded, attempt: int, error: str, **more: object) -> None:
-        line = line_about(self._component, received, event, attempt=attempt, error=error, **more)
+    def add(self, event: str, item: Decoded, attempt: int, error: str, **more: object) -> None:
+        line = line_about(self._component, item, event, attempt=attempt, error=error, **more)
         self._lines.append((WARNING, line))
 
-    def add_traceback(self, received: Decoded, error: Exception) -> None:
-        """Add the traceback: whole in `dev`, else without words and at the level debug."""
+    def add_traceback(self, item: Decoded, error: Exception) -> None:
+        """Add a traceback: complete under `dev`; else without messages, at the level debug."""
         if IN_DEV or log.is_enabled_for(DEBUG):
             text = traceback_of(error) if IN_DEV else frames_of(error)
-            line = line_about(self._component, received, "traceback", traceback=text)
+            line = line_about(self._component, item, "traceback", traceback=text)
             self._lines.append((WARNING if IN_DEV else DEBUG, line))
 
     def report(self) -> None:

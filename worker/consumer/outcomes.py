@@ -1,4 +1,4 @@
-"""What a command leaves behind: its outcome, its dead letter and its lines in the log."""
+"""Encodes events as outgoing messages, and sends outcomes to the senders that ask for them."""
 
 from functools import cache
 from typing import Any
@@ -48,23 +48,38 @@ class Outcomes:
         An old subscriber reads the first message. It ignores the others as repeats, because they
         have the same event id and aggregate version.
         """
-        place = {
+        aggregate_headers = {
             "aggregate-type": saved.aggregate_type,
             "aggregate-id": str(saved.aggregate_id),
             "aggregate-version": saved.aggregate_version,
         }
-        shapes = self._component.codec.encode_versions(saved.event)
-        return [self._message(shape, saved.event, cause, place) for shape in shapes]
+        versions = self._component.codec.encode_versions(saved.event)
+        return [
+            self._message(encoded, saved.event, cause, aggregate_headers) for encoded in versions
+        ]
+
+    def of_ending(
+        self, event: Event, cause: Message, version: int | None = None
+    ) -> OutgoingMessage:
+        """Return the message of an outcome that no aggregate produced, such as a rejection.
+
+        Args:
+            event: The outcome.
+            cause: The message of the command.
+            version: The version of the command's aggregate, if it is known.
+        """
+        headers = {} if version is None else {wire.NEW_HEADER: version}
+        return self._message(self._component.codec.encode(event), event, cause, headers)
 
     def _message(
-        self, shape: EncodedEvent, event: Event, cause: Message, place: dict[str, Any]
+        self, encoded: EncodedEvent, event: Event, cause: Message, own_headers: dict[str, Any]
     ) -> OutgoingMessage:
-        """Return it with its headers; snapshot_messages.py makes those of snapshots.
+        """Add the ids and headers to an encoded event. Snapshots get theirs in the relay.
 
-        A new one is also named in worker/contract/document.py, `wire._RESERVED`,
-        docs/wire-format.md, and in the console's `open_headers` if everybody may see it.
+        A new header must also be named in the catalogue (worker/contract), among the reserved
+        headers (worker/amqp), in docs/wire-format.md, and in the console if everybody may see it.
         """
-        type_, version, body = shape
+        type_, schema_version, body = encoded
         timestamp = int(event.timestamp.timestamp())
         if timestamp < 0:
             raise ValueError(f"AMQP knows no time before 1970: {event.timestamp}")
@@ -74,27 +89,24 @@ class Outcomes:
         headers = carried(cause.headers, self._settings.correlation_headers)
         if command_id:
             headers[wire.CAUSATION_HEADER] = command_id
-        headers |= {wire.VERSION_HEADER: version, **place, **_trace(cause.headers)}
-        if (tracing := self._component.tracing).is_on:
+        headers |= {wire.VERSION_HEADER: schema_version, **own_headers, **_trace(cause.headers)}
+        tracing = self._component.tracing
+        if tracing.is_on:
             headers |= tracing.created(self._settings.event_exchange, type_, event_id)
         return OutgoingMessage(type_, body, event_id, correlation_id, timestamp, headers)
 
-    def of_ending(
-        self, event: Event, cause: Message, version: int | None = None
-    ) -> OutgoingMessage:
-        """Return an outcome that is no aggregate's event; `version`: that of the aggregate."""
-        place = {} if version is None else {wire.NEW_HEADER: version}
-        return self._message(self._component.codec.encode(event), event, cause, place)
-
     def is_ours(self, queue: str) -> bool:
+        """Tell whether this component consumes the queue, so that no reply may go there."""
         return queue in (self._settings.command_queue, dead_letter_queue(self._settings))
 
-    def reply(self, received: Decoded, outcome: OutgoingMessage) -> None:
-        """Send the outcome to all who ask for it, each with a `correlation_id` of its own."""
-        if not (received.message.reply_to or received.row):
+    def reply(self, item: Decoded, outcome: OutgoingMessage) -> None:
+        """Send the outcome to each reply address of a command, with that address's correlation id."""
+        if not (item.message.reply_to or item.row):
             return
-        sender = received.message.reply_to, received.message.correlation_id
-        for reply_to, correlation_id in (sender, *(received.row.askers if received.row else ())):
+        addresses = [[item.message.reply_to, item.message.correlation_id]]
+        if item.row:
+            addresses += item.row.askers
+        for reply_to, correlation_id in addresses:
             if reply_to and self.is_ours(reply_to):
                 _warn_of_own_queue(reply_to)
             elif reply_to:

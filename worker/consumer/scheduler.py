@@ -135,7 +135,7 @@ class Scheduler:
         return self._load(chosen, limit)
 
     def note_result(self, result: BatchResult) -> None:
-        """Take note of what a committed batch has changed in the wait lists."""
+        """Update the schedule with the changes that a committed batch made to wait lists."""
         if result.next_due_at:
             seconds = (result.next_due_at - self._database.now()).total_seconds()
             self._look_at = min(self._look_at, monotonic() + seconds)

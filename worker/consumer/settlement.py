@@ -73,7 +73,7 @@ class Settlement:
     def carry_out(  # noqa: PLR0911 - one return for each decision
         self, item: Decoded, entry: InboxEntry | None, decision: Decision
     ) -> Ending:
-        """Do what was decided, and return the command's result. `entry` is its inbox entry."""
+        """Carry out a decision, and return the command's result. `entry` is its inbox entry."""
         if item.row is not None and not is_awaited_attempt(item, entry):
             self._unit.retries.remove([item.row.id])  # A stray copy, which no other step deletes.
             item = item._replace(row=None)

@@ -10,9 +10,11 @@ _TRACESTATE = re.compile(r"[ -~\t]{1,512}")
 
 
 def _trace(headers: dict[str, Any]) -> dict[str, str]:
+    """Return `traceparent` and `tracestate` from these headers, as far as they are valid."""
     if not headers:
         return {}
-    parent, state = headers.get("traceparent"), headers.get("tracestate")
+    parent = headers.get("traceparent")
+    state = headers.get("tracestate")
     if not isinstance(parent, str) or not _TRACEPARENT.fullmatch(parent):
         return {}
     if not isinstance(state, str) or not _TRACESTATE.fullmatch(state):

@@ -39,7 +39,7 @@ def wait_list_key(component: Component, item: Decoded) -> UUID | None:
 
 
 class WaitLists:
-    """Tells for each command of a batch what stands before it. Usually nothing does.
+    """Tells for each command of a batch whether earlier commands or locks block it.
 
     Attributes:
         joined_ready_lists: How many new commands have joined each list that was ready.

@@ -22,9 +22,9 @@ from worker.runtime.stop import TICK, Patience, Pause, StopFlag
 
 POLL_INTERVAL_SECONDS = 3.0  # between two reads of the outbox if no notification comes
 SQLITE_POLL_INTERVAL_SECONDS = 0.05  # SQLite has no notifications.
-TOUCH_INTERVAL = 10.0  # seconds between two queries that keep the session alive
-STUCK_AFTER = 30.0  # seconds with the same lowest row in the outbox that mean a stuck leader
-WATCH_INTERVAL = 5.0  # seconds between two searches for that row
+TOUCH_INTERVAL = 10.0  # between two queries that keep the session alive
+STUCK_AFTER = 30.0  # A leader is stuck if the outbox's first row stays so long.
+WATCH_INTERVAL = 5.0
 _STUCK = "the relay that works leaves messages in the outbox"
 
 

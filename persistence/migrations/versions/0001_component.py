@@ -1,4 +1,4 @@
-"""Inbox, outbox, retries and dead letters: what every component needs."""
+"""Create the inbox, the outbox, and the tables of waiting commands and dead letters."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""The sample aggregate."""
+"""Create the table of the sample aggregate."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,6 +1,6 @@
-"""What people need to run a component: causes of dead letters, replays, an audit, and senders.
+"""Add the tables for operators: causes of dead letters, replays, the audit log and senders.
 
-The first release had none of it. Its workers may run meanwhile, and insert without the new columns.
+Workers of the previous release may run meanwhile, and insert rows without the new columns.
 """
 
 import sqlalchemy as sa
@@ -14,7 +14,7 @@ Timestamp = sa.DateTime(timezone=True)
 TABLES = "removed", "dead_letter_groups", "operations", "operation_commands", "audit", "senders"
 COUNTS = "asked", "sent", "applied", "rejected", "failed_again", "skipped", "cancelled"
 
-# The database lets nobody change the audit, only extend it.
+# Triggers make the audit log append-only.
 POSTGRESQL = (
     """
     CREATE FUNCTION audit_is_append_only() RETURNS trigger LANGUAGE plpgsql AS
@@ -36,7 +36,7 @@ SQLITE = tuple(
     """
     for change in ("UPDATE", "DELETE")
 )
-# Events and replies are looked for apart: an index for each.
+# The relay reads events and replies separately, so each has an index.
 OUTBOX_INDEXES = {
     "ix_outbox_events": "reply_to IS NULL",
     "ix_outbox_replies": "reply_to IS NOT NULL",
@@ -122,7 +122,7 @@ def upgrade() -> None:
         op.create_index(
             name, "outbox", ["component", "id"], postgresql_where=where, sqlite_where=where
         )
-    # A relay of the release before, beside us, takes the key's own index instead.
+    # A relay of the previous release uses the primary key's index instead.
     op.drop_index("ix_outbox_component_id", "outbox")
 
 

@@ -1,4 +1,4 @@
-"""An index finds the dead letters of a group. Letters from before get their group on a look."""
+"""Index dead letters by their cause. Older ones get the hash of their cause when first listed."""
 
 from alembic import op
 
@@ -10,7 +10,7 @@ INDEX = "ix_dead_letters_component_fingerprint"
 
 def upgrade() -> None:
     with op.get_context().autocommit_block():
-        op.drop_index(INDEX, "dead_letters", if_exists=True)  # of a migration that was broken off
+        op.drop_index(INDEX, "dead_letters", if_exists=True)  # left by an interrupted run
         op.create_index(
             INDEX, "dead_letters", ["component", "fingerprint"], postgresql_concurrently=True
         )

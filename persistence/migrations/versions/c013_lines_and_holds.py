@@ -1,7 +1,7 @@
-"""Waiting commands keep the order of their aggregate; holds of dead letters end; so can the audit.
+"""Add wait lists, an expiry for holds on dead letters, and redaction of the audit log.
 
-A row of the audit may lose its words, in whose place `[forgotten]` stands, and go after that.
-Nobody writes that in haste; so every other UPDATE and DELETE is refused as before.
+The text of an audit entry may be replaced by `[forgotten]`, and only then may the entry be deleted.
+That cannot happen by accident. Triggers refuse every other UPDATE and DELETE.
 """
 
 import sqlalchemy as sa
@@ -80,7 +80,7 @@ def downgrade() -> None:
 
 
 def guard_audit(conditions: dict[str, str]) -> None:
-    """Make the triggers of SQLite anew: each refuses a change under its condition."""
+    """Recreate SQLite's triggers on the audit log; each refuses a change under its condition."""
     for change, condition in conditions.items():
         op.execute(f"DROP TRIGGER audit_has_no_{change.lower()}")
         op.execute(

@@ -1,7 +1,7 @@
-"""Each process says what it does; waiting commands know who asks for the outcome, and their line.
+"""Add the table of processes, reply addresses and dates of waiting commands, and snapshots.
 
-`joins`: the aggregate whose line a command joins at its date. `snapshot`: how far an operation that
-is one has come.
+`retries.joins` is the wait list that a command joins at its date. `operations.snapshot` is the
+progress of a snapshot.
 """
 
 import sqlalchemy as sa

@@ -1,8 +1,8 @@
-"""On PostgreSQL, only the owner of the tables can change the audit.
+"""On PostgreSQL, let only the owner of the tables change the audit log.
 
-Others may add entries, which get the server's time. Every entry goes to the server's log, too. Two
-functions of the owner do the rest. `audit_masked` masks what an entry says of a person, and adds an
-entry about that. `audit_ended` deletes what is older than `audit_days`, which `migrate` sets.
+Other roles may add entries, which get the server's time and are copied to the server's log. Two
+functions run with the owner's privileges: `audit_masked` masks a person's data in an entry and
+records that it did, and `audit_ended` deletes entries older than `audit_days`, which `migrate` sets.
 """
 
 import sqlalchemy as sa
@@ -91,4 +91,4 @@ def downgrade() -> None:
         op.execute("DROP TRIGGER audit_is_logged ON audit")
         for name in reversed(FUNCTIONS):
             op.execute(f"DROP FUNCTION {name.partition('(')[0]}")
-    op.drop_column("audit", "os_user")  # and not by another table: it has triggers
+    op.drop_column("audit", "os_user")  # In place: a copy would lose the triggers.

@@ -1,4 +1,4 @@
-"""An index finds waiting commands that are due at the same time in the order of their ids."""
+"""Index waiting commands by due time and id, so that those with one due time keep their order."""
 
 from alembic import op
 

@@ -1,0 +1,55 @@
+"""Keeps the module paths of earlier releases importable, although their files are gone.
+
+A package registers a table of its old paths when it is imported. A real file of the same name, as a
+clone of an earlier release has it, always takes precedence.
+"""
+
+import sys
+from collections.abc import Callable, Mapping, Sequence
+from importlib.abc import Loader, MetaPathFinder
+from importlib.machinery import ModuleSpec, PathFinder
+from types import ModuleType
+
+# Returns the content of one old module: each name, with the object that it stands for today.
+ModuleContent = Callable[[], Mapping[str, object]]
+
+
+class _OldPathImporter(MetaPathFinder, Loader):
+    """An import hook that builds the modules of the registered old paths."""
+
+    def __init__(self) -> None:
+        self.contents: dict[str, ModuleContent] = {}
+        self.parents: set[str] = set()
+
+    def find_spec(
+        self, name: str, path: Sequence[str] | None, target: ModuleType | None = None
+    ) -> ModuleSpec | None:
+        """Find an old module or its parent package, and leave every other import to Python."""
+        if name not in self.contents and name not in self.parents:
+            return None
+        spec = PathFinder.find_spec(name, path)
+        is_real_file = spec is not None and spec.origin is not None
+        if not is_real_file and name in self.contents:
+            # A folder with nothing but `__pycache__` may be left of an old package.
+            spec = ModuleSpec(name, self)
+        if spec is not None and name in self.parents and spec.submodule_search_locations is None:
+            spec.submodule_search_locations = []  # Python only looks for submodules in a package.
+        return spec
+
+    def exec_module(self, module: ModuleType) -> None:
+        """Fill an old module with today's objects."""
+        vars(module).update(self.contents[module.__name__]())
+
+
+_IMPORTER = _OldPathImporter()
+
+
+def register_old_paths(contents: Mapping[str, ModuleContent]) -> None:
+    """Make these module paths importable. A module's content is built when it is first imported."""
+    _IMPORTER.contents.update(contents)
+    for name in contents:
+        parent, _, _ = name.rpartition(".")
+        if "." in parent:
+            _IMPORTER.parents.add(parent)
+    if _IMPORTER not in sys.meta_path:
+        sys.meta_path.insert(0, _IMPORTER)
