@@ -100,7 +100,7 @@ class Outcomes:
         return queue in (self._settings.command_queue, dead_letter_queue(self._settings))
 
     def reply(self, item: Decoded, outcome: OutgoingMessage) -> None:
-        """Send the outcome to each reply address of a command, with that address's correlation id."""
+        """Send the outcome to each reply address of a command, each with its own correlation id."""
         if not (item.message.reply_to or item.row):
             return
         addresses = [[item.message.reply_to, item.message.correlation_id]]

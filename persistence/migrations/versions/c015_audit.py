@@ -2,7 +2,7 @@
 
 Other roles may add entries, which get the server's time and are copied to the server's log. Two
 functions run with the owner's privileges: `audit_masked` masks a person's data in an entry and
-records that it did, and `audit_ended` deletes entries older than `audit_days`, which `migrate` sets.
+records that, and `audit_ended` deletes entries older than `audit_days`, which `migrate` sets.
 """
 
 import sqlalchemy as sa
