@@ -4,7 +4,9 @@ This package uses the standard library only, and does no input or output.
 """
 
 from domain.aggregate_root import AggregateRoot
+from domain import old_sample
 from domain.attributes import Meta
+from domain.old_paths import register_old_paths
 from domain.command_handler import Change, CommandHandler, Listener, handles
 from domain.exceptions import AlreadyExists, DomainError, NotFound
 from domain.messages import Command, CommandID, Event, EventID
@@ -29,3 +31,5 @@ __all__ = [
     "Views",
     "handles",
 ]
+
+register_old_paths(old_sample.OLD_PATHS)

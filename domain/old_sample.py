@@ -24,6 +24,11 @@ def _public_events() -> dict[str, object]:
     return events | _names_of_sample("Entity", "EntityID")
 
 
+def _commands() -> dict[str, object]:
+    # `Aggregate(commands=…)` takes the classes that were defined under the module's name.
+    return _names_of_sample("Create", "UpdateValue", "EntityID", "__name__")
+
+
 def _identity() -> dict[str, object]:
     return _names_of_sample("EntityID") | {"new_entity_id": uuid4}
 
@@ -36,7 +41,7 @@ def _queries() -> dict[str, object]:
 
 
 OLD_PATHS: dict[str, ModuleContent] = {
-    "domain.entity.commands": lambda: _names_of_sample("Create", "UpdateValue", "EntityID"),
+    "domain.entity.commands": _commands,
     "domain.entity.entity": lambda: _names_of_sample("Entity", "EntityDTO", "EntityID"),
     "domain.entity.events": _public_events,
     "domain.entity.identity": _identity,

@@ -3,6 +3,9 @@
 from importlib import import_module
 from typing import TYPE_CHECKING
 
+from domain.old_paths import register_old_paths
+from persistence import old_sample
+
 __all__ = [
     "Choice",
     "ExactDecimal",
@@ -12,7 +15,10 @@ __all__ = [
     "UnitOfWork",
     "ValueObject",
     "metadata",
+    "steps",
 ]
+
+register_old_paths(old_sample.OLD_PATHS)
 
 _DEFINING_MODULES = {
     "Choice": "persistence.columns",
@@ -35,11 +41,14 @@ if TYPE_CHECKING:
         metadata,
     )
     from persistence.mapping import Mapping
+    from persistence.schema import steps
     from persistence.unit_of_work import UnitOfWork
 else:
 
     def __getattr__(name: str) -> object:
         """Import a public name on its first use, so that importing the package stays cheap."""
+        if name == "steps":
+            return import_module("persistence.schema.steps")
         if name not in _DEFINING_MODULES:
             raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
         return getattr(import_module(_DEFINING_MODULES[name]), name)

@@ -7,7 +7,12 @@ form of a message, or to keep an older version of it.
 from importlib import import_module
 from typing import TYPE_CHECKING
 
+from domain.old_paths import register_old_paths
+from schemas import old_sample
+
 __all__ = ["CommandSchema", "EventSchema", "PartSchema", "fields"]
+
+register_old_paths(old_sample.OLD_PATHS)
 
 _DEFINING_MODULES = {
     "CommandSchema": "schemas.base",

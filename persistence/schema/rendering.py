@@ -20,8 +20,7 @@ Operations = ops.UpgradeOps | ops.DowngradeOps
 # Everything that a migration may use. The imports that it does not use are removed afterwards.
 IMPORTS = """\
 from sqlalchemy.dialects import postgresql, sqlite
-from persistence.columns import ExactDecimal
-from persistence.schema import steps"""
+from persistence import ExactDecimal, steps"""
 
 
 class DefaultPerDatabase(sa.DefaultClause):
@@ -48,7 +47,7 @@ def render_item(kind: str, item: object, context: AutogenContext) -> str | Liter
     if isinstance(stored, sa.Numeric) and exact_format(item):
         digits = stored.precision or 0
         if digits <= MAX_DIGITS:
-            context.imports.add("from persistence.columns import ExactDecimal")
+            context.imports.add("from persistence import ExactDecimal")
             return repr(ExactDecimal(digits, stored.scale or 0))
     if isinstance(stored, sa.Integer) and isinstance(on_sqlite(stored), DecimalInt):
         return f"sa.{type(stored).__name__}()"  # A former decimal, as `change_number` declares it.

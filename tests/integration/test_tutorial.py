@@ -22,7 +22,6 @@ from tests.support.waiting import wait_for
 
 PAGE = (ROOT / "docs" / "tutorial.md").read_text()
 PUBLIC_MODULES = ("domain", "schemas", "persistence", "worker", "worker.testing")
-MIGRATION_MODULES = ("persistence.columns", "persistence.schema")
 
 
 class Block(NamedTuple):
@@ -124,8 +123,6 @@ def private_imports(project: Path) -> list[str]:
                 continue
             for module, name in imports:
                 if module.partition(".")[0] not in PACKAGES:
-                    continue
-                if file.parent.name == "migrations" and module in MIGRATION_MODULES:
                     continue
                 is_public = module in PUBLIC_MODULES
                 if not is_public or (name and name not in import_module(module).__all__):

@@ -1,14 +1,28 @@
 """The names that the docs tell teams to import or to extend: they stay where they are."""
 
+import inspect
+import subprocess
+import sys
 from importlib import import_module
 from operator import attrgetter
 
 import pytest
 
+PUBLIC_MODULES = ("domain", "schemas", "schemas.fields", "persistence", "worker", "worker.api", "worker.testing")
 NAMES = {
+    "domain.attributes": "Meta",
+    "domain.entity": "Create UpdateValue Entity EntityDTO EntityID CommandHandler",
+    "domain.entity.commands": "Create UpdateValue EntityID",
+    "domain.entity.entity": "Entity EntityDTO",
+    "domain.entity.events": "Created Updated",
+    "domain.entity.identity": "EntityID new_entity_id",
+    "domain.entity.queries": "EntityView",
+    "domain.entity.service": "CommandHandler",
+    "schemas.entity": "SCHEMAS Create UpdateValue Created Updated",
+    "persistence.entity.table": "entities MAPPING",
     "domain.messages": "Command Event",
     "domain.exceptions": "DomainError NotFound AlreadyExists",
-    "domain.handling": "Change handles Listener QueryHandler Views Repository.get Repository.find"
+    "domain.handling": "AggregateRoot Change handles Listener QueryHandler Views Repository.get Repository.find"
     " Repository.require_new Repository.save Repository.remove CommandHandler.saved"
     " CommandHandler.removed CommandHandler.register CommandHandler.unregister",
     "schemas.message": "CommandSchema EventSchema CommandSchema.upcast",
@@ -58,3 +72,48 @@ def test_an_aggregate_takes_what_the_docs_say():
     taken = import_module("worker.component").Aggregate.__dataclass_fields__
     said = "name commands schemas handler aggregate mapping view keys others removable listeners"
     assert {*said.split(), "dependencies"} <= taken.keys()
+
+
+@pytest.mark.parametrize("package", PUBLIC_MODULES)
+def test_each_exported_class_and_function_has_a_full_docstring(package):
+    module = import_module(package)
+    for name in module.__all__:
+        exported = getattr(module, name)
+        if inspect.isclass(exported) or inspect.ismodule(exported):
+            assert exported.__doc__, name
+        elif inspect.isfunction(exported):
+            docstring = exported.__doc__ or ""
+            assert docstring, name
+            for parameter in inspect.signature(exported).parameters:
+                assert f"{parameter}:" in docstring, f"{name} does not explain {parameter}"
+
+
+def test_the_entry_of_an_earlier_release_still_describes_the_sample(tmp_path):
+    program = """
+import domain.entity.commands, domain.entity.entity, domain.entity.queries, domain.entity.service
+import persistence.entity.table, schemas.entity
+from domain.entity import commands, events
+from worker import Aggregate, compose, read_settings
+
+entry = Aggregate(
+    name="entity",
+    commands=domain.entity.commands,
+    schemas=schemas.entity.SCHEMAS,
+    handler=domain.entity.service.CommandHandler,
+    aggregate=domain.entity.entity.Entity,
+    mapping=persistence.entity.table.MAPPING,
+    view=domain.entity.queries.EntityView,
+    keys=("entity_id",),
+)
+for component in (compose(read_settings(), [entry]), compose(read_settings())):
+    print(component.codec.encode(commands.Create())[0], events.Created in entry.events)
+"""
+    result = subprocess.run(
+        [sys.executable, "-c", program],
+        env=environment(),
+        cwd=tmp_path,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert result.stdout == "entity.Create True\n" * 2, result.stderr

@@ -4,7 +4,7 @@ A step either does all of its work or raises `MigrationStopped`, which rolls the
 Migration files import this package, so its names and their behaviour do not change.
 
 Example:
-    from persistence.schema import steps
+    from persistence import steps
 
     def upgrade() -> None:
         steps.fill_column("orders", "colour", sa.Text(), lambda: "black")

@@ -40,7 +40,7 @@ from persistence.engine.errors import DatabaseBehind, Unsuitable
 from persistence.engine.locks import lock
 from persistence.messages.dead_letters import dead_letters, fill_in, fingerprint
 from persistence.schema import migrating
-from persistence.schema.history import History, load_all_tables
+from persistence.schema.history import History, is_ours, load_all_tables
 from persistence.schema.migrating import check_schema, migrate
 from tests.support import warm
 from tests.support.component import component, rows
@@ -798,6 +798,8 @@ def test_dead_letters_of_the_first_format_get_the_fingerprints_of_today(alembic,
 def test_no_migration_needs_code_that_may_change():
     """What a migration does would change with it, on each database that has yet to take it."""
     for path in sorted((ROOT / "persistence" / "migrations" / "versions").glob("*.py")):
+        if not is_ours(path.stem.partition("_")[0]):
+            continue  # A clone's own migrations may use `persistence.steps`, which is stable.
         for statement in ast.walk(ast.parse(path.read_text())):
             names = []
             if isinstance(statement, ast.Import):
