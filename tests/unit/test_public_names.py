@@ -8,6 +8,8 @@ from operator import attrgetter
 
 import pytest
 
+from tests.support.project import environment
+
 PUBLIC_MODULES = ("domain", "schemas", "schemas.fields", "persistence", "worker", "worker.api", "worker.testing")
 NAMES = {
     "domain.attributes": "Meta",
