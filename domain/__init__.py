@@ -3,13 +3,13 @@
 This package uses the standard library only, and does no input or output.
 """
 
-from domain.aggregate_root import AggregateRoot
 from domain import old_sample
+from domain.aggregate_root import AggregateRoot
 from domain.attributes import Meta
-from domain.old_paths import register_old_paths
 from domain.command_handler import Change, CommandHandler, Listener, handles
 from domain.exceptions import AlreadyExists, DomainError, NotFound
 from domain.messages import Command, CommandID, Event, EventID
+from domain.old_paths import register_old_paths
 from domain.query_handler import QueryHandler, Views
 from domain.repository import Repository
 

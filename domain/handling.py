@@ -4,10 +4,8 @@ New code imports these names from `domain`.
 """
 
 from domain.aggregate_root import AggregateRoot
-from domain.aggregate_root import D as D  # noqa  TEMPORARY
 from domain.command_handler import Change, CommandHandler, Listener, handles
 from domain.query_handler import QueryHandler, Views
-from domain.query_handler import V as V  # noqa  TEMPORARY
 from domain.repository import Repository
 
 __all__ = [

@@ -8,7 +8,8 @@ import sqlalchemy as sa
 from persistence.engine.database import Database
 from persistence.engine.errors import Refused, driver_errors
 from persistence.engine.queries import OneOf, own, select_first_page
-from persistence.messages.outbox import EVENT, REPLY, OutgoingMessage
+from persistence.messages.models import OutgoingMessage
+from persistence.messages.outbox import EVENT, REPLY
 from persistence.tables import outbox
 
 

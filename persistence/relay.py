@@ -11,18 +11,8 @@ from persistence.engine.bulk import require_row_count
 from persistence.engine.database import Database
 from persistence.engine.locks import LockSession
 from persistence.engine.marks import LowWater, Mark
-from persistence.messages.outbox import EVENT, OutgoingMessage, relay_name
-from persistence.outbox_rows import OLDEST as OLDEST  # noqa  TEMPORARY
-from persistence.outbox_rows import OutboxRow as OutboxRow  # noqa  TEMPORARY
-from persistence.outbox_rows import require_relaying as require_relaying  # noqa  TEMPORARY
-from persistence.retention import FORGETTING as FORGETTING  # noqa  TEMPORARY
-from persistence.retention import OLD_COMMANDS as OLD_COMMANDS  # noqa  TEMPORARY
-from persistence.retention import REMEMBERED as REMEMBERED  # noqa  TEMPORARY
-from persistence.retention import SILENCE as SILENCE  # noqa  TEMPORARY
-from persistence.retention import Doubt as Doubt  # noqa  TEMPORARY
-from persistence.retention import Ending as Ending  # noqa  TEMPORARY
-from persistence.retention import all_old_rows as all_old_rows  # noqa  TEMPORARY
-from persistence.retention import old_ids as old_ids  # noqa  TEMPORARY
+from persistence.messages.models import OutgoingMessage
+from persistence.messages.outbox import EVENT, relay_name
 from persistence.tables import outbox
 
 

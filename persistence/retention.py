@@ -6,7 +6,7 @@ from typing import Any, NamedTuple
 import sqlalchemy as sa
 
 from persistence.engine.marks import EVER
-from persistence.messages.outbox import RETRYING
+from persistence.messages.results import RETRYING
 from persistence.tables import inbox
 
 # An operation that has reported no progress for this long counts as abandoned.

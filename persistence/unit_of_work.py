@@ -10,14 +10,13 @@ from uuid import UUID
 from sqlalchemy import Table, text
 from sqlalchemy.exc import NotSupportedError, SQLAlchemyError
 
-from domain.handling import D
+from domain.aggregate_root import D
 from persistence.aggregates.columns_map import FlatIdentityMap, is_columns_only
 from persistence.aggregates.identity_map import IdentityMap, RemovedVersions, SavedEvent
 from persistence.aggregates.mapped_values import enable_value_checks
 from persistence.aggregates.mapping_checks import check_mapping
 from persistence.aggregates.objects_map import ORMIdentityMap
 from persistence.aggregates.orm_session import UnitOfWorkSession
-from persistence.aggregates.repository import ORMRepository as ORMRepository  # noqa  TEMPORARY
 from persistence.aggregates.unknown_parts import LostParts
 from persistence.engine import errors
 from persistence.engine.bulk import Change, Part
@@ -342,6 +341,3 @@ def _write_errors() -> Iterator[None]:
         except Exception as error:  # Converting an unsupported value can raise anything.
             name = type(error).__name__
             raise errors.Refused(f"A value cannot be sent: {name}: {error}.") from error
-
-
-from persistence.write_probe import require_write as require_write  # noqa  TEMPORARY

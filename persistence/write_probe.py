@@ -8,7 +8,9 @@ from persistence.engine import errors
 from persistence.engine.database import Database
 from persistence.engine.errors import driver_errors
 from persistence.messages.inbox import InboxEntry
-from persistence.messages.outbox import RETRYING, OutgoingMessage, relay_name
+from persistence.messages.models import OutgoingMessage
+from persistence.messages.outbox import relay_name
+from persistence.messages.results import RETRYING
 from persistence.unit_of_work import UnitOfWork
 
 PROBE_LOCK_TIMEOUT_SECONDS = 0.5

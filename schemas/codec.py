@@ -10,14 +10,10 @@ from marshmallow import ValidationError
 from domain.messages import Command, CommandID, Event
 from schemas import json_body
 from schemas.catalogue import Catalogue
-from schemas.digests import digest as digest  # noqa  TEMPORARY
-from schemas.digests import digests_of_equals as digests_of_equals  # noqa  TEMPORARY
 from schemas.errors import Undecodable, nested_too_deeply_error
 from schemas.fields import Uuid
 from schemas.fields.fast_schema import normalize_json
 from schemas.fields.json_numbers import whole
-from schemas.json_body import compact as compact  # noqa  TEMPORARY
-from schemas.json_body import parse as parse  # noqa  TEMPORARY
 
 EncodedEvent = tuple[str, int, str]  # a message's public type, its schema version, and its body
 

@@ -29,7 +29,7 @@ def digest(type: str, content: Mapping[str, Any], *, as_written: bool = False) -
     Args:
         type: The public name of the command.
         content: The parsed JSON body.
-        as_written: Keep null members and the case of UUIDs, as the first release did.
+        skip_normalization: Keep null members and the case of UUIDs, as the first release did.
 
     Raises:
         Undecodable: The content is nested too deeply.

@@ -20,7 +20,7 @@ from tests.sample.things import make_table
 from tests.support.compiled import share_compiled
 from tests.support.postgresql import Migrated, PostgreSQLServer
 from tests.support.shared import SharedBroker, shared_url
-from worker.dev import processes
+from worker.dev import ports
 from worker.dev.processes import ServerProcess
 
 pytest_plugins = ["worker.testing.fixtures"]  # in the clone, some are replaced here
@@ -36,7 +36,7 @@ settings.register_profile(
 settings.load_profile("fast")
 
 # The fixtures that start a server. A test that starts one itself says so by the mark.
-_SERVER_FIXTURES = ("amqp_url", "postgresql_url", "servers", "node", "hospital")
+_SERVER_FIXTURES = ("amqp_url", "postgresql_url", "servers", "node", "shared_managed_broker")
 _BROKER = pytest.StashKey[SharedBroker]()
 
 
@@ -51,13 +51,13 @@ def pytest_configure(config: pytest.Config) -> None:
     # Each test process has its own ports, because a free port is bound only seconds later.
     if worker := getattr(config, "workerinput", None):
         number, count = int(worker["workerid"].removeprefix("gw")), worker["workercount"]
-        processes.LISTENING_PORTS = processes.LISTENING_PORTS[number % count :: count + 1]
+        ports.LISTENING_PORTS = ports.LISTENING_PORTS[number % count :: count + 1]
 
 
 @pytest.hookimpl(optionalhook=True)
 def pytest_xdist_setupnodes(config: pytest.Config, specs: list[Any]) -> None:
     """Let the xdist controller own the shared broker, on ports that no xdist worker uses."""
-    processes.LISTENING_PORTS = processes.LISTENING_PORTS[len(specs) :: len(specs) + 1]
+    ports.LISTENING_PORTS = ports.LISTENING_PORTS[len(specs) :: len(specs) + 1]
     config.stash[_BROKER] = SharedBroker()
     config.add_cleanup(config.stash[_BROKER].close)
 
@@ -120,7 +120,7 @@ def restore_log_configuration(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]
 @pytest.fixture(autouse=True)
 def restore_masked_secrets(monkeypatch: pytest.MonkeyPatch) -> None:
     """Forget the passwords that a test has read, or they would be masked in later tests' output."""
-    monkeypatch.setattr(masking, "_own", dict(masking._own))
+    monkeypatch.setattr(masking, "_registered_secrets", dict(masking._own))
 
 
 @pytest.fixture(scope="session")

@@ -17,8 +17,10 @@ from time import monotonic
 from tools.engine import engine
 from tools.servers import server_folder
 from tools.workers import ROOT
-from worker.dev import servers
-from worker.dev.processes import ServerFailed, ended_by_signals, free_port
+from worker.dev import docker_compose
+from worker.dev.errors import ServerFailed
+from worker.dev.ports import free_port
+from worker.dev.processes import ended_by_signals
 
 Words = Callable[..., list[str]]
 OURS = ("migrate", "consumer", "relay")
@@ -37,7 +39,7 @@ class Stage:
         self._settings = {
             "TAG": self._project,
             **{name: str(free_port()) for name in ports},
-            **servers.passwords(),
+            **docker_compose.passwords(),
         }
 
     def compose(self, *arguments: str) -> str:
@@ -158,7 +160,7 @@ class _Clock:
 
 @contextmanager
 def _stage(folder: Path) -> Iterator[Stage]:
-    if servers.has_compose():
+    if docker_compose.has_compose():
         yield Stage(lambda *words: ["docker", *words], lambda *words: [*words])
     else:
         with engine(folder) as ours:

@@ -12,7 +12,7 @@ from pathlib import Path
 from tools import packages
 from tools.packages import cache
 from worker.dev import processes
-from worker.dev.processes import ServerFailed
+from worker.dev.errors import ServerFailed
 
 _INCOMPLETE = "incomplete"  # the mark of a room that was not finished
 _MOUNTED = """\

@@ -9,8 +9,8 @@ from pathlib import Path
 from typing import TypeVar
 
 from persistence.engine.locks import FileLock
-from worker.dev.processes import ServerFailed
-from worker.dev.servers import rabbitmq_scripts
+from worker.dev.errors import ServerFailed
+from worker.dev.private_rabbitmq import rabbitmq_scripts
 
 T = TypeVar("T")
 Say = Callable[[str], object]

@@ -12,7 +12,8 @@ from tools.packages import found_or_installed
 from tools.postgresql import server_user
 from tools.processes import as_user
 from tools.servers import server_folder
-from worker.dev.processes import LOOPBACK, ServerProcess, free_port, wait_until
+from worker.dev.ports import LOOPBACK, free_port
+from worker.dev.processes import ServerProcess, wait_until
 
 _PLACES = f"{os.environ.get('PATH', '')}:/usr/sbin:/usr/local/sbin"
 

@@ -13,14 +13,9 @@ import psycopg
 from psycopg import sql
 
 from tools.processes import as_user, start_on_a_free_port
-from worker.dev.processes import (
-    LOOPBACK,
-    ServerFailed,
-    ServerProcess,
-    free_port,
-    run,
-    wait_until,
-)
+from worker.dev.errors import ServerFailed
+from worker.dev.ports import LOOPBACK, free_port
+from worker.dev.processes import ServerProcess, run, wait_until
 
 _HOMES = ("usr/lib/postgresql/*/bin", "usr/pgsql-*/bin", "opt/homebrew/opt/postgresql@*/bin")
 

@@ -5,7 +5,7 @@ import re
 from collections.abc import Callable
 from typing import Any
 
-from worker.dev.processes import ServerFailed
+from worker.dev.errors import ServerFailed
 
 
 def as_user(name: str | None) -> dict[str, Any]:

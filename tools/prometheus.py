@@ -9,7 +9,8 @@ from urllib.request import urlopen
 
 from tools.packages import found_or_installed
 from tools.servers import server_folder
-from worker.dev.processes import LOOPBACK, ServerProcess, free_port, wait_until
+from worker.dev.ports import LOOPBACK, free_port
+from worker.dev.processes import ServerProcess, wait_until
 
 _EVERY = "200ms"  # between two scrapes, so that a test need not wait
 _CONFIGURATION = """\

@@ -9,9 +9,16 @@ from pathlib import Path
 from tools.packages import Say, in_silence, install_rabbitmq
 from tools.processes import start_on_a_free_port
 from tools.servers import server_folder
-from worker.dev import servers
-from worker.dev.processes import ServerFailed, ServerProcess, ended_by_signals, free_port, run
-from worker.dev.servers import NO_EPMD_OF_ITS_OWN, PrivateRabbitMQ, rabbitmq_scripts, version
+from worker.dev import docker_compose, servers
+from worker.dev.errors import ServerFailed
+from worker.dev.ports import free_port
+from worker.dev.private_rabbitmq import (
+    NO_EPMD_OF_ITS_OWN,
+    PrivateRabbitMQ,
+    rabbitmq_scripts,
+    version,
+)
+from worker.dev.processes import ServerProcess, ended_by_signals, run
 
 _ADVANCED = "advanced.config"
 _COOKIE = ".erlang.cookie"  # who knows it belongs to the cluster
@@ -24,7 +31,7 @@ def rabbitmq(say: Say = in_silence) -> Iterator[str]:
     It is the one that `worker dev` would have, but one is installed where there is none.
     """
     with ended_by_signals():
-        if os.environ.get("AMQP_URL") or servers.has_compose():
+        if os.environ.get("AMQP_URL") or docker_compose.has_compose():
             with servers.rabbitmq(say) as url:
                 yield url
         else:

@@ -4,8 +4,8 @@ import os
 import sys
 
 from tools.packages import install_rabbitmq
-from worker.dev.processes import ServerFailed
-from worker.dev.servers import has_compose
+from worker.dev.docker_compose import has_compose
+from worker.dev.errors import ServerFailed
 
 if __name__ == "__main__":
     if not ({"AMQP_URL", "AMQP_URL_FILE"} & os.environ.keys() or has_compose()):

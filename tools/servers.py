@@ -9,8 +9,8 @@ from pathlib import Path
 
 from tools.packages import Say, found_or_installed, in_silence, install_rabbitmq
 from tools.postgresql import PostgreSQLCluster, postgresql_programs, server_user
+from worker.dev.docker_compose import ADMIN, has_compose, service
 from worker.dev.processes import ended_by_signals
-from worker.dev.servers import ADMIN, has_compose, service
 
 _MAKE_ADMIN = (
     *("psql", "--username=postgres", "--command"),

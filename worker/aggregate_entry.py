@@ -13,10 +13,11 @@ from domain.handling import CommandHandler, Listener
 from domain.keys import find_key
 from domain.messages import Command, Event, Snapshot
 from domain.reflection import aggregate_of
+from persistence.aggregates.repository import ORMRepository
 from persistence.aggregates.views import SQLViews
 from persistence.engine.database import Database
 from persistence.mapping import Mapping as TableMapping
-from persistence.unit_of_work import ORMRepository, UnitOfWork
+from persistence.unit_of_work import UnitOfWork
 from schemas.message import CommandSchema, EventSchema
 from worker import derivation
 from worker.runtime.exceptions import SettingsError

@@ -11,15 +11,11 @@ from persistence.engine.database import Database
 from persistence.schema.number_check import guard_number_columns
 from persistence.unit_of_work import UnitOfWork
 from schemas.codec import Codec
-from schemas.message import Undecodable
+from schemas.errors import Undecodable
 from worker import dispatch, permissions
 from worker.aggregate_entry import Aggregate
 from worker.runtime.tracing import Tracing
 from worker.settings import Settings
-
-from worker.dispatch import Handlers as Handlers  # isort: skip  # noqa  TEMPORARY
-from worker.dispatch import Heartbeat as Heartbeat  # isort: skip  # noqa  TEMPORARY
-from worker.dispatch import no_heartbeat as no_heartbeat  # isort: skip  # noqa  TEMPORARY
 
 # Existing projects import `Aggregate` from this module.
 __all__ = ["Aggregate", "Component"]

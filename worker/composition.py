@@ -4,10 +4,10 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from itertools import chain
 
-import schemas.message
+import schemas.builtin
 from domain.public_events import domain_event_of, is_generated
+from schemas.catalogue import Catalogue
 from schemas.codec import Codec
-from schemas.message import Catalogue
 from worker.aggregate_entry import Aggregate
 from worker.component import Component
 from worker.composition_checks import check_dependencies, check_entries
@@ -98,7 +98,7 @@ def catalogue(aggregates: Sequence[Aggregate]) -> Catalogue:
         DefinitionError: An id, a key or a command's `timestamp` has the wrong type.
     """
     entries = _link_foreign_events(aggregates)
-    result = Catalogue(chain(schemas.message.SCHEMAS, *(entry.schemas for entry in entries)))
+    result = Catalogue(chain(schemas.builtin.SCHEMAS, *(entry.schemas for entry in entries)))
     check_entries(entries, result)
     return result
 

@@ -15,7 +15,9 @@ from domain.messages import Command
 from domain.public_events import domain_event_of, id_fields_of
 from domain.reflection import nested_classes
 from schemas import fields
-from schemas.message import Catalogue, CatalogueError, MessageSchema
+from schemas.base import MessageSchema
+from schemas.catalogue import Catalogue
+from schemas.errors import CatalogueError
 from worker.aggregate_entry import Aggregate
 from worker.derivation import commands_of, sorted_commands
 from worker.runtime.exceptions import SettingsError

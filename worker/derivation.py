@@ -16,7 +16,8 @@ from domain.public_events import ENVELOPE_FIELDS, domain_event_of, is_generated_
 from domain.reflection import dto_of, nested_classes
 from persistence.mapping import Mapping as TableMapping
 from persistence.mapping import plural, table
-from schemas.message import SchemaClass, schemas_of
+from schemas.base import SchemaClass
+from schemas.catalogue import schemas_of
 from worker.runtime.exceptions import SettingsError
 
 HandlerClass = type[CommandHandler[Any]]

@@ -8,8 +8,9 @@ from uuid import UUID
 
 from domain.handling import CommandHandler
 from domain.messages import Command, Event
+from persistence.aggregates.repository import ORMRepository
 from persistence.engine.errors import Locked
-from persistence.unit_of_work import ORMRepository, UnitOfWork
+from persistence.unit_of_work import UnitOfWork
 from worker.aggregate_entry import Aggregate, Named
 from worker.runtime.exceptions import Quit
 from worker.settings import Settings

@@ -17,18 +17,12 @@ from persistence.config.masking import hide, hide_password
 from persistence.engine.database import Database
 from worker import permissions
 from worker.amqp.broker import Broker
+from worker.amqp.correlation import header_names
 from worker.amqp.declarations import BrokerSettings
 from worker.amqp.url import check_nodes, first_node, nodes
-from worker.amqp.wire import header_names
 from worker.runtime.exceptions import SettingsError
-from worker.runtime.logs import log
+from worker.runtime.logger import log
 from worker.team import TeamSettings, read_team_settings
-
-from worker.environment import Environment as Environment  # isort: skip  # noqa  TEMPORARY
-from worker.environment import naming_variables as naming_variables  # isort: skip  # noqa  TEMPORARY
-from worker.permissions import NOT_ALLOWED as NOT_ALLOWED  # isort: skip  # noqa  TEMPORARY
-from worker.permissions import allowed_senders as allowed_senders  # isort: skip  # noqa  TEMPORARY
-from worker.permissions import why_not_allowed as why_not_allowed  # isort: skip  # noqa  TEMPORARY
 
 ProjectSettingsT = TypeVar("ProjectSettingsT", bound=TeamSettings)
 

@@ -10,8 +10,8 @@ from persistence.config.masking import without_secrets
 from persistence.config.project import program
 from persistence.engine.database import Database
 from worker.aggregate_entry import Aggregate
-from worker.amqp.wire import printable
-from worker.runtime.showing import counted
+from worker.amqp.storable import printable
+from worker.runtime.units import counted
 
 SAMPLE_SECONDS = 2.0
 CANNOT_BE_LOADED = "cannot-be-loaded"

@@ -12,7 +12,7 @@ from uuid import UUID
 import sqlalchemy as sa
 from sqlalchemy.orm import Mapper
 
-from domain.handling import D
+from domain.aggregate_root import D
 from persistence.aggregates.identity_map import (
     IMMUTABLE_TYPES,
     IdentityMap,

@@ -13,7 +13,7 @@ from uuid import UUID
 
 from sqlalchemy import Connection, bindparam, delete, inspect, select
 
-from domain.handling import D
+from domain.aggregate_root import D
 from domain.messages import Event
 from persistence.aggregates.load_errors import AggregateLoadError, LoadFailure, TolerantLoader
 from persistence.aggregates.unknown_parts import LostParts

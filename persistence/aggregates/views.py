@@ -7,7 +7,8 @@ from uuid import UUID
 
 import sqlalchemy as sa
 
-from domain.handling import V, Views
+from domain.handling import Views
+from domain.query_handler import V
 from persistence.engine.database import Database
 from persistence.mapping import Mapping
 

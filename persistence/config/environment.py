@@ -13,9 +13,6 @@ from persistence.config import text_files
 from persistence.config.hosts import SEVERAL_HOSTS, check_hosts
 from persistence.config.masking import hide_password
 from persistence.config.reloadable_url import ReloadableUrl
-from persistence.config.text_files import as_utf8 as as_utf8  # noqa  TEMPORARY
-from persistence.config.text_files import text_of as text_of  # noqa  TEMPORARY
-from persistence.config.text_files import whole_as_utf8 as whole_as_utf8  # noqa  TEMPORARY
 
 _QUOTE_CHARACTERS = "\"'`\xab\xbb\u2018-\u201f"  # including typographic quotes
 _QUOTED_PATTERN = re.compile(f"[{_QUOTE_CHARACTERS}].*[{_QUOTE_CHARACTERS}]", re.DOTALL)

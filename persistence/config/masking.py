@@ -10,9 +10,6 @@ import re
 from typing import TYPE_CHECKING
 from urllib.parse import quote, unquote, urlencode
 
-from persistence.config.reloadable_url import ReloadableUrl as ReloadableUrl  # noqa  TEMPORARY
-from persistence.config.reloadable_url import latest as latest  # noqa  TEMPORARY
-
 if TYPE_CHECKING:  # Modules that must import quickly use this one.
     from sqlalchemy import URL
 

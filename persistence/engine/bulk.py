@@ -16,13 +16,6 @@ from sqlalchemy.sql.dml import ReturningDelete, ReturningInsert, ReturningUpdate
 from persistence.engine import queries, row_encoding
 from persistence.engine.database import Transaction
 from persistence.engine.errors import Collision, Refused, driver_errors
-from persistence.engine.queries import PAGE_BYTES as PAGE_BYTES  # noqa  TEMPORARY
-from persistence.engine.queries import OneOf as OneOf  # noqa  TEMPORARY
-from persistence.engine.queries import by_uuid as by_uuid  # noqa  TEMPORARY
-from persistence.engine.queries import own as own  # noqa  TEMPORARY
-from persistence.engine.row_encoding import WAS as WAS  # noqa  TEMPORARY
-from persistence.engine.row_encoding import goes_as_json as goes_as_json  # noqa  TEMPORARY
-from persistence.engine.row_encoding import plain as plain  # noqa  TEMPORARY
 from persistence.engine.value_checks import checked_rows
 
 MANY = 100  # COPY needs more round trips, and is faster only from this many rows.

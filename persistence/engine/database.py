@@ -248,6 +248,3 @@ def sqlite_file_path(connection: sa.Connection) -> Path:
     """Return the SQLite file's path with links resolved, so that all processes agree on it."""
     files = connection.exec_driver_sql("PRAGMA database_list").all()
     return Path(next(file for _, name, file in files if name == "main")).resolve()
-
-
-from persistence.engine.database_checks import check_database as check_database  # noqa  TEMPORARY

@@ -11,9 +11,9 @@ from functools import cache
 import sqlalchemy as sa
 
 from persistence.columns import Timestamp
-from persistence.engine.bulk import OneOf
 from persistence.engine.database import Database
 from persistence.engine.errors import driver_errors
+from persistence.engine.queries import OneOf
 from persistence.messages.retries import ATTEMPT
 from persistence.messages.wait_lists import has_id_in
 from persistence.tables import retries

@@ -9,20 +9,12 @@ from uuid import UUID
 from sqlalchemy import Row, bindparam, select
 
 from persistence.config.masking import without_secrets
-from persistence.engine.bulk import Inserts, OneOf, own, update_rows
+from persistence.engine.bulk import Inserts, update_rows
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import driver_errors
-from persistence.messages.causes import _CLASS as _CLASS  # noqa  TEMPORARY
-from persistence.messages.causes import _COMPARED as _COMPARED  # noqa  TEMPORARY
-from persistence.messages.causes import _FRAME as _FRAME  # noqa  TEMPORARY
-from persistence.messages.causes import _NOT_OURS as _NOT_OURS  # noqa  TEMPORARY
-from persistence.messages.causes import _SEVERAL as _SEVERAL  # noqa  TEMPORARY
-from persistence.messages.causes import _VARIABLE as _VARIABLE  # noqa  TEMPORARY
-from persistence.messages.causes import LENGTH as LENGTH  # noqa  TEMPORARY
-from persistence.messages.causes import fingerprint as fingerprint  # noqa  TEMPORARY
-from persistence.messages.causes import normal as normal  # noqa  TEMPORARY
-from persistence.messages.causes import own_frame as own_frame  # noqa  TEMPORARY
-from persistence.messages.outbox import DeadLetter
+from persistence.engine.queries import OneOf, own
+from persistence.messages.causes import fingerprint
+from persistence.messages.models import DeadLetter
 from persistence.tables import dead_letters
 
 MAX_BODY_BYTES = 64 * 1024  # the part of an oversized body that is kept, or listed

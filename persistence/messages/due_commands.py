@@ -11,12 +11,12 @@ from uuid import UUID
 import sqlalchemy as sa
 
 from persistence.columns import Timestamp
-from persistence.engine.bulk import OneOf, own
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import driver_errors
 from persistence.engine.marks import EVER, Mark
+from persistence.engine.queries import OneOf, own
 from persistence.messages import wait_lists
-from persistence.messages.outbox import StoredCommand
+from persistence.messages.models import StoredCommand
 from persistence.messages.retries import ROW_COLUMNS, TURN, RetryRow, row_of
 from persistence.messages.wait_lists import NOW, due_dated_rows, first_id, line_rows
 from persistence.tables import NEVER, retries

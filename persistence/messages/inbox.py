@@ -8,10 +8,11 @@ from uuid import UUID
 
 from sqlalchemy import Executable, bindparam, cast, null, select, union_all
 
-from persistence.engine.bulk import OneOf, Part, by_uuid, own
+from persistence.engine.bulk import Part
 from persistence.engine.database import Transaction
 from persistence.engine.errors import Collision
-from persistence.messages.outbox import OutgoingMessage
+from persistence.engine.queries import OneOf, by_uuid, own
+from persistence.messages.models import OutgoingMessage
 from persistence.messages.wait_lists import keys_with_wait_list, list_parameters
 from persistence.tables import inbox
 

@@ -8,8 +8,8 @@ from uuid import UUID
 
 import sqlalchemy as sa
 
-from persistence.engine.bulk import OneOf
 from persistence.engine.database import Transaction
+from persistence.engine.queries import OneOf
 from persistence.messages import wait_lists
 from persistence.messages.retries import ROW_COLUMNS, RetryRow, row_of
 

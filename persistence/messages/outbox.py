@@ -3,19 +3,7 @@
 from uuid import UUID
 
 from persistence.engine.bulk import Inserts
-from persistence.messages.models import DeadLetter as DeadLetter  # noqa  TEMPORARY
-from persistence.messages.models import OutgoingMessage as OutgoingMessage  # noqa  TEMPORARY
-from persistence.messages.models import StoredCommand as StoredCommand  # noqa  TEMPORARY
-from persistence.messages.results import APPLIED as APPLIED  # noqa  TEMPORARY
-from persistence.messages.results import DEAD as DEAD  # noqa  TEMPORARY
-from persistence.messages.results import DUPLICATE as DUPLICATE  # noqa  TEMPORARY
-from persistence.messages.results import ENDINGS as ENDINGS  # noqa  TEMPORARY
-from persistence.messages.results import FAILED as FAILED  # noqa  TEMPORARY
-from persistence.messages.results import IGNORED as IGNORED  # noqa  TEMPORARY
-from persistence.messages.results import REJECTED as REJECTED  # noqa  TEMPORARY
-from persistence.messages.results import RETRYING as RETRYING  # noqa  TEMPORARY
-from persistence.messages.results import Ending as Ending  # noqa  TEMPORARY
-from persistence.messages.results import Status as Status  # noqa  TEMPORARY
+from persistence.messages.models import OutgoingMessage
 from persistence.tables import outbox
 
 # Header of a replayed command: the time of its first attempt, and the id of its first dead letter.

@@ -9,11 +9,13 @@ import sqlalchemy as sa
 
 from persistence.columns import Timestamp
 from persistence.config.masking import without_secrets
-from persistence.engine.bulk import Change, Inserts, OneOf, Row, own
+from persistence.engine.bulk import Change, Inserts, Row
 from persistence.engine.database import Transaction
 from persistence.engine.errors import driver_errors
 from persistence.engine.marks import EVER
-from persistence.messages.outbox import RETRYING, StoredCommand
+from persistence.engine.queries import OneOf, own
+from persistence.messages.models import StoredCommand
+from persistence.messages.results import RETRYING
 from persistence.messages.wait_lists import make_first_rows_due
 from persistence.tables import NEVER, inbox, retries
 

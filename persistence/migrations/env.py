@@ -19,8 +19,9 @@ from persistence.config.project import program
 from persistence.engine.database import Database
 from persistence.engine.errors import MigrationMissing, Unsuitable
 from persistence.schema.comparing import alembic_options
-from persistence.schema.history import check_tables, histories, load_all_tables
+from persistence.schema.history import histories, load_all_tables
 from persistence.schema.rendering import flatten
+from persistence.schema.table_check import check_tables
 
 
 def finish_drafts(_: object, __: object, drafts: list[MigrationScript]) -> None:

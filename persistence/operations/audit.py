@@ -16,7 +16,7 @@ import sqlalchemy as sa
 from persistence.engine.database import Database
 from persistence.operations.paging import read_pages
 from persistence.operations.texts import FORGOTTEN
-from persistence.relay import Ending, old_ids
+from persistence.retention import Ending, old_ids
 from persistence.tables import audit
 
 READ = "read"  # the audit action for viewing message bodies or other text from senders
@@ -150,6 +150,3 @@ class AuditEntries:
         """Yield all entries, the oldest first."""
         for page in read_pages(self._database, self._query, PAGE, audit.c.id):
             yield from (AuditEntry(*row) for row in page)
-
-
-from persistence.operations.erasure import Traces as Traces  # noqa  TEMPORARY

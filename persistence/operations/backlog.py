@@ -4,8 +4,8 @@ from typing import Any, NamedTuple
 
 import sqlalchemy as sa
 
-from persistence.engine.bulk import own
 from persistence.engine.database import Database
+from persistence.engine.queries import own
 from persistence.messages import retries as waiting
 from persistence.messages.dead_letters import KINDS
 from persistence.operations.processes import Process, processes

@@ -8,7 +8,8 @@ from sqlalchemy import Select, Subquery, func, or_, select
 
 from domain.messages import CommandRejected
 from persistence.engine.database import Database
-from persistence.messages.outbox import RETRYING, OutgoingMessage
+from persistence.messages.models import OutgoingMessage
+from persistence.messages.results import RETRYING
 from persistence.operations.paging import unindexed_on_sqlite
 from persistence.tables import inbox, outbox
 
@@ -137,15 +138,3 @@ def _command_from_inbox_row(row: Any) -> KnownCommand:
     aggregate_id = row.outcome.get("aggregate_id", row.outcome["headers"].get(AGGREGATE_ID_HEADER))
     outcome = OutgoingMessage.restored(row.outcome)
     return command._replace(outcome=outcome, aggregate_id=aggregate_id)
-
-
-from persistence.operations.senders import OLD_SENDERS as OLD_SENDERS  # noqa  TEMPORARY
-from persistence.operations.waiting import SMALL as SMALL  # noqa  TEMPORARY
-from persistence.operations.senders import Sender as Sender  # noqa  TEMPORARY
-from persistence.operations.waiting import Waiting as Waiting  # noqa  TEMPORARY
-from persistence.operations.senders import add_senders as add_senders  # noqa  TEMPORARY
-from persistence.operations.senders import seen_senders as seen_senders  # noqa  TEMPORARY
-from persistence.tables import senders as senders  # noqa  TEMPORARY
-from persistence.operations.waiting import sent_again as sent_again  # noqa  TEMPORARY
-from persistence.operations.waiting import WaitingCause as WaitingCause  # noqa  TEMPORARY
-from persistence.operations.waiting import WaitingRow as WaitingRow  # noqa  TEMPORARY

@@ -1,7 +1,5 @@
 """Group dead letters by their cause, and store the note, owner and hold of each group."""
 
-from persistence.operations.selection import EVERY as EVERY  # noqa  TEMPORARY
-from persistence.operations.selection import Selection as Selection  # noqa  TEMPORARY
 from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -14,7 +12,7 @@ import sqlalchemy as sa
 
 from persistence.config.masking import without_secrets
 from persistence.engine.database import Database
-from persistence.operations.selection import EVERY, GROUP_IS_ON_HOLD, SelectedLetters, Selection  # noqa: F811
+from persistence.operations.selection import EVERY, GROUP_IS_ON_HOLD, SelectedLetters, Selection
 from persistence.tables import dead_letter_groups, dead_letters
 
 TREND_HOURS = 24  # how far back the hourly counts of a group reach

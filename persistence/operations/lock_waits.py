@@ -8,9 +8,9 @@ from uuid import UUID
 
 import sqlalchemy as sa
 
-from persistence.engine.bulk import own
 from persistence.engine.database import Database
 from persistence.engine.errors import Conflict, Doubtful, driver_errors
+from persistence.engine.queries import own
 from persistence.engine.sessions import APPLICATION
 from persistence.messages import retries as waiting
 from persistence.tables import MACHINERY, retries

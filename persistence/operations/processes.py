@@ -17,10 +17,10 @@ from uuid import UUID
 from sqlalchemy import case
 from sqlalchemy.dialects import postgresql, sqlite
 
-from persistence.engine.bulk import own
 from persistence.engine.database import Database
 from persistence.engine.errors import driver_errors
-from persistence.relay import all_old_rows
+from persistence.engine.queries import own
+from persistence.retention import all_old_rows
 from persistence.tables import processes as process_table
 
 CONSUMER = "consumer"

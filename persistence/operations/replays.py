@@ -13,10 +13,10 @@ from sqlalchemy.orm import Session
 from persistence.engine.bulk import Row
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, driver_errors
-from persistence.messages.outbox import APPLIED, FAILED, REJECTED, RETRYING
+from persistence.messages.results import APPLIED, FAILED, REJECTED, RETRYING
 from persistence.operations import states
 from persistence.operations.snapshot_progress import Progress
-from persistence.relay import SILENCE
+from persistence.retention import SILENCE
 from persistence.tables import dead_letters, inbox, operation_commands, operations
 
 RESULTS_PER_TRANSACTION = 500  # replayed commands whose results are counted in one transaction
@@ -333,11 +333,3 @@ def _update_statement(operation_id: int, **values: Any) -> Update:
 
 def _missing_operation_error(operation_id: int) -> PersistenceError:
     return PersistenceError(f"The row of operation {operation_id} is gone.")
-
-
-from persistence.operations.states import CANCELLED as CANCELLED  # noqa  TEMPORARY
-from persistence.operations.states import DONE as DONE  # noqa  TEMPORARY
-from persistence.operations.retention import OLD_LETTERS as OLD_LETTERS  # noqa  TEMPORARY
-from persistence.operations.retention import OLD_OPERATIONS as OLD_OPERATIONS  # noqa  TEMPORARY
-from persistence.operations.states import RUNNING as RUNNING  # noqa  TEMPORARY
-from persistence.operations.states import STOPPED as STOPPED  # noqa  TEMPORARY

@@ -4,7 +4,7 @@ from sqlalchemy import bindparam, exists, select
 
 from persistence.engine.marks import EVER
 from persistence.operations.states import RUNNING
-from persistence.relay import Ending, old_ids
+from persistence.retention import Ending, old_ids
 from persistence.tables import dead_letters, operation_commands, operations
 
 # An operation that was updated recently may still be running, however short the retention time is.

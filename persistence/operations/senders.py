@@ -8,7 +8,7 @@ from sqlalchemy import select
 from sqlalchemy.dialects import postgresql, sqlite
 
 from persistence.engine.database import Database
-from persistence.relay import all_old_rows
+from persistence.retention import all_old_rows
 from persistence.tables import senders
 
 # One statement deletes all expired rows: the table is small, because a process tracks few senders.

@@ -77,14 +77,3 @@ def rows(database: Database) -> list[Any]:
         WHERE schemaname = ANY (current_schemas(false)) ORDER BY relname
     """)
     return [row for row in database.read(query) if row.table in metadata.tables]
-
-
-from persistence.operations.backlog import Backlog as Backlog  # noqa  TEMPORARY
-from persistence.operations.activity import DIED as DIED  # noqa  TEMPORARY
-from persistence.operations.activity import ENDED as ENDED  # noqa  TEMPORARY
-from persistence.operations.work_status import Work as Work  # noqa  TEMPORARY
-from persistence.operations.backlog import backlog as backlog  # noqa  TEMPORARY
-from persistence.operations.work_status import look_at_work as look_at_work  # noqa  TEMPORARY
-from persistence.operations.activity import past as past  # noqa  TEMPORARY
-from persistence.operations.lock_waits import Holder as Holder  # noqa  TEMPORARY
-from persistence.operations.lock_waits import LockedLine as LockedLine  # noqa  TEMPORARY

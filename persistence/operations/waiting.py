@@ -10,12 +10,12 @@ from uuid import UUID
 
 from sqlalchemy import ColumnElement, Select, case, false, func, literal, null, or_, select
 
-from persistence.engine.bulk import OneOf
 from persistence.engine.database import Database
 from persistence.engine.errors import driver_errors
+from persistence.engine.queries import OneOf
 from persistence.messages import retries as waiting
-from persistence.messages.dead_letters import fingerprint
-from persistence.messages.outbox import StoredCommand
+from persistence.messages.causes import fingerprint
+from persistence.messages.models import StoredCommand
 from persistence.operations import paging
 from persistence.operations.letters import DeadLetterViews
 from persistence.operations.selection import EVERY

@@ -6,13 +6,15 @@ from datetime import datetime, timedelta
 
 import sqlalchemy as sa
 
-from persistence.engine.bulk import own
 from persistence.engine.database import Database
 from persistence.engine.errors import driver_errors
 from persistence.engine.locks import lock
+from persistence.engine.queries import own
 from persistence.messages import retries as waiting
-from persistence.messages.dead_letters import CANCELLED, normal
-from persistence.messages.outbox import RETRYING, relay_name
+from persistence.messages.causes import normal
+from persistence.messages.dead_letters import CANCELLED
+from persistence.messages.outbox import relay_name
+from persistence.messages.results import RETRYING
 from persistence.operations.backlog import (
     MAX_COUNTED_ROWS,
     backlog,

@@ -12,7 +12,7 @@ from domain.attributes import kind_of
 from persistence.columns import ValueObject
 from persistence.columns.choices import Choice, LiteralText
 from persistence.columns.decimals import DecimalInt
-from persistence.engine.bulk import plain
+from persistence.engine.row_encoding import plain
 
 ColumnType = TypeEngine[Any]
 

@@ -17,10 +17,11 @@ from persistence.config import project
 from persistence.engine.database import Database
 from persistence.engine.errors import MigrationMissing, Unsuitable, driver_errors
 from persistence.schema.column_types import ColumnType, exact_format, types_differ
-from persistence.schema.history import check_tables, histories, load_all_tables
+from persistence.schema.history import histories, load_all_tables
 from persistence.schema.migrating import check_schema
 from persistence.schema.rendering import flatten, render_item
 from persistence.schema.scratch import column_types, scratch_database
+from persistence.schema.table_check import check_tables
 
 _SAMPLE_TABLE = "entities"  # The component's migrations make it in every project.
 

@@ -12,8 +12,8 @@ from sqlalchemy.dialects import postgresql, sqlite
 from persistence.aggregates.mapping_checks import mappers
 from persistence.columns import Timestamp
 from persistence.config import project
-from persistence.engine.bulk import plain
 from persistence.engine.errors import Unsuitable
+from persistence.engine.row_encoding import plain
 from persistence.schema.column_types import ColumnType, is_same_value, require_python_type
 
 Factory = Callable[[], Any]

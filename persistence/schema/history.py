@@ -20,15 +20,8 @@ from persistence.columns import metadata
 from persistence.config import project
 from persistence.engine.database import Database
 from persistence.engine.errors import driver_errors
-from persistence.schema.additive_check import require_additions as require_additions  # noqa  TEMPORARY
-from persistence.schema.inspection import all_missing as all_missing  # noqa  TEMPORARY
-from persistence.schema.inspection import is_no_file as is_no_file  # noqa  TEMPORARY
-from persistence.schema.migration_state import State as State  # noqa  TEMPORARY
-from persistence.schema.remaining_data import leftovers as leftovers  # noqa  TEMPORARY
-from persistence.schema.revision_names import is_of_the_component as is_of_the_component  # noqa  TEMPORARY
-from persistence.schema.revision_names import is_ours as is_ours  # noqa  TEMPORARY
-from persistence.schema.revision_names import number_of as number_of  # noqa  TEMPORARY
-from persistence.schema.table_check import check_tables as check_tables  # noqa  TEMPORARY
+from persistence.schema.inspection import is_no_file
+from persistence.schema.revision_names import is_of_the_component, is_ours, number_of
 from persistence.tables import MACHINERY
 
 MIGRATIONS = Path(__file__).parents[1] / "migrations"

@@ -7,7 +7,6 @@ import sqlalchemy as sa
 
 from persistence.engine.database import Database
 
-
 # Neither query needs a privilege on the table, and both resolve its name as a statement would.
 _COLUMN_NAME_QUERIES = {
     "postgresql": sa.text(

@@ -18,11 +18,15 @@ from alembic.util import CommandError
 from sqlalchemy import Connection, event, text
 
 from persistence.config.project import program
-from persistence.engine.database import Database, check_database
+from persistence.engine.database import Database
+from persistence.engine.database_checks import check_database
 from persistence.engine.errors import DatabaseBehind, PersistenceError, Unsuitable, driver_errors
 from persistence.engine.locks import lock
-from persistence.schema.history import State, check_tables, histories, is_no_file, load_all_tables
+from persistence.schema.history import histories, load_all_tables
+from persistence.schema.inspection import is_no_file
+from persistence.schema.migration_state import State
 from persistence.schema.privileges import reset_privileges
+from persistence.schema.table_check import check_tables
 
 # A migration waits this long for a lock. It then lets others work for as long, and tries again.
 LOCK_WAIT = 2.0

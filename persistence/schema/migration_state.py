@@ -11,7 +11,6 @@ from persistence.schema.inspection import all_missing
 from persistence.schema.revision_names import is_of_the_component
 from persistence.tables import inbox, senders
 
-
 # Revisions that older releases passed through during an upgrade, and that no longer exist.
 _INTERMEDIATE_REVISION = re.compile(r"000[3-8]|c01[12]")
 

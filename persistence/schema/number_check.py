@@ -10,9 +10,9 @@ import sqlalchemy as sa
 
 from persistence.columns import metadata
 from persistence.config import project
-from persistence.engine.bulk import plain
 from persistence.engine.database import Database
 from persistence.engine.errors import Unsuitable, driver_errors
+from persistence.engine.row_encoding import plain
 from persistence.schema.column_types import ColumnType, exact_format, number_format
 from persistence.schema.history import histories
 from persistence.schema.scratch import column_types, scratch_database

@@ -11,7 +11,7 @@ from alembic.runtime.migration import MigrationContext
 
 from persistence.columns import ExactDecimal
 from persistence.columns.decimals import MAX_DIGITS, DecimalInt
-from persistence.engine.bulk import plain
+from persistence.engine.row_encoding import plain
 from persistence.schema.column_types import ColumnType, exact_format, on_sqlite, text_content
 from persistence.schema.defaults import ConstantDefault
 

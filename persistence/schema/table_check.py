@@ -13,7 +13,6 @@ from persistence.engine.errors import MigrationMissing, Unsuitable, driver_error
 from persistence.schema.history import histories
 from persistence.schema.inspection import all_missing
 
-
 # A call in a migration that creates or drops something, with up to two names as arguments.
 _SCHEMA_CALL = re.compile(
     r"""\b(create_table|batch_alter_table|add_column|Column|drop_column|drop_table)"""

@@ -9,8 +9,6 @@ from schemas.fields import json_numbers
 from schemas.fields.base import Field
 from schemas.fields.decimal_pattern import decimal_range_pattern
 from schemas.fields.json_numbers import RoundedFloat, is_spelling_of_float
-from schemas.fields.json_numbers import read_float as read_float  # noqa  TEMPORARY
-from schemas.fields.json_numbers import whole as whole  # noqa  TEMPORARY
 
 INT64_LIMIT = (
     2**63

@@ -17,7 +17,7 @@ from tests.support.system import ROOT
 from tests.upgrades.release import Release
 from tools import compat
 from tools.rabbitmq import rabbitmq_version
-from worker.dev.processes import ServerFailed
+from worker.dev.errors import ServerFailed
 
 
 @click.command()

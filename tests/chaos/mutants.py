@@ -14,7 +14,8 @@ import pika
 from sqlalchemy import select
 
 from persistence.engine import locks
-from persistence.engine.bulk import WAS, Part
+from persistence.engine.bulk import Part
+from persistence.engine.row_encoding import WAS
 from persistence.messages import retries
 from persistence.messages.crash_counts import CrashCounts
 from persistence.messages.inbox import Inbox
@@ -27,8 +28,8 @@ from worker.consumer import batch_runner, database_outage
 from worker.consumer.batch_loop import BatchLoop
 from worker.consumer.takeover import Takeover
 from worker.relay import outbox_source, publisher
-from worker.runtime.health import require_schema
-from worker.runtime.stop import Pause
+from worker.runtime.pause import Pause
+from worker.runtime.schema_check import require_schema
 from worker.runtime.watchdog import Watchdog
 
 
@@ -100,7 +101,9 @@ def consume_without_lock() -> None:
             of_consumers.add(self._key)
 
     mutate(locks._AdvisoryLock, "__init__", named)
-    mutate(locks._AdvisoryLock, "_take", lambda self: self._key in of_consumers or take(self))
+    mutate(
+        locks._AdvisoryLock, "_try_acquire", lambda self: self._key in of_consumers or take(self)
+    )
     # Else it would wait for a while until the others have left the queue.
     mutate(Takeover, "wait_for_queue", lambda *_, **__: None)
 
@@ -135,7 +138,7 @@ def inbox_without_condition() -> None:
 
     mutate(Inbox, "changed", property(in_any_state))
     # Else it would hear before it writes that its connection, and with it the command, has gone.
-    mutate(Pause, "between", lambda self: None)
+    mutate(Pause, "keep_alive_if_due", lambda self: None)
 
 
 def rows_without_locks() -> None:
@@ -162,12 +165,12 @@ def rows_deleted_when_taken() -> None:
 
 def no_watchdog() -> None:
     """Whoever hangs goes on hanging, and keeps what it has taken."""
-    mutate(Watchdog, "look", lambda self: None)
+    mutate(Watchdog, "check_process", lambda self: None)
 
 
 def back_after_a_read() -> None:
     """Consider an outage of the database over as soon as a read succeeds."""
-    mutate(database_outage, "require_write", require_schema)
+    mutate(database_outage, "check_database_writable", require_schema)
     mutate(database_outage.DatabaseOutage, "_dry_run_next_batch", lambda self: None)
 
 

@@ -13,17 +13,17 @@ __all__ = ["either_system", "make_system", "system"]
 
 
 @pytest.fixture(scope="package")
-def hospital() -> Iterator[Hospital]:
+def shared_managed_broker() -> Iterator[Hospital]:
     """A RabbitMQ with the management API."""
     with open_hospital() as broker:
         yield broker
 
 
 @pytest.fixture
-def ward(hospital: Hospital) -> Iterator[Hospital]:
+def managed_broker(shared_managed_broker: Hospital) -> Iterator[Hospital]:
     """The same broker; the queues of the test's components are deleted afterwards."""
-    with hospital.visit():
-        yield hospital
+    with shared_managed_broker.visit():
+        yield shared_managed_broker
 
 
 @pytest.fixture(scope="package")

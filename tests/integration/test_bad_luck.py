@@ -235,7 +235,7 @@ def test_a_dead_letter_of_a_command_that_ended_well_is_not_replayed(
     (letter,) = system.call("dead", "list").splitlines()
     with pytest.raises(CalledProcessError) as error:
         system.call("dead", "replay", str(json.loads(letter)["id"]))
-    assert "is applied; that stands" in error.value.stderr
+    assert "is applied; only a failed one" in error.value.stderr
     assert system.count("dead_letters") == 1
     assert system.call("dead", "purge", "--kind", "crash", "--older-than", "0", "--yes") == (
         "Purged 0 dead letters.\n"

@@ -15,7 +15,7 @@ from tools.rabbitmq import RabbitMQNode, rabbitmq_version
 from tools.servers import install_programs, server_folder
 from worker.amqp.broker import Broker
 from worker.amqp.publisher import Publisher, Sending
-from worker.dev.processes import free_port
+from worker.dev.ports import free_port
 
 OLD_FLAGS = "quorum_queue,implicit_default_bindings,virtual_host_metadata,user_limits"
 
@@ -36,8 +36,8 @@ def upgraded() -> Iterator[Hospital]:
             node.stop()
 
 
-def version(ward: Hospital) -> tuple[int, ...]:
-    with Broker(ward.node.url, "test", 30) as broker:
+def version(managed_broker: Hospital) -> tuple[int, ...]:
+    with Broker(managed_broker.node.url, "test", 30) as broker:
         return tuple(int(number) for number in broker.version.split(".")[:2])
 
 
@@ -90,11 +90,11 @@ def test_a_direct_reply_that_was_heard_does_not_count_as_returned(amqp_url: str)
     [] < rabbitmq_version() < [4], reason="quorum queues have priorities from RabbitMQ 4.0 on"
 )
 def test_the_doctor_counts_commands_of_other_priorities(
-    ward: Hospital, migrated_sqlite_url: str
+    managed_broker: Hospital, migrated_sqlite_url: str
 ) -> None:
-    if version(ward) < (4, 0):  # it was installed after the tests were collected
+    if version(managed_broker) < (4, 0):  # it was installed after the tests were collected
         pytest.skip("quorum queues have priorities from RabbitMQ 4.0 on")
-    who = declared(ward.component(migrated_sqlite_url))
+    who = declared(managed_broker.component(migrated_sqlite_url))
     with closing(pika.BlockingConnection(pika.URLParameters(who.amqp_url))) as connection:
         for priority in (None, 4, 9):
             properties = pika.BasicProperties(priority=priority)

@@ -15,7 +15,7 @@ from tests.support.waiting import hold, wait_for
 from tools.packages import in_silence, install_rabbitmq
 from tools.rabbitmq import RabbitMQNode, rabbitmq_version
 from tools.servers import server_folder
-from worker.dev.processes import free_port
+from worker.dev.ports import free_port
 
 pytestmark = [pytest.mark.server, pytest.mark.long, pytest.mark.timeout(900)]
 

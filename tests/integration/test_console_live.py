@@ -15,10 +15,10 @@ from tests.support.console import console_of, serving
 from tests.support.system import System
 from tests.support.waiting import wait_for
 from worker.amqp.broker import Broker
-from worker.amqp.channels import Publisher
+from worker.amqp.publisher import Publisher
 from worker.amqp.topology import declare
 from worker.amqp.wire import properties_of_new_command
-from worker.dev.processes import free_port
+from worker.dev.ports import free_port
 
 
 def test_a_page_hears_what_it_asked_for_and_nobody_listens_once_it_is_gone(

@@ -10,14 +10,15 @@ import pytest
 from playwright.sync_api import Browser, Page, expect, sync_playwright
 
 from persistence.engine.database import Database
-from persistence.operations.groups import EVERY, Groups
+from persistence.operations.groups import Groups
 from persistence.operations.letters import DeadLetterViews
+from persistence.operations.selection import EVERY
 from tests.support.component import settings
 from tests.support.console import console_of, serving, wrong
 from tests.support.console_data import create_waiting_command
 from tests.support.messages import UPDATE, read
+from tests.support.replay_scenario import World
 from tests.support.waiting import wait_for
-from tests.unit.worker.operations.test_operation import World
 from tools.chromium import chromium
 from tools.node import node_modules
 from worker.console.roles import ALL_ROLES

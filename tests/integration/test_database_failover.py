@@ -23,9 +23,9 @@ from tests.support.replicated import (
 )
 from tests.support.system import System
 from tests.support.waiting import wait_for
-from worker.dev.processes import free_port
+from worker.dev.ports import free_port
 from worker.doctor import examine
-from worker.doctor.report import Finding
+from worker.doctor.findings import Finding
 
 pytestmark = pytest.mark.server
 

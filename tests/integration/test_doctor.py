@@ -20,15 +20,15 @@ from tests.support.doctor import (
 from tests.support.processes import SIGN
 from tests.support.waiting import wait_for
 from worker.amqp.declarations import dead_letter_queue, declarations, definitions, topology_operator
-from worker.dev.processes import free_port
+from worker.dev.ports import free_port
 from worker.doctor import examine
 from worker.settings import Settings
 
 
 @pytest.fixture
-def ours(ward: Hospital, migrated_sqlite_url: str) -> Settings:
+def ours(managed_broker: Hospital, migrated_sqlite_url: str) -> Settings:
     """A component that is declared and migrated, and of which no process runs."""
-    return declared(ward.component(migrated_sqlite_url))
+    return declared(managed_broker.component(migrated_sqlite_url))
 
 
 def broken(who: Settings) -> list[str]:
@@ -103,39 +103,41 @@ RIGHTS = [
 
 @pytest.mark.parametrize(("right", "end", "kind"), RIGHTS)
 @pytest.mark.parametrize("is_declared", [True, False])
-def test_each_missing_right_is_named(ward, migrated_sqlite_url, right, end, kind, is_declared):
-    who = ward.component(migrated_sqlite_url)
+def test_each_missing_right_is_named(
+    managed_broker, migrated_sqlite_url, right, end, kind, is_declared
+):
+    who = managed_broker.component(migrated_sqlite_url)
     if is_declared:
         declared(who)
-    url = ward.user(**{right: rf"^(?!.*\.{end}$).*$"})
+    url = managed_broker.user(**{right: rf"^(?!.*\.{end}$).*$"})
     finding = only(told(replace(who, amqp_url=url), f"no {right} right on {kind}"))
     assert finding.state == "wrong"
     assert finding.sentence.split("'")[3].endswith(f".{end}")
     assert "rabbitmqctl set_permissions -p '/'" in finding.way_out
 
 
-def test_the_rights_that_it_advises_are_enough(ward, ours):
-    name = ward.user("^$", "^$", "^$").partition("//")[2].partition(":")[0]
+def test_the_rights_that_it_advises_are_enough(managed_broker, ours):
+    name = managed_broker.user("^$", "^$", "^$").partition("//")[2].partition(":")[0]
     who = replace(ours, amqp_url=ours.amqp_url.replace("guest:guest", f"{name}:s3cret"))
     advice = told(who, "no read right on")[0].way_out
     command = advice.partition("Give it: ")[2].partition(" Or set")[0]
     *_, user, configure, write, read = command.replace("'", "").split()
     assert user == name
     rights = {"configure": configure, "write": write, "read": read}
-    ward.put(f"permissions/%2F/{name}", rights)
+    managed_broker.put(f"permissions/%2F/{name}", rights)
     assert not told(who, "right")
     assert not told(who, "token")
 
 
-def test_a_user_who_may_not_declare_the_token_gets_a_warning(ward, ours):
-    who = replace(ours, amqp_url=ward.user(configure=r"^(?!.*\.lock\d$).*$"))
+def test_a_user_who_may_not_declare_the_token_gets_a_warning(managed_broker, ours):
+    who = replace(ours, amqp_url=managed_broker.user(configure=r"^(?!.*\.lock\d$).*$"))
     finding = only(told(who, "may not declare its token"))
     assert finding.state == "warning"
     assert r"\.lock[1-3]" in finding.way_out
 
 
-def test_nothing_is_left_of_what_the_doctor_tries(ward, migrated_sqlite_url):
-    who = ward.component(migrated_sqlite_url)
+def test_nothing_is_left_of_what_the_doctor_tries(managed_broker, migrated_sqlite_url):
+    who = managed_broker.component(migrated_sqlite_url)
     for _ in range(2):
         assert [d.name for d in examine(who).missing] == [d.name for d in declarations(who)]
 
@@ -156,41 +158,43 @@ def test_no_message_is_touched(ours):
         assert not (properties.headers or {}).get("x-delivery-count")
 
 
-def test_a_queue_that_is_classic_is_named(ward, migrated_sqlite_url):
-    who = ward.component(migrated_sqlite_url)
+def test_a_queue_that_is_classic_is_named(managed_broker, migrated_sqlite_url):
+    who = managed_broker.component(migrated_sqlite_url)
     declare_by_hand(who, queue=who.command_queue)
     finding = only(told(who, "declared otherwise", "x-queue-type", who.command_queue))
     assert finding.state == "wrong"
     assert "delete it while it is empty" in finding.way_out
 
 
-def test_an_exchange_of_another_type_is_named(ward, migrated_sqlite_url):
-    who = ward.component(migrated_sqlite_url)
+def test_an_exchange_of_another_type_is_named(managed_broker, migrated_sqlite_url):
+    who = managed_broker.component(migrated_sqlite_url)
     declare_by_hand(who, exchange=who.event_exchange, exchange_type="topic")
     assert only(told(who, "declared otherwise", "topic", who.event_exchange)).state == "wrong"
 
 
-def test_both_are_named_where_we_may_not_declare(ward, migrated_sqlite_url):
-    who = ward.component(migrated_sqlite_url, declare=False)
+def test_both_are_named_where_we_may_not_declare(managed_broker, migrated_sqlite_url):
+    who = managed_broker.component(migrated_sqlite_url, declare=False)
     declare_by_hand(who, queue=who.command_queue)
     declare_by_hand(who, exchange=who.event_exchange, exchange_type="topic")
-    who = replace(who, amqp_url=ward.user(configure="^$"))
+    who = replace(who, amqp_url=managed_broker.user(configure="^$"))
     assert only(told(who, "x-queue-type is 'classic' instead of 'quorum'")).state == "wrong"
     assert only(told(who, "type is 'topic' instead of 'fanout'")).state == "wrong"
 
 
-def test_what_cannot_be_compared_is_said_to_be_so(ward, ours):
+def test_what_cannot_be_compared_is_said_to_be_so(managed_broker, ours):
     away = f"http://127.0.0.1:{free_port()}"
-    blind = replace(ours, amqp_url=ward.user(configure="^$"), declare=False, management_url=away)
+    blind = replace(
+        ours, amqp_url=managed_broker.user(configure="^$"), declare=False, management_url=away
+    )
     findings = told(blind, "cannot be seen")
     assert [f.state for f in findings] == ["unknown", "warning", "warning", "warning"]
     assert away in findings[0].sentence
 
 
 def test_a_queue_of_an_earlier_release_is_told_with_the_policy_that_helps(
-    ward, migrated_sqlite_url
+    managed_broker, migrated_sqlite_url
 ):
-    who = ward.component(migrated_sqlite_url)
+    who = managed_broker.component(migrated_sqlite_url)
     quorum = {"x-queue-type": "quorum"}
     declare_by_hand(who, queue=dead_letter_queue(who), arguments=quorum)
     declared(who)
@@ -208,23 +212,23 @@ HARMS = [
 
 
 @pytest.fixture(scope="module")
-def sick(hospital: Hospital) -> Iterator[list[Settings]]:
-    with hospital.visit():
-        yield made_ill(hospital)
+def sick(shared_managed_broker: Hospital) -> Iterator[list[Settings]]:
+    with shared_managed_broker.visit():
+        yield made_ill(shared_managed_broker)
 
 
-def made_ill(ward: Hospital) -> list[Settings]:
+def made_ill(managed_broker: Hospital) -> list[Settings]:
     """Return a component for each of `HARMS`.
 
     The management API tells of all that only after seconds: so they are made ill together.
     """
-    patients = [ward.component("sqlite:///never-opened.db") for _ in HARMS]
+    patients = [managed_broker.component("sqlite:///never-opened.db") for _ in HARMS]
     for who, (_, definition, overflow, _) in zip(patients, HARMS, strict=True):
         if overflow == "drops":  # as an earlier release declared it
             declare_by_hand(who, queue=dead_letter_queue(who), arguments={"x-queue-type": "quorum"})
         pattern = f"^{dead_letter_queue(who)}$"
         policy = {"pattern": pattern, "apply-to": "queues", "definition": definition}
-        ward.put(f"policies/%2F/{who.component_name}", policy)
+        managed_broker.put(f"policies/%2F/{who.component_name}", policy)
     for who in patients:
         declared(who)
     for who in patients:
@@ -241,25 +245,25 @@ def test_a_policy_that_takes_something_is_named(sick, number):
     assert words in finding.sentence
 
 
-def test_a_queue_that_nobody_consumes_is_named(ward, migrated_sqlite_url):
-    who = declared(ward.component(migrated_sqlite_url))
+def test_a_queue_that_nobody_consumes_is_named(managed_broker, migrated_sqlite_url):
+    who = declared(managed_broker.component(migrated_sqlite_url))
     assert only(told(who, "Nobody consumes", "ask its /readyz")).state == "wrong"
     with pika.BlockingConnection(pika.URLParameters(who.amqp_url)) as another:
         another.channel().basic_consume(who.command_queue, print)
         assert not told(who, "Nobody consumes")
 
 
-def test_what_is_missing_is_imported_from_what_it_prints(ward, migrated_sqlite_url):
-    who = ward.component(migrated_sqlite_url, declare=False)
+def test_what_is_missing_is_imported_from_what_it_prints(managed_broker, migrated_sqlite_url):
+    who = managed_broker.component(migrated_sqlite_url, declare=False)
     missing = examine(who).missing
     assert len(told(who, "is missing", "Import what stands below")) == len(missing) == 3
-    ward.put("definitions", json.loads(definitions(missing, "/")), "POST")
+    managed_broker.put("definitions", json.loads(definitions(missing, "/")), "POST")
     assert examine(replace(who, declare=True)).missing == []
     assert not told(replace(who, declare=True), "declared")
 
 
-def test_kubernetes_is_told_the_same(ward, migrated_sqlite_url):
-    who = ward.component(migrated_sqlite_url)
+def test_kubernetes_is_told_the_same(managed_broker, migrated_sqlite_url):
+    who = managed_broker.component(migrated_sqlite_url)
     documents = [*yaml.safe_load_all(topology_operator(declarations(who), "/"))]
     of_rabbitmq = json.loads(definitions(declarations(who), "/"))
     for document in documents:

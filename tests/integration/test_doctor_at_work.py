@@ -6,15 +6,15 @@ import subprocess
 
 from persistence.engine.database import Database
 from persistence.operations.processes import processes
-from tests.support import warm
+from tests.support import interpreter
 from tests.support.foreign import create
 from tests.support.system import System
 from tests.support.waiting import wait_for
-from worker.dev.processes import free_port
+from worker.dev.ports import free_port
 
 
 def doctor(system: System, *options: str, **settings: str) -> subprocess.CompletedProcess[str]:
-    return warm.run(["worker", "doctor", *options], {**system._environment, **settings})
+    return interpreter.run(["worker", "doctor", *options], {**system._environment, **settings})
 
 
 def test_all_is_well_while_it_works_and_a_missing_relay_is_not(system):

@@ -24,7 +24,7 @@ from tests.support.waiting import wait_for
 from tools.pgbouncer import pgbouncer
 from tools.postgresql import PostgreSQLCluster
 from tools.servers import server_folder
-from worker.dev.processes import free_port
+from worker.dev.ports import free_port
 from worker.doctor import examine
 from worker.doctor.findings import Finding
 from worker.settings import Settings
@@ -242,7 +242,7 @@ def test_a_long_transaction_is_named_by_its_session(postgresql, monkeypatch):
         other.execute(text("SET application_name = 'report'"))
         pid = other.scalar(text("SELECT pg_backend_pid()"))
         other.execute(text("BEGIN; CREATE TEMPORARY TABLE kept (id int)"))
-        monkeypatch.setattr(server, "LONG", 0.0)
+        monkeypatch.setattr(server, "LONG_TRANSACTION_SECONDS", 0.0)
         finding = only(told(on(postgresql), f"session {pid} (", "report"))
     assert (finding.state, "pg_terminate_backend" in finding.way_out) == ("warning", True)
 

@@ -16,7 +16,7 @@ from tests.support.foreign import Sent
 from tests.support.project import PACKAGES, PYTHON
 from tests.support.system import System
 from tests.support.waiting import wait_for
-from worker.dev.processes import free_port
+from worker.dev.ports import free_port
 
 pytestmark = pytest.mark.slow
 

@@ -6,7 +6,7 @@ from tests.support.foreign import Sent, create
 from tests.support.health import get
 from tests.support.system import Process, System
 from tests.support.waiting import hold, wait_for
-from worker.dev.processes import free_port
+from worker.dev.ports import free_port
 
 SLOW_POLLING = "tests.support.slow_polling"
 

@@ -6,7 +6,7 @@ from tests.support.foreign import create, update
 from tests.support.health import metric
 from tests.support.system import System
 from tests.support.waiting import wait_for
-from worker.dev.processes import free_port
+from worker.dev.ports import free_port
 
 
 def test_a_consumer_shows_what_waits_while_there_is_no_relay(system: System) -> None:

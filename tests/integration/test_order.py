@@ -143,7 +143,7 @@ def test_order_is_kept_when_a_drain_is_cut_off(either_system: System) -> None:
 
 def test_order_is_kept_when_an_outage_gives_commands_back(system: System) -> None:
     traffic = Traffic(system)
-    consumers = start_consumers(system, module="tests.support.impatient")
+    consumers = start_consumers(system, module="tests.support.short_timeouts")
     system.start("relay")
     traffic.change(40)
     with system.only_reading():

@@ -19,7 +19,7 @@ from tests.support.proxy import Proxy
 from tests.support.system import System, running_system
 from tests.support.traffic import Traffic, start_consumers
 from tests.support.waiting import wait_for
-from worker.dev.processes import free_port
+from worker.dev.ports import free_port
 
 HTML = {"accept": "text/html"}
 MISBEHAVING = {"AGGREGATES": "tests.support.misbehaving_things"}
@@ -67,23 +67,23 @@ class MonitoredComponent:
 
 @pytest.fixture
 def make_monitored(
-    ward: Hospital, tmp_path: Path, monkeypatch
+    managed_broker: Hospital, tmp_path: Path, monkeypatch
 ) -> Iterator[Callable[..., MonitoredComponent]]:
     monkeypatch.setattr("worker.console.sampling.SAMPLE_INTERVAL_SECONDS", 0.5)
     with ExitStack() as stack:
 
         def make(url: str, seen_at: str = "", amqp_url: str = "") -> MonitoredComponent:
             """`seen_at`, `amqp_url`: where the console finds the servers."""
-            api = ward.management.replace("//", "//guest:guest@")
+            api = managed_broker.management.replace("//", "//guest:guest@")
             system = stack.enter_context(
-                running_system(ward.node.url, url, tmp_path, MANAGEMENT_URL=api)
+                running_system(managed_broker.node.url, url, tmp_path, MANAGEMENT_URL=api)
             )
             system.call("declare")
             own = {
                 "component_name": system.name,
                 "command_queue": system.queue,
                 "event_exchange": system.exchange,
-                "amqp_url": amqp_url or ward.node.url,
+                "amqp_url": amqp_url or managed_broker.node.url,
                 "management_url": api,
                 "single_active_consumer": None,
             }
@@ -95,7 +95,7 @@ def make_monitored(
 
 @pytest.mark.parametrize("kind", ["postgresql", "sqlite"])
 def test_a_handler_that_hangs_is_named_with_all_that_wait_behind_it(
-    ward, make_monitored, kind, request
+    managed_broker, make_monitored, kind, request
 ):
     monitored = make_monitored(request.getfixturevalue(f"migrated_{kind}_url"))
     monitored.system.start("relay")
@@ -119,7 +119,7 @@ def test_a_handler_that_hangs_is_named_with_all_that_wait_behind_it(
 
 
 def test_a_frozen_consumer_is_seen_and_its_return_is_in_the_handover(
-    ward, make_monitored, migrated_postgresql_url
+    managed_broker, make_monitored, migrated_postgresql_url
 ):
     monitored = make_monitored(migrated_postgresql_url)
     monitored.system.start("relay")
@@ -138,11 +138,13 @@ def test_a_frozen_consumer_is_seen_and_its_return_is_in_the_handover(
 
 
 def test_a_lock_is_named_with_its_session_and_what_waits_behind_it(
-    ward, make_monitored, migrated_postgresql_url
+    managed_broker, make_monitored, migrated_postgresql_url
 ):
     monitored = make_monitored(migrated_postgresql_url)
     monitored.system.start("relay")
-    monitored.begin(AMQP_URL=f"{ward.node.url}?heartbeat=8")  # and a lock is waited for a second
+    monitored.begin(
+        AMQP_URL=f"{managed_broker.node.url}?heartbeat=8"
+    )  # and a lock is waited for a second
     thing, other = monitored.traffic.things[:2]
     locking = text("SELECT pg_backend_pid() FROM sample_things WHERE id = :id FOR UPDATE")
     engine = create_engine(f"{migrated_postgresql_url}?application_name=psql", poolclass=NullPool)
@@ -168,7 +170,7 @@ def test_a_lock_is_named_with_its_session_and_what_waits_behind_it(
 
 
 def test_while_the_database_is_away_what_consumers_hold_counts(
-    ward, make_monitored, migrated_postgresql_url
+    managed_broker, make_monitored, migrated_postgresql_url
 ):
     url = make_url(migrated_postgresql_url)
     with closing(Proxy(url.port)) as proxy:
@@ -189,16 +191,16 @@ def test_while_the_database_is_away_what_consumers_hold_counts(
         wait_for(lambda: get(int(port), "/readyz")[0] == 503, "a relay that is not ready")
         findings = monitored.doctor(DATABASE_URL=behind, HTTP_PORT=port)
         assert "157 commands wait" in findings[0]
-        assert "the broker does not have us" not in " ".join(findings)
+        assert "not connected to the broker" not in " ".join(findings)
         proxy.up()
         monitored.traffic.settle()
 
 
 def test_while_the_broker_is_away_a_relay_that_runs_is_not_missed(
-    ward, make_monitored, migrated_postgresql_url
+    managed_broker, make_monitored, migrated_postgresql_url
 ):
-    with closing(Proxy(ward.node.port)) as proxy:
-        behind = ward.node.url.replace(str(ward.node.port), str(proxy.port))
+    with closing(Proxy(managed_broker.node.port)) as proxy:
+        behind = managed_broker.node.url.replace(str(managed_broker.node.port), str(proxy.port))
         monitored = make_monitored(migrated_postgresql_url, amqp_url=behind)
         monitored.system.start("relay", AMQP_URL=behind).wait_for_log("relaying")
         proxy.down()

@@ -21,7 +21,7 @@ from tests.support.health import get, metric
 from tests.support.proxy import Proxy
 from tests.support.system import Process, System, running_system
 from tests.support.waiting import hold, wait_for
-from worker.dev.processes import free_port
+from worker.dev.ports import free_port
 
 HEARTBEAT = 4  # seconds: short, so that silence is noticed soon
 
@@ -233,7 +233,7 @@ def test_a_slow_server_is_no_fault(proxied: ProxiedSystem, server: str) -> None:
 
 def test_a_queue_that_is_deleted_is_made_again(proxied: ProxiedSystem) -> None:
     proxied.system.delete_queue()
-    proxied.wait_until_not_ready("the broker does not have us")
+    proxied.wait_until_not_ready("not connected to the broker")
     proxied.consumer.wait_for_log("cancelled our consumer")
     proxied.wait_until_ready()
     wait_for(proxied.system.queue_exists, "the queue")
@@ -298,7 +298,7 @@ def test_a_long_outage_gives_deliveries_back_once_and_takes_them_again(
     proxied: ProxiedSystem,
 ) -> None:
     assert proxied.consumer.stop() == 0
-    proxied.consumer = proxied.start_consumer(module="tests.support.impatient")
+    proxied.consumer = proxied.start_consumer(module="tests.support.short_timeouts")
     proxied.consumer.wait_for_log("consuming")
     proxied.database.down()
     proxied.send(100)
@@ -325,7 +325,7 @@ def test_a_command_whose_table_is_locked_for_long_goes_back_once_and_is_applied(
 
 def start_with_short_timeouts(proxied: ProxiedSystem) -> None:
     assert proxied.consumer.stop() == 0
-    proxied.consumer = proxied.start_consumer(module="tests.support.impatient")
+    proxied.consumer = proxied.start_consumer(module="tests.support.short_timeouts")
     proxied.consumer.wait_for_log('"consuming"')  # it is ready before, while it waits for the queue
     proxied.wait_until_ready()
 

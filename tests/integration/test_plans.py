@@ -12,7 +12,7 @@ from persistence.engine.errors import StorageUnavailable, driver_errors
 from persistence.messages import retries, wait_lists
 from persistence.messages.inbox import InboxEntry
 from persistence.messages.list_heads import read_list_heads
-from persistence.messages.outbox import APPLIED
+from persistence.messages.results import APPLIED
 from persistence.tables import NEVER
 from persistence.unit_of_work import UnitOfWork
 from tests.support.waiting import wait_for
@@ -65,7 +65,7 @@ def test_commands_are_settled_by_their_keys_when_the_tables_have_grown(postgresq
 
 
 def test_an_outage_that_is_met_while_plans_are_dropped_is_an_outage(postgresql, monkeypatch):
-    monkeypatch.setattr(sessions, "PLANS_KEPT", 0)
+    monkeypatch.setattr(sessions, "PLAN_LIFETIME_SECONDS", 0)
     with postgresql.engine.connect() as ours:
         pid = ours.execute(text("SELECT pg_backend_pid()")).scalar_one()
         ours.commit()

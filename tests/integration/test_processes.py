@@ -22,14 +22,14 @@ from tests.support.checker import check
 from tests.support.foreign import Sent, create, update
 from tests.support.health import get
 from tests.support.interpreter import worker_error
-from tests.support.interpreter import worker_error as fails  # noqa  TEMPORARY
 from tests.support.pipes import fill
 from tests.support.postgresql import CLEANER, PostgreSQLServer
 from tests.support.proxy import Proxy
 from tests.support.system import Process, System
 from tests.support.waiting import wait_for
-from worker.dev.processes import free_port
-from worker.runtime.watchdog import HUNG, Child
+from worker.dev.ports import free_port
+from worker.runtime.supervisor import Child
+from worker.runtime.watchdog import HUNG
 
 pytestmark = pytest.mark.new_processes
 
@@ -102,7 +102,7 @@ def test_a_stop_while_a_second_connection_is_only_opened_is_a_drain(system: Syst
 
 
 as_process_1_too = pytest.mark.parametrize(
-    "module", ["worker", pytest.param("tests.support.first", marks=pytest.mark.long)]
+    "module", ["worker", pytest.param("tests.support.as_process_1", marks=pytest.mark.long)]
 )
 
 
@@ -131,7 +131,7 @@ def test_a_stop_in_the_first_moment_ends_at_once(
 
 
 def test_what_our_parent_has_done_with_signals_changes_nothing(system: System) -> None:
-    supervisor = system.start("run", module="tests.support.deaf")
+    supervisor = system.start("run", module="tests.support.blocked_signals")
     wait_for(lambda: '"relaying"' in supervisor.log(), "the relay")
     os.kill(children_of(supervisor.pid)[0], signal.SIGKILL)
     supervisor.wait_for_log('"child died"')
@@ -301,7 +301,7 @@ def test_a_child_that_is_frozen_is_killed_and_started_again(system: System) -> N
 
     def is_up() -> bool:
         child.keep_running()
-        return isfinite(child._heard)
+        return isfinite(child._last_seen_alive_at)
 
     try:
         wait_for(is_up, "its pulse", every=0.2)
@@ -393,7 +393,7 @@ def test_not_ready_while_the_broker_does_not_have_us(system: System) -> None:
     consumer = system.start(
         "consume", HTTP_PORT=str(port), AMQP_URL=f"amqp://guest:guest@127.0.0.1:{free_port()}/%2F"
     )
-    wait_for(lambda: get(port, "/readyz") == (503, "the broker does not have us\n"), "503")
+    wait_for(lambda: get(port, "/readyz") == (503, "not connected to the broker\n"), "503")
     assert get(port, "/livez")[0] == 200
     consumer.wait_for_log("the broker is away")
     assert consumer.stop() == 0

@@ -26,7 +26,7 @@ from tests.support.system import System
 from tests.support.waiting import wait_for
 from tools.postgresql import PostgreSQLCluster, postgresql_programs
 from tools.servers import install_programs, server_folder
-from worker.console.state import Listener, Live
+from worker.console.live_events import Listener, Live
 
 USERS = ROOT / "deploy" / "postgresql" / "users.sql"
 

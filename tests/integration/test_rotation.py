@@ -12,7 +12,7 @@ from tests.support.health import get
 from tests.support.secured import PASSWORD, ROTATING, Servers
 from tests.support.system import System, running_system
 from tests.support.waiting import wait_for
-from worker.dev.processes import free_port
+from worker.dev.ports import free_port
 
 FIRST, SECOND, THIRD = PASSWORD, "second-password", "third-password"
 

@@ -15,8 +15,8 @@ from tests.support.retrying import make_due
 from tests.support.span_collector import TRACE, collector
 from tests.support.system import System
 from tests.support.waiting import wait_for
-from worker.console.server import PAGES
-from worker.dev.processes import free_port
+from worker.console.routes import PAGES
+from worker.dev.ports import free_port
 
 MARK = "Mustermann-4711"
 READER, ALL = "token-of-the-reader-0123", "token-of-everybody-0123"

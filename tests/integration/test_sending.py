@@ -15,7 +15,7 @@ from tests.support.command_line import worker
 from tests.support.foreign import Sent
 from tests.support.system import System, running_system
 from worker.amqp.broker import Broker
-from worker.amqp.channels import Publisher, Sending
+from worker.amqp.publisher import Publisher, Sending
 from worker.cli import sending
 from worker.operations import sending as sender
 
@@ -107,7 +107,7 @@ def test_the_broker_is_waited_for_however_short_the_patience_with_outcomes(at_re
 def test_where_nobody_answers_the_waiting_ends(at_rest, send):
     result = send(at_rest, "thing.Create", "--wait", "--timeout", "0.1")
     assert (result.exit_code, at_rest.waiting()) == (1, 1)
-    assert "No outcome within 0.1 s, of 1" in result.stderr
+    assert "No outcome within 0.1 s for 1 command" in result.stderr
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
@@ -141,7 +141,7 @@ def test_a_body_is_given_once(at_rest, send, tmp_path):
     file = str(tmp_path / "body.json")
     result = send(at_rest, "thing.Create", f"thing_id={uuid4()}", "--file", file)
     assert result.exit_code == 2
-    assert "not both" in result.stderr
+    assert "cannot be used together" in result.stderr
 
 
 def test_a_version_that_there_is_not_is_refused(at_rest, send):
@@ -158,7 +158,7 @@ def test_thousands_are_sent_and_wrong_lines_cost_only_themselves(at_rest, send):
     assert [line.partition(":")[0] for line in result.stderr.splitlines()] == [
         "line 7",
         "line 1500",
-        "2997 sent, 2 wrong.",
+        "2997 sent, 2 invalid.",
     ]
     assert result.stdout == ""
 
@@ -205,7 +205,7 @@ def test_lines_may_name_their_types(at_rest, send):
     result = send(at_rest, "-", lines=[{"type": "thing.Create", **body}, body, {"type": [1]}])
     assert (result.exit_code, at_rest.waiting()) == (1, 1)
     assert "line 2: There is no command ''" in result.stderr
-    assert "1 sent, 2 wrong." in result.stderr
+    assert "1 sent, 2 invalid." in result.stderr
 
 
 def test_what_has_a_command_id_keeps_it(at_rest, send):

@@ -87,7 +87,8 @@ def test_only_an_aggregate_that_may_be_in_snapshots_is_sent(system: System) -> N
     (refusal,) = late.all()
     assert refusal.body["code"] == "invalid"
     assert (
-        refusal.body["reason"] == "aggregates: Snapshots have none of this name; they have: thing."
+        refusal.body["reason"]
+        == "aggregates: Snapshots are available only for these aggregates: thing."
     )
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support import warm
+from tests.support import interpreter
 from tests.support.project import ROOT, environment
 
 FILES = {
@@ -77,7 +77,7 @@ def run_tests(
     project: Path, component: str = "shop.component", **variables: str
 ) -> subprocess.CompletedProcess[str]:
     (project / "pyproject.toml").write_text(OPTIONS.format(component))
-    return warm.run(["pytest", "-p", "no:cacheprovider"], environment(**variables), project)
+    return interpreter.run(["pytest", "-p", "no:cacheprovider"], environment(**variables), project)
 
 
 @pytest.mark.slow

@@ -76,12 +76,12 @@ def test_a_database_that_cannot_prove_who_it_is_is_not_used(servers: Servers) ->
 
 
 def test_a_database_says_what_it_misses_in_us(servers: Servers) -> None:
-    assert "by sslcert and sslkey" in database_says(
+    assert "set sslcert and sslkey" in database_says(
         servers.postgresql("somebody", certificate=None)
     )
     assert "it may want TLS" in database_says(servers.postgresql("somebody", mode="disable"))
     foreign = servers.postgresql("somebody", certificate=servers.foreign)
-    assert "it does not accept ours" in database_says(foreign)
+    assert "does not accept the client certificate" in database_says(foreign)
 
 
 def test_certificates_that_have_expired_are_not_accepted(servers: Servers) -> None:

@@ -7,7 +7,7 @@ from tests.support.foreign import create, unattended
 from tests.support.health import get
 from tests.support.system import System
 from tests.support.waiting import wait_for
-from worker.dev.processes import free_port
+from worker.dev.ports import free_port
 
 
 def test_a_consumer_waits_for_the_token_says_so_and_then_holds_it(system: System) -> None:

@@ -20,7 +20,7 @@ from tools.rabbitmq import RabbitMQNode
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import dead_letter_queue
 from worker.amqp.topology import Topology, declare
-from worker.dev.processes import free_port
+from worker.dev.ports import free_port
 from worker.runtime.exceptions import BrokerUnavailable, TopologyMismatch
 from worker.settings import Settings
 
@@ -30,22 +30,22 @@ ALL, NONE = ".*", "^$"
 
 
 @pytest.fixture
-def node(ward: Hospital) -> RabbitMQNode:
+def node(managed_broker: Hospital) -> RabbitMQNode:
     """A RabbitMQ whose users and policies are ours to set."""
-    return ward.node
+    return managed_broker.node
 
 
 @pytest.fixture
-def ours(ward: Hospital) -> Settings:
+def ours(managed_broker: Hospital) -> Settings:
     """A component with a name of its own, as the administrator, and without a management API."""
     usual = settings()
-    return ward.component(usual.database_url, management_url=usual.management_url)
+    return managed_broker.component(usual.database_url, management_url=usual.management_url)
 
 
 @pytest.fixture
-def user(ward: Hospital) -> Callable[..., str]:
+def user(managed_broker: Hospital) -> Callable[..., str]:
     """Return what adds a user with these rights and returns his URL."""
-    return ward.user
+    return managed_broker.user
 
 
 def declare_as(who: Settings, url: str | None = None, **changes: Any) -> None:
@@ -70,7 +70,7 @@ def exists(who: Settings, queue: str) -> bool:
 
 @pytest.mark.parametrize("arguments", EARLIER.values(), ids=EARLIER)
 def test_the_backstop_queue_of_an_earlier_release_is_used_as_it_is(
-    ward: Hospital, ours: Settings, arguments: dict[str, Any]
+    managed_broker: Hospital, ours: Settings, arguments: dict[str, Any]
 ) -> None:
     backstop = dead_letter_queue(ours)
     declare_by_hand(ours, backstop, arguments)
@@ -82,8 +82,10 @@ def test_the_backstop_queue_of_an_earlier_release_is_used_as_it_is(
     assert exists(ours, ours.command_queue)
     program, *advice = shlex.split(warning["policy"])
     assert program == "rabbitmqctl"
-    ward.node.ctl(*advice)
-    wait_for(lambda: ward.get(f"queues/%2F/{backstop}").get("policy") == backstop, "the policy")
+    managed_broker.node.ctl(*advice)
+    wait_for(
+        lambda: managed_broker.get(f"queues/%2F/{backstop}").get("policy") == backstop, "the policy"
+    )
 
 
 def test_a_node_that_is_away_is_passed_over(ours: Settings) -> None:
@@ -131,14 +133,14 @@ def test_what_somebody_changes_under_a_process_is_waited_for(
 
 
 def test_a_queue_that_there_is_no_room_for_is_not_taken_for_another_s(
-    ward: Hospital, ours: Settings
+    managed_broker: Hospital, ours: Settings
 ) -> None:
-    ward.put("vhost-limits/%2F/max-queues", {"value": 0})
+    managed_broker.put("vhost-limits/%2F/max-queues", {"value": 0})
     try:
         with pytest.raises(BrokerUnavailable, match="queue limit"):  # a reason to wait
             declare_as(ours)
     finally:
-        ward.put("vhost-limits/%2F/max-queues", {}, "DELETE")
+        managed_broker.put("vhost-limits/%2F/max-queues", {}, "DELETE")
 
 
 def test_a_connection_with_too_few_channels_is_an_outage(ours: Settings) -> None:
@@ -180,7 +182,7 @@ def test_nothing_is_declared_where_we_are_told_so(ours: Settings) -> None:
 
 @pytest.mark.parametrize("limit", ["max-length", "max-length-bytes"])
 def test_a_limit_that_a_policy_sets_costs_no_message_of_the_backstop_queue(
-    ward: Hospital, ours: Settings, limit: str
+    managed_broker: Hospital, ours: Settings, limit: str
 ) -> None:
     declare_as(ours)
     with pika.BlockingConnection(pika.URLParameters(ours.amqp_url)) as connection:
@@ -189,7 +191,7 @@ def test_a_limit_that_a_policy_sets_costs_no_message_of_the_backstop_queue(
             channel.basic_publish("", ours.command_queue, str(number).encode().rjust(100))
         definition = {limit: 3 if limit == "max-length" else 300}
         policy = {"pattern": f"^{ours.component_name}", "definition": definition}
-        ward.put(f"policies/%2F/{ours.component_name}", policy)
+        managed_broker.put(f"policies/%2F/{ours.component_name}", policy)
         taken = []
         wait_for(lambda: _reject(channel, ours.command_queue, taken) == 20, "20 rejected")
         kept: set[bytes] = set()
@@ -234,9 +236,9 @@ def test_a_component_works_without_the_right_to_declare(
 
 @pytest.mark.long
 def test_replies_wait_for_a_right_that_was_taken_away(
-    ward: Hospital, user: Callable[..., str], migrated_sqlite_url: str, tmp_path: Path
+    managed_broker: Hospital, user: Callable[..., str], migrated_sqlite_url: str, tmp_path: Path
 ) -> None:
-    system = System(ward.node.url, migrated_sqlite_url, tmp_path)
+    system = System(managed_broker.node.url, migrated_sqlite_url, tmp_path)
     try:
         system.call("declare")
         subscriber, replies, url = system.subscriber(), system.replies(), user(write=r"\.events$")
@@ -247,7 +249,7 @@ def test_replies_wait_for_a_right_that_was_taken_away(
         wait_for(lambda: subscriber.distinct() == 10, "the events")
         assert (system.count("outbox"), replies.heard) == (10, [])
         rights = {"configure": ALL, "write": ALL, "read": ALL}
-        ward.put(f"permissions/%2F/{urlsplit(url).username}", rights)
+        managed_broker.put(f"permissions/%2F/{urlsplit(url).username}", rights)
         wait_for(lambda: replies.distinct() == 10, "the replies")
     finally:
         system.close()

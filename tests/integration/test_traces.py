@@ -1,38 +1,12 @@
 """Spans as a collector gets them from a running worker."""
 
-from collections.abc import Iterator
-from contextlib import contextmanager
-from http.server import BaseHTTPRequestHandler, HTTPServer
-from threading import Thread
-
 import pytest
 
-from tests.integration.test_processes import fails
 from tests.support.foreign import create
+from tests.support.interpreter import worker_error
+from tests.support.span_collector import TRACE, collector
 from tests.support.system import System
 from tests.support.waiting import wait_for
-
-TRACE = "0af7651916cd43dd8448eb211c80319c"
-
-
-@contextmanager
-def collector() -> Iterator[tuple[str, list[bytes]]]:
-    """Yield the address of a collector, and what it got."""
-    got: list[bytes] = []
-
-    class Handler(BaseHTTPRequestHandler):
-        def do_POST(self) -> None:
-            got.append(self.rfile.read(int(self.headers["Content-Length"])))
-            self.send_response(200)
-            self.end_headers()
-
-        def log_message(self, format: str, *args: object) -> None:
-            """Nobody reads it."""
-
-    with HTTPServer(("127.0.0.1", 0), Handler) as server:
-        Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
-        yield f"http://127.0.0.1:{server.server_port}", got
-        server.shutdown()
 
 
 def test_a_collector_gets_the_spans_of_a_sampled_command(system: System) -> None:
@@ -62,5 +36,5 @@ def test_a_collector_that_is_away_holds_nothing_up(system: System) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("command", ["run", "consume", "relay"])
 def test_an_exporter_that_there_is_not_is_refused(command: str) -> None:
-    said = fails(command, OTEL_TRACES_EXPORTER="zipkin")
+    said = worker_error(command, OTEL_TRACES_EXPORTER="zipkin")
     assert "OTEL_TRACES_EXPORTER: no installed package provides zipkin." in said

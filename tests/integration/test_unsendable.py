@@ -9,13 +9,13 @@ from uuid import UUID, uuid4
 import pytest
 
 from persistence.engine.database import Database
-from persistence.messages.outbox import OutgoingMessage
+from persistence.messages.models import OutgoingMessage
 from persistence.unit_of_work import UnitOfWork
 from tests.support.foreign import create, update
 from tests.support.health import get
 from tests.support.system import System
 from tests.support.waiting import hold, wait_for
-from worker.dev.processes import free_port
+from worker.dev.ports import free_port
 
 MISBEHAVING = "tests.support.misbehaving"
 FORGED = "amq.rabbitmq.reply-to.g2dkAA5ub2RlQGxvY2FsaG9zdAAAAAAAAAAAAAAAAA==.abc"
@@ -127,7 +127,9 @@ def test_forged_reply_addresses_cost_only_replies(system: System) -> None:
 
 
 def test_events_that_reach_nobody_are_an_error_each_minute(system: System) -> None:
-    relay = system.start("relay", module="tests.support.impatient")  # a minute is a second there
+    relay = system.start(
+        "relay", module="tests.support.short_timeouts"
+    )  # a minute is a second there
     store(system, [GOOD], 1)
     relay.wait_for_log("no queue takes this event")
     (line,) = [line for line in relay.log().splitlines() if "no queue takes this event" in line]
@@ -163,10 +165,12 @@ def test_a_relay_that_cannot_delete_waits_until_it_can(system: System) -> None:
 @pytest.mark.long
 def test_a_relay_that_is_frozen_is_replaced(system: System) -> None:
     subscriber = system.subscriber()
-    frozen = system.start("relay", module="tests.support.impatient")  # a minute is 8 seconds there
+    frozen = system.start(
+        "relay", module="tests.support.short_timeouts"
+    )  # a minute is 8 seconds there
     frozen.wait_for_log("relaying")
     port = free_port()
-    standby = system.start("relay", module="tests.support.impatient", HTTP_PORT=str(port))
+    standby = system.start("relay", module="tests.support.short_timeouts", HTTP_PORT=str(port))
     wait_for(lambda: get(port, "/readyz")[0] == 200, "a relay that stands by")
     frozen.signal(signal.SIGSTOP)
     try:

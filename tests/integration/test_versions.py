@@ -10,7 +10,7 @@ from tests.support.system import System
 from tests.support.waiting import wait_for
 
 BEFORE = "tests.support.misbehaving"  # the release before: its handler has a bug
-TODAY = "tests.support.capitals"  # version 1 has an upcaster, and the newest is version 3
+TODAY = "tests.support.uppercase_upcaster"  # version 1 has an upcaster, and the newest is version 3
 
 
 def test_what_waits_in_queue_retries_and_dead_letters_is_applied(system: System) -> None:

@@ -1,14 +1,9 @@
 """Re-export the repository backends of `worker.testing`, and open a database read-only."""
 
 from persistence.engine.database import Database
-from worker.testing.fixtures import (
-    COMPONENT,
-    Backend,
-    Facade,
-    MemoryBackend,
-    SQLBackend,
-    aggregate_named,
-)
+from worker.testing.backends import COMPONENT
+from worker.testing.fixtures import Backend, Facade, MemoryBackend, SQLBackend
+from worker.testing.scenarios import aggregate_named
 
 __all__ = [
     "COMPONENT",

@@ -3,7 +3,7 @@
 from collections.abc import Callable
 
 from tests.support.intake import FakeIntake
-from worker.component import Component, no_heartbeat
+from worker.component import Component
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.batch_loop import BatchLoop
 from worker.consumer.batch_size import BatchSizer
@@ -11,7 +11,8 @@ from worker.consumer.decoding import Decoder
 from worker.consumer.deliveries import Deliveries
 from worker.consumer.locks import KnownLocks
 from worker.consumer.scheduler import Scheduler
-from worker.runtime.presence import Activity
+from worker.dispatch import no_heartbeat
+from worker.runtime.activity import Activity
 
 
 class LoopParts:

@@ -11,18 +11,20 @@ import uvicorn
 from starlette.exceptions import StarletteDeprecationWarning
 
 from persistence.engine.database import Database
-from persistence.operations.groups import EVERY
 from persistence.operations.letters import DeadLetterViews
+from persistence.operations.selection import EVERY
 from tests.sample.things import THING
 from tests.support.component import component, settings
 from tests.support.messages import read
 from tests.support.waiting import wait_for
 from worker.component import Aggregate
-from worker.console.server import config_of, make_app
+from worker.console.application import make_app
+from worker.console.server import config_of
+from worker.console.settings import ConsoleSettings
 from worker.console.state import AppState
-from worker.console.visitors import ConsoleSettings, Token
+from worker.console.tokens import Token
 from worker.consumer.batch import BatchProcessor
-from worker.dev.processes import free_port
+from worker.dev.ports import free_port
 from worker.settings import Settings
 
 with catch_warnings():  # it would rather have a successor of httpx, which few have yet

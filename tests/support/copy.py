@@ -7,8 +7,11 @@ from importlib.util import cache_from_source
 from pathlib import Path
 
 from tests.support.project import ROOT
-from worker.scaffold.changes import Entries, formatted, importers
-from worker.scaffold.sample import SAMPLE, Name, paths
+from worker.scaffold.aggregate_list import Entries
+from worker.scaffold.imports import importers
+from worker.scaffold.names import Name
+from worker.scaffold.programs import formatted
+from worker.scaffold.sample import SAMPLE, paths
 
 FILE = "worker/aggregates.py"
 _OF_THE_COMPONENT = re.compile(r"(000\d|0010|c\d{3})_")  # as its migrations are called

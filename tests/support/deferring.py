@@ -8,7 +8,7 @@ from worker.consumer.decoding import Decoded
 
 
 def defer(
-    processor: BatchProcessor, *batch: Decoded, error: str = "TooSlow: locked"
+    processor: BatchProcessor, *batch: Decoded, error: str = "StatementTimeout: locked"
 ) -> BatchResult:
     """Store the commands in the wait lists of their aggregates, without running them."""
     return processor.defer(batch, wait_after_error(error, datetime.now(UTC)))

@@ -14,9 +14,9 @@ from tools.rabbitmq import RabbitMQNode
 from tools.servers import install_programs, server_folder
 from worker.amqp.broker import Broker
 from worker.amqp.topology import declare
-from worker.dev.processes import free_port
+from worker.dev.ports import free_port
 from worker.doctor import examine
-from worker.doctor.report import Finding
+from worker.doctor.findings import Finding
 from worker.settings import Settings
 
 _GUEST = "Basic Z3Vlc3Q6Z3Vlc3Q="

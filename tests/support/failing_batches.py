@@ -12,13 +12,13 @@ from tests.support.batch_loops import LoopParts
 from tests.support.component import component, rows
 from tests.support.intake import FakeIntake
 from tests.support.messages import CREATE, UPDATE, create, message
-from worker.amqp.channels import Delivery
+from worker.amqp.intake import Delivery
 from worker.consumer.batch import BatchProcessor, BatchResult
 from worker.consumer.batch_size import BatchSizer
 from worker.consumer.decisions import Wait
 from worker.consumer.decoding import Batch
 from worker.consumer.locks import WAIT_FOR_LOCKS, KnownLocks, LockPolicy
-from worker.runtime.presence import Activity
+from worker.runtime.activity import Activity
 
 # Called with the delivery tags of a batch before it runs. It raises to make the batch fail.
 Objection = Callable[[list[int]], None]

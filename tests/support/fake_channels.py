@@ -47,7 +47,7 @@ class IntakeHarness:
         broker = SimpleNamespace(
             channel=lambda: self.channel, call=lambda method, **arguments: method(**arguments)
         )
-        broker.unread = lambda tag: 0
+        broker.count_unread_deliveries = lambda tag: 0
         self.intake = Intake(broker, "q", 7)
         self._tag = 0
 

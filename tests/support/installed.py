@@ -19,12 +19,12 @@ from tests.support.project import PYTHON, environment
 EDITS = {
     "shop/domain/order.py": [
         ("@dataclass\\(eq", "class Sold(DomainError):\n    code = 'sold'\n\n\n@dataclass(eq"),
-        ("from domain.h", "from domain.exceptions import DomainError\nfrom domain.h"),
+        ("CommandHandler, handles", "CommandHandler, DomainError, handles"),
         ("(        self.dto.value =)", "        if value == 'more':\n            raise Sold\n\\1"),
         ("(    value: str . None = None\n)", "\\1    colour: str | None = None\n"),
     ],
     "tests/test_order.py": [
-        ("rule_is_broken\\(\\)", "rule_is_broken(world: World)"),
+        ("break_the_rule\\(\\)", "break_the_rule(world: World)"),
         ("pytest.fail\\([^)]*\\)", "world.handle(UpdateValue(order_id=world.id, value='more'))"),
     ],
 }

@@ -3,7 +3,7 @@
 from collections import deque
 from collections.abc import Sequence
 
-from worker.amqp.channels import Delivery
+from worker.amqp.intake import Delivery
 
 
 class FakeIntake:

@@ -17,7 +17,7 @@ from persistence.messages.inbox import Inbox
 from persistence.relay import RelaySession
 from persistence.unit_of_work import UnitOfWork
 from worker.amqp.broker import Broker
-from worker.amqp.channels import Intake
+from worker.amqp.intake import Intake
 from worker.cli import main
 from worker.consumer.batch import BatchProcessor
 from worker.relay.publisher import BatchPublisher
@@ -31,7 +31,7 @@ CONSUMER_POINTS = {
     "after ack": (Intake, "acknowledge", "after"),
 }
 RELAY_POINTS = {
-    "relay after read": (RelaySession, "oldest", "after"),
+    "relay after read": (RelaySession, "read_oldest", "after"),
     "after publish before confirm": (BatchPublisher, "_publish_next_batch", "after"),
     "after confirm before delete": (RelaySession, "delete_outbox", "before"),
 }

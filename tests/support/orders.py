@@ -20,7 +20,7 @@ from tests.support.batch_loops import LoopParts
 from tests.support.component import rows, settings
 from tests.support.intake import FakeIntake
 from tests.support.messages import message
-from worker.amqp.channels import Delivery
+from worker.amqp.intake import Delivery
 from worker.amqp.wire import Message
 from worker.component import Aggregate, Component
 from worker.composition import compose

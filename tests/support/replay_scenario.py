@@ -6,9 +6,9 @@ from uuid import UUID, uuid4
 
 from domain.messages import Command
 from persistence.engine.database import Database
-from persistence.operations.groups import EVERY
 from persistence.operations.letters import DeadLetterViews
 from persistence.operations.replays import Operation, Operations
+from persistence.operations.selection import EVERY
 from tests.sample.thing import UpdateValue
 from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update

@@ -18,7 +18,7 @@ from tests.support.certificates import LONG_AGO, Authority
 from tests.support.project import ROOT, environment
 from tools.postgresql import PostgreSQLCluster, postgresql_programs, server_user
 from tools.rabbitmq import RabbitMQNode
-from worker.dev.processes import free_port
+from worker.dev.ports import free_port
 
 DOCUMENT = (ROOT / "docs" / "security.md").read_text()
 PASSWORD = "s3cret"  # what no output may show

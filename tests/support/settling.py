@@ -12,8 +12,8 @@ from persistence.engine.errors import StorageUnavailable
 from persistence.messages.dead_letters import DeadLetterView
 from persistence.messages.inbox import inbox
 from persistence.messages.outbox import outbox
-from persistence.operations.groups import EVERY
 from persistence.operations.letters import DeadLetterViews
+from persistence.operations.selection import EVERY
 from persistence.unit_of_work import UnitOfWork
 from tests.sample.thing_table import things
 from tests.support.component import Sabotage, component, rows

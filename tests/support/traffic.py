@@ -8,7 +8,7 @@ from tests.support.foreign import Sent, create, update
 from tests.support.health import get
 from tests.support.system import Process, System
 from tests.support.waiting import wait_for
-from worker.dev.processes import free_port
+from worker.dev.ports import free_port
 
 
 class Traffic:

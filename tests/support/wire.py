@@ -6,7 +6,7 @@ from tests.support.foreign import Sent
 from tests.support.system import System
 from tests.support.waiting import wait_for
 from worker.testing import Wire
-from worker.testing.fixtures import Published
+from worker.testing.wire import Published
 
 __all__ = ["Published", "Wire", "WireWithServers"]
 

@@ -16,7 +16,7 @@ from tests.support.project import ROOT
 from tests.support.secured import rights
 from tools import packages
 from worker.amqp.url import HEARTBEAT
-from worker.dev.servers import passwords
+from worker.dev.docker_compose import passwords
 
 KUBERNETES = ROOT / "deploy" / "kubernetes"
 SYSTEMD = ROOT / "deploy" / "systemd"

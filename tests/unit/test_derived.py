@@ -23,7 +23,8 @@ from persistence.mapping import Mapping, table
 from schemas import fields
 from schemas.codec import Codec
 from schemas.contract import describe
-from schemas.message import CatalogueError, CommandSchema, EventSchema
+from schemas.errors import CatalogueError
+from schemas.message import CommandSchema, EventSchema
 from tests.sample.thing_schemas import SCHEMAS
 from tests.sample.things import THING
 from tests.support.component import settings
@@ -112,9 +113,9 @@ def test_the_aggregate_of_the_readme_is_whole(sqlite, monkeypatch):
     monkeypatch.setitem(sys.modules, "account", module)
     known = dataclass, Command, UUID, Decimal, AggregateRoot, handles, Change
     vars(module).update({one.__name__: one for one in known}, Money=Money)
-    vars(module).update(Base=CommandHandler, CommandHandler=CommandHandler)
+    vars(module).update(CommandHandler=CommandHandler)
     exec(source, vars(module))
-    handler = vars(module).get("AccountHandler", module.CommandHandler)
+    handler = module.AccountHandler
     account = Aggregate(name="account", handler=handler)
     account.mapping.table.create(sqlite.engine)
     made = compose(settings(str(sqlite.url)), [account])

@@ -11,7 +11,7 @@ from sqlalchemy import inspect
 from domain.entity import CommandHandler, Create, EntityHandler, EntityID, UpdateValue
 from domain.messages import CommandID, EventID
 from schemas.codec import Codec
-from schemas.message import Undecodable
+from schemas.errors import Undecodable
 from tests.support.backends import aggregate_named
 from worker.composition import catalogue
 

@@ -25,10 +25,10 @@ from tests.support.project import ROOT
 from tests.support.records import PUT, Records, record_aggregate
 from worker.cli import cli
 from worker.composition import compose
-from worker.console.sending import fields_of
+from worker.console.schema_forms import fields_of
 from worker.contract.document import document
 from worker.contract.page import page, snippets
-from worker.operations.sending import draft
+from worker.operations.drafts import draft
 
 # The keywords of SQLite that PostgreSQL does not list as its own.
 SQLITE_KEYWORDS = """autoincrement exclusive fail glob ignore indexed pragma query regexp rowid

@@ -15,11 +15,11 @@ from schemas.errors import CatalogueError, Undecodable
 from tests.support.component import settings
 from tests.support.records import PUT, Records, record_aggregate
 from worker.composition import compose
-from worker.console.sending import content_of, fields_of
+from worker.console.schema_forms import content_of, fields_of
 from worker.contract.comparison import compare_documents
 from worker.contract.document import document
 from worker.contract.page import page
-from worker.operations.sending import draft
+from worker.operations.drafts import draft
 from worker.runtime.showing import json_text
 
 Money = Annotated[Decimal, Meta(digits=9, places=2)]

@@ -10,7 +10,15 @@ import pytest
 
 from tests.support.project import environment
 
-PUBLIC_MODULES = ("domain", "schemas", "schemas.fields", "persistence", "worker", "worker.api", "worker.testing")
+PUBLIC_MODULES = (
+    "domain",
+    "schemas",
+    "schemas.fields",
+    "persistence",
+    "worker",
+    "worker.api",
+    "worker.testing",
+)
 NAMES = {
     "domain.attributes": "Meta",
     "domain.entity": "Create UpdateValue Entity EntityDTO EntityID CommandHandler",

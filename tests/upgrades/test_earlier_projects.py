@@ -10,7 +10,7 @@ from uuid import uuid4
 
 import pytest
 
-from tests.support import warm
+from tests.support import interpreter
 from tests.support.foreign import Sent
 from tests.support.project import ROOT, environment
 from tests.support.system import System
@@ -107,7 +107,7 @@ def earlier_code(origin: Origin, tmp_path_factory: pytest.TempPathFactory) -> Pa
 def folder(origin: Origin, earlier_code: Path, tmp_path: Path) -> Path:
     """The folder of a new project, as the earlier release's `worker init` writes it."""
     words = ["worker", "init", "shop", *origin.init_options]
-    done = warm.run(words, environment(PYTHONPATH=str(earlier_code)), tmp_path)
+    done = interpreter.run(words, environment(PYTHONPATH=str(earlier_code)), tmp_path)
     assert done.returncode == 0, done.stderr
     return tmp_path / "shop"
 

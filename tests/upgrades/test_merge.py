@@ -10,7 +10,7 @@ from uuid import uuid4
 import pytest
 
 from persistence.schema.history import History
-from tests.support import warm
+from tests.support import interpreter
 from tests.support.foreign import Sent
 from tests.support.project import PYTHON, ROOT, environment
 from tests.support.system import System
@@ -83,7 +83,7 @@ def run(folder: Path, *command: str) -> str:
     variables = environment(**AUTHOR, DATABASE_URL=f"sqlite:///{folder.parent / 'none.db'}")
     variables |= {"PYTHONPATH": str(folder), "PYTHONWARNINGS": ""}
     if command[:2] == (PYTHON, "-m"):
-        result = warm.run(command[2:], variables, folder)
+        result = interpreter.run(command[2:], variables, folder)
     else:
         result = subprocess.run(
             command, cwd=folder, env=variables, capture_output=True, text=True, check=False

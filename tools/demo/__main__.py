@@ -13,8 +13,9 @@ from tools.demo.screen import Screen
 from tools.demo.stage import Stage, stage
 from tools.demo.story import NotAsPromised, Story, new_story, publish, verify, wait_until, watch
 from tools.rabbitmq import rabbitmq
-from worker.dev.processes import ServerFailed, worker
-from worker.dev.run import doing
+from worker.dev.errors import ServerFailed
+from worker.dev.processes import worker
+from worker.dev.progress import doing
 
 
 def main() -> int:

@@ -14,7 +14,8 @@ from psycopg import sql
 from sqlalchemy import URL, make_url
 
 from tools.workers import ROOT, only
-from worker.dev.processes import ServerFailed, ServerProcess, start, tail
+from worker.dev.errors import ServerFailed
+from worker.dev.processes import ServerProcess, start, tail
 
 
 @dataclass

@@ -44,9 +44,9 @@ class Broker(AbstractContextManager["Broker"]):
             url: The AMQP URL, or the comma-separated URLs of a cluster's nodes.
             name: The connection name that RabbitMQ's management UI shows.
             heartbeat: The AMQP heartbeat in seconds.
-            beside: A primary connection to the same node, whose I/O loop serves this one too. The
+            primary: Another connection to the same node, whose I/O loop serves this one too. The
                 constructor then returns without waiting: check `is_open` and `lost` later.
-            alive: Called repeatedly during every wait for the broker. It may raise to end the
+            while_waiting: Called during every wait for the broker. It may raise to end the
                 wait. Interactive commands need none, because a signal terminates them.
         """
         self.lost: BrokerUnavailable | None = None

@@ -22,7 +22,7 @@ class Sending:
     """The broker's answer to one published message. All flags are false until it arrives.
 
     Attributes:
-        place: The exchange, routing key and message id, which identify a returned message.
+        return_key: The exchange, routing key and message id, which identify a returned message.
         confirmed: The broker has acknowledged the message.
         nacked: The broker has rejected the message.
         returned: The message was routed to no queue. The broker confirms it nevertheless.

@@ -1,8 +1,5 @@
 """Declares and inspects the component's queues and exchange, and tests the permissions on them."""
 
-from worker.amqp.reply_codes import ACCESS_REFUSED as ACCESS_REFUSED  # noqa  TEMPORARY
-from worker.amqp.reply_codes import NOT_FOUND as NOT_FOUND  # noqa  TEMPORARY
-from worker.amqp.reply_codes import PRECONDITION_FAILED as PRECONDITION_FAILED  # noqa  TEMPORARY
 from collections.abc import Callable
 from functools import cache
 from typing import Any, NamedTuple
@@ -13,7 +10,7 @@ from pika.exchange_type import ExchangeType
 from persistence.config.project import program
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import BrokerSettings, Declaration, declarations, protecting_policy
-from worker.amqp.reply_codes import ACCESS_REFUSED, NOT_FOUND, PRECONDITION_FAILED, RESOURCE_LOCKED  # noqa: F811
+from worker.amqp.reply_codes import ACCESS_REFUSED, NOT_FOUND, PRECONDITION_FAILED, RESOURCE_LOCKED
 from worker.runtime.exceptions import BrokerUnavailable, TopologyMismatch
 from worker.runtime.logger import log
 from worker.runtime.outage import Reasons
@@ -254,8 +251,3 @@ def _is_permitted(request: Callable[[], object]) -> bool:
         if error.code not in (NOT_FOUND, RESOURCE_LOCKED, PRECONDITION_FAILED):
             raise
     return True
-
-
-from worker.amqp.reply_codes import INTERNAL_ERROR as INTERNAL_ERROR  # noqa  TEMPORARY
-from worker.amqp.reply_codes import OUTAGES as OUTAGES  # noqa  TEMPORARY
-from worker.amqp.management import Management as Management  # noqa  TEMPORARY

@@ -10,7 +10,7 @@ from urllib.parse import parse_qs, unquote, urlencode, urlsplit, urlunsplit
 
 import pika
 
-from persistence.config.masking import ReloadableUrl, latest
+from persistence.config.reloadable_url import ReloadableUrl, latest
 from worker.amqp.pika_patches import tolerate_bad_headers
 from worker.runtime.exceptions import BrokerUnavailable
 

@@ -1,6 +1,5 @@
 """Converts between pika's message properties and the worker's messages, and names the headers."""
 
-from worker.amqp.storable import printable as printable  # noqa  TEMPORARY
 import re
 from collections.abc import Sequence
 from datetime import UTC, datetime
@@ -11,8 +10,9 @@ from urllib.parse import unquote
 
 from pika import BasicProperties, DeliveryMode
 
-from persistence.messages.outbox import ORIGIN_HEADER, OutgoingMessage, StoredCommand
-from worker.amqp.storable import printable, to_storable_scalar  # noqa: F811
+from persistence.messages.models import OutgoingMessage, StoredCommand
+from persistence.messages.outbox import ORIGIN_HEADER
+from worker.amqp.storable import printable, to_storable_scalar
 
 ATTEMPT_HEADER = "retry-attempt"  # the number of this attempt: 2 for the first retry
 FIRST_HEADER = "retry-first"  # the attempt that `MAX_ATTEMPTS` counts from: 1, more after a replay
@@ -194,7 +194,3 @@ def properties_of_new_command(
 def now_text() -> str:
     """Return the current UTC time in ISO 8601, with milliseconds."""
     return datetime.now(UTC).isoformat(timespec="milliseconds")
-
-
-from worker.amqp.correlation import carried as carried  # noqa  TEMPORARY
-from worker.amqp.correlation import header_names as header_names  # noqa  TEMPORARY

@@ -19,8 +19,8 @@ def main() -> None:
     def set_up_process() -> None:
         """Set up the output streams and the signal handlers, just before a command runs."""
         # Imported here, because `--help` needs neither.
-        from worker.runtime.logs import take_over  # noqa: PLC0415
-        from worker.runtime.watchdog import show_stacks_on_signals  # noqa: PLC0415
+        from worker.runtime.output import take_over  # noqa: PLC0415
+        from worker.runtime.stack_dumps import show_stacks_on_signals  # noqa: PLC0415
 
         # A service drops output rather than block on a slow reader. Other commands must not.
         take_over(output=is_service)

@@ -8,7 +8,8 @@ import click
 from persistence.operations.audit import AuditEntries
 from worker.cli import common
 from worker.cli.resources import open_read_only_database
-from worker.runtime.showing import json_text, time_before
+from worker.runtime.showing import json_text
+from worker.runtime.time_options import time_before
 
 _LIST_COLUMNS = ("id", "at", "actor", "os_user", "action", "parameters")
 

@@ -6,13 +6,16 @@ from pathlib import Path
 import click
 
 from persistence.config.project import program
-from persistence.operations.commands import seen_senders
+from persistence.operations.senders import seen_senders
 from worker.cli import common
 from worker.cli.extras import require_extra
 from worker.cli.resources import open_read_only_database, prepare
 from worker.composition import compose
-from worker.contract.check import check, read_accepted, read_released, unreadable
-from worker.runtime.showing import counted, harmless, json_text
+from worker.contract.accepted import read_accepted
+from worker.contract.check import check, read_released
+from worker.contract.stored_commands import unreadable
+from worker.runtime.showing import harmless, json_text
+from worker.runtime.units import counted
 
 CONTRACT_FOLDER = Path("contract")
 

@@ -8,7 +8,7 @@ from worker.cli.actor import record_read_access
 from worker.cli.resources import open_read_only_database, prepare
 from worker.composition import compose
 from worker.operations import history
-from worker.operations.sending import OF_LETTERS
+from worker.operations.history import OF_LETTERS
 
 _COMMAND_COLUMNS = ("id", "state", "at", "attempt")
 _DETAIL_FIELDS = (

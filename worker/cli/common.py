@@ -150,9 +150,3 @@ def progress_bar(target: Console) -> Iterator[UpdateProgress]:
             bar.update(task, completed=completed, total=total, description=str(description))
 
         yield update
-
-
-from worker.cli.errors import sentence as sentence  # noqa  TEMPORARY
-from worker.cli.extras import EXTRAS as EXTRAS  # noqa  TEMPORARY
-from worker.cli.resources import prepare as prepare  # noqa  TEMPORARY
-from worker.cli.shared_options import require_yes as require_yes  # noqa  TEMPORARY

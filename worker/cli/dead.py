@@ -9,8 +9,8 @@ import click
 from rich.text import Text
 
 from persistence.config.project import program
-from persistence.operations.groups import Selection
 from persistence.operations.letters import DeadLetterViews
+from persistence.operations.selection import Selection
 from worker.cli import common
 from worker.cli.actor import record_read_access
 from worker.cli.commands.dead import DEFAULT_PURGE_AGE_DAYS
@@ -18,8 +18,9 @@ from worker.cli.resources import open_actions, open_read_only_database
 from worker.cli.shared_options import require_yes
 from worker.operations import letters
 from worker.operations.actions import Actions, chosen
-from worker.operations.sending import OF_LETTERS
-from worker.runtime.showing import counted, pretty
+from worker.operations.history import OF_LETTERS
+from worker.runtime.showing import pretty
+from worker.runtime.units import counted
 
 PURGE_PROGRESS_INTERVAL_SECONDS = 5.0
 # `dead show` prints each of these fields as a section with its own heading.

@@ -12,10 +12,11 @@ from persistence.messages.dead_letters import DeadLetterView
 from worker.cli import common
 from worker.cli.input_lines import READ_CHUNK_BYTES, numbered_lines
 from worker.cli.resources import open_actions
-from worker.operations import letters
+from worker.operations import json_lines
 from worker.operations.actions import chosen
 from worker.runtime.exceptions import Unusable
-from worker.runtime.showing import counted, harmless
+from worker.runtime.showing import harmless
+from worker.runtime.units import counted
 
 # One byte of a body takes at most six bytes in an exported line, as in "\u0000".
 MAX_JSON_BYTES_PER_BODY_BYTE = 6
@@ -74,6 +75,6 @@ def _parse_dead_letters(
         try:
             if len(line) > max_line_bytes:
                 raise Unusable(f"it has more than {max_line_bytes} bytes (see MAX_MESSAGE_BYTES)")
-            yield letters.from_line(line.decode())
+            yield json_lines.from_line(line.decode())
         except (Unusable, UnicodeDecodeError) as error:
             problems.append(f"Line {line_number} is not a valid dead letter: {error}.")

@@ -5,7 +5,8 @@ from typing import Any
 
 import click
 
-from persistence.operations.groups import Group, Selection
+from persistence.operations.groups import Group
+from persistence.operations.selection import Selection
 from worker.cli import common
 from worker.cli.resources import open_actions
 from worker.cli.shared_options import is_json_requested

@@ -6,20 +6,21 @@ from uuid import UUID
 
 import click
 
-from persistence.config.environment import whole_as_utf8
 from persistence.config.project import program
+from persistence.config.text_files import whole_as_utf8
 from persistence.messages.dead_letters import DeadLetterView
-from persistence.operations import replays
-from persistence.operations.groups import Selection
+from persistence.operations import states
+from persistence.operations.selection import Selection
 from worker.cli import common
 from worker.cli.operations import operation_progress, summarize_operation
 from worker.cli.resources import open_actions
 from worker.cli.shared_options import require_yes
 from worker.component import Component
-from worker.operations import letters
+from worker.operations import correcting, letters
 from worker.operations.actions import Actions, chosen
 from worker.runtime.exceptions import NotReplayable
-from worker.runtime.showing import counted, harmless, pretty
+from worker.runtime.showing import harmless, pretty
+from worker.runtime.units import counted
 
 
 def replay_dead_letters(
@@ -79,7 +80,7 @@ def _edit_body(component: Component, letter: DeadLetterView) -> bytes:
     while saved_body := click.edit(body, extension=".json"):
         body = whole_as_utf8(saved_body)
         try:
-            letters.corrected(component, letter, body)
+            correcting.corrected(component, letter, body)
         except NotReplayable as error:
             click.confirm(f"{harmless(str(error))} Edit it again?", default=True, abort=True)
         else:
@@ -112,7 +113,7 @@ def _replay_in_batches(
     with operation_progress() as report_progress:
         _, replay = actions.replay(selection, letter_ids, report_progress, rate)
         operation = replay.finish()
-    if operation.state == replays.CANCELLED:
+    if operation.state == states.CANCELLED:
         actions.record("dead replay stop", operation=operation.id)
 
     skipped = list(replay.left.items())

@@ -14,8 +14,10 @@ from worker.amqp.url import first_node
 from worker.cli import common
 from worker.cli.resources import prepare
 from worker.cli.shared_options import is_json_requested
-from worker.doctor import examine, unreadable
-from worker.doctor.report import OK, SETTINGS, UNKNOWN, WARNING, WRONG, Finding, Report
+from worker.doctor import examine
+from worker.doctor.configuration import unreadable
+from worker.doctor.findings import OK, SETTINGS, UNKNOWN, WARNING, WRONG, Finding
+from worker.doctor.report import Report
 from worker.runtime.exceptions import SettingsError
 from worker.runtime.showing import json_text, shown
 from worker.settings import Settings

@@ -10,9 +10,11 @@ import structlog
 from domain.definition_error import DefinitionError
 from persistence.config.masking import without_secrets
 from persistence.engine import errors
-from schemas.message import CatalogueError, Undecodable
+from schemas.errors import CatalogueError, Undecodable
 from worker.runtime.exceptions import BrokerUnavailable, UserError
-from worker.runtime.logs import configure_logs, leave, log
+from worker.runtime.logger import log
+from worker.runtime.logs import configure_logs
+from worker.runtime.output import leave
 from worker.runtime.showing import harmless_lines
 
 # The first matching class is used, so a subclass must come before its base class.

@@ -4,7 +4,7 @@ from collections import Counter
 
 import click
 
-from persistence.operations.audit import Traces
+from persistence.operations.erasure import Traces
 from worker.cli import common
 from worker.cli.resources import open_actions
 from worker.cli.shared_options import is_json_requested, require_yes

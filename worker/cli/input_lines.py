@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Iterator
 from itertools import chain
 from select import select
 
-from persistence.config.environment import as_utf8
+from persistence.config.text_files import as_utf8
 
 READ_CHUNK_BYTES = 65536
 

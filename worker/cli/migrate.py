@@ -7,14 +7,15 @@ import click
 from persistence.engine.errors import MigrationMissing
 from persistence.operations.audit import keep_for, record
 from persistence.schema import migrating
-from persistence.schema.history import require_additions, revisions
+from persistence.schema.additive_check import require_additions
+from persistence.schema.history import revisions
 from persistence.schema.number_check import check_number_columns
 from worker.cli.actor import actor_name
 from worker.cli.resources import prepare
 from worker.cli.verifying import warn_about_stored_aggregates
 from worker.composition import check_classes, compose
-from worker.consumer.outcomes import IN_DEV
-from worker.runtime.logs import log
+from worker.consumer.log_lines import IN_DEV
+from worker.runtime.logger import log
 
 
 def migrate_database() -> None:

@@ -9,17 +9,19 @@ from persistence.config.project import program
 from persistence.operations.processes import processes
 from worker.cli import common
 from worker.cli.resources import open_read_only_database
-from worker.operations import history
-from worker.runtime.showing import length, shown, time_before
+from worker.operations import handover, process_status
+from worker.runtime.showing import shown
+from worker.runtime.time_options import time_before
+from worker.runtime.units import length
 
 _PROCESS_COLUMNS = ("name", "doing", "for", "held", "pid", "host", "began_at", "release")
 
 
-def list_processes() -> None:
+def show_processes() -> None:
     """Print the consumers and relays of the last hour, with their current activity."""
     with open_read_only_database() as (database, component_name):
         rows = processes(database, component_name)
-        items = [history.describe_process(row) for row in rows]
+        items = [process_status.describe_process(row) for row in rows]
     if common.is_human_output():
         for item in items:
             seconds = item["seconds"]
@@ -30,8 +32,8 @@ def list_processes() -> None:
 def show_handover(since: timedelta | datetime | None) -> None:
     """Print the incidents and operator actions since a time, by default of the last shift."""
     with open_read_only_database() as (database, component_name):
-        start = time_before(database.now(), since or history.SHIFT)
-        incidents = history.handover(database, component_name, start)
+        start = time_before(database.now(), since or handover.SHIFT)
+        incidents = handover.handover(database, component_name, start)
     if not common.is_human_output():
         items = [
             {"id": number, **incident._asdict()} for number, incident in enumerate(incidents, 1)

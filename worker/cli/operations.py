@@ -13,7 +13,7 @@ from worker.cli import common
 from worker.cli.resources import open_actions
 from worker.operations.replaying import Watch
 from worker.runtime.exceptions import Stopped
-from worker.runtime.showing import counted
+from worker.runtime.units import counted
 
 STALL_WARNING_SECONDS = 10.0
 

@@ -21,13 +21,17 @@ from worker.cli.resources import open_read_only_database, prepare
 from worker.composition import compose
 from worker.consumer.consumer import Consumer
 from worker.relay.relay import Relay
+from worker.runtime.backlog_metrics import BACKLOG_DEADLINE, BacklogMetrics
 from worker.runtime.exceptions import BrokerUnavailable, SettingsError
-from worker.runtime.health import Health, listen, require_schema, serve
-from worker.runtime.metrics import BACKLOG_DEADLINE, BacklogMetrics, Metrics
+from worker.runtime.health import Health
+from worker.runtime.health_server import listen, serve
+from worker.runtime.metrics import Metrics
 from worker.runtime.presence import DEADLINE, Presence
+from worker.runtime.schema_check import require_schema
 from worker.runtime.stop import StopFlag, leave_threads
+from worker.runtime.supervisor import Child, kill_all, supervise
 from worker.runtime.tracing import tracing_of
-from worker.runtime.watchdog import LEEWAY, Child, Watchdog, kill_all, patience, supervise
+from worker.runtime.watchdog import LEEWAY, Watchdog, patience
 from worker.settings import Settings
 
 MAX_PORT_NUMBER = 65535
@@ -44,13 +48,13 @@ def run_supervisor(consumer_count: int) -> None:
     health_ports = _assign_health_ports(settings, child_names)
     _check_configuration(settings)
 
-    hang_timeout_seconds = patience(settings.heartbeat) + LEEWAY
+    hang_seconds = patience(settings.heartbeat) + LEEWAY
     children = []
     for name in child_names:
         command = name.partition("-")[0]
         arguments = [command, "--supervised-by", str(os.getpid())]
         environment = {"HTTP_PORT": str(health_ports[name])} if health_ports else {}
-        children.append(Child(name, arguments, environment, hang_timeout_seconds))
+        children.append(Child(name, arguments, environment, hang_seconds))
     stop = StopFlag(settings.drain_timeout)
     stop.install(at_once=lambda: kill_all(children))
     sys.exit(supervise(children, stop, settings.drain_timeout))
@@ -172,7 +176,7 @@ def run_console() -> None:
     settings = prepare("console")
     with require_extra("console"):
         from worker.console.server import serve as serve_console  # noqa: PLC0415
-        from worker.console.visitors import read_console_settings  # noqa: PLC0415
+        from worker.console.settings import read_console_settings  # noqa: PLC0415
 
     console_settings = read_console_settings()
     with open_read_only_database(settings) as (database, _):

@@ -7,7 +7,8 @@ import click
 
 from persistence.config.project import program
 from persistence.schema.writing import Differences
-from worker.cli.common import prepare, require_yes
+from worker.cli.resources import prepare
+from worker.cli.shared_options import require_yes
 from worker.composition import check_classes
 from worker.scaffold.changes import apply_changes, print_changes
 from worker.scaffold.creation import generate_aggregate

@@ -9,12 +9,15 @@ from rich.console import Console
 from rich.text import Text
 
 from persistence.config.project import program
-from schemas.message import Undecodable
+from schemas.errors import Undecodable
 from worker.amqp.wire import Message
 from worker.cli.watch import show_event
-from worker.operations.sending import FULL, Draft, content_of, is_refusal
+from worker.operations.drafts import Draft
+from worker.operations.events import content_of
+from worker.operations.sending import FULL, is_refusal
 from worker.runtime.exceptions import BrokerUnavailable
-from worker.runtime.showing import counted, harmless, json_text
+from worker.runtime.showing import harmless, json_text
+from worker.runtime.units import counted
 
 error_console = Console(stderr=True)
 

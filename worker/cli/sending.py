@@ -10,10 +10,11 @@ from typing import IO, Any
 
 import click
 
-from persistence.config.environment import whole_as_utf8
-from schemas.codec import Codec, parse
-from schemas.fields.numbers import read_float
-from schemas.message import Undecodable
+from persistence.config.text_files import whole_as_utf8
+from schemas.codec import Codec
+from schemas.errors import Undecodable
+from schemas.fields.json_numbers import read_float
+from schemas.json_body import parse
 from worker.cli import common
 from worker.cli.actor import actor_name
 from worker.cli.input_lines import numbered_lines, read_chunks
@@ -23,7 +24,8 @@ from worker.cli.send_report import SendReport, error_console
 from worker.cli.shared_options import is_json_requested
 from worker.composition import compose
 from worker.operations.actions import record_if_reachable
-from worker.operations.sending import Draft, Sender, draft
+from worker.operations.drafts import Draft, draft
+from worker.operations.sending import Sender
 from worker.runtime.showing import harmless
 
 STDIN = 0  # the file descriptor

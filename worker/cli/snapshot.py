@@ -5,7 +5,7 @@ from time import monotonic, sleep
 
 import click
 
-from persistence.operations import replays
+from persistence.operations import replays, states
 from worker.cli.operations import operation_progress, summarize_operation
 from worker.cli.resources import open_actions
 from worker.operations.actions import LOOK_AGAIN
@@ -22,7 +22,7 @@ def send_snapshot(queue: str, aggregates: tuple[str, ...]) -> None:
         operations.stop(operation_id)  # has an effect only if the user interrupted the wait
         operation = operations.find(operation_id)
     click.echo(summarize_operation(operation))
-    if operation.state != replays.DONE:
+    if operation.state != states.DONE:
         raise click.ClickException(operation.reason or "The snapshot was not completed.")
     if operation.skipped:
         raise click.ClickException(
@@ -36,7 +36,7 @@ def _wait_for_snapshot(operations: replays.Operations, operation_id: int) -> Non
     last_progress_at = monotonic()
     with operation_progress() as report_progress:
         operation = operations.find(operation_id)
-        while operation.state == replays.RUNNING:
+        while operation.state == states.RUNNING:
             if operation.sent > sent_count:
                 sent_count = operation.sent
                 last_progress_at = monotonic()

@@ -14,8 +14,9 @@ from worker.cli import common
 from worker.cli.resources import open_read_only_database, prepare
 from worker.cli.shared_options import is_json_requested
 from worker.composition import aggregates_of_environment, compose
-from worker.runtime.logs import log
-from worker.runtime.showing import counted, harmless, json_text
+from worker.runtime.logger import log
+from worker.runtime.showing import harmless, json_text
+from worker.runtime.units import counted
 from worker.verification import check_all, check_sample, describe
 
 

@@ -8,15 +8,15 @@ from uuid import UUID
 
 import click
 
-from persistence.operations.commands import Waiting
+from persistence.operations.waiting import Waiting
 from worker.cli import common
 from worker.cli.actor import record_read_access
 from worker.cli.resources import open_actions, open_read_only_database, prepare
 from worker.cli.shared_options import require_yes
 from worker.composition import compose
-from worker.operations import sending
+from worker.operations import waiting
 from worker.operations.actions import Actions
-from worker.runtime.showing import counted
+from worker.runtime.units import counted
 
 _COMMAND_COLUMNS = ("id", "due_at", "error", "reason", "type", "attempt")
 _CAUSE_COLUMNS = ("id", "commands", "since", "reason", "error", "type")
@@ -31,7 +31,7 @@ def list_waiting_commands(type: str | None, since: timedelta | None, limit: int)
     ids_with_error = [row.id for row in rows if row.error]
     if ids_with_error:
         record_read_access(commands=ids_with_error)
-    items = [sending.described(component, row) for row in rows]
+    items = [waiting.described(component, row) for row in rows]
     if common.is_human_output():
         items = [{**item, "due_at": item["due_at"] or "its turn"} for item in items]
     common.print_list(items, _COMMAND_COLUMNS, "No waiting commands.")
@@ -126,7 +126,7 @@ def _explain_unchanged_commands(
         return []
     problems = []
     for command_id in unchanged_ids:
-        reason = sending.why_left(actions.waiting.find(command_id))
+        reason = waiting.why_left(actions.waiting.find(command_id))
         problems.append(f"{command_id} {reason}.")
     return problems
 

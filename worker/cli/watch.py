@@ -5,12 +5,12 @@ from uuid import UUID
 import click
 from rich.text import Text
 
-from worker.amqp.channels import tail
+from worker.amqp.listening import tail
 from worker.amqp.wire import Message
 from worker.cli import common
 from worker.cli.actor import record_read_access
 from worker.cli.resources import prepare
-from worker.operations.sending import content_of, is_of_interest
+from worker.operations.events import content_of, is_of_interest
 from worker.runtime.showing import harmless, json_text
 from worker.runtime.stop import StopFlag
 

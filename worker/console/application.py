@@ -15,7 +15,7 @@ from starlette.staticfiles import StaticFiles
 from domain.exceptions import NotFound
 from persistence.config.masking import without_secrets
 from persistence.engine.errors import PersistenceError, StorageUnavailable, TooSlow
-from schemas.message import Undecodable
+from schemas.errors import Undecodable
 from worker.console.errors import RequestError
 from worker.console.guard import SecurityMiddleware
 from worker.console.request import JSON_MEDIA_TYPE, ConsoleRequest

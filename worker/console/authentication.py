@@ -12,9 +12,9 @@ from typing import NamedTuple
 from worker.console.roles import ALL_ROLES
 from worker.console.settings import ConsoleSettings
 from worker.console.tokens import Token, read_tokens_file
-from worker.consumer.outcomes import IN_DEV
+from worker.consumer.log_lines import IN_DEV
 from worker.runtime.exceptions import SettingsError
-from worker.runtime.logs import log
+from worker.runtime.logger import log
 
 SESSION_LIFETIME_SECONDS = 12 * 3600.0
 MAX_SESSIONS = 1000  # Beyond this number, a login ends the oldest session.

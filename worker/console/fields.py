@@ -2,7 +2,7 @@
 
 from urllib.parse import parse_qsl
 
-from schemas.codec import parse
+from schemas.json_body import parse
 from worker.console.errors import RequestError
 from worker.runtime.showing import json_text
 

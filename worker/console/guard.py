@@ -16,7 +16,7 @@ from worker.console.request import MAX_ANONYMOUS_REQUEST_BYTES, ConsoleRequest
 from worker.console.roles import CATALOGUE
 from worker.console.settings import is_loopback
 from worker.console.tokens import Token
-from worker.runtime.logs import log
+from worker.runtime.logger import log
 
 SAFE_METHODS = {"GET", "HEAD"}
 # The values of `Sec-Fetch-Site` for a request from a console page, and for a typed address.

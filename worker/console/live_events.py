@@ -6,9 +6,9 @@ from threading import Event, Lock, Thread
 from uuid import UUID
 
 from persistence.config.masking import without_secrets
-from persistence.operations.commands import SMALL
-from worker.amqp.channels import tail
-from worker.operations import sending
+from persistence.operations.waiting import SMALL
+from worker.amqp.listening import tail
+from worker.operations import events as events_module
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.settings import Settings
 
@@ -29,19 +29,21 @@ class Listener:
         correlation: If given, keep only the events with this correlation id.
         events: The latest events that have not been sent to the page yet.
         dropped_count: The number of events that were dropped because the buffer was full.
-        trouble: A message for the user while the broker is unavailable, otherwise None.
+        broker_error: A message for the user while the broker is unavailable, otherwise None.
     """
 
     types: tuple[str, ...] = ()
     aggregate: UUID | None = None
     correlation: str | None = None
-    events: deque[sending.Event] = field(default_factory=lambda: deque(maxlen=MAX_BUFFERED_EVENTS))
+    events: deque[events_module.Event] = field(
+        default_factory=lambda: deque(maxlen=MAX_BUFFERED_EVENTS)
+    )
     dropped_count: int = 0
     trouble: str | None = None
 
-    def buffer_if_matching(self, event: sending.Event) -> None:
+    def buffer_if_matching(self, event: events_module.Event) -> None:
         """Buffer an event if it matches the filter. A large body is replaced by `null`."""
-        if not sending.is_of_interest(event, self.types, self.aggregate, self.correlation):
+        if not events_module.is_of_interest(event, self.types, self.aggregate, self.correlation):
             return
         if len(self.events) == MAX_BUFFERED_EVENTS:
             self.dropped_count += 1
@@ -114,6 +116,6 @@ class Live:
         for listener in self._listeners:
             listener.trouble = message
 
-    def _dispatch_to_listeners(self, event: sending.Event) -> None:
+    def _dispatch_to_listeners(self, event: events_module.Event) -> None:
         for listener in self._listeners:
             listener.buffer_if_matching(event)

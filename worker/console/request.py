@@ -21,7 +21,7 @@ from worker.console.state import AppState
 from worker.console.templating import TEMPLATES, prefix_links
 from worker.console.tokens import Token
 from worker.operations.actions import Actions, record_if_reachable
-from worker.runtime.logs import log
+from worker.runtime.logger import log
 from worker.runtime.showing import json_text
 
 JSON_MEDIA_TYPE = "application/json"

@@ -52,7 +52,7 @@ PAGES = (
     ConsoleRoute("POST", "/logout", (), login.log_out),
     ConsoleRoute("GET", "/", (READ,), status.show_overview),
     ConsoleRoute("GET", "/doctor", (READ,), status.show_doctor_report, is_slow=True),
-    ConsoleRoute("GET", "/processes", (READ,), status.list_processes),
+    ConsoleRoute("GET", "/processes", (READ,), status.show_processes),
     ConsoleRoute("GET", "/handover", (READ,), status.show_shift_handover, is_slow=True),
     ConsoleRoute("GET", "/command", (READ,), command.show_command, is_slow=True),
     ConsoleRoute("GET", "/groups", (READ,), causes.list_causes, LETTER_SEARCH_FIELDS),
@@ -60,7 +60,7 @@ PAGES = (
     ConsoleRoute("POST", "/groups/{id}", (REPLAY,), causes.annotate_cause),
     ConsoleRoute("GET", "/letters", (READ,), dead_letters.list_letters, LETTER_SEARCH_FIELDS),
     ConsoleRoute(
-        "GET", "/letters/chosen", (READ,), letter_actions.preview_replay, LETTER_SEARCH_FIELDS
+        "GET", "/letters/chosen", (READ,), letter_actions.show_replay_preview, LETTER_SEARCH_FIELDS
     ),
     ConsoleRoute(
         "GET", "/letters/export", (READ, BODIES), dead_letters.export_letters, LETTER_SEARCH_FIELDS

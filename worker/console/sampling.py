@@ -11,12 +11,14 @@ from time import monotonic
 from persistence.config.masking import without_secrets
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
-from persistence.operations.commands import Waiting
+from persistence.operations.activity import DIED, ENDED, past
 from persistence.operations.groups import Groups
-from persistence.operations.server import DIED, ENDED, Work, look_at_work, past
+from persistence.operations.waiting import Waiting
+from persistence.operations.work_status import Work, look_at_work
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import declarations
-from worker.amqp.topology import Management, Seen, see
+from worker.amqp.management import Management
+from worker.amqp.topology import Seen, see
 from worker.doctor.broker import explain_broker_error
 from worker.doctor.database import check_schema_version, explain_database_error
 from worker.doctor.findings import BROKER, DATABASE, PROCESSES, TOPOLOGY, WORK, Finding

@@ -4,7 +4,7 @@ import json
 from typing import Any
 
 from worker.contract.page import types_of
-from worker.operations.sending import json_or_text
+from worker.operations.drafts import json_or_text
 from worker.runtime.showing import pretty
 
 Schema = dict[str, Any]

@@ -12,7 +12,7 @@ from worker.console import application
 from worker.console.protocol import SlowClientProtocol
 from worker.console.settings import ConsoleSettings
 from worker.console.state import AppState
-from worker.runtime.logs import log
+from worker.runtime.logger import log
 from worker.settings import Settings
 
 # The environment variable in which uvicorn expects the proxies that may set `X-Forwarded-For`.
@@ -61,7 +61,3 @@ def warn_about_insecure_settings(settings: ConsoleSettings) -> None:
         log.warning("whoever is on this machine may do everything here: set CONSOLE_TOKEN")
     if not settings.listens_on_loopback:
         log.warning("others come by plain HTTP: put a proxy with TLS before it", host=settings.host)
-
-
-from worker.console.routes import PAGES as PAGES  # noqa  TEMPORARY
-from worker.console.application import make_app as make_app  # noqa  TEMPORARY

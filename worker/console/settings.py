@@ -9,8 +9,8 @@ from environs import validate
 
 from worker.console.roles import ALL_ROLES
 from worker.console.tokens import SECRET_PATTERN, SECRET_REQUIREMENTS, Token, read_tokens_file
+from worker.environment import Environment, naming_variables
 from worker.runtime.exceptions import SettingsError
-from worker.settings import Environment, naming_variables
 
 _PUBLIC_URL_PATTERN = re.compile(r"(https?://[\w.-]+(:\d+)?(/[\w.~-]+)*/?)?\Z", re.ASCII)
 

@@ -9,10 +9,10 @@ from typing import Any, NamedTuple
 
 from persistence.config.project import package, release
 from persistence.engine.database import Database
-from persistence.operations.commands import Waiting
 from persistence.operations.groups import Groups
 from persistence.operations.letters import DeadLetterViews
 from persistence.operations.replays import Operations
+from persistence.operations.waiting import Waiting
 from worker.component import Aggregate
 from worker.composition import compose
 from worker.console import live_events
@@ -119,7 +119,3 @@ class AppState:
         self.event_feed.close()
         self.component.database.dispose()
         self.read_database.dispose()
-
-
-from worker.console.live_events import Listener as Listener  # noqa  TEMPORARY
-from worker.console.live_events import Live as Live  # noqa  TEMPORARY

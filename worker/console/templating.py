@@ -5,11 +5,12 @@ from datetime import UTC, datetime
 
 from persistence.config.masking import without_secrets
 from persistence.config.project import program
-from persistence.messages.dead_letters import own_frame
+from persistence.messages.causes import own_frame
 from worker.contract.page import templates_of
 from worker.doctor.locks import describe_lock_holders
 from worker.doctor.processes import describe_consumer_states
-from worker.runtime.showing import counted, harmless_lines, json_text, length, pretty, shown
+from worker.runtime.showing import harmless_lines, json_text, pretty, shown
+from worker.runtime.units import counted, length
 
 SECONDS_PER_DAY = 86400
 

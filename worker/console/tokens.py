@@ -5,8 +5,8 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from pathlib import Path
 
-from persistence.config.environment import text_of
 from persistence.config.masking import hide
+from persistence.config.text_files import text_of
 from worker.console.roles import ALL_ROLES, CATALOGUE, READ
 from worker.runtime.exceptions import SettingsError
 

@@ -8,8 +8,8 @@ from persistence.engine.errors import PersistenceError
 from persistence.engine.locks import LockSession
 from persistence.engine.sessions import SILENCE
 from persistence.messages.retries import notification_channel
-from worker.runtime.logs import log
-from worker.runtime.stop import Pause
+from worker.runtime.logger import log
+from worker.runtime.pause import Pause
 from worker.settings import Settings
 
 LOCK_POLL_SECONDS = 0.2

@@ -13,20 +13,21 @@ from uuid import UUID
 from persistence.engine.errors import NotUndone, PersistenceError
 from persistence.messages.crash_counts import delay_after_crash
 from persistence.messages.inbox import InboxEntry
-from persistence.messages.outbox import RETRYING, Ending
+from persistence.messages.results import RETRYING, Ending
 from persistence.unit_of_work import UnitOfWork
 from worker.aggregate_entry import Named
-from worker.component import Component, Handlers, Heartbeat, no_heartbeat
+from worker.component import Component
 from worker.consumer import decisions
 from worker.consumer.attempts import delay_after
 from worker.consumer.decisions import Context, Decision, FailAttempt, Run, Wait, WaitListState
 from worker.consumer.decoding import Batch, Decoded
 from worker.consumer.locks import WAIT_FOR_LOCKS, LockPolicy
-from worker.consumer.outcomes import Failures, line_about
+from worker.consumer.log_lines import Failures, line_about
 from worker.consumer.settlement import Settlement
 from worker.consumer.wait_lists import WaitLists, wait_list_key
-from worker.runtime.logs import log
-from worker.runtime.presence import Activity
+from worker.dispatch import Handlers, Heartbeat, no_heartbeat
+from worker.runtime.activity import Activity
+from worker.runtime.logger import log
 
 SHORT_LOCK_TIMEOUT_SECONDS = 0.1  # for the locks that cannot be skipped, such as a table's
 BYTES_BETWEEN_COLLECTIONS = 64 * 2**20

@@ -9,7 +9,7 @@ from typing import NoReturn
 from uuid import UUID
 
 from persistence.engine.errors import Locked, PersistenceError, StorageUnavailable, TooSlow
-from persistence.unit_of_work import require_write
+from persistence.write_probe import require_write
 from worker.component import Component
 from worker.consumer import decisions, recovery
 from worker.consumer.batch import BatchProcessor, BatchResult
@@ -21,7 +21,7 @@ from worker.consumer.locks import KnownLocks, LockPolicy
 from worker.consumer.pending import BlockedDuplicates, PendingCommands
 from worker.consumer.recovery import DatabaseState
 from worker.consumer.scheduler import Scheduler
-from worker.runtime.logs import log
+from worker.runtime.logger import log
 
 WAITING_BATCH_SECONDS = 0.2  # A new command waits for about so long while waiting ones are due.
 # The server cancels our statements at 0.9 of the deadline, so an earlier end has another cause.

@@ -9,9 +9,9 @@ from worker.consumer.batch_loop import BatchLoop
 from worker.consumer.counting import Counting, Senders
 from worker.consumer.database_outage import DatabaseOutage
 from worker.consumer.dead_letter_queue import DeadLetterQueue
-from worker.runtime.logs import log
-from worker.runtime.presence import Activity
-from worker.runtime.stop import Pause
+from worker.runtime.activity import Activity
+from worker.runtime.logger import log
+from worker.runtime.pause import Pause
 
 # After this long an outage, deliveries go back to the queue. Otherwise the broker's own timeout
 # would close the channel of a consumer that acknowledges nothing.

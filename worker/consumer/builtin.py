@@ -6,16 +6,17 @@ from uuid import UUID
 from domain.exceptions import DomainError, NotFound
 from domain.messages import CancelCommand, CommandCancelled, SendSnapshot, SnapshotBegun
 from persistence.messages.dead_letters import CANCELLED
-from persistence.messages.outbox import RETRYING, OutgoingMessage
+from persistence.messages.models import OutgoingMessage
+from persistence.messages.results import RETRYING
 from persistence.operations import replays
 from persistence.unit_of_work import UnitOfWork
-from schemas.message import Undecodable
+from schemas.errors import Undecodable
 from worker.amqp.wire import HISTORY_HEADER, Message
 from worker.component import Component
+from worker.consumer.dead_letters import letter
 from worker.consumer.decoding import Decoded, Decoder
-from worker.consumer.outcomes import letter
 from worker.consumer.recorder import Recorder
-from worker.settings import NOT_ALLOWED
+from worker.permissions import NOT_ALLOWED
 
 BuiltinCommand = CancelCommand | SendSnapshot
 

@@ -12,7 +12,7 @@ from random import uniform
 from persistence.engine.errors import PersistenceError
 from persistence.operations.processes import end_term, hung_commands
 from worker.amqp.broker import Broker
-from worker.amqp.channels import BATCH_BYTES, Intake
+from worker.amqp.intake import BATCH_BYTES, Intake
 from worker.amqp.topology import Topology
 from worker.component import Component
 from worker.consumer.active import ActiveLock, NotActive
@@ -29,10 +29,12 @@ from worker.consumer.locks import KnownLocks
 from worker.consumer.notifications import DueNotifications
 from worker.consumer.scheduler import Scheduler
 from worker.consumer.takeover import Takeover
+from worker.runtime.backoff import Patience
 from worker.runtime.exceptions import BrokerUnavailable, Stopped
 from worker.runtime.health import Health
-from worker.runtime.logs import log
-from worker.runtime.stop import Patience, Pause, StopFlag
+from worker.runtime.logger import log
+from worker.runtime.pause import Pause
+from worker.runtime.stop import StopFlag
 
 THROTTLED_READ_SECONDS = 0.1  # between two reads while `BATCH_BYTES` of messages are held
 DRAIN_POLL_SECONDS = 0.05

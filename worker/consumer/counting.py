@@ -7,16 +7,18 @@ from time import monotonic
 
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
-from persistence.messages.outbox import APPLIED, FAILED, REJECTED, RETRY
-from persistence.operations.commands import Sender, add_senders
-from worker.amqp.wire import printable
+from persistence.messages.outbox import RETRY
+from persistence.messages.results import APPLIED, FAILED, REJECTED
+from persistence.operations.senders import Sender, add_senders
+from worker.amqp.storable import printable
 from worker.consumer.batch import BatchResult
 from worker.consumer.decoding import Decoded
 from worker.consumer.headers import schema_version
 from worker.consumer.older_releases import is_retry
 from worker.runtime.health import Health
-from worker.runtime.logs import Reasons, log
+from worker.runtime.logger import log
 from worker.runtime.metrics import Metrics
+from worker.runtime.outage import Reasons
 from worker.runtime.showing import shown
 
 _ENDED = {APPLIED, REJECTED, FAILED}  # so the command has an outcome

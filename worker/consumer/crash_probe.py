@@ -8,7 +8,7 @@ from collections.abc import Callable, Sequence
 from time import monotonic
 
 from worker.amqp.wire import Message
-from worker.component import Heartbeat
+from worker.dispatch import Heartbeat
 
 DECODE_TIMEOUT_SECONDS = 10.0  # for one message
 HEARTBEAT_INTERVAL_SECONDS = 0.5

@@ -5,13 +5,15 @@ from contextlib import suppress
 
 from persistence.engine import errors
 from persistence.engine.database import Database
-from persistence.unit_of_work import require_write
+from persistence.write_probe import require_write
 from worker.consumer.active import LOCK_POLL_SECONDS, ActiveLock
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.decoding import Batch
-from worker.runtime.health import Health, require_schema
-from worker.runtime.logs import Outage
-from worker.runtime.stop import Patience, Pause
+from worker.runtime.backoff import Patience
+from worker.runtime.health import Health
+from worker.runtime.outage import Outage
+from worker.runtime.pause import Pause
+from worker.runtime.schema_check import require_schema
 
 MAX_BATCHES_FOR_DRY_RUNS = 16
 

@@ -7,14 +7,15 @@ from time import monotonic
 
 from persistence.engine import errors
 from worker.amqp.broker import Broker
-from worker.amqp.channels import Intake
 from worker.amqp.declarations import dead_letter_queue
+from worker.amqp.intake import Intake
 from worker.consumer.batch import BatchProcessor, BatchResult
 from worker.consumer.decoding import Batch
 from worker.consumer.deliveries import Deliveries
+from worker.runtime.backoff import Backoff
 from worker.runtime.exceptions import BrokerUnavailable
-from worker.runtime.logs import Reasons, log
-from worker.runtime.stop import Backoff
+from worker.runtime.logger import log
+from worker.runtime.outage import Reasons
 from worker.settings import Settings
 
 MAX_RECONNECT_SECONDS = 60.0

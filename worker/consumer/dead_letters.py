@@ -2,8 +2,8 @@
 
 from collections.abc import Mapping, Sequence
 
-from persistence.messages.outbox import DeadLetter
-from schemas.message import Undecodable
+from persistence.messages.models import DeadLetter
+from schemas.errors import Undecodable
 from worker.consumer.decoding import TOO_LARGE, Decoded
 from worker.consumer.error_texts import traceback_of
 

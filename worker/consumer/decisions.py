@@ -40,14 +40,14 @@ from typing import NamedTuple
 
 from domain.exceptions import DomainError
 from persistence.messages.inbox import InboxEntry
-from persistence.messages.outbox import FAILED, RETRYING
+from persistence.messages.results import FAILED, RETRYING
 from persistence.messages.retries import ATTEMPT, DATE, LOCK, TURN
 from persistence.tables import NEVER
-from schemas.message import Undecodable
+from schemas.errors import Undecodable
 from worker.consumer import older_releases
 from worker.consumer.decoding import CRASH, UNKNOWN_TYPE, Decoded
 from worker.consumer.headers import date_of, expected_version
-from worker.settings import NOT_ALLOWED
+from worker.permissions import NOT_ALLOWED
 
 LOCK_RETRY_DELAY = timedelta(seconds=2)
 

@@ -7,18 +7,15 @@ from hashlib import sha256
 from typing import Any, NamedTuple
 
 from domain.messages import Command, CommandID
-from persistence.messages.outbox import StoredCommand
+from persistence.messages.models import StoredCommand
 from persistence.messages.retries import RetryRow
-from schemas.codec import Codec, digest, parse, uuid_or_none
-from schemas.message import Undecodable
+from schemas.codec import Codec, uuid_or_none
+from schemas.digests import digest
+from schemas.errors import Undecodable
+from schemas.json_body import parse
 from worker.amqp import wire
 from worker.amqp.wire import Message, from_store
-from worker.consumer.content_types import _JSON as _JSON  # noqa  TEMPORARY
-from worker.consumer.content_types import _PARAMETER as _PARAMETER  # noqa  TEMPORARY
-from worker.consumer.content_types import _PLAIN as _PLAIN  # noqa  TEMPORARY
-from worker.consumer.content_types import _USUAL as _USUAL  # noqa  TEMPORARY
-from worker.consumer.content_types import _normal as _normal  # noqa  TEMPORARY
-from worker.consumer.content_types import wrong_format as wrong_format  # noqa  TEMPORARY
+from worker.consumer.content_types import wrong_format
 from worker.consumer.headers import schema_version
 from worker.runtime.exceptions import Quit
 

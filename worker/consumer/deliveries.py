@@ -1,10 +1,10 @@
 """Takes messages from a queue, decodes them, and acknowledges them."""
 
-from worker.amqp.channels import Intake
-from worker.component import Heartbeat
+from worker.amqp.intake import Intake
 from worker.consumer.crash_probe import find_crashing_messages
 from worker.consumer.decoding import Batch, Decoded, Decoder
-from worker.runtime.presence import Activity
+from worker.dispatch import Heartbeat
+from worker.runtime.activity import Activity
 
 
 class Deliveries:

@@ -5,7 +5,7 @@ import traceback
 
 from persistence.aggregates.load_errors import AggregateLoadError
 from persistence.config.masking import without_secrets
-from worker.amqp.wire import printable
+from worker.amqp.storable import printable
 
 MAX_TRACEBACK = 8192  # the part of a traceback that a dead letter keeps
 _MOST_CAUSES = 10
@@ -22,7 +22,9 @@ def summary_of(error: Exception) -> str:
 
 def reason_of(error: Exception) -> str:
     """Return the class of the error and the beginning of its message, without secrets."""
-    message = getattr(error, "said", None) or error  # the database's own message has more detail
+    message = (
+        getattr(error, "server_message", None) or error
+    )  # the database's own message has more detail
     text = without_secrets(printable(message, _MASKED))
     return f"{type(error).__name__}: {printable(text)}"
 

@@ -5,9 +5,9 @@ from collections.abc import Mapping
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
+from schemas.errors import Undecodable
 from schemas.fields import Timestamp
-from schemas.fields.numbers import whole
-from schemas.message import Undecodable
+from schemas.fields.json_numbers import whole
 from worker.amqp.wire import EXPECTED_HEADER, VERSION_HEADER
 
 DELIVER_AT = "deliver-at"

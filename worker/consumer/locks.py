@@ -3,7 +3,7 @@
 from time import monotonic
 from typing import NamedTuple
 
-from worker.runtime.logs import log
+from worker.runtime.logger import log
 
 SKIP_LOCKED_SECONDS = 30.0  # after a lock was held for too long
 LOCKED_TABLE_RETRY_SECONDS = 2.0

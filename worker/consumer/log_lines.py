@@ -5,9 +5,9 @@ from collections.abc import Mapping
 from logging import DEBUG, WARNING
 from typing import Any
 
-from persistence.relay import OutboxRow
+from persistence.outbox_rows import OutboxRow
 from worker.amqp import wire
-from worker.amqp.wire import carried
+from worker.amqp.correlation import carried
 from worker.component import Component
 from worker.consumer.decoding import Decoded
 from worker.consumer.error_texts import (
@@ -15,7 +15,7 @@ from worker.consumer.error_texts import (
     traceback_of,
 )
 from worker.consumer.trace_headers import _trace
-from worker.runtime.logs import log
+from worker.runtime.logger import log
 
 IN_DEV = "STARTED_BY_DEV" in os.environ  # Developers read this log, so it may show more.
 

@@ -7,7 +7,7 @@ from persistence.engine.errors import PersistenceError
 from persistence.engine.locks import LockSession
 from worker.amqp.broker import Broker
 from worker.consumer.active import ActiveLock
-from worker.runtime.logs import log
+from worker.runtime.logger import log
 
 
 class DueNotifications:

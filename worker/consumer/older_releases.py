@@ -8,7 +8,8 @@ from uuid import UUID
 
 from persistence.messages.inbox import InboxEntry
 from persistence.unit_of_work import UnitOfWork
-from schemas.codec import digest, digests_of_equals, parse
+from schemas.digests import digest, digests_of_equals
+from schemas.json_body import parse
 from worker.amqp.wire import ATTEMPT_HEADER, Message
 from worker.consumer.decoding import Decoded
 

@@ -5,33 +5,17 @@ from typing import Any
 
 from domain.messages import Event
 from persistence.aggregates.identity_map import SavedEvent
-from persistence.messages.outbox import Outbox, OutgoingMessage
+from persistence.messages.models import OutgoingMessage
+from persistence.messages.outbox import Outbox
 from schemas.codec import EncodedEvent
 from worker.amqp import wire
+from worker.amqp.correlation import carried
 from worker.amqp.declarations import dead_letter_queue
-from worker.amqp.wire import Message, carried
+from worker.amqp.wire import Message
 from worker.component import Component
-from worker.consumer.dead_letters import letter as letter  # noqa  TEMPORARY
-from worker.consumer.dead_letters import letter_of_fault as letter_of_fault  # noqa  TEMPORARY
 from worker.consumer.decoding import Decoded
-from worker.consumer.error_texts import _MASKED as _MASKED  # noqa  TEMPORARY
-from worker.consumer.error_texts import _MOST_CAUSES as _MOST_CAUSES  # noqa  TEMPORARY
-from worker.consumer.error_texts import MAX_TRACEBACK as MAX_TRACEBACK  # noqa  TEMPORARY
-from worker.consumer.error_texts import _end as _end  # noqa  TEMPORARY
-from worker.consumer.error_texts import frames_of as frames_of  # noqa  TEMPORARY
-from worker.consumer.error_texts import reason_of as reason_of  # noqa  TEMPORARY
-from worker.consumer.error_texts import summary_of as summary_of  # noqa  TEMPORARY
-from worker.consumer.error_texts import traceback_of as traceback_of  # noqa  TEMPORARY
-from worker.consumer.log_lines import IN_DEV as IN_DEV  # noqa  TEMPORARY
-from worker.consumer.log_lines import Failures as Failures  # noqa  TEMPORARY
-from worker.consumer.log_lines import Line as Line  # noqa  TEMPORARY
-from worker.consumer.log_lines import _line as _line  # noqa  TEMPORARY
-from worker.consumer.log_lines import line_about as line_about  # noqa  TEMPORARY
-from worker.consumer.log_lines import line_about_outgoing as line_about_outgoing  # noqa  TEMPORARY
-from worker.consumer.trace_headers import _TRACEPARENT as _TRACEPARENT  # noqa  TEMPORARY
-from worker.consumer.trace_headers import _TRACESTATE as _TRACESTATE  # noqa  TEMPORARY
-from worker.consumer.trace_headers import _trace as _trace  # noqa  TEMPORARY
-from worker.runtime.logs import log
+from worker.consumer.trace_headers import _trace
+from worker.runtime.logger import log
 
 
 class Outcomes:

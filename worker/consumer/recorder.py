@@ -6,18 +6,19 @@ from uuid import UUID
 
 from domain.exceptions import DomainError
 from domain.messages import CommandFailed, CommandRejected
-from persistence.messages import outbox
+from persistence.messages import results
 from persistence.messages.inbox import InboxEntry
-from persistence.messages.outbox import DeadLetter, Ending, OutgoingMessage
+from persistence.messages.models import DeadLetter, OutgoingMessage
+from persistence.messages.results import Ending
 from persistence.unit_of_work import UnitOfWork
-from worker.amqp.wire import printable
+from worker.amqp.storable import printable
 from worker.component import Component
 from worker.consumer import older_releases
 from worker.consumer.attempts import Attempt
 from worker.consumer.decisions import is_awaited_attempt
 from worker.consumer.decoding import Decoded
 from worker.consumer.outcomes import Outcomes
-from worker.settings import NOT_ALLOWED
+from worker.permissions import NOT_ALLOWED
 
 
 class NewRow(NamedTuple):
@@ -43,7 +44,7 @@ class Recorder:
     def applied(self, item: Decoded, outcome: OutgoingMessage) -> Ending:
         """Record a command whose events, including its `outcome`, are in the outbox."""
         self.outcomes.reply(item, outcome)
-        return self._record(item, outbox.APPLIED, outcome)
+        return self._record(item, results.APPLIED, outcome)
 
     def rejected(self, item: Decoded, rejection: DomainError, version: int | None) -> Ending:
         assert item.command_id is not None
@@ -54,7 +55,7 @@ class Recorder:
             reason=printable(rejection),
         )
         outcome = self.outcomes.of_ending(event, item.message, version)
-        return self._announce(item, outbox.REJECTED, outcome)
+        return self._announce(item, results.REJECTED, outcome)
 
     def failed(
         self, item: Decoded, dead_letter: DeadLetter, public_reason: str | None = None
@@ -75,13 +76,13 @@ class Recorder:
         entry = self._unit.inbox.get(item.command_id)
         owns_id = is_awaited_attempt(item, entry) if entry else dead_letter.kind != NOT_ALLOWED
         if item.command_id and owns_id:
-            return self._announce(item, outbox.FAILED, outcome)
+            return self._announce(item, results.FAILED, outcome)
         self.outcomes.reply(item, outcome)
-        return outbox.DEAD
+        return results.DEAD
 
     def waiting(self, item: Decoded, attempt: Attempt, row: NewRow) -> Ending:
         """Store a command for an attempt. A row that it already has is replaced."""
-        self._record(item, outbox.RETRYING, attempt_number=attempt.number)
+        self._record(item, results.RETRYING, attempt_number=attempt.number)
         self._unit.retries.add(
             item.message.stored(**attempt.headers),
             command_id=item.command_id,
@@ -89,21 +90,21 @@ class Recorder:
             askers=item.row.askers if item.row else None,
             **row._asdict(),
         )
-        return outbox.RETRYING
+        return results.RETRYING
 
     def duplicate(self, item: Decoded, entry: InboxEntry) -> Ending:
         """Answer a copy of a known command: now if that has ended, else when it does."""
         message = item.message
         reply_to = None if older_releases.is_retry(message) else message.reply_to
-        if entry.status == outbox.RETRYING:
+        if entry.status == results.RETRYING:
             if reply_to:
                 asker = [reply_to, message.correlation_id]
                 self._unit.retries.add_asker(entry.command_id, entry.attempt, asker)
         elif reply_to and (outcome := self._unit.inbox.outcome(entry)):
             self.outcomes.reply(item, outcome)
-        return outbox.DUPLICATE
+        return results.DUPLICATE
 
-    def _announce(self, item: Decoded, status: outbox.Status, outcome: OutgoingMessage) -> Ending:
+    def _announce(self, item: Decoded, status: results.Status, outcome: OutgoingMessage) -> Ending:
         self._unit.outbox.add(outcome)
         self.outcomes.reply(item, outcome)
         return self._record(item, status, outcome)
@@ -111,7 +112,7 @@ class Recorder:
     def _record(
         self,
         item: Decoded,
-        status: outbox.Status,
+        status: results.Status,
         outcome: OutgoingMessage | None = None,
         *,
         attempt_number: int | None = None,
@@ -120,12 +121,12 @@ class Recorder:
         command_id = item.command_id
         assert command_id is not None
         entry = self._unit.inbox.get(command_id)
-        if entry and entry.status == outbox.RETRYING:
+        if entry and entry.status == results.RETRYING:
             self._unit.retries.settled(command_id)
         number = attempt_number or (entry.attempt if entry else 1)
         digest = entry.digest if entry and item.row else item.digest
         # The outcome of an applied command names its aggregate in a header.
-        is_applied = status == outbox.APPLIED
+        is_applied = status == results.APPLIED
         aggregate_id = None if is_applied else self._component.aggregate_id(item.command)
         self._unit.inbox.record(
             InboxEntry(command_id, digest, status, number, outcome, aggregate_id)

@@ -17,14 +17,14 @@ from math import ceil, inf
 from time import monotonic
 from uuid import UUID
 
-from persistence.engine.bulk import PAGE_BYTES
 from persistence.engine.database import Database
+from persistence.engine.queries import PAGE_BYTES
 from persistence.messages.due_commands import Candidate, DueCommands
-from persistence.messages.outbox import RETRYING
+from persistence.messages.results import RETRYING
 from persistence.messages.retries import ATTEMPT, LOCK, RetryRow
 from worker.consumer.batch import BatchResult
 from worker.consumer.decoding import Decoded, Decoder
-from worker.runtime.logs import log
+from worker.runtime.logger import log
 
 ROWS_OWED_PER_JOIN = 2
 MIN_ROWS_PER_TURN = 16  # Rows of one aggregate share the cost of locking, loading and saving it.

@@ -8,15 +8,17 @@ from domain.exceptions import DomainError, VersionConflict
 from domain.messages import Command
 from persistence.aggregates.load_errors import AggregateLoadError
 from persistence.engine.errors import PersistenceError
-from persistence.messages import outbox
+from persistence.messages import results
 from persistence.messages.inbox import InboxEntry
-from persistence.messages.outbox import Ending, OutgoingMessage
+from persistence.messages.models import OutgoingMessage
+from persistence.messages.results import Ending
 from persistence.messages.retries import ATTEMPT, DATE, LOCK, TURN, RetryRow, in_microseconds
 from persistence.unit_of_work import UnitOfWork
-from schemas.message import Undecodable
-from worker.amqp.wire import NEW_HEADER, Message, printable
-from worker.component import Component, Handlers
-from worker.consumer import attempts, older_releases, outcomes
+from schemas.errors import Undecodable
+from worker.amqp.storable import printable
+from worker.amqp.wire import NEW_HEADER, Message
+from worker.component import Component
+from worker.consumer import attempts, dead_letters, error_texts, log_lines, older_releases
 from worker.consumer.builtin import BuiltinCommand, BuiltinHandlers
 from worker.consumer.decisions import (
     Decision,
@@ -33,6 +35,7 @@ from worker.consumer.decisions import (
 from worker.consumer.decoding import CRASH, Decoded
 from worker.consumer.recorder import NewRow, Recorder
 from worker.consumer.wait_lists import WaitLists
+from worker.dispatch import Handlers
 from worker.runtime.showing import harmless
 
 # No batch of another consumer holds a lock for so long.
@@ -66,7 +69,7 @@ class Settlement:
         self._hung_command_ids = hung_command_ids
         self._recorder = Recorder(unit, component)
         self._builtin = BuiltinHandlers(unit, component, self._recorder)
-        self.failures = outcomes.Failures(component)
+        self.failures = log_lines.Failures(component)
         self.kept_row_ids: set[int] = set()
         self.met_long_lock = False
 
@@ -92,7 +95,7 @@ class Settlement:
             case FailAttempt():
                 return self._fail_attempt(item, decision.error)
             case Ignore():
-                return outbox.IGNORED
+                return results.IGNORED
 
     def _run(self, item: Decoded, expected_version: int | None) -> Ending:
         """Call the handler. Its result is one of applied, rejected and a failed attempt."""
@@ -137,7 +140,7 @@ class Settlement:
 
     def _duplicate(self, item: Decoded, entry: InboxEntry) -> Ending:
         """Answer a copy. If the command waits but has lost its row, the copy becomes that row."""
-        if entry.status == outbox.RETRYING:
+        if entry.status == results.RETRYING:
             key = self._wait_lists.key_of(item)
             if older_releases.restore_row(self._unit, item, entry, key, self._now) and key:
                 self._wait_lists.note_dated_row(key)
@@ -153,7 +156,7 @@ class Settlement:
 
     def _fail(self, item: Decoded, entry: InboxEntry | None, decision: Fail) -> Ending:
         if decision.fault:
-            return self._recorder.failed(item, outcomes.letter_of_fault(item, decision.fault))
+            return self._recorder.failed(item, dead_letters.letter_of_fault(item, decision.fault))
         reason = decision.reason
         if decision.kind in (CRASH, "expired"):
             self.failures.add("command given up", item, entry.attempt if entry else 1, reason)
@@ -164,7 +167,7 @@ class Settlement:
             reason += (
                 f" The cause is its handler, or loading aggregate {aggregate_id} from {table}."
             )
-        dead_letter = outcomes.letter(item, decision.kind, reason)
+        dead_letter = dead_letters.letter(item, decision.kind, reason)
         return self._recorder.failed(item, dead_letter, decision.reason)
 
     def _fail_attempt(self, item: Decoded, error: Exception) -> Ending:
@@ -174,11 +177,11 @@ class Settlement:
         if attempt.tries >= self._settings.max_attempts:
             return self._fail_last_attempt(item, attempt, error)
         due_at = self._unit.now() + attempts.delay_after(attempt.tries, self._settings.retry_delays)
-        summary = outcomes.summary_of(error)
+        summary = error_texts.summary_of(error)
         self.failures.add(
             "attempt failed", item, attempt.number, summary, next_at=due_at.isoformat()
         )
-        row = NewRow(due_at, ATTEMPT, error=printable(harmless(outcomes.reason_of(error))))
+        row = NewRow(due_at, ATTEMPT, error=printable(harmless(error_texts.reason_of(error))))
         if self._settings.ordered_retries:
             row = self._as_first_in_list(item, row)
         else:
@@ -188,13 +191,17 @@ class Settlement:
     def _fail_last_attempt(
         self, item: Decoded, attempt: attempts.Attempt, error: Exception
     ) -> Ending:
-        summary = outcomes.summary_of(error)
+        summary = error_texts.summary_of(error)
         self.failures.add("attempt failed, command given up", item, attempt.number, summary)
         if isinstance(error, Undecodable):  # a stored command of a type that is still unknown
-            dead_letter = outcomes.letter(item, error.kind, error.reason, attempts=attempt.history)
+            dead_letter = dead_letters.letter(
+                item, error.kind, error.reason, attempts=attempt.history
+            )
             return self._recorder.failed(item, dead_letter)
-        reason = outcomes.reason_of(error)
-        dead_letter = outcomes.letter(item, "failed", reason, attempts=attempt.history, error=error)
+        reason = error_texts.reason_of(error)
+        dead_letter = dead_letters.letter(
+            item, "failed", reason, attempts=attempt.history, error=error
+        )
         public_reason = f"It could not be applied; attempts: {attempt.tries}."
         return self._recorder.failed(item, dead_letter, public_reason)
 
@@ -234,7 +241,7 @@ class Settlement:
             self._wait_lists.block(row.line)
         if wait.reason == row.reason == LOCK:
             self.met_long_lock |= in_microseconds(self._now) - row.place > LONG_LOCK_MICROSECONDS
-        return outbox.RETRYING
+        return results.RETRYING
 
     def _as_first_in_list(self, item: Decoded, new_row: NewRow) -> NewRow:
         """Place a row so that all later commands of its aggregate wait behind it."""

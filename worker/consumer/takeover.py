@@ -28,8 +28,9 @@ from worker.amqp.token import Token, claim_token
 from worker.amqp.topology import see
 from worker.consumer.active import ActiveLock
 from worker.runtime.health import Health
-from worker.runtime.logs import Reasons, log
-from worker.runtime.stop import Pause
+from worker.runtime.logger import log
+from worker.runtime.outage import Reasons
+from worker.runtime.pause import Pause
 from worker.settings import Settings
 
 POLL_INTERVAL_SECONDS = 0.2

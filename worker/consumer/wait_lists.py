@@ -6,8 +6,8 @@ from datetime import datetime
 from uuid import UUID
 
 from persistence.messages.list_heads import ListHead
-from schemas.codec import parse
-from schemas.message import Undecodable
+from schemas.errors import Undecodable
+from schemas.json_body import parse
 from worker.aggregate_entry import Named
 from worker.component import Component
 from worker.consumer.decisions import WaitListState

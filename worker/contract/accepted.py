@@ -5,7 +5,7 @@ from datetime import date
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from persistence.config.environment import text_of
+from persistence.config.text_files import text_of
 from worker.contract.rules import RULES
 from worker.runtime.exceptions import Unusable
 

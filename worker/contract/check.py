@@ -6,13 +6,11 @@ from datetime import date
 from pathlib import Path
 from typing import NamedTuple
 
-from persistence.config.environment import text_of
+from persistence.config.text_files import text_of
 from worker.contract.accepted import AcceptedChange
-from worker.contract.accepted import read_accepted as read_accepted  # noqa  TEMPORARY
 from worker.contract.comparison import Finding, compare_documents
 from worker.contract.differences import Json
 from worker.contract.rules import ERROR, LEVELS
-from worker.contract.stored_commands import unreadable as unreadable  # noqa  TEMPORARY
 from worker.runtime.exceptions import Unusable
 
 
@@ -20,8 +18,8 @@ class Report(NamedTuple):
     """The result of the compatibility check, as lines to print.
 
     Attributes:
-        broken: The incompatible changes, which fail the check.
-        told: The warnings, compatible changes and accepted changes, which do not fail it.
+        errors: The incompatible changes, which fail the check.
+        notes: The warnings, compatible changes and accepted changes, which do not fail it.
     """
 
     broken: list[str]

@@ -23,7 +23,6 @@ from worker.contract.asyncapi import (
     message_key,
 )
 from worker.contract.differences import Json
-from worker.contract.messages import EXAMPLE_ID as EXAMPLE_ID  # noqa  TEMPORARY
 from worker.contract.messages import command_message, event_message
 from worker.settings import Settings
 

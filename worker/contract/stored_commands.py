@@ -3,8 +3,8 @@
 from collections import Counter
 
 from persistence.engine.database import Database
-from persistence.messages.outbox import StoredCommand
-from persistence.operations.commands import sent_again
+from persistence.messages.models import StoredCommand
+from persistence.operations.waiting import sent_again
 from schemas.errors import Undecodable
 from worker.amqp.wire import from_store
 from worker.component import Component

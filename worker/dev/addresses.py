@@ -8,7 +8,7 @@ from dataclasses import replace
 from pathlib import Path
 from random import Random
 
-from worker.console.visitors import ConsoleSettings
+from worker.console.settings import ConsoleSettings
 from worker.dev import ports
 from worker.dev.ports import LOOPBACK, free_port, is_port_free
 from worker.dev.progress import dev_console, doing

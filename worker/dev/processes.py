@@ -205,9 +205,3 @@ def worker(environment: Mapping[str, str], *arguments: str) -> str:
 def start(command: str, environment: Mapping[str, str], log: Path | None = None) -> ServerProcess:
     """Start a long-running command of the worker. It shuts down when this process exits."""
     return ServerProcess([*WORKER_PROGRAM, command], log, environment, stop_signal=signal.SIGTERM)
-
-
-from worker.dev.errors import ServerFailed as ServerFailed  # noqa  TEMPORARY
-from worker.dev.ports import LISTENING_PORTS as LISTENING_PORTS  # noqa  TEMPORARY
-from worker.dev.ports import LOOPBACK as LOOPBACK  # noqa  TEMPORARY
-from worker.dev.ports import free_port as free_port  # noqa  TEMPORARY

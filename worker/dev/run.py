@@ -9,7 +9,7 @@ from pathlib import Path
 from persistence.config.project import program
 from persistence.engine.locks import FileLock
 from worker.amqp.url import first_node
-from worker.console.visitors import ConsoleSettings, read_console_settings
+from worker.console.settings import ConsoleSettings, read_console_settings
 from worker.dev.addresses import broker_variables, choose_console_url, choose_readiness_urls
 from worker.dev.errors import ServerFailed
 from worker.dev.processes import ended_by_signals
@@ -88,6 +88,3 @@ def lock_sqlite_database(database_url: str) -> Iterator[None]:
         yield
     finally:
         lock.release()
-
-
-from worker.dev.progress import doing as doing  # noqa  TEMPORARY

@@ -73,11 +73,4 @@ def _require_reachable_broker(url: str) -> None:
         raise ServerFailed(f"AMQP_URL: {error}") from None
 
 
-from worker.dev.docker_compose import ADMIN as ADMIN  # noqa  TEMPORARY
-from worker.dev.docker_compose import has_compose as has_compose  # noqa  TEMPORARY
-from worker.dev.docker_compose import passwords as passwords  # noqa  TEMPORARY
-from worker.dev.docker_compose import service as service  # noqa  TEMPORARY
-from worker.dev.private_rabbitmq import NO_EPMD_OF_ITS_OWN as NO_EPMD_OF_ITS_OWN  # noqa  TEMPORARY
-from worker.dev.private_rabbitmq import PrivateRabbitMQ as PrivateRabbitMQ  # noqa  TEMPORARY
-from worker.dev.private_rabbitmq import rabbitmq_scripts as rabbitmq_scripts  # noqa  TEMPORARY
-from worker.dev.private_rabbitmq import version as version  # noqa  TEMPORARY
+from worker.dev.docker_compose import ADMIN

@@ -9,7 +9,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.operations.groups import Groups
 from persistence.operations.processes import LATE
-from persistence.operations.server import look_at_work
+from persistence.operations.work_status import look_at_work
 from worker.amqp.declarations import declarations
 from worker.doctor import stored_aggregates
 from worker.doctor.broker import examine_broker, examine_feature_flags, explain_broker_error
@@ -112,6 +112,3 @@ def _confirm_foreign_consumers(settings: Settings, reader: Database) -> Findings
     second_report.take(BROKER, _run_broker_checks(settings, second_report))
     processes = look_at_work(reader, settings.component_name).processes
     yield from find_foreign_consumers(second_report.queue_status, processes, settings)
-
-
-from worker.doctor.configuration import unreadable as unreadable  # noqa  TEMPORARY

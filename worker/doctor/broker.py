@@ -2,7 +2,7 @@
 
 from persistence.config.project import program
 from worker.amqp.broker import Broker
-from worker.amqp.topology import Management
+from worker.amqp.management import Management
 from worker.amqp.url import Node, first_node, nodes
 from worker.doctor.findings import BROKER, Finding, Findings
 from worker.doctor.permissions import examine_permissions, set_permissions_command

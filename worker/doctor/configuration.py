@@ -1,7 +1,7 @@
 """Checks of the settings and of the configured aggregates."""
 
 from persistence.engine.errors import MappingError
-from schemas.message import CatalogueError
+from schemas.errors import CatalogueError
 from worker.composition import compose
 from worker.doctor.findings import SETTINGS, Finding, Findings
 from worker.runtime.exceptions import SettingsError

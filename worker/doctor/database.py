@@ -6,16 +6,19 @@ from sqlite3 import sqlite_version
 from persistence.config.masking import shown_url
 from persistence.config.project import program
 from persistence.engine import errors
-from persistence.engine.database import Database, check_database
+from persistence.engine.database import Database
+from persistence.engine.database_checks import check_database
 from persistence.operations import server
-from persistence.schema.history import check_tables, is_no_file, revisions
+from persistence.schema.history import revisions
+from persistence.schema.inspection import is_no_file
 from persistence.schema.migrating import check_schema
 from persistence.schema.number_check import check_number_columns
-from persistence.unit_of_work import require_write
+from persistence.schema.table_check import check_tables
+from persistence.write_probe import require_write
 from worker.doctor.failover import examine_failover
 from worker.doctor.findings import DATABASE, Finding, Findings
 from worker.doctor.queue_status import QueueStatus
-from worker.runtime.showing import length
+from worker.runtime.units import length
 
 MAX_CLOCK_SKEW_SECONDS = 5.0
 
@@ -103,8 +106,8 @@ def check_schema_version(database: Database) -> Finding:
     check_number_columns(database)
     if is_current:
         check_tables(database)
-        applied_revisions = ", ".join(sorted(revisions(database)))
-        return DATABASE.ok(f"The schema is up to date (at {applied_revisions}).")
+        revision_ids = ", ".join(sorted(revisions(database)))
+        return DATABASE.ok(f"The schema is up to date (at {revision_ids}).")
     sentence = "The schema is ahead of this program: a newer release has migrated it."
     return DATABASE.warning(sentence, "Nothing while that one is rolled out; else deploy it, too.")
 
@@ -132,6 +135,3 @@ def examine_read_database(database: Database) -> Findings:
         yield DATABASE.wrong(sentence, "Let the replica catch up, or correct READ_DATABASE_URL.")
     else:
         yield DATABASE.ok(f"The query side can read {url}.")
-
-
-from worker.doctor.privileges import examine_privileges as examine_privileges  # noqa  TEMPORARY

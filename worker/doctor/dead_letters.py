@@ -4,9 +4,9 @@ from textwrap import shorten
 
 from persistence.config.project import program
 from persistence.operations.groups import Group, Groups
-from persistence.operations.server import Work
+from persistence.operations.work_status import Work
 from worker.doctor.findings import WORK, Finding, Findings
-from worker.runtime.showing import counted, length
+from worker.runtime.units import counted, length
 
 MAX_REASON_CHARACTERS = 120
 

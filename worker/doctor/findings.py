@@ -18,7 +18,7 @@ class Finding(NamedTuple):
         subject: The part of the system that was checked, such as `broker`.
         state: `OK`, `WARNING`, `WRONG` or `UNKNOWN`.
         sentence: The description for the operator.
-        way_out: The advice on how to fix the problem.
+        remedy: The advice on how to fix the problem.
         redacted_sentence: The sentence without text from message bodies. Empty if the sentence
             contains no such text.
         page: The path of the console page that shows the details.

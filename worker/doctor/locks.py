@@ -1,8 +1,9 @@
 """Findings about commands that are blocked by database locks."""
 
-from persistence.operations.server import Holder, Work
+from persistence.operations.lock_waits import Holder
+from persistence.operations.work_status import Work
 from worker.doctor.findings import WORK, Finding
-from worker.runtime.showing import counted, length
+from worker.runtime.units import counted, length
 
 MAX_LOCK_HOLDERS_SHOWN = 3
 

@@ -3,7 +3,7 @@
 from persistence.engine.database import Database
 from persistence.operations import server
 from worker.doctor.findings import DATABASE, Finding, Findings
-from worker.runtime.showing import length
+from worker.runtime.units import length
 
 # The fraction of a sequence's range that may be used up before it is reported.
 SEQUENCE_WARNING_FRACTION = 0.5

@@ -3,7 +3,8 @@
 from http import HTTPStatus
 from typing import Any
 
-from worker.amqp.topology import NOT_FOUND, Management
+from worker.amqp.management import Management
+from worker.amqp.reply_codes import NOT_FOUND
 from worker.doctor.findings import BROKER, Finding
 from worker.runtime.exceptions import NotAnswered
 from worker.settings import Settings

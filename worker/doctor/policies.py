@@ -3,7 +3,7 @@
 from typing import Any, NamedTuple
 
 from worker.amqp.declarations import DELIVERY_LIMIT, NO_DELIVERY_LIMIT, dead_letter_queue
-from worker.amqp.topology import Management
+from worker.amqp.management import Management
 from worker.consumer.batch_runner import GIVE_BACK_AFTER_SECONDS
 from worker.doctor.findings import TOPOLOGY, WARNING, WRONG, Finding, Findings
 from worker.doctor.management import get_resource_or_none

@@ -16,11 +16,11 @@ from persistence.operations.processes import (
     WAITING_TO_TAKE_OVER,
     Process,
 )
-from persistence.operations.server import Work
+from persistence.operations.work_status import Work
 from worker.doctor.findings import PROCESSES, Finding, Findings
 from worker.doctor.locks import describe_lock_holders
 from worker.doctor.queue_status import QueueStatus
-from worker.runtime.showing import counted, length
+from worker.runtime.units import counted, length
 from worker.runtime.watchdog import patience
 from worker.settings import Settings
 

@@ -2,9 +2,10 @@
 
 from typing import NamedTuple
 
-from worker.amqp.topology import Management, Seen
+from worker.amqp.management import Management
+from worker.amqp.topology import Seen
 from worker.doctor.management import get_resource_or_none
-from worker.runtime.showing import counted
+from worker.runtime.units import counted
 
 
 class QueueStatus(NamedTuple):

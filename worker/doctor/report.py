@@ -1,18 +1,11 @@
 """The doctor's report: all findings in order, with a summary and an exit code."""
 
-from worker.doctor.findings import OK as OK  # noqa  TEMPORARY
-from worker.doctor.findings import SETTINGS as SETTINGS  # noqa  TEMPORARY
-from worker.doctor.findings import UNKNOWN as UNKNOWN  # noqa  TEMPORARY
-from worker.doctor.findings import WARNING as WARNING  # noqa  TEMPORARY
-from worker.doctor.findings import WRONG as WRONG  # noqa  TEMPORARY
-from worker.doctor.findings import WORK as WORK  # noqa  TEMPORARY
-from worker.doctor.findings import Finding as Finding  # noqa  TEMPORARY
 from collections import Counter
 from collections.abc import Iterable
 
 from persistence.engine.errors import PersistenceError
 from worker.amqp.declarations import Declaration
-from worker.doctor.findings import (  # noqa: F811
+from worker.doctor.findings import (
     OK,
     STATES_WORST_FIRST,
     SUBJECTS_IN_REPORT_ORDER,
@@ -24,15 +17,15 @@ from worker.doctor.findings import (  # noqa: F811
 )
 from worker.doctor.queue_status import QueueStatus
 from worker.runtime.exceptions import BrokerUnavailable
-from worker.runtime.logs import log
-from worker.runtime.showing import counted
+from worker.runtime.logger import log
+from worker.runtime.units import counted
 
 
 class Report:
     """Collects the findings of one run of the doctor's checks.
 
     Attributes:
-        missing: The queues and exchanges that do not exist on the broker.
+        missing_declarations: The queues and exchanges that do not exist on the broker.
         queue_status: The status of the command queue, or None if it could not be read.
     """
 

@@ -2,7 +2,7 @@
 
 from persistence.engine.database import Database
 from persistence.engine.errors import MappingError
-from schemas.message import CatalogueError
+from schemas.errors import CatalogueError
 from worker.composition import compose
 from worker.doctor.findings import DATABASE, Findings
 from worker.runtime.exceptions import SettingsError

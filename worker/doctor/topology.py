@@ -4,7 +4,9 @@ from persistence.config.project import program
 from worker.amqp import topology
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import Declaration, protecting_policy
-from worker.amqp.topology import ACCESS_REFUSED, Comparison, Management, Seen
+from worker.amqp.management import Management
+from worker.amqp.reply_codes import ACCESS_REFUSED
+from worker.amqp.topology import Comparison, Seen
 from worker.doctor.findings import TOPOLOGY, Finding
 from worker.doctor.management import get_resource_or_none
 from worker.runtime.exceptions import BrokerUnavailable
@@ -86,6 +88,3 @@ def _compare_through_management_api(management: Management, declaration: Declara
         if actual.get(name) != expected.get(name)
     ]
     return Comparison(None, ", ".join(differences))
-
-
-from worker.doctor.management import reachable as reachable  # noqa  TEMPORARY

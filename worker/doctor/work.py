@@ -1,7 +1,7 @@
 """Checks that messages keep flowing through the outbox, the waiting commands and the inbox."""
 
 from persistence.operations.groups import Groups
-from persistence.operations.server import Work
+from persistence.operations.work_status import Work
 from worker.doctor.dead_letters import (
     check_dead_letters,
     examine_causes_on_hold,
@@ -12,7 +12,7 @@ from worker.doctor.findings import WORK, Finding, Findings
 from worker.doctor.locks import explain_blocked_commands
 from worker.doctor.processes import check_relay, examine_processes, find_stalled_consumer
 from worker.doctor.queue_status import QueueStatus
-from worker.runtime.showing import length
+from worker.runtime.units import length
 from worker.settings import Settings
 
 MAX_BACKLOG_DELAY_SECONDS = 60

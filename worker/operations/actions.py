@@ -23,9 +23,9 @@ from persistence.operations.purging import purge_in_batches
 from persistence.operations.replays import Request, begin
 from persistence.operations.selection import MAX_AUDITED_IDS, Selection
 from persistence.operations.waiting import Waiting
-from persistence.schema.history import is_no_file
-from schemas.codec import parse
-from schemas.message import Undecodable
+from persistence.schema.inspection import is_no_file
+from schemas.errors import Undecodable
+from schemas.json_body import parse
 from worker.amqp.wire import CAUSATION_HEADER
 from worker.component import Component
 from worker.operations.correcting import corrected
@@ -33,8 +33,9 @@ from worker.operations.json_lines import to_json_line
 from worker.operations.replaying import Replay, Watch, replay_one
 from worker.operations.waiting import cancel, cancel_at_once
 from worker.runtime.exceptions import Missing, Unusable
-from worker.runtime.logs import log
-from worker.runtime.showing import json_text, time_before
+from worker.runtime.logger import log
+from worker.runtime.showing import json_text
+from worker.runtime.time_options import time_before
 from worker.settings import Settings
 
 MAX_NOTE_LENGTH = 2000  # characters in the note or the owner of a dead-letter group

@@ -5,8 +5,8 @@ from typing import Any
 from uuid import uuid4
 
 from persistence.messages.dead_letters import DeadLetterView
-from schemas.codec import parse
-from schemas.message import Undecodable
+from schemas.errors import Undecodable
+from schemas.json_body import parse
 from worker.amqp.wire import UNREADABLE
 from worker.component import Component
 from worker.consumer.decoding import Decoded

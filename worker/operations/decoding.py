@@ -5,14 +5,14 @@ from collections.abc import Hashable
 from domain.messages import CancelCommand
 from persistence.config.project import program
 from persistence.messages.dead_letters import DeadLetterView
-from persistence.messages.outbox import StoredCommand
-from schemas.message import Undecodable
+from persistence.messages.models import StoredCommand
+from schemas.errors import Undecodable
 from worker.amqp.wire import from_store
 from worker.component import Component
 from worker.consumer.decoding import Decoded, Decoder
+from worker.permissions import NOT_ALLOWED
 from worker.relay.unsendable import SENT_AS
 from worker.runtime.exceptions import NotReplayable
-from worker.settings import NOT_ALLOWED
 
 
 def read_stored(component: Component, command: StoredCommand) -> Decoded:

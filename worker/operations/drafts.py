@@ -6,8 +6,8 @@ from typing import Any, NamedTuple
 from uuid import uuid4
 
 from schemas.codec import Codec
-from schemas.fields.numbers import read_float
-from schemas.message import Undecodable
+from schemas.errors import Undecodable
+from schemas.fields.json_numbers import read_float
 
 
 class Draft(NamedTuple):

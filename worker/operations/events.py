@@ -4,8 +4,9 @@ from collections.abc import Collection
 from typing import Any
 from uuid import UUID
 
-from persistence.messages.outbox import OutgoingMessage
-from worker.amqp.wire import Message, printable
+from persistence.messages.models import OutgoingMessage
+from worker.amqp.storable import printable
+from worker.amqp.wire import Message
 from worker.operations.drafts import json_or_text
 
 Event = Message | OutgoingMessage  # an event that was received from the broker or read from a table

@@ -17,7 +17,7 @@ from persistence.operations.processes import (
     processes,
 )
 from persistence.operations.selection import Selection
-from worker.runtime.showing import counted, length
+from worker.runtime.units import counted, length
 
 SHIFT = timedelta(hours=12)  # how far back a handover report looks by default
 MAX_INCIDENTS_PER_SOURCE = 200  # the limit for dead-letter groups, and for audit entries

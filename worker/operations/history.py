@@ -7,7 +7,7 @@ from uuid import UUID
 
 from persistence.engine.database import Database
 from persistence.messages.dead_letters import DeadLetterView
-from persistence.messages.outbox import FAILED
+from persistence.messages.results import FAILED
 from persistence.operations.commands import CAUSATION_ID_HEADER, SEARCHED, Commands, KnownCommand
 from persistence.operations.letters import DeadLetterViews
 from persistence.operations.selection import Selection
@@ -16,7 +16,8 @@ from persistence.operations.waiting import Waiting
 from worker.component import Component
 from worker.operations.events import content_of
 from worker.operations.waiting import described
-from worker.settings import NOT_ALLOWED, Settings
+from worker.permissions import NOT_ALLOWED
+from worker.settings import Settings
 
 SHOWN = 50  # the maximum length of each list in a report: dead letters, events, commands
 OF_LETTERS = ("id", "died_at", "kind", "reason", "type")  # the fields of a listed dead letter
@@ -155,9 +156,3 @@ def _describe_command(command: KnownCommand) -> dict[str, Any]:
     """Return a command's state and outcome as a dict for display."""
     outcome = content_of(command.outcome) if command.outcome else None
     return {**command._asdict(), "outcome": outcome}
-
-
-from worker.operations.handover import SHIFT as SHIFT  # noqa  TEMPORARY
-from worker.operations.process_status import describe_process as describe_process  # noqa  TEMPORARY
-from worker.operations.handover import handover as handover  # noqa  TEMPORARY
-from worker.operations.handover import Incident as Incident  # noqa  TEMPORARY

@@ -1,9 +1,5 @@
 """Summarise dead letters for display: their content, their impact, and a replay's dry run."""
 
-from worker.operations.correcting import corrected as corrected  # noqa  TEMPORARY
-from worker.operations.json_lines import from_line as from_line  # noqa  TEMPORARY
-from worker.operations.decoding import owner_of as owner_of  # noqa  TEMPORARY
-from worker.operations.decoding import read_stored as read_stored  # noqa  TEMPORARY
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import asdict, dataclass
@@ -13,7 +9,7 @@ from uuid import UUID
 from persistence.messages.dead_letters import DeadLetterView
 from persistence.operations.letters import DeadLetterViews
 from worker.component import Component
-from worker.operations.decoding import decode_for_replay, owner_of  # noqa: F811
+from worker.operations.decoding import decode_for_replay, owner_of
 from worker.runtime.exceptions import Missing, NotReplayable
 
 MAX_LISTED_AGGREGATES = 3

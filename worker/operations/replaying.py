@@ -8,7 +8,7 @@ from typing import Any
 from uuid import UUID
 
 from persistence.engine.errors import PersistenceError
-from persistence.messages.outbox import FAILED
+from persistence.messages.results import FAILED
 from persistence.operations import states
 from persistence.operations.letters import DeadLetterViews
 from persistence.operations.replays import Operation, Operations, count_new_results

@@ -4,9 +4,11 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 
 from persistence.engine.errors import Collision
-from persistence.messages.dead_letters import DeadLetterView, fingerprint
+from persistence.messages.causes import fingerprint
+from persistence.messages.dead_letters import DeadLetterView
 from persistence.messages.inbox import InboxEntry
-from persistence.messages.outbox import FAILED, ORIGIN_HEADER, RETRYING
+from persistence.messages.outbox import ORIGIN_HEADER
+from persistence.messages.results import FAILED, RETRYING
 from persistence.operations.letters import origin_header_for
 from persistence.operations.replays import ReplayedCommand, record_replayed_messages
 from persistence.unit_of_work import UnitOfWork

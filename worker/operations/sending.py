@@ -1,27 +1,15 @@
 """Publish commands to the broker as any other program would, and receive their outcomes."""
 
-from worker.operations.drafts import Draft as Draft  # noqa  TEMPORARY
-from worker.operations.events import Event as Event  # noqa  TEMPORARY
-from worker.operations.history import OF_LETTERS as OF_LETTERS  # noqa  TEMPORARY
-from worker.operations.history import SHOWN as SHOWN  # noqa  TEMPORARY
-from worker.operations.waiting import cancel as cancel  # noqa  TEMPORARY
-from worker.operations.waiting import cancel_at_once as cancel_at_once  # noqa  TEMPORARY
-from worker.operations.events import content_of as content_of  # noqa  TEMPORARY
-from worker.operations.waiting import described as described  # noqa  TEMPORARY
-from worker.operations.drafts import draft as draft  # noqa  TEMPORARY
-from worker.operations.events import is_of_interest as is_of_interest  # noqa  TEMPORARY
-from worker.operations.drafts import json_or_text as json_or_text  # noqa  TEMPORARY
-from worker.operations.waiting import why_left as why_left  # noqa  TEMPORARY
 from collections import deque
 from collections.abc import Callable
 
 from domain.messages import CommandFailed, CommandRejected
 from persistence.config.project import program
 from worker.amqp.broker import Broker
-from worker.amqp.channels import Publisher, Sending
-from worker.amqp.topology import PRECONDITION_FAILED
+from worker.amqp.publisher import Publisher, Sending
+from worker.amqp.reply_codes import PRECONDITION_FAILED
 from worker.amqp.wire import DIRECT_REPLY, Message, properties_of_new_command
-from worker.operations.drafts import Draft  # noqa: F811
+from worker.operations.drafts import Draft
 from worker.runtime.exceptions import BrokerUnavailable, QueueMissing
 from worker.runtime.showing import json_text
 

@@ -4,11 +4,12 @@ from collections.abc import Callable, Sequence
 from math import inf
 from uuid import UUID
 
-from persistence.engine.bulk import PAGE_BYTES
+from persistence.engine.queries import PAGE_BYTES
 from persistence.messages.outbox import EVENT, REPLY
-from persistence.relay import OutboxRow, RelaySession
+from persistence.outbox_rows import OutboxRow
+from persistence.relay import RelaySession
 from worker.component import Component
-from worker.consumer.outcomes import IN_DEV
+from worker.consumer.log_lines import IN_DEV
 from worker.relay.source import Sent, Settled
 from worker.relay.unsendable import give_up_message
 from worker.runtime.metrics import Metrics

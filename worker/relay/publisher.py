@@ -8,15 +8,16 @@ from typing import Generic
 
 from persistence.relay import RelaySession
 from worker.amqp.broker import Broker
-from worker.amqp.channels import Publisher, Sending
-from worker.amqp.topology import ACCESS_REFUSED, INTERNAL_ERROR, OUTAGES
+from worker.amqp.publisher import Publisher, Sending
+from worker.amqp.reply_codes import ACCESS_REFUSED, INTERNAL_ERROR, OUTAGES
 from worker.amqp.wire import properties_of_message
 from worker.relay.policy import Policy
 from worker.relay.source import Item, Sent, Settled, Source
+from worker.runtime.backoff import Backoff
 from worker.runtime.exceptions import BrokerUnavailable, Unsendable
-from worker.runtime.logs import Reasons, log
+from worker.runtime.logger import log
 from worker.runtime.metrics import Metrics
-from worker.runtime.stop import Backoff
+from worker.runtime.outage import Reasons
 from worker.runtime.tracing import DEFAULT_EXCHANGE, Tracing
 from worker.settings import Settings
 

@@ -6,19 +6,25 @@ from time import monotonic
 from typing import Any
 
 from persistence.engine.errors import Conflict, PersistenceError, Refused, StorageUnavailable
-from persistence.relay import RelaySession, require_relaying
-from worker.amqp.topology import OUTAGES, Topology
+from persistence.outbox_rows import require_relaying
+from persistence.relay import RelaySession
+from worker.amqp.reply_codes import OUTAGES
+from worker.amqp.topology import Topology
 from worker.component import Component
 from worker.relay.outbox_source import event_source, reply_source
 from worker.relay.policy import EVENT_POLICY, REPLY_POLICY, SNAPSHOT_POLICY
 from worker.relay.publisher import BatchPublisher
 from worker.relay.retention import PURGE_INTERVAL_SECONDS, Purger, retention_days
 from worker.relay.snapshot_source import SnapshotSource
+from worker.runtime.backoff import Patience
 from worker.runtime.exceptions import BrokerUnavailable, Stopped
-from worker.runtime.health import Health, require_schema
-from worker.runtime.logs import Outage, log
+from worker.runtime.health import Health
+from worker.runtime.logger import log
 from worker.runtime.metrics import Metrics
-from worker.runtime.stop import TICK, Patience, Pause, StopFlag
+from worker.runtime.outage import Outage
+from worker.runtime.pause import TICK, Pause
+from worker.runtime.schema_check import require_schema
+from worker.runtime.stop import StopFlag
 
 POLL_INTERVAL_SECONDS = 3.0  # between two reads of the outbox if no notification comes
 SQLITE_POLL_INTERVAL_SECONDS = 0.05  # SQLite has no notifications.

@@ -6,12 +6,13 @@ from time import monotonic
 
 from persistence.engine.errors import PersistenceError
 from persistence.operations.audit import OLD_ENTRIES
-from persistence.operations.commands import OLD_SENDERS
 from persistence.operations.processes import KEPT, OLD_PROCESSES
-from persistence.operations.replays import OLD_LETTERS, OLD_OPERATIONS
-from persistence.relay import OLD_COMMANDS, Doubt, Ending, RelaySession
-from worker.consumer.outcomes import reason_of
-from worker.runtime.logs import log
+from persistence.operations.retention import OLD_LETTERS, OLD_OPERATIONS
+from persistence.operations.senders import OLD_SENDERS
+from persistence.relay import RelaySession
+from persistence.retention import OLD_COMMANDS, Doubt, Ending
+from worker.consumer.error_texts import reason_of
+from worker.runtime.logger import log
 from worker.settings import Settings
 
 PURGE_INTERVAL_SECONDS = 60.0

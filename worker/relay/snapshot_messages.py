@@ -5,10 +5,11 @@ from typing import Any, NamedTuple
 from uuid import UUID, uuid5
 
 from domain.messages import CommandID, Event, EventID, Snapshot, SnapshotSent
-from persistence.messages.outbox import OutgoingMessage
+from persistence.messages.models import OutgoingMessage
 from persistence.operations.replays import Request
 from persistence.operations.snapshot_progress import Progress
-from schemas.codec import Codec, EncodedEvent, compact
+from schemas.codec import Codec, EncodedEvent
+from schemas.json_body import compact
 from schemas.message import EventSchema
 from worker.aggregate_entry import Aggregate
 from worker.amqp.wire import VERSION_HEADER

@@ -8,14 +8,16 @@ from persistence.aggregates.load_errors import LoadFailure
 from persistence.aggregates.snapshot_pages import PageReader
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, Refused
-from persistence.operations.replays import DONE, STOPPED, Operations, Request
+from persistence.operations.replays import Operations, Request
 from persistence.operations.snapshot_progress import Progress
+from persistence.operations.states import DONE, STOPPED
 from persistence.relay import RelaySession
-from worker.amqp.wire import printable
+from worker.amqp.storable import printable
 from worker.component import Component
 from worker.relay.snapshot_messages import SnapshotMessage, SnapshotMessages
 from worker.relay.source import Sent, Settled
-from worker.runtime.logs import Reasons, log
+from worker.runtime.logger import log
+from worker.runtime.outage import Reasons
 
 PAGE_SIZE = 200  # Events wait while a page is read and published.
 REST_FACTOR = 3  # The pause after a page, in multiples of its time: commands need the CPU, too.

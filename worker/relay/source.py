@@ -3,9 +3,9 @@
 from collections.abc import Hashable, Sequence
 from typing import Any, NamedTuple, Protocol, TypeVar
 
-from persistence.messages.outbox import OutgoingMessage
+from persistence.messages.models import OutgoingMessage
 from persistence.relay import RelaySession
-from worker.amqp.channels import Sending
+from worker.amqp.publisher import Sending
 
 
 class Publishable(Protocol):

@@ -3,15 +3,16 @@
 import json
 from typing import Any
 
-from persistence.messages import outbox
+from persistence.messages import models
 from persistence.messages.dead_letters import UNSENDABLE
-from persistence.relay import OutboxRow
+from persistence.outbox_rows import OutboxRow
 from persistence.unit_of_work import UnitOfWork
 from schemas.codec import uuid_or_none
-from worker.amqp.wire import CAUSATION_HEADER, printable
+from worker.amqp.storable import printable
+from worker.amqp.wire import CAUSATION_HEADER
 from worker.component import Component
-from worker.consumer.outcomes import line_about_outgoing
-from worker.runtime.logs import log
+from worker.consumer.log_lines import line_about_outgoing
+from worker.runtime.logger import log
 
 SENT_AS = "sent-as"  # A property of the dead letter: `event` or `reply`. A command has none.
 
@@ -19,10 +20,10 @@ SENT_AS = "sent-as"  # A property of the dead letter: `event` or `reply`. A comm
 def give_up_message(component: Component, row: OutboxRow, kind: str, reason: str) -> bool:
     """Replace an event or a reply by a dead letter; return False if the row was already gone."""
     body = row.message.body.encode(errors="surrogatepass")
-    dead_letter = outbox.DeadLetter(
+    dead_letter = models.DeadLetter(
         kind=UNSENDABLE,
         reason=printable(reason),
-        command=outbox.StoredCommand(body, _stored_properties(row, kind)),
+        command=models.StoredCommand(body, _stored_properties(row, kind)),
         command_id=uuid_or_none(row.headers.get(CAUSATION_HEADER)),
         type=row.message.type,
     )
@@ -39,7 +40,7 @@ def give_up_message(component: Component, row: OutboxRow, kind: str, reason: str
 
 def put_back(unit: UnitOfWork, type: str, body: bytes, properties: dict[str, Any]) -> None:
     """Add the message of such a dead letter to the outbox again."""
-    message = outbox.OutgoingMessage.restored({**properties, "type": type, "body": body.decode()})
+    message = models.OutgoingMessage.restored({**properties, "type": type, "body": body.decode()})
     aggregate_id = uuid_or_none(properties["aggregate_id"])
     unit.outbox.add(message, reply_to=properties["reply_to"], aggregate_id=aggregate_id)
 

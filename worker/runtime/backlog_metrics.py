@@ -10,8 +10,8 @@ from prometheus_client.registry import Collector
 
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, TooSlow
+from persistence.operations.backlog import Backlog, backlog
 from persistence.operations.processes import ROLES, STATES
-from persistence.operations.server import Backlog, backlog
 from worker.runtime.metric_family import build_metric_family
 
 BACKLOG_DEADLINE = 2.0  # for each query; Prometheus allows ten seconds for the whole scrape

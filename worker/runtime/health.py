@@ -10,7 +10,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import Conflict, DatabaseBehind, PersistenceError
 from persistence.operations.processes import ACTIVE, NO_BROKER, WAITING_TO_TAKE_OVER
 from persistence.schema.migrating import check_schema
-from persistence.unit_of_work import require_write
+from persistence.write_probe import require_write
 from worker.runtime.activity import Activity
 from worker.runtime.metrics import Metrics
 from worker.runtime.outage import Outage
@@ -43,9 +43,9 @@ class Health:
     """The liveness and readiness of a process. The main thread updates it; other threads read it.
 
     Attributes:
-        trouble: A further reason why the process is not ready, set by the consumer or relay.
-        serving: Whether the process is consuming, relaying or standing by.
-        ticked: The monotonic time at which the main loop last reported that it runs.
+        not_ready_reason: Another reason why the process is not ready, set by the consumer or relay.
+        is_serving: Whether the process is consuming, relaying or standing by.
+        last_tick_at: The monotonic time at which the main loop last reported that it runs.
         broker_outage: Records the main thread's failures to reach the broker.
     """
 
@@ -195,9 +195,3 @@ class Health:
             return None
         finally:
             self._database_check_lock.release()
-
-
-from worker.runtime.health_server import HealthServer as HealthServer  # noqa  TEMPORARY
-from worker.runtime.health_server import listen as listen  # noqa  TEMPORARY
-from worker.runtime.health_server import serve as serve  # noqa  TEMPORARY
-from worker.runtime.schema_check import require_schema as require_schema  # noqa  TEMPORARY

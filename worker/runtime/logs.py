@@ -1,6 +1,5 @@
 """Configures structured logging to standard error, as JSON or as text for a terminal."""
 
-from worker.runtime.logger import log as log  # noqa  TEMPORARY
 import logging
 import sys
 import threading
@@ -12,7 +11,7 @@ import structlog
 from structlog.dev import ConsoleRenderer, plain_traceback
 from structlog.typing import EventDict, Processor
 
-from worker.runtime.logger import log  # noqa: F811
+from worker.runtime.logger import log
 from worker.runtime.showing import sanitize_log_event
 
 
@@ -83,9 +82,3 @@ def _write_log_line(
 
 def _log_uncaught_exception(error: BaseException | None) -> None:
     log.error("uncaught exception", error=repr(error), exc_info=error)
-
-
-from worker.runtime.outage import Outage as Outage  # noqa  TEMPORARY
-from worker.runtime.outage import Reasons as Reasons  # noqa  TEMPORARY
-from worker.runtime.output import leave as leave  # noqa  TEMPORARY
-from worker.runtime.output import take_over as take_over  # noqa  TEMPORARY

@@ -11,7 +11,7 @@ from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, Histo
 from prometheus_client.registry import Collector
 
 from persistence.messages.dead_letters import UNSENDABLE
-from persistence.messages.outbox import ENDINGS
+from persistence.messages.results import ENDINGS
 from worker.runtime.metric_family import (
     METRIC_PREFIX,
     MetricFamilyType,
@@ -170,7 +170,3 @@ class CommandAgeHistogram(Collector):
             list(zip(upper_bounds, cumulative_counts, strict=True)),
             self._total_seconds,
         )
-
-
-from worker.runtime.backlog_metrics import BACKLOG_DEADLINE as BACKLOG_DEADLINE  # noqa  TEMPORARY
-from worker.runtime.backlog_metrics import BacklogMetrics as BacklogMetrics  # noqa  TEMPORARY

@@ -1,6 +1,5 @@
 """Writes the status of this process to the table `processes`, for operators and the doctor."""
 
-from worker.runtime.activity import Activity as Activity  # noqa  TEMPORARY
 import os
 import socket
 from collections import deque
@@ -16,7 +15,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, StorageUnavailable
 from persistence.operations import processes
 from persistence.operations.processes import ACTIVE, INTERVAL, LATE, Sign, Span, note_hung, say
-from worker.runtime.activity import Activity  # noqa: F811
+from worker.runtime.activity import Activity
 from worker.runtime.logger import log
 from worker.runtime.outage import Reasons
 

@@ -1,9 +1,10 @@
 """Checks at startup that the database and its schema are fit for this release."""
 
-from persistence.engine.database import Database, check_database
-from persistence.schema.history import check_tables
+from persistence.engine.database import Database
+from persistence.engine.database_checks import check_database
 from persistence.schema.migrating import check_schema
 from persistence.schema.number_check import check_number_columns
+from persistence.schema.table_check import check_tables
 from worker.runtime.logger import log
 
 

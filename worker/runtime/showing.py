@@ -127,11 +127,3 @@ def _sanitize_recursively(value: Any, escape: Callable[[str], str]) -> Any:
     if isinstance(value, list | tuple | set):
         return [_sanitize_recursively(item, escape) for item in value]
     return escape(without_secrets(str(value)))
-
-
-from worker.runtime.units import counted as counted  # noqa  TEMPORARY
-from worker.runtime.units import length as length  # noqa  TEMPORARY
-from worker.runtime.time_options import AGO as AGO  # noqa  TEMPORARY
-from worker.runtime.time_options import MOMENT as MOMENT  # noqa  TEMPORARY
-from worker.runtime.time_options import PAST as PAST  # noqa  TEMPORARY
-from worker.runtime.time_options import time_before as time_before  # noqa  TEMPORARY

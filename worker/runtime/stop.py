@@ -20,7 +20,7 @@ class StopFlag:
     """Becomes true when a stop signal arrives, or when the supervising process dies.
 
     Attributes:
-        holds: Whether the process may have unacknowledged messages, and so needs time to drain.
+        holds_messages: Whether there may be unacknowledged messages, which need time to drain.
     """
 
     def __init__(self, drain_timeout: float, supervisor: int | None = None) -> None:
@@ -115,9 +115,3 @@ def leave_threads() -> None:
     other_threads = set(threading.enumerate()) - {threading.main_thread()}
     if not all(thread.daemon for thread in other_threads):
         leave(0)
-
-
-from worker.runtime.backoff import Backoff as Backoff  # noqa  TEMPORARY
-from worker.runtime.backoff import Patience as Patience  # noqa  TEMPORARY
-from worker.runtime.pause import TICK as TICK  # noqa  TEMPORARY
-from worker.runtime.pause import Pause as Pause  # noqa  TEMPORARY

@@ -118,9 +118,3 @@ class Watchdog:
         if command_id:
             self.presence.note_hung_command(command_id)
         leave(HUNG)
-
-
-from worker.runtime.supervisor import Child as Child  # noqa  TEMPORARY
-from worker.runtime.supervisor import kill_all as kill_all  # noqa  TEMPORARY
-from worker.runtime.supervisor import supervise as supervise  # noqa  TEMPORARY
-from worker.runtime.stack_dumps import show_stacks_on_signals as show_stacks_on_signals  # noqa  TEMPORARY

@@ -9,10 +9,6 @@ from pathlib import Path
 
 import click
 
-from worker.scaffold.aggregate_list import Entries as Entries  # isort: skip  # noqa  TEMPORARY
-from worker.scaffold.imports import importers as importers  # isort: skip  # noqa  TEMPORARY
-from worker.scaffold.programs import formatted as formatted  # isort: skip  # noqa  TEMPORARY
-
 # The new text of each file, by its path relative to a root folder. None deletes the file.
 FileChanges = Mapping[str, str | None]
 

@@ -7,7 +7,7 @@ from typing import Any, NoReturn
 
 from persistence.config import project
 from persistence.engine.database import Database
-from persistence.schema import history, writing
+from persistence.schema import history, remaining_data, writing
 from worker.aggregate_entry import Aggregate
 from worker.runtime.exceptions import Unusable
 from worker.scaffold import sample
@@ -113,7 +113,7 @@ def _check_no_data(
 ) -> None:
     """Refuse the removal if the database still has rows or messages of the aggregate."""
     message_types = [schema.type for schema in aggregate.schemas]
-    leftovers = history.leftovers(database, tables, message_types)
+    leftovers = remaining_data.leftovers(database, tables, message_types)
     if leftovers:
         _refuse(
             f"{database.url.render_as_string()} still has data of {name.package}:"

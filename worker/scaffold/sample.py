@@ -9,8 +9,6 @@ from worker.scaffold import names
 from worker.scaffold.imports import read_source
 from worker.scaffold.layout import AGGREGATE_LAYERS, INSTALL_FOLDER
 
-from worker.scaffold.names import Name as Name  # isort: skip  # noqa  TEMPORARY
-
 SAMPLE = "entity"
 TEMPLATE_PATHS = (
     "domain/entity.py",

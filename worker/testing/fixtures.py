@@ -17,10 +17,6 @@ from worker.testing.backends import Backend, MemoryBackend, SQLBackend
 from worker.testing.scenarios import Facade, World
 from worker.testing.wire import Wire
 
-from worker.testing.backends import COMPONENT as COMPONENT  # isort: skip  # noqa  TEMPORARY
-from worker.testing.scenarios import aggregate_named as aggregate_named  # isort: skip  # noqa  TEMPORARY
-from worker.testing.wire import Published as Published  # isort: skip  # noqa  TEMPORARY
-
 pytest_plugins = ["worker.testing.steps"]
 
 

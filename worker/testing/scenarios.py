@@ -7,7 +7,7 @@ from uuid import UUID, uuid4
 from domain.exceptions import DomainError
 from domain.handling import CommandHandler, QueryHandler, Repository
 from domain.messages import Command, Event
-from schemas.message import Undecodable
+from schemas.errors import Undecodable
 from worker.aggregate_entry import Aggregate
 from worker.composition import aggregates_of_environment
 from worker.testing.backends import Backend, read_test_settings

@@ -7,11 +7,11 @@ from typing import Any, NamedTuple
 from uuid import uuid4
 
 from persistence.engine.database import Database
-from persistence.messages.outbox import StoredCommand
+from persistence.messages.models import StoredCommand
 from persistence.tables import outbox
 from worker.composition import compose
 from worker.consumer.batch import BatchProcessor
-from worker.operations.letters import read_stored
+from worker.operations.decoding import read_stored
 from worker.testing.backends import read_test_settings
 
 

@@ -9,7 +9,7 @@ from math import ceil, floor
 import sqlalchemy as sa
 
 from persistence.columns.decimals import DecimalInt
-from persistence.engine.bulk import plain
+from persistence.engine.row_encoding import plain
 from persistence.schema.column_types import ColumnType, NumberFormat, exact_format, number_format
 from persistence.schema.steps.altering import read_definition, redefine
 from persistence.schema.steps.rows import (

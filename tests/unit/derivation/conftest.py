@@ -11,7 +11,7 @@ import pytest
 from persistence.columns import metadata
 from persistence.engine.database import Database
 from tests.support.component import settings
-from worker.cli.common import sentence
+from worker.cli.errors import sentence
 from worker.composition import compose
 from worker.testing import Wire
 

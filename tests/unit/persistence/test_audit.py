@@ -46,7 +46,7 @@ def test_the_newest_come_first_and_page_by_page(database):
 def test_all_come_in_their_order_however_many_there_are(database):
     for number in range(5):
         record(database, "tests", "ann", "a", {"number": number})
-    with patch.object(audit, "PAGE", 2):
+    with patch.object(audit, "AUDIT_ENTRIES_PER_PAGE", 2):
         assert [entry.parameters["number"] for entry in entries(database).all()] == [0, 1, 2, 3, 4]
 
 

@@ -13,7 +13,7 @@ from persistence.operations.audit import OLD_ENTRIES, AuditEntries, keep_for, re
 from persistence.operations.erasure import Traces
 from persistence.relay import RelaySession
 from persistence.schema.migrating import migrate
-from worker.consumer.outcomes import reason_of
+from worker.consumer.error_texts import reason_of
 
 WORKER = "audit_worker"
 

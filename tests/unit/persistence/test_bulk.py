@@ -34,7 +34,7 @@ from sqlalchemy import (
 )
 
 from persistence.columns import Timestamp
-from persistence.engine.bulk import MANY, OneOf, insert_rows, update_rows
+from persistence.engine.bulk import MANY, insert_rows, update_rows
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import (
     Collision,
@@ -43,6 +43,7 @@ from persistence.engine.errors import (
     StorageUnavailable,
     driver_errors,
 )
+from persistence.engine.queries import OneOf
 from persistence.tables import inbox, outbox
 
 goods = Table(

@@ -52,7 +52,7 @@ def write_on_both(shop: ChangingShop):
 
 
 def assert_nothing_is_missing(shop: ChangingShop) -> None:
-    assert "make all" in shop.run(shop.urls[0], "shop", "new", "migration", "more")
+    assert "No migration is needed" in shop.run(shop.urls[0], "shop", "new", "migration", "more")
 
 
 def write_by_hand(shop: ChangingShop, body: str) -> None:

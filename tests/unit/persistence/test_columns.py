@@ -12,9 +12,10 @@ import pytest
 from sqlalchemy import Column, Integer, MetaData, Table, func, select, text
 
 from persistence.columns import Choice, ExactDecimal, ValueObject
-from persistence.engine.bulk import MANY, goes_as_json, insert_rows, update_rows
+from persistence.engine.bulk import MANY, insert_rows, update_rows
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import Refused, driver_errors
+from persistence.engine.row_encoding import goes_as_json
 
 
 class Status(Enum):

@@ -17,7 +17,7 @@ from alembic.config import Config
 from sqlalchemy import text
 
 from persistence.engine.database import Database
-from persistence.messages.outbox import OutgoingMessage
+from persistence.messages.models import OutgoingMessage
 from persistence.schema.migrating import migrate
 from persistence.tables import NEVER, inbox, outbox, retries
 from tests.support.component import component, rows

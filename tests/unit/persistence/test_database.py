@@ -6,7 +6,7 @@ from sqlalchemy import text
 
 from persistence.columns import Timestamp
 from persistence.config.environment import check_url
-from persistence.config.masking import ReloadableUrl
+from persistence.config.reloadable_url import ReloadableUrl
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import (
     ERRORS,

@@ -7,7 +7,8 @@ import pytest
 from sqlalchemy import Column, Integer, Table, event, text
 
 from persistence.columns import metadata
-from persistence.engine.database import Database, check_database
+from persistence.engine.database import Database
+from persistence.engine.database_checks import check_database
 from persistence.engine.errors import (
     Conflict,
     MigrationMissing,
@@ -15,14 +16,15 @@ from persistence.engine.errors import (
     Unsuitable,
 )
 from persistence.messages.inbox import inbox
-from persistence.schema.history import check_tables
 from persistence.schema.migrating import check_schema, migrate
+from persistence.schema.table_check import check_tables
 from tests.support.component import component, ping
 from tests.support.postgresql import connect
 from tools.pgbouncer import pgbouncer
 from worker.consumer.consumer import Consumer
 from worker.relay.relay import Relay
-from worker.runtime.health import Health, require_schema
+from worker.runtime.health import Health
+from worker.runtime.schema_check import require_schema
 from worker.runtime.stop import StopFlag
 
 

@@ -16,13 +16,10 @@ from sqlalchemy import event, select
 
 from persistence.engine.database import Database
 from persistence.messages import dead_letters as filling
-from persistence.messages.dead_letters import (
-    DeadLetterView,
-    dead_letters,
-    fill_in,
-    fingerprint,
-)
-from persistence.messages.outbox import ORIGIN_HEADER, DeadLetter, StoredCommand
+from persistence.messages.causes import fingerprint
+from persistence.messages.dead_letters import DeadLetterView, dead_letters, fill_in
+from persistence.messages.models import DeadLetter, StoredCommand
+from persistence.messages.outbox import ORIGIN_HEADER
 from persistence.operations import paging
 from persistence.operations.groups import Groups
 from persistence.operations.importing import import_letters

@@ -10,10 +10,10 @@ import pytest
 from sqlalchemy import event, text
 
 from persistence.engine import marks
-from persistence.engine.bulk import PAGE_BYTES
 from persistence.engine.database import Database
+from persistence.engine.queries import PAGE_BYTES
 from persistence.messages.due_commands import DueCommands
-from persistence.messages.outbox import StoredCommand
+from persistence.messages.models import StoredCommand
 from persistence.messages.retries import ATTEMPT, LOCK, TURN
 from persistence.tables import NEVER
 from persistence.unit_of_work import UnitOfWork
@@ -206,7 +206,7 @@ def pages_read(database: Database, action: Callable[[], object]) -> int:
 
 def test_a_look_does_not_grow_with_rows_that_are_dead_but_kept(with_old_snapshot, monkeypatch):
     postgresql = with_old_snapshot
-    monkeypatch.setattr(marks, "FULL_INTERVAL", 1e9)
+    monkeypatch.setattr(marks, "FULL_SCAN_INTERVAL_SECONDS", 1e9)
     commands = DueCommands(postgresql, COMPONENT)
     pass_through(postgresql, 50_000)
     assert pages_read(postgresql, lambda: due(commands)) > 500, "the dead rows are in the way"

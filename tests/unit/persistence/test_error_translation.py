@@ -23,7 +23,7 @@ from persistence.engine.errors import (
     TooSlow,
     driver_errors,
 )
-from persistence.unit_of_work import require_write
+from persistence.write_probe import require_write
 from tests.support.component import ping
 from tests.support.waiting import wait_for
 

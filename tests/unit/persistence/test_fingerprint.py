@@ -7,7 +7,7 @@ from uuid import UUID
 
 import pytest
 
-from persistence.messages.dead_letters import LENGTH, fingerprint, normal
+from persistence.messages.causes import LENGTH, fingerprint, normal
 
 
 @pytest.mark.parametrize(

@@ -11,8 +11,9 @@ from sqlalchemy import inspect, text
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseBehind, Unsuitable
 from persistence.schema import migrating
-from persistence.schema.history import History, is_ours
+from persistence.schema.history import History
 from persistence.schema.migrating import apply, check_schema
+from persistence.schema.revision_names import is_ours
 from tests.support.postgresql import WORKER
 from tests.support.project import ROOT
 

@@ -51,7 +51,7 @@ def test_no_more_are_told_than_were_asked_for(database: Database, thing: UUID):
 def test_commands_of_long_ago_are_not_searched(database: Database, thing: UUID, monkeypatch):
     with database.engine.begin() as connection:
         connection.execute(delete(outbox))
-    monkeypatch.setattr(commands, "SEARCHED", 1)
+    monkeypatch.setattr(commands, "MAX_SEARCHED_ROWS", 1)
     assert versions(database, thing) == [(3, False)]
 
 

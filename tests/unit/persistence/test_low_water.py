@@ -32,7 +32,7 @@ class MarkedTable:
 
 @pytest.fixture
 def table(monkeypatch: pytest.MonkeyPatch) -> MarkedTable:
-    monkeypatch.setattr(marks, "FULL_INTERVAL", 1e9)
+    monkeypatch.setattr(marks, "FULL_SCAN_INTERVAL_SECONDS", 1e9)
     return MarkedTable()
 
 
@@ -104,7 +104,7 @@ def test_ids_against_all_order_are_found_by_a_look_at_everything(table):
 
 def test_looks_at_everything_are_rarer_the_longer_they_take(table, monkeypatch):
     times = iter([0.0, 2.0])
-    monkeypatch.setattr(marks, "FULL_INTERVAL", 5.0)
+    monkeypatch.setattr(marks, "FULL_SCAN_INTERVAL_SECONDS", 5.0)
     monkeypatch.setattr(marks, "monotonic", lambda: next(times))
     table.mark._next_full_scan_at = 0.0
     table.look()

@@ -38,11 +38,13 @@ from persistence.columns import (
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseBehind, Unsuitable
 from persistence.engine.locks import lock
-from persistence.messages.dead_letters import dead_letters, fill_in, fingerprint
+from persistence.messages.causes import fingerprint
+from persistence.messages.dead_letters import dead_letters, fill_in
 from persistence.schema import migrating
-from persistence.schema.history import History, is_ours, load_all_tables
+from persistence.schema.history import History, load_all_tables
 from persistence.schema.migrating import check_schema, migrate
-from tests.support import warm
+from persistence.schema.revision_names import is_ours
+from tests.support import interpreter
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, create, read
 from tests.support.postgresql import connect
@@ -261,7 +263,7 @@ def test_a_table_of_an_author_s_own_is_migrated_by_what_the_sentence_says(
 
     def run(*arguments: str) -> subprocess.CompletedProcess[str]:
         variables = {"DATABASE_URL": empty_database_url, "PYTHONPATH": str(tmp_path)}
-        return warm.run(arguments, environment(**variables), tmp_path)
+        return interpreter.run(arguments, environment(**variables), tmp_path)
 
     first = run("worker", "migrate")
     assert first.returncode == 1
@@ -285,7 +287,7 @@ def test_the_program_may_be_in_a_folder_with_a_percent_sign(tmp_path):
         copytree(ROOT / package, folder / package)
     url = f"sqlite:///{folder / 'component.db'}"
     variables = environment(DATABASE_URL=url, PYTHONPATH=str(folder))
-    result = warm.run(("worker", "migrate"), variables, folder)
+    result = interpreter.run(("worker", "migrate"), variables, folder)
     assert result.returncode == 0, result.stderr
 
 
@@ -449,7 +451,7 @@ def test_migrations_that_do_not_fit_are_told_as_ours(empty, monkeypatch):
 
 
 def worker(program: str, url: str) -> subprocess.CompletedProcess[str]:
-    return warm.run(["worker", program], environment(DATABASE_URL=url))
+    return interpreter.run(["worker", program], environment(DATABASE_URL=url))
 
 
 @pytest.mark.slow
@@ -507,7 +509,7 @@ from persistence.engine import sessions
 from persistence.engine.database import Database
 from persistence.schema.migrating import migrate
 if sys.argv[1:]:
-    sessions.SILENCE = float(sys.argv[2])
+    sessions.IDLE_SESSION_TIMEOUT_SECONDS = float(sys.argv[2])
     history = History((*History().folders, Path(sys.argv[1])))
     migrating.histories = lambda: [history]
 print("ready", flush=True)
@@ -523,7 +525,7 @@ for url in sys.stdin:
 def two_migrators(*arguments: str) -> Iterator[list[subprocess.Popen[str]]]:
     """Give two processes that migrate what they are told to."""
     processes = [
-        warm.Popen(
+        subprocess.Popen(
             [PYTHON, "-c", _MIGRATE, *arguments],
             env=environment(),
             cwd=ROOT,

@@ -35,7 +35,7 @@ def test_a_required_column_joins_a_table_without_rows(begun, empty_database_url,
     assert [*migrations(shop)] == ["0001_order.py"]
     shop.run("new", "migration", "a colour")
     assert "0002_a_colour" in shop.run("migrate")
-    assert "make all" in shop.run("new", "migration", "more")
+    assert "No migration is needed" in shop.run("new", "migration", "more")
     assert len(migrations(shop)) == 2
 
 
@@ -110,7 +110,7 @@ def test_who_renames_a_column_is_shown_how_its_values_are_kept(begun, empty_data
     shop.run("migrate")
     with Database(empty_database_url) as database:
         assert [row.colour for row in database.read(text("SELECT * FROM orders"))] == ["kept"]
-    assert "make all" in shop.run("new", "migration", "more")
+    assert "No migration is needed" in shop.run("new", "migration", "more")
 
 
 def test_a_value_that_somebody_has_to_choose_waits_for_a_look_under_dev(

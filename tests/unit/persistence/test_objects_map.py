@@ -24,9 +24,10 @@ from sqlalchemy.orm import composite, registry
 
 from domain.messages import Event
 from persistence.aggregates.columns_map import is_columns_only
+from persistence.aggregates.repository import ORMRepository
 from persistence.engine.database import Database
 from persistence.engine.errors import MappingError, NotUndone
-from persistence.unit_of_work import ORMRepository, UnitOfWork
+from persistence.unit_of_work import UnitOfWork
 from tests.sample.aggregates import ORDER
 from tests.sample.order import LineDTO, Order, OrderDTO
 from tests.sample.order_table import MAPPING, metadata, orders

@@ -15,8 +15,9 @@ from persistence.columns import ExactDecimal, metadata
 from persistence.engine.database import Database
 from persistence.engine.errors import Unsuitable
 from persistence.schema import migrating
-from persistence.schema.history import History, check_tables
+from persistence.schema.history import History
 from persistence.schema.migrating import migrate
+from persistence.schema.table_check import check_tables
 from tests.support.project import PYTHON, ROOT
 
 FOLDER = ROOT / "persistence" / "migrations"

@@ -14,15 +14,16 @@ from sqlalchemy import make_url, text
 
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
-from persistence.operations.audit import OLD_ENTRIES, AuditEntries, Traces, keep_for, record
+from persistence.operations.audit import OLD_ENTRIES, AuditEntries, keep_for, record
+from persistence.operations.erasure import Traces
 from persistence.relay import RelaySession
 from persistence.schema.migrating import migrate
 from tests.support.component import settings
 from tests.support.doctor import only
 from tests.support.project import ROOT
 from worker.doctor import examine
-from worker.doctor.database import examine_privileges
-from worker.doctor.report import Finding
+from worker.doctor.findings import Finding
+from worker.doctor.privileges import examine_privileges
 
 MASK_AN_ENTRY = "SELECT audit_masked(1, '\"[forgotten]\"')"
 DELETE_OLD_ENTRIES = "SELECT audit_ended('tests', 0, now(), 10)"

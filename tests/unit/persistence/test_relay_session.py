@@ -11,19 +11,15 @@ from sqlalchemy import Select, func, select, text
 
 from persistence import outbox_rows, retention
 from persistence.engine import locks, marks
-from persistence.engine.bulk import PAGE_BYTES
 from persistence.engine.database import Database
 from persistence.engine.errors import Refused, StorageUnavailable
+from persistence.engine.queries import PAGE_BYTES
 from persistence.messages.inbox import InboxEntry, inbox
-from persistence.messages.outbox import (
-    APPLIED,
-    RETRYING,
-    OutgoingMessage,
-    StoredCommand,
-    outbox,
-    relay_name,
-)
-from persistence.relay import OLD_COMMANDS, RelaySession
+from persistence.messages.models import OutgoingMessage, StoredCommand
+from persistence.messages.outbox import outbox, relay_name
+from persistence.messages.results import APPLIED, RETRYING
+from persistence.relay import RelaySession
+from persistence.retention import OLD_COMMANDS
 from persistence.unit_of_work import UnitOfWork
 from tests.support.component import rows
 from tests.support.retrying import LONG_AGO
@@ -121,8 +117,8 @@ def test_one_who_lost_its_session_is_not_the_one_any_more(postgresql):
 
 
 def test_a_relay_that_is_silent_for_long_is_not_the_one_any_more(postgresql, monkeypatch):
-    assert locks.SILENCE <= 60, "about a minute, and no more"
-    monkeypatch.setattr(locks, "SILENCE", 0.5)
+    assert locks.IDLE_SESSION_TIMEOUT_SECONDS <= 60, "about a minute, and no more"
+    monkeypatch.setattr(locks, "IDLE_SESSION_TIMEOUT_SECONDS", 0.5)
     other = Database(postgresql.url.render_as_string(hide_password=False))
     try:
         with RelaySession(postgresql, COMPONENT) as first, RelaySession(other, COMPONENT) as second:
@@ -220,7 +216,7 @@ def pages(session: RelaySession, look: Select[Any], **parameters: Any) -> int:
 def test_a_look_does_not_grow_with_rows_that_are_dead_but_kept(
     postgresql, second_postgresql, monkeypatch, kind, count
 ):
-    monkeypatch.setattr(marks, "FULL_INTERVAL", 1e9)
+    monkeypatch.setattr(marks, "FULL_SCAN_INTERVAL_SECONDS", 1e9)
     with (
         second_postgresql.engine.connect() as connection,
         RelaySession(postgresql, COMPONENT) as session,
@@ -236,7 +232,7 @@ def test_a_look_does_not_grow_with_rows_that_are_dead_but_kept(
 
 
 def test_an_id_that_is_committed_late_is_seen_at_once(postgresql, second_postgresql, monkeypatch):
-    monkeypatch.setattr(marks, "FULL_INTERVAL", 1e9)
+    monkeypatch.setattr(marks, "FULL_SCAN_INTERVAL_SECONDS", 1e9)
     with (
         RelaySession(postgresql, COMPONENT) as session,
         UnitOfWork(second_postgresql, COMPONENT) as late,
@@ -357,7 +353,7 @@ def remember(
 def test_to_forget_takes_no_longer_the_more_was_forgotten_and_is_kept(
     postgresql, second_postgresql, monkeypatch
 ):
-    monkeypatch.setattr(marks, "FULL_INTERVAL", 1e9)
+    monkeypatch.setattr(marks, "FULL_SCAN_INTERVAL_SECONDS", 1e9)
     insert = (
         "INSERT INTO inbox (component, command_id, digest, status, attempt, recorded_at)"
         f" SELECT '{COMPONENT}', gen_random_uuid(), '', 'applied', 1, now() - n * interval '1 min'"

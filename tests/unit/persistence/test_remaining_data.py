@@ -12,7 +12,8 @@ from persistence.engine.database import Database
 from persistence.messages.dead_letters import dead_letters
 from persistence.messages.outbox import outbox
 from persistence.messages.retries import retries
-from persistence.schema.history import leftovers, revisions
+from persistence.schema.history import revisions
+from persistence.schema.remaining_data import leftovers
 from tests.sample.thing_table import things
 from tests.support.project import ROOT
 

@@ -12,17 +12,14 @@ from persistence.engine import marks
 from persistence.engine.database import Database
 from persistence.messages.dead_letters import dead_letters
 from persistence.operations.audit import OLD_ENTRIES, audit
-from persistence.operations.commands import OLD_SENDERS, senders
 from persistence.operations.processes import OLD_PROCESSES
-from persistence.operations.replays import (
-    OLD_LETTERS,
-    OLD_OPERATIONS,
-    RUNNING,
-    operation_commands,
-    operations,
-)
-from persistence.relay import Ending, RelaySession
-from persistence.tables import processes
+from persistence.operations.replays import operation_commands, operations
+from persistence.operations.retention import OLD_LETTERS, OLD_OPERATIONS
+from persistence.operations.senders import OLD_SENDERS
+from persistence.operations.states import RUNNING
+from persistence.relay import RelaySession
+from persistence.retention import Ending
+from persistence.tables import processes, senders
 from tests.support.component import component, rows, settings
 from tests.support.processes import SIGN
 from tests.support.triggers import refuse
@@ -188,7 +185,7 @@ def pages(session: RelaySession, ending: Ending, since: object) -> int:
 def test_to_purge_takes_no_longer_the_more_was_purged_and_is_kept(
     postgresql, second_postgresql, monkeypatch
 ):
-    monkeypatch.setattr(marks, "FULL_INTERVAL", 1e9)
+    monkeypatch.setattr(marks, "FULL_SCAN_INTERVAL_SECONDS", 1e9)
     ages = "now() - make_interval(hours => 2000 - n / 10) FROM generate_series(1, 20000) n"
     fill = (
         "INSERT INTO audit (component, actor, action, parameters, at)"

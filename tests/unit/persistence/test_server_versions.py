@@ -2,7 +2,7 @@
 
 import pytest
 
-from persistence.engine.database import check_database
+from persistence.engine.database_checks import check_database
 from persistence.engine.errors import Unsuitable
 from tests.support.component import ping
 

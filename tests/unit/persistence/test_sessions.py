@@ -16,7 +16,7 @@ from persistence.engine import sessions
 from persistence.engine.database import Database
 from persistence.engine.errors import StorageUnavailable, Unsuitable, driver_errors
 from persistence.schema.migrating import migrate
-from persistence.unit_of_work import require_write
+from persistence.write_probe import require_write
 from tests.support.component import ping
 from tests.support.postgresql import connect
 from tests.support.project import PYTHON

@@ -15,19 +15,12 @@ from persistence.engine.errors import Collision, Conflict, Refused, StorageUnava
 from persistence.messages.dead_letters import MAX_BODY_BYTES, dead_letters
 from persistence.messages.due_commands import DueCommands
 from persistence.messages.inbox import InboxEntry, inbox
-from persistence.messages.outbox import (
-    APPLIED,
-    FAILED,
-    REJECTED,
-    RETRYING,
-    DeadLetter,
-    OutgoingMessage,
-    StoredCommand,
-    outbox,
-)
+from persistence.messages.models import DeadLetter, OutgoingMessage, StoredCommand
+from persistence.messages.outbox import outbox
+from persistence.messages.results import APPLIED, FAILED, REJECTED, RETRYING
 from persistence.messages.retries import retries
-from persistence.operations.groups import EVERY, Selection
 from persistence.operations.letters import DeadLetterViews
+from persistence.operations.selection import EVERY, Selection
 from persistence.relay import RelaySession
 from persistence.unit_of_work import UnitOfWork
 from tests.support.backends import COMPONENT

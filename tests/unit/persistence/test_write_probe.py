@@ -10,9 +10,11 @@ from sqlalchemy.event import listen
 from persistence.engine.database import Database
 from persistence.engine.errors import Refused, StorageUnavailable
 from persistence.messages.inbox import inbox
-from persistence.messages.outbox import OutgoingMessage, outbox
-from persistence.relay import require_relaying
-from persistence.unit_of_work import UnitOfWork, require_write
+from persistence.messages.models import OutgoingMessage
+from persistence.messages.outbox import outbox
+from persistence.outbox_rows import require_relaying
+from persistence.unit_of_work import UnitOfWork
+from persistence.write_probe import require_write
 from tests.support.component import rows
 from tests.support.postgresql import connect
 from tests.support.triggers import leave_out, refuse

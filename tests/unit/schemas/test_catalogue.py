@@ -153,7 +153,9 @@ def test_two_aggregates_of_one_name_are_refused():
 
 
 def test_a_key_of_a_kind_that_there_is_not_is_refused_by_name():
-    with pytest.raises(CatalogueError, match=r"^shelf names another kind, rack, that there is not"):
+    with pytest.raises(
+        CatalogueError, match=r"^shelf names the unknown aggregate rack in `others`"
+    ):
         catalogue([THING, replace(SECOND, others={"thing_id": "rack"})])
 
 

@@ -82,7 +82,7 @@ def locked(monkeypatch: pytest.MonkeyPatch) -> list[set[UUID]]:
         locked.append(set(ids))
         return set()
 
-    monkeypatch.setattr("persistence.unit_of_work.ORMRepository.lock", lock)
+    monkeypatch.setattr("persistence.aggregates.repository.ORMRepository.lock", lock)
     return locked
 
 
@@ -134,7 +134,7 @@ def test_a_module_without_aggregates_is_told_by_name(monkeypatch, name, sentence
 
 
 def test_a_process_takes_the_aggregates_of_the_module_that_is_named(monkeypatch):
-    monkeypatch.setenv("AGGREGATES", "tests.support.renamed")
+    monkeypatch.setenv("AGGREGATES", "tests.support.renamed_aggregate")
     names = [aggregate.name for aggregate in compose(settings()).aggregates]
     assert names == ["first"]
 

@@ -6,7 +6,6 @@ import pytest
 
 from tests.support.command_line import worker
 from tests.support.component import settings
-from worker.cli import processes
 
 
 @pytest.mark.parametrize(
@@ -20,7 +19,9 @@ from worker.cli import processes
     ],
 )
 def test_it_says_whether_it_has_declared_or_only_checked(monkeypatch, declares, said):
-    monkeypatch.setattr(processes, "prepare", lambda: settings(declare=declares))
+    monkeypatch.setattr(
+        "worker.cli.declare.load_settings_and_logging", lambda: settings(declare=declares)
+    )
     monkeypatch.setattr("worker.settings.Broker", lambda *arguments: nullcontext())
-    monkeypatch.setattr(processes.topology, "declare", lambda *arguments: None)
+    monkeypatch.setattr("worker.amqp.topology.declare", lambda *arguments: None)
     assert worker("declare").output == said

@@ -11,27 +11,27 @@ import pytest
 from persistence.columns import metadata
 from tests.support.component import settings
 from tests.support.project import PYTHON, ROOT, environment
-from worker.cli.common import sentence
+from worker.cli.errors import sentence
 from worker.composition import compose
-from worker.runtime.health import require_schema
+from worker.runtime.schema_check import require_schema
 
 RIGHT = (ROOT / "tests" / "sample" / "account.py").read_text()
 SENTENCES = {
     "A field of a schema is missing in the class": (
-        "The messages do not fit together: account.DepositSchema has a field 'note', which "
-        "account.Deposit has not."
+        "The message definitions are inconsistent: account.DepositSchema has a field 'note', which "
+        "account.Deposit does not have."
     ),
     "marshmallow's own `Decimal`": (
-        "The messages do not fit together: field 'balance' of account.DepositedSchema is "
+        "The message definitions are inconsistent: field 'balance' of account.DepositedSchema is "
         "marshmallow's Decimal, whose values JSON cannot take: use schemas.fields.Decimal, which is"
         " text."
     ),
     "A `Decimal` without its digits": (
-        "The messages do not fit together: account.Deposited.balance has no form on the wire: say"
+        "The message definitions are inconsistent: account.Deposited.balance has no form on the wire: say"
         " `Annotated[Decimal, Meta(digits=18, places=2)]`, for instance."
     ),
     "A type that has no form on the wire": (
-        "The messages do not fit together: account.Open.limit has no form on the wire: use str,"
+        "The message definitions are inconsistent: account.Open.limit has no form on the wire: use str,"
         " int, float, Decimal, bool, date, datetime, UUID, an Enum or a Literal of texts, a"
         " dataclass, tuple[X, ...], list[X], set[X], frozenset[X], dict[str, X] or X | None, or"
         " write a schema with this field."
@@ -43,30 +43,30 @@ SENTENCES = {
         " or a dataclass of them."
     ),
     "Two schemas for one event": (
-        "The messages do not fit together: account.OpenedSchema and account.DepositedSchema are "
+        "The message definitions are inconsistent: account.OpenedSchema and account.DepositedSchema are "
         "both schemas of the event account.Deposited, which can be published under one name only."
     ),
     "Two schemas of one name and version": (
-        "The messages do not fit together: two schemas are named account.Opened version 1."
+        "The message definitions are inconsistent: two schemas are named account.Opened version 1."
     ),
-    "A command without handler": "The messages do not fit together: account.Gift has no handler.",
+    "A command without handler": "The message definitions are inconsistent: account.Gift has no handler.",
     "A handler for a command of another module": (
-        "The messages do not fit together: tests.sample.thing.Create has no schema."
+        "The message definitions are inconsistent: tests.sample.thing.Create has no schema."
     ),
     "A command without the key": (
-        "The messages do not fit together: account.Deposit has no field 'owner', its aggregate's "
+        "The message definitions are inconsistent: account.Deposit has no field 'owner', its aggregate's "
         "key."
     ),
     "A key that no command has": (
-        "The messages do not fit together: account names a key 'to_id', which is a field of none of"
+        "The message definitions are inconsistent: account names a key 'to_id', which is a field of none of"
         " its commands."
     ),
     "An unknown kind in `others`": (
-        "The messages do not fit together: account names the unknown aggregate customer"
+        "The message definitions are inconsistent: account names the unknown aggregate customer"
         " in `others`."
     ),
     "An event without the aggregate's id": (
-        "The messages do not fit together: account.Deposited must have one field more than "
+        "The message definitions are inconsistent: account.Deposited must have one field more than "
         "Account.Deposited, the id of its account, and has none."
     ),
     "`keys` without a comma": (

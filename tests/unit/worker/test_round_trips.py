@@ -18,7 +18,7 @@ from persistence.engine.errors import Conflict
 from persistence.relay import RelaySession
 from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
-from worker.amqp.channels import Sending
+from worker.amqp.publisher import Sending
 from worker.consumer.batch import BatchProcessor
 from worker.relay.outbox_source import event_source
 from worker.runtime.metrics import Metrics
@@ -31,7 +31,7 @@ ANSWER = re.compile(r"^B\t\d+\tReadyForQuery", re.MULTILINE)
 @pytest.fixture(autouse=True)
 def plans_are_kept(monkeypatch: pytest.MonkeyPatch) -> None:
     """Leave out `DISCARD PLANS`, which is sent once a second and not once a batch."""
-    monkeypatch.setattr(sessions, "PLANS_KEPT", inf)
+    monkeypatch.setattr(sessions, "PLAN_LIFETIME_SECONDS", inf)
 
 
 @contextmanager

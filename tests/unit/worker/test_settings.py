@@ -5,7 +5,8 @@ from types import ModuleType
 import pytest
 from structlog.testing import capture_logs
 
-from persistence.config.masking import latest, without_secrets
+from persistence.config.masking import without_secrets
+from persistence.config.reloadable_url import latest
 from tests.support.component import settings
 from tests.support.project import ROOT
 from worker.runtime.exceptions import SettingsError

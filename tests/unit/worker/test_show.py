@@ -60,9 +60,12 @@ def test_the_type_may_be_left_out_where_there_is_one(thing_id):
     ("words", "sentence"),
     [
         (["thing", "7"], "is not a valid UUID"),
-        (["animal", str(uuid4())], "There is no type 'animal', but thing."),
+        (["animal", str(uuid4())], "There is no aggregate type 'animal'. Choose from: thing."),
         (["thing", str(UUID(int=7))], f"There is no thing {UUID(int=7)}."),
-        (["an", "thing", str(uuid4())], "There is no type 'an thing', but thing."),
+        (
+            ["an", "thing", str(uuid4())],
+            "There is no aggregate type 'an thing'. Choose from: thing.",
+        ),
         ([], "Missing argument"),
     ],
 )

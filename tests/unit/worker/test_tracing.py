@@ -15,7 +15,7 @@ from persistence.messages.outbox import outbox
 from persistence.relay import RelaySession
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, create, read
-from worker.amqp.channels import Sending
+from worker.amqp.publisher import Sending
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.decoding import Decoded
 from worker.relay.outbox_source import event_source

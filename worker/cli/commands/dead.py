@@ -11,7 +11,7 @@ from worker.cli.commands.options import (
     LIMIT_OPTION,
     YES_OPTION,
 )
-from worker.runtime.showing import MOMENT
+from worker.runtime.time_options import MOMENT
 
 DEFAULT_PURGE_AGE_DAYS = 30
 

@@ -12,7 +12,7 @@ from worker.cli.commands.options import (
     LIMIT_OPTION,
     YES_OPTION,
 )
-from worker.runtime.showing import PAST
+from worker.runtime.time_options import PAST
 
 doctor = lazy_command(
     "doctor",
@@ -40,7 +40,7 @@ doctor = lazy_command(
 
 processes = lazy_command(
     "processes",
-    "on_call:list_processes",
+    "on_call:show_processes",
     help="List consumers and relays, with their current activity.",
     params=[JSON_OPTION],
 )

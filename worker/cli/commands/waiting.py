@@ -5,7 +5,7 @@ from click import Argument, Option
 
 from worker.cli.commands.lazy import OrderedGroup, lazy_command
 from worker.cli.commands.options import ACTOR_OPTION, JSON_OPTION, LIMIT_OPTION, YES_OPTION
-from worker.runtime.showing import AGO, MOMENT
+from worker.runtime.time_options import AGO, MOMENT
 
 _FILTER_OPTIONS = (
     Option(["--type"], help="Select by command type."),

@@ -10,11 +10,11 @@ from starlette.responses import Response
 
 from domain.exceptions import NotFound
 from persistence.operations.commands import Commands
-from persistence.operations.groups import Selection
+from persistence.operations.selection import Selection
 from worker.console.errors import RequestError
 from worker.console.request import ConsoleRequest
 from worker.console.state import AppState
-from worker.operations import sending
+from worker.operations import history, waiting
 
 # Every event has these fields, so the page's one-line summaries leave them out.
 COMMON_EVENT_FIELDS = ("event_id", "command_id", "timestamp")
@@ -65,15 +65,15 @@ def _read_events(state: AppState, aggregate_id: UUID) -> list[dict[str, Any]]:
             "at": at,
             "is_waiting": at is None,
         }
-        for event, at in commands.events_of(aggregate_id, sending.SHOWN)
+        for event, at in commands.events_of(aggregate_id, history.SHOWN)
     ]
 
 
 def _read_dead_letters(state: AppState, aggregate_id: UUID) -> list[dict[str, Any]]:
-    letters = state.dead_letters.newest(Selection(aggregate=aggregate_id), sending.SHOWN)
-    return [{name: getattr(letter, name) for name in sending.OF_LETTERS} for letter in letters]
+    letters = state.dead_letters.newest(Selection(aggregate=aggregate_id), history.SHOWN)
+    return [{name: getattr(letter, name) for name in history.OF_LETTERS} for letter in letters]
 
 
 def _read_waiting_commands(state: AppState, aggregate_id: UUID) -> list[dict[str, Any]]:
-    rows = state.waiting_commands.soonest(sending.SHOWN, naming=str(aggregate_id))
-    return [sending.described(state.component, row) for row in rows]
+    rows = state.waiting_commands.soonest(history.SHOWN, naming=str(aggregate_id))
+    return [waiting.described(state.component, row) for row in rows]

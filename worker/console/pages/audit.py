@@ -6,7 +6,7 @@ from starlette.responses import Response
 
 from persistence.operations.audit import AuditEntries
 from worker.console.request import ConsoleRequest
-from worker.runtime.showing import PAST, time_before
+from worker.runtime.time_options import PAST, time_before
 
 AUDIT_ENTRIES_PER_PAGE = 50
 

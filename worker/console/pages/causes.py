@@ -5,13 +5,13 @@ from typing import Any
 from starlette.responses import Response
 
 from persistence.messages.dead_letters import fill_in
-from persistence.operations.groups import Selection
+from persistence.operations.selection import Selection
 from worker.console.errors import RequestError
 from worker.console.pages.letter_filters import parse_letter_filter_form
 from worker.console.request import ConsoleRequest
 from worker.console.roles import BODIES
 from worker.operations.letters import hit_by
-from worker.runtime.showing import MOMENT
+from worker.runtime.time_options import MOMENT
 
 MAX_CAUSES_LISTED = 200
 LETTERS_SHOWN_PER_CAUSE = 10

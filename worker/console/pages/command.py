@@ -9,7 +9,7 @@ from schemas.codec import uuid_or_none
 from worker.console.redaction import Redactor, redact_event
 from worker.console.request import ConsoleRequest
 from worker.console.roles import BODIES
-from worker.operations import history, sending
+from worker.operations import history
 
 
 def show_command(request: ConsoleRequest) -> Response:
@@ -21,7 +21,7 @@ def show_command(request: ConsoleRequest) -> Response:
         data,
         unknown_command_hint=history.why_unknown(request.app_state.settings),
         max_searched=SEARCHED,
-        max_shown=sending.SHOWN,
+        max_shown=history.SHOWN,
     )
 
 

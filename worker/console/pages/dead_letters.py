@@ -9,11 +9,12 @@ from typing import Any
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response, StreamingResponse
 
-from persistence.operations.groups import Selection
+from persistence.operations.selection import Selection
 from worker.console.pages.letter_filters import parse_letter_filter, parse_letter_filter_form
 from worker.console.request import ConsoleRequest
 from worker.console.roles import BODIES, PURGE, REPLAY, SEND
-from worker.operations.letters import find_letter, owner_of
+from worker.operations.decoding import owner_of
+from worker.operations.letters import find_letter
 
 LETTERS_PER_PAGE = 100
 EXPORT_CHUNK_LINES = 10  # A line can be as large as a megabyte.

@@ -18,7 +18,7 @@ from worker.console.request import ConsoleRequest
 from worker.console.roles import BODIES, READ
 from worker.console.state import AppState
 from worker.console.tokens import Token
-from worker.operations import sending
+from worker.operations import events as events_module
 from worker.runtime.showing import json_text
 
 STREAM_UPDATE_INTERVAL_SECONDS = 0.5
@@ -82,7 +82,7 @@ def _take_buffered_events(listener: Listener, *, may_see_bodies: bool) -> dict[s
     """
     # The feed's thread may append meanwhile, so do not iterate over the buffer.
     buffered_count = len(listener.events)
-    events = [sending.content_of(listener.events.popleft()) for _ in range(buffered_count)]
+    events = [events_module.content_of(listener.events.popleft()) for _ in range(buffered_count)]
     dropped_count = listener.dropped_count
     listener.dropped_count = 0
     if not events and not listener.trouble:

@@ -9,16 +9,17 @@ from starlette.responses import Response
 from domain.messages import CancelCommand
 from persistence.engine.errors import PersistenceError
 from persistence.messages.dead_letters import fill_in
-from persistence.operations.groups import Selection
+from persistence.operations.selection import Selection
 from worker.console.errors import RequestError, invalid_field_error
 from worker.console.pages.letter_filters import parse_letter_filter
 from worker.console.request import ConsoleRequest
 from worker.console.roles import PURGE
 from worker.console.state import BackgroundReplay
 from worker.operations.actions import Actions
-from worker.operations.letters import corrected, find_letter, preview
+from worker.operations.correcting import corrected
+from worker.operations.letters import find_letter, preview
 from worker.runtime.exceptions import NotReplayable, Stopped
-from worker.runtime.logs import log
+from worker.runtime.logger import log
 
 MAX_PREVIEWED_LETTERS = 2000
 MAX_PREVIEWED_REASONS = 10
@@ -27,7 +28,7 @@ MIN_LETTERS_PER_SECOND = 0.1
 MAX_LETTERS_PER_SECOND = 1_000_000
 
 
-def preview_replay(request: ConsoleRequest) -> Response:
+def show_replay_preview(request: ConsoleRequest) -> Response:
     """Show how many of the selected dead letters a replay could send, without changing any."""
     state = request.app_state
     filters = parse_letter_filter(request)

@@ -4,10 +4,10 @@ from typing import Any, NamedTuple
 
 import click
 
-from persistence.operations.groups import Selection
+from persistence.operations.selection import Selection
 from worker.console.request import MAX_DATABASE_INTEGER, ConsoleRequest
 from worker.operations.actions import chosen
-from worker.runtime.showing import MOMENT
+from worker.runtime.time_options import MOMENT
 
 FILTER_FIELD_TYPES: dict[str, click.ParamType[Any]] = {
     "kind": click.STRING,

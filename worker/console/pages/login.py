@@ -7,7 +7,7 @@ from starlette.responses import RedirectResponse, Response
 
 from worker.console.request import ConsoleRequest
 from worker.console.roles import CATALOGUE
-from worker.runtime.logs import log
+from worker.runtime.logger import log
 
 _SESSION_COOKIE_OPTIONS: dict[str, Any] = {"httponly": True, "samesite": "strict"}
 # A path on this site (browsers read `//` and `/\` as another host) that fits in a login request.

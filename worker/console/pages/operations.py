@@ -5,7 +5,8 @@ from dataclasses import replace
 import click
 from starlette.responses import Response
 
-from persistence.operations.replays import RUNNING, Operation, Operations, settle_all
+from persistence.operations.replays import Operation, Operations, settle_all
+from persistence.operations.states import RUNNING
 from worker.console.errors import RequestError, invalid_field_error
 from worker.console.redaction import Redactor
 from worker.console.request import ConsoleRequest

@@ -5,16 +5,17 @@ from typing import Any
 from starlette.responses import Response
 
 from domain.messages import CancelCommand
-from schemas.codec import parse
+from schemas.json_body import parse
 from worker.amqp.url import first_node
 from worker.console.errors import RequestError
 from worker.console.request import ConsoleRequest
 from worker.console.roles import PURGE, SEND
 from worker.console.schema_forms import content_of, fields_of
-from worker.contract.document import EXAMPLE_ID
+from worker.contract.messages import EXAMPLE_ID
 from worker.contract.page import command_id_name, publishing
 from worker.operations.actions import record_if_reachable
-from worker.operations.sending import FULL, Draft, Sender, draft
+from worker.operations.drafts import Draft, draft
+from worker.operations.sending import FULL, Sender
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.settings import Settings
 

@@ -14,8 +14,9 @@ from worker.console.request import ConsoleRequest
 from worker.console.sampling import POINTS_PER_PLOT, Sample
 from worker.doctor import examine
 from worker.doctor.findings import OK, PROCESSES
-from worker.operations import history
-from worker.runtime.showing import PAST, length, time_before
+from worker.operations import handover, process_status
+from worker.runtime.time_options import PAST, time_before
+from worker.runtime.units import length
 
 STALE_SAMPLE_SECONDS = 60.0  # If the latest sample is older, the component's state is unknown.
 
@@ -40,11 +41,11 @@ def show_overview(request: ConsoleRequest) -> Response:
     return request.render("overview.html", data, plots=plots, span=span, plot_width=POINTS_PER_PLOT)
 
 
-def list_processes(request: ConsoleRequest) -> Response:
+def show_processes(request: ConsoleRequest) -> Response:
     """List the consumer and relay processes that run, or have run recently."""
     state = request.app_state
     rows = processes(state.read_database, state.component_name)
-    data = {"processes": [history.describe_process(row) for row in rows]}
+    data = {"processes": [process_status.describe_process(row) for row in rows]}
     return request.render("processes.html", data)
 
 
@@ -52,9 +53,9 @@ def show_shift_handover(request: ConsoleRequest) -> Response:
     """Show the open problems and the recent incidents, for the next person on call."""
     state = request.app_state
     now = state.read_database.now()
-    since = time_before(now, request.parse_filter_field("since", PAST) or history.SHIFT)
+    since = time_before(now, request.parse_filter_field("since", PAST) or handover.SHIFT)
     incidents = []
-    for incident in history.handover(state.read_database, state.component_name, since):
+    for incident in handover.handover(state.read_database, state.component_name, since):
         reason = request.redactor.redact_reason(incident.reason, kind="")
         incidents.append(incident._asdict() | {"reason": reason})
     problems = [finding for finding in _current_findings(request) if finding["state"] != OK]

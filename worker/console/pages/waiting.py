@@ -9,11 +9,11 @@ from uuid import UUID
 import click
 from starlette.responses import Response
 
-from persistence.operations.commands import Waiting
+from persistence.operations.waiting import Waiting
 from worker.console.errors import RequestError, invalid_field_error
 from worker.console.request import ConsoleRequest
-from worker.operations.sending import described, why_left
-from worker.runtime.showing import AGO, MOMENT
+from worker.operations.waiting import described, why_left
+from worker.runtime.time_options import AGO, MOMENT
 
 COMMANDS_PER_PAGE = 100
 MAX_CAUSES_LISTED = 200

@@ -12,7 +12,7 @@ from worker.amqp import intake as module
 
 @pytest.fixture
 def harness(monkeypatch) -> IntakeHarness:
-    monkeypatch.setattr(module, "BATCH_BYTES", 100)
+    monkeypatch.setattr(module, "MAX_BATCH_BYTES", 100)
     return IntakeHarness()
 
 

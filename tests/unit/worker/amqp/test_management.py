@@ -10,8 +10,8 @@ import pytest
 
 from tests.support.component import settings
 from worker.amqp.management import Management
-from worker.dev.processes import free_port
-from worker.doctor.topology import reachable
+from worker.dev.ports import free_port
+from worker.doctor.management import reachable
 from worker.runtime.exceptions import NotAnswered
 
 Answer = tuple[int, dict[str, str], bytes]

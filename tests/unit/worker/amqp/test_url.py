@@ -13,7 +13,7 @@ from cryptography.hazmat.primitives.serialization import (
     load_pem_private_key,
 )
 
-from persistence.config.masking import ReloadableUrl, latest
+from persistence.config.reloadable_url import ReloadableUrl, latest
 from tests.support.certificates import Authority
 from worker.amqp.url import (
     ParameterError,

@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from pika import BasicProperties, data
 
-from persistence.messages.outbox import OutgoingMessage, StoredCommand
+from persistence.messages.models import OutgoingMessage, StoredCommand
 from tests.support.messages import message
 from worker.amqp.pika_patches import tolerate_bad_headers
 from worker.amqp.storable import printable

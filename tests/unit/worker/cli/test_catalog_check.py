@@ -16,8 +16,8 @@ from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.cli import cli
 from worker.composition import compose
 from worker.consumer.batch import BatchProcessor
-from worker.contract.check import unreadable
 from worker.contract.document import document
+from worker.contract.stored_commands import unreadable
 from worker.runtime.exceptions import Unusable
 
 

@@ -122,7 +122,7 @@ def test_the_search_by_other_ids_ends_with_the_latest_commands(database, monkeyp
     thing = uuid4()
     came(database, CREATE, create(thing))
     latest = came(database, UPDATE, update(thing, "x"))
-    monkeypatch.setattr(commands, "SEARCHED", 1)
+    monkeypatch.setattr(commands, "MAX_SEARCHED_ROWS", 1)
     assert [one["id"] for one in told(str(thing))["commands"]] == [latest]
 
 

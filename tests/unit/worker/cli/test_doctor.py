@@ -11,7 +11,8 @@ from tests.support.component import settings
 from worker.amqp.declarations import declarations
 from worker.cli import common
 from worker.cli import doctor as cli
-from worker.doctor.report import WORK, Report
+from worker.doctor.findings import WORK
+from worker.doctor.report import Report
 
 ESCAPE = "\x1b[31m"
 
@@ -25,7 +26,7 @@ def mock_findings(monkeypatch):
         report = Report()
         report.take(WORK, findings)
         report.missing = declarations(mine)[:missing]
-        monkeypatch.setattr(cli, "prepare", lambda: mine)
+        monkeypatch.setattr(cli, "load_settings_and_logging", lambda: mine)
         monkeypatch.setattr(cli, "examine", lambda _: report)
 
     return set_findings

@@ -18,10 +18,10 @@ from persistence.messages.inbox import inbox
 from persistence.messages.outbox import outbox
 from persistence.messages.retries import retries
 from persistence.operations.audit import PAGE, AuditEntries, AuditEntry, audit, record
-from persistence.operations.commands import Sender, add_senders, senders
 from persistence.operations.replays import Operations, operations
+from persistence.operations.senders import Sender, add_senders
 from persistence.operations.texts import Sought
-from persistence.tables import dead_letter_groups, dead_letters
+from persistence.tables import dead_letter_groups, dead_letters, senders
 from tests.support.command_line import worker
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update

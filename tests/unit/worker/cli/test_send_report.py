@@ -4,11 +4,11 @@ import json
 
 import pytest
 
-from schemas.message import Undecodable
+from schemas.errors import Undecodable
 from tests.support.messages import CREATE, codec, message
 from worker.amqp.wire import Message
 from worker.cli.send_report import SendReport
-from worker.operations.sending import Draft, draft
+from worker.operations.drafts import Draft, draft
 from worker.runtime.exceptions import BrokerUnavailable
 
 

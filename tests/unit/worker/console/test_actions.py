@@ -13,17 +13,17 @@ from persistence.engine.database import Database
 from persistence.messages.inbox import inbox
 from persistence.messages.retries import retries
 from persistence.operations.audit import audit
-from persistence.operations.groups import EVERY
 from persistence.operations.letters import DeadLetterViews
 from persistence.operations.replays import operations
+from persistence.operations.selection import EVERY
 from persistence.tables import dead_letter_groups, dead_letters
 from tests.support.component import component, rows
 from tests.support.console import TestClient, bury, console, wrong
 from tests.support.console_data import create_waiting_command
 from tests.support.deferring import defer
 from tests.support.messages import CREATE, UPDATE, create, read, update
+from tests.support.replay_scenario import World
 from tests.support.waiting import wait_for
-from tests.unit.worker.operations.test_operation import World
 from worker.console.roles import ALL_ROLES
 from worker.console.tokens import Token
 from worker.consumer.batch import BatchProcessor

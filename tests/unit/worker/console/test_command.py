@@ -12,7 +12,7 @@ from tests.support.console import TestClient, console, wrong
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.console.tokens import Token
 from worker.consumer.batch import BatchProcessor
-from worker.settings import allowed_senders
+from worker.permissions import allowed_senders
 
 SECRET = "s3cr3t-of-the-body"
 READER = Token("reader", frozenset({"read"}), "token-of-reader-0123456789")

@@ -20,7 +20,7 @@ from worker.console import sampling
 from worker.console.tokens import Token
 from worker.consumer.batch import BatchProcessor
 from worker.doctor.report import Report
-from worker.operations.sending import cancel
+from worker.operations.waiting import cancel
 
 READER = Token("reader", frozenset({"read"}), "token-of-reader-0123456789")
 Verdict = Callable[..., tuple[str, str]]

@@ -15,7 +15,7 @@ from tests.support.console import TestClient, bury, console, wrong
 from tests.support.console_data import create_waiting_command
 from tests.support.messages import CREATE, update
 from tests.support.project import ROOT
-from tests.unit.worker.operations.test_operation import World
+from tests.support.replay_scenario import World
 from worker.console.roles import ALL_ROLES, BODIES
 from worker.console.routes import PAGES, ConsoleRoute
 from worker.console.tokens import Token

@@ -9,13 +9,14 @@ import pytest
 
 from persistence.messages.dead_letters import DeadLetterView
 from persistence.operations.audit import AuditEntry
-from persistence.operations.commands import WaitingCause, WaitingRow
 from persistence.operations.groups import Group
+from persistence.operations.lock_waits import LockedLine
 from persistence.operations.processes import Process, Span
 from persistence.operations.replays import Operation
-from persistence.operations.server import LockedLine, Work
+from persistence.operations.waiting import WaitingCause, WaitingRow
+from persistence.operations.work_status import Work
 from worker.console.templating import TEMPLATES
-from worker.operations.history import Incident
+from worker.operations.handover import Incident
 
 ATTRIBUTES_BY_CLASS = {
     AuditEntry: "id action parameters actor os_user at",

@@ -13,19 +13,19 @@ from persistence.messages.dead_letters import dead_letters
 from persistence.messages.inbox import inbox
 from persistence.messages.outbox import outbox
 from persistence.messages.retries import retries
-from persistence.operations.groups import EVERY
 from persistence.operations.letters import DeadLetterViews
+from persistence.operations.selection import EVERY
 from tests.sample.thing_table import things
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
 from worker.consumer.batch import BatchProcessor
+from worker.consumer.dead_letters import letter
 from worker.consumer.decisions import wait_after_error
 from worker.consumer.decoding import Decoded
-from worker.consumer.outcomes import letter
 from worker.operations.replaying import replay_one
+from worker.permissions import allowed_senders
 from worker.runtime.exceptions import NotReplayable
-from worker.settings import allowed_senders
 
 CANCEL = "CancelCommand"
 RULES = allowed_senders("thing.Create=shop; *=admin")

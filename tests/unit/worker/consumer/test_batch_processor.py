@@ -98,7 +98,7 @@ def test_a_dry_run_leaves_nothing(processor, database):
 
 def test_what_is_postponed_is_applied_from_its_row_as_the_same_attempt(processor, database):
     (postponed,) = commands(1)
-    wait = wait_after_error("Locked: lock timeout", database.now())
+    wait = wait_after_error("LockTimeout: lock timeout", database.now())
     assert processor.defer([postponed], wait) == {"retrying": 1}
     assert [(row["status"], row["attempt"]) for row in rows(database, inbox)] == [("retrying", 1)]
     assert processor.apply([postponed]) == {"duplicate": 1}

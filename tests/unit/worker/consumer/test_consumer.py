@@ -15,12 +15,12 @@ from persistence.engine.errors import (
     StorageUnavailable,
     Unsuitable,
 )
-from persistence.messages.outbox import Ending
-from persistence.operations.commands import seen_senders
+from persistence.messages.results import Ending
+from persistence.operations.senders import seen_senders
 from tests.support.component import component
 from tests.support.intake import FakeIntake
 from tests.support.messages import CREATE, create, read
-from worker.amqp.channels import BATCH_BYTES
+from worker.amqp.intake import BATCH_BYTES
 from worker.consumer import batch_runner
 from worker.consumer import consumer as module
 from worker.consumer.active import NotActive
@@ -63,7 +63,7 @@ class FakeBroker:
     def __exit__(self, *error: object) -> None:
         """Nothing to close."""
 
-    def break_off(self) -> None:
+    def drop_connection(self) -> None:
         """Nothing to drop."""
 
     def step(self, timeout: float = 0) -> None:
@@ -90,7 +90,7 @@ class World:
         def keep_alive(seconds: float) -> None:
             self.broker.step(seconds)
 
-        self.consumer._pause._serve = keep_alive
+        self.consumer._pause._poll_connection = keep_alive
         self.consumer._dead_letter_queue._stopped = True
 
     def shown(self, name: str, **labels: str) -> float | None:
@@ -170,7 +170,7 @@ def gathered(world: World, monkeypatch: pytest.MonkeyPatch, held: int) -> tuple[
         step()
 
     monkeypatch.setattr(world.broker, "step", step)
-    monkeypatch.setattr(world.consumer, "_pause", SimpleNamespace(moment=moment))
+    monkeypatch.setattr(world.consumer, "_pause", SimpleNamespace(wait_for_data=moment))
     world.consumer._wait_for_work(world.broker, intake, SimpleNamespace(seconds_until_work=inf))
     return intake.waiting, waits
 
@@ -273,7 +273,7 @@ def test_where_nothing_was_held_nothing_is_said_to_go_back(world, monkeypatch):
 
 
 def test_a_stop_before_anything_was_taken_is_told_as_that_alone(world, monkeypatch):
-    world.consumer._pause._serve = None
+    world.consumer._pause._poll_connection = None
     world.stop.set()
     monkeypatch.setattr(world.consumer._database_outage, "_require_usable", raise_gone)
     with capture_logs() as logs:

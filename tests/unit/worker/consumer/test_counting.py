@@ -6,9 +6,9 @@ from typing import Any
 import pytest
 
 from persistence.engine.database import Database
-from persistence.messages.outbox import Ending
+from persistence.messages.results import Ending
 from tests.support.messages import codec, message, read
-from worker.amqp.channels import Delivery
+from worker.amqp.intake import Delivery
 from worker.consumer import counting as module
 from worker.consumer.batch import BatchResult
 from worker.consumer.counting import Counting
@@ -24,7 +24,7 @@ class World:
         self.health = Health(database, 30, metrics)
         self.counting = Counting(database, self.health)
         monkeypatch.setattr(module, "monotonic", lambda: 1000.0)
-        monkeypatch.setattr("worker.runtime.presence.monotonic", lambda: 1000.0)
+        monkeypatch.setattr("worker.runtime.activity.monotonic", lambda: 1000.0)
 
     def settle(self, ending: Ending, age: int | None = None, times: int = 1) -> None:
         timestamp = None if age is None else self.now - age
@@ -107,7 +107,7 @@ def test_a_consumer_is_attached_while_it_consumes(world, working):
 
 def test_a_consumer_whose_loop_hangs_is_not_attached(world):
     world.health.working(True)
-    world.health.ticked -= 31
+    world.health.last_tick_at -= 31
     assert world.shown("consumer_attached") == 0
 
 

@@ -75,7 +75,7 @@ def failing(times: int, error: Exception) -> Callable[[Database], None]:
     return ask
 
 
-@pytest.mark.parametrize("question", ["require_schema", "require_write"])
+@pytest.mark.parametrize("question", ["require_schema", "check_database_writable"])
 @pytest.mark.parametrize("error", [GONE, Conflict("locked"), Refused("no")])
 def test_work_does_not_begin_while_it_takes_no_writes(world, monkeypatch, question, error):
     monkeypatch.setattr(module, question, failing(3, error))
@@ -89,7 +89,7 @@ def test_work_does_not_begin_while_it_takes_no_writes(world, monkeypatch, questi
     [GONE, Conflict("locked"), Refused("no"), Unsuitable("SQL_ASCII"), DatabaseBehind("0001")],
 )
 def test_it_is_away_while_it_takes_no_writes(world, monkeypatch, error):
-    monkeypatch.setattr(module, "require_write", failing(3, error))
+    monkeypatch.setattr(module, "check_database_writable", failing(3, error))
     world.outage.wait_until_active()
     assert len(world.pauses) == 3
     assert world.outage.seconds == 0
@@ -138,7 +138,7 @@ def test_an_answer_to_one_command_ends_the_outage(world, error):
 
 
 def test_who_is_asked_meanwhile_hears_why(world, monkeypatch):
-    monkeypatch.setattr(module, "require_write", failing(1, GONE))
+    monkeypatch.setattr(module, "check_database_writable", failing(1, GONE))
     world.outage.wait_until_active()
     assert world.pauses == ["the database does not take our work: gone"]
     assert world.health.trouble is None

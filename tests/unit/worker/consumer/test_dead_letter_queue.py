@@ -16,15 +16,15 @@ from tests.support.batch_loops import LoopParts
 from tests.support.component import component, rows
 from tests.support.intake import FakeIntake
 from tests.support.messages import CREATE, create, message
-from worker.amqp.channels import Delivery
-from worker.component import no_heartbeat
+from worker.amqp.intake import Delivery
 from worker.consumer import dead_letter_queue as module
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.dead_letter_queue import MAX_RECONNECT_SECONDS, DeadLetterQueue
 from worker.consumer.decoding import Decoded, Decoder
 from worker.consumer.deliveries import Deliveries
+from worker.dispatch import no_heartbeat
+from worker.runtime.activity import Activity
 from worker.runtime.exceptions import BrokerUnavailable
-from worker.runtime.presence import Activity
 
 
 class FakeBroker:

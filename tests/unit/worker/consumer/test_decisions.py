@@ -10,7 +10,7 @@ from domain.exceptions import DomainError
 from persistence.messages.inbox import InboxEntry
 from persistence.messages.retries import ATTEMPT, DATE, LOCK, TURN, RetryRow
 from persistence.tables import NEVER
-from schemas.codec import digest
+from schemas.digests import digest
 from tests.support.messages import UPDATE, read, update
 from worker.consumer.decisions import (
     LOCK_RETRY_DELAY,

@@ -6,7 +6,8 @@ from pika import BasicProperties
 
 from domain.messages import CommandID, CommandRejected, EventID
 from persistence.aggregates.identity_map import SavedEvent
-from persistence.messages.outbox import Outbox, OutgoingMessage
+from persistence.messages.models import OutgoingMessage
+from persistence.messages.outbox import Outbox
 from tests.sample.thing import ThingID, Updated
 from tests.sample.things import THING
 from tests.support.component import settings

@@ -184,7 +184,7 @@ def test_while_no_write_passes_nothing_is_tried_and_nobody_blamed(world, monkeyp
         raise StorageUnavailable("read-only")
 
     gone = StorageUnavailable("gone")
-    monkeypatch.setattr(batch_loop, "require_write", no_write)
+    monkeypatch.setattr(batch_loop, "check_database_writable", no_write)
     for _ in range(3):
         with pytest.raises(StorageUnavailable):
             world.settle(2, objecting(gone, 1))
@@ -197,7 +197,7 @@ def test_a_lock_on_our_own_tables_holds_nobody_but_all(world, monkeypatch):
     def no_write(database: Database) -> None:
         raise Locked("lock timeout")
 
-    monkeypatch.setattr(batch_loop, "require_write", no_write)
+    monkeypatch.setattr(batch_loop, "check_database_writable", no_write)
     with pytest.raises(StorageUnavailable):
         world.settle(1, objecting(LOCKED, 1))
     assert world.loop.batch_for_dry_run
@@ -271,5 +271,5 @@ def test_a_command_that_has_a_place_in_its_list_tells_why_it_is_deferred(world):
     with capture_logs() as logs:
         world.go_on(objecting(Doubtful("no such function"), 1), steps=3)
     (row,) = rows(world.component.database, retries)
-    assert (row["reason"], row["error"]) == ("lock", "Doubtful: no such function")
+    assert (row["reason"], row["error"]) == ("lock", "AmbiguousDatabaseError: no such function")
     assert [line["error"] for line in logs if line["log_level"] == "warning"] == [row["error"]]

@@ -56,7 +56,7 @@ def test_who_writes_the_handler_is_told_at_once_what_is_wrong_and_where(world, m
     def sabotage(command: Command) -> None:
         raise Bug("what a sender wrote")
 
-    monkeypatch.setattr("worker.consumer.outcomes.IN_DEV", True)
+    monkeypatch.setattr("worker.consumer.log_lines.IN_DEV", True)
     world.sabotage(sabotage)
     with capture_logs() as logs:
         world.apply(read(UPDATE, update(world.thing(), "bug")))
@@ -141,5 +141,5 @@ def test_the_world_is_told_nothing_of_the_inside_of_a_bug(world, raised, reply_t
 def test_the_world_is_told_nothing_of_the_words_of_the_database(world):
     world.sabotage(failing(), max_attempts=1)
     world.processor.fail_attempt([read(CREATE, create())], Refused(SECRETS))
-    assert world.letter().reason == f"Refused: {KEPT}"
+    assert world.letter().reason == f"StatementRefused: {KEPT}"
     assert [body["reason"] for body in world.bodies()] == ["It could not be applied; attempts: 1."]

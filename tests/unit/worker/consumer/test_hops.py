@@ -1,7 +1,7 @@
 """How far it is from pika's callback to the aggregate's method, and to the acknowledgement."""
 
+import inspect
 import json
-import sys
 from collections.abc import Callable
 from pathlib import Path
 from types import FrameType, SimpleNamespace
@@ -16,8 +16,8 @@ from tests.support.batch_loops import LoopParts
 from tests.support.component import component
 from tests.support.messages import CREATE, create
 from tests.support.project import PACKAGES, ROOT
-from worker.amqp import channels as intake_module
-from worker.amqp.channels import Intake
+from worker.amqp import intake as intake_module
+from worker.amqp.intake import Intake
 from worker.consumer.consumer import Consumer
 from worker.runtime.health import Health
 from worker.runtime.stop import StopFlag
@@ -27,7 +27,7 @@ OURS = tuple(str(ROOT / package) for package in PACKAGES)
 
 def named_hops() -> list[str]:
     """Return the functions of ours that are being called, the innermost last."""
-    frame: FrameType | None = sys._getframe(2)
+    frame: FrameType | None = inspect.currentframe().f_back.f_back
     hops = []
     while frame:
         if frame.f_code.co_filename.startswith(OURS):
@@ -94,7 +94,7 @@ def test_a_command_makes_sixteen_named_hops_from_the_callback_to_the_aggregate(
         way.extend([*named_hops(), "the aggregate"])
         return make(*arguments)
 
-    monkeypatch.setattr(intake_module, "received", received)
+    monkeypatch.setattr(intake_module, "message_from_pika", received)
     monkeypatch.setattr(Thing, "create", created)
     channel, parts = FakeChannel(), component(sqlite)
     broker = SimpleNamespace(

@@ -9,7 +9,8 @@ from pika import BasicProperties
 from persistence.engine.database import Database
 from persistence.messages.dead_letters import dead_letters
 from persistence.messages.inbox import inbox
-from persistence.messages.outbox import OutgoingMessage, outbox
+from persistence.messages.models import OutgoingMessage
+from persistence.messages.outbox import outbox
 from tests.support.component import rows
 from tests.support.messages import CREATE, MAX_BYTES, UPDATE, codec, create, read, update
 from tests.support.settling import World

@@ -31,14 +31,14 @@ from tests.support.messages import CREATE, UPDATE, create, message, read, update
 from tests.support.retrying import make_due
 from tests.support.triggers import leave_out
 from worker.aggregate_entry import Named
-from worker.amqp.channels import Delivery
+from worker.amqp.intake import Delivery
 from worker.amqp.wire import Message
-from worker.component import Handlers
 from worker.consumer import scheduler
 from worker.consumer.builtin import BuiltinHandlers, NotWaiting
 from worker.consumer.decisions import wait_after_error
 from worker.consumer.decoding import Decoded
 from worker.consumer.wait_lists import WaitLists
+from worker.dispatch import Handlers
 from worker.operations.replaying import replay_one
 
 THINGS = [UUID(int=2**100 + i) for i in range(3)]
@@ -483,7 +483,7 @@ def test_what_the_database_refuses_in_a_line_costs_its_neighbours_no_attempt(emp
 def test_a_wish_to_cancel_that_meets_a_lock_waits_like_any_command(empty):
     world = World(empty(), 1)
     wish = read("CancelCommand", {"command_id": str(uuid4()), "cancels": str(uuid4())})
-    wait = wait_after_error("Locked: lock timeout", world.database.now())
+    wait = wait_after_error("LockTimeout: lock timeout", world.database.now())
     assert world.consumers[0].processor.defer([wish], wait) == {"retrying": 1}
     assert [(row["reason"], row["line"]) for row in world.waiting()] == [("lock", None)]
 

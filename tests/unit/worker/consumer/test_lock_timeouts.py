@@ -27,10 +27,10 @@ from tests.support.failing_batches import (
 )
 from tests.support.messages import create, update
 from worker.aggregate_entry import Named
-from worker.component import Handlers
 from worker.consumer import locks, settlement
 from worker.consumer.locks import LOCKED_TABLE_RETRY_SECONDS
 from worker.consumer.recovery import MIN_CONFLICTS_FOR_OUTAGE
+from worker.dispatch import Handlers
 
 
 @pytest.fixture
@@ -47,7 +47,7 @@ def test_only_the_command_that_needs_the_lock_waits(world):
 def test_it_waits_in_the_line_of_its_aggregate_and_says_why(world):
     world.settle(5, objecting(LOCKED, 3))
     (row,) = rows(world.component.database, retries)
-    assert (row["reason"], row["attempt"], row["error"]) == ("lock", 1, "Locked: lock timeout")
+    assert (row["reason"], row["attempt"], row["error"]) == ("lock", 1, "LockTimeout: lock timeout")
 
 
 def test_later_commands_for_the_same_aggregate_stay_behind_it(world):

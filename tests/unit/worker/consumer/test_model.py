@@ -42,7 +42,7 @@ from worker.consumer.batch import BatchProcessor
 from worker.consumer.decoding import Decoded, Decoder
 from worker.consumer.scheduler import Scheduler
 from worker.operations.replaying import replay_one
-from worker.operations.sending import cancel_at_once
+from worker.operations.waiting import cancel_at_once
 from worker.runtime.exceptions import NotReplayable
 
 IDS = [UUID(int=2**100 + i) for i in range(3)]

@@ -11,15 +11,16 @@ from domain.messages import Command
 from persistence.engine.database import Database
 from persistence.messages.dead_letters import dead_letters
 from persistence.messages.inbox import inbox
-from persistence.messages.outbox import OutgoingMessage
-from persistence.relay import OutboxRow, RelaySession
+from persistence.messages.models import OutgoingMessage
+from persistence.outbox_rows import OutboxRow
+from persistence.relay import RelaySession
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
 from worker.component import Component
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.decoding import Decoded
-from worker.consumer.outcomes import line_about, line_about_outgoing
+from worker.consumer.log_lines import line_about, line_about_outgoing
 from worker.relay.unsendable import give_up_message
 
 TRACE = "4bf92f3577b34da6a3ce929d0e0e4736"

@@ -11,7 +11,7 @@ import pytest
 from marshmallow import pre_load
 
 from persistence.engine.database import Database
-from persistence.operations.commands import Waiting
+from persistence.operations.waiting import Waiting
 from persistence.tables import dead_letters, outbox, retries
 from schemas.fields import Text, Uuid
 from tests.sample import thing, thing_schemas
@@ -19,7 +19,7 @@ from tests.sample.things import THING
 from tests.support.batch_loops import LoopParts
 from tests.support.component import component, rows, settings
 from tests.support.messages import CREATE, UPDATE, create, message, update
-from worker.amqp.channels import Delivery
+from worker.amqp.intake import Delivery
 from worker.amqp.wire import Message
 from worker.component import Aggregate, Component
 from worker.composition import compose

@@ -21,7 +21,7 @@ from tests.support.failing_batches import (
     objecting,
 )
 from tests.support.messages import create, message, update
-from worker.amqp.channels import Delivery
+from worker.amqp.intake import Delivery
 from worker.consumer.batch import BatchProcessor
 
 

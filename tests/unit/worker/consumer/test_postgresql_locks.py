@@ -27,7 +27,7 @@ from tests.support.component import rows, settings
 from tests.support.customers import command
 from tests.support.messages import CREATE, UPDATE, create, message, update
 from tests.support.waiting import wait_for
-from worker.amqp.channels import Delivery
+from worker.amqp.intake import Delivery
 from worker.amqp.wire import Message
 from worker.component import Aggregate
 from worker.composition import compose

@@ -12,8 +12,10 @@ from marshmallow.fields import Integer, Raw
 
 from domain.messages import Command
 from schemas import fields
-from schemas.codec import Codec, digest
-from schemas.message import Catalogue, CommandSchema
+from schemas.catalogue import Catalogue
+from schemas.codec import Codec
+from schemas.digests import digest
+from schemas.message import CommandSchema
 from tests.sample.thing import Create, UpdateValue
 from tests.support.messages import CREATE, MAX_BYTES, UPDATE, create, message, read, update
 from worker.consumer.decoding import Decoded, Decoder

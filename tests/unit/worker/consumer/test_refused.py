@@ -39,7 +39,7 @@ def test_a_command_that_the_database_refuses_at_last_is_a_dead_letter(world):
     received = read(UPDATE, update(world.thing(), "blue"))
     world.sabotage(failing(), max_attempts=1)
     assert world.processor.fail_attempt([received], Refused("too long")) == {"failed": 1}
-    assert world.letter().reason == "Refused: too long"
+    assert world.letter().reason == "StatementRefused: too long"
 
 
 def test_a_duplicate_that_the_database_refused_stays_a_duplicate(world):

@@ -11,7 +11,7 @@ from tests.support.batch_loops import LoopParts
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, message, update
 from tests.support.retrying import make_due
-from worker.amqp.channels import Delivery
+from worker.amqp.intake import Delivery
 from worker.consumer import scheduler
 
 BATCH_SIZE = 20

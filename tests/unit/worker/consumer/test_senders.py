@@ -13,17 +13,13 @@ from prometheus_client import generate_latest
 from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
-from persistence.operations.commands import (
-    Sender,
-    add_senders,
-    seen_senders,
-    senders,
-)
+from persistence.operations.senders import Sender, add_senders, seen_senders
+from persistence.tables import senders
 from tests.support.batch_loops import LoopParts
 from tests.support.component import component
 from tests.support.intake import FakeIntake
 from tests.support.messages import CREATE, UPDATE, create, message, read, update
-from worker.amqp.channels import Delivery
+from worker.amqp.intake import Delivery
 from worker.amqp.wire import ATTEMPT_HEADER
 from worker.cli import cli
 from worker.consumer.consumer import Consumer

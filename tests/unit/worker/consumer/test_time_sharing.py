@@ -4,13 +4,13 @@ from uuid import uuid4
 
 import pytest
 
-from persistence.engine.bulk import PAGE_BYTES
 from persistence.engine.database import Database
 from persistence.engine.errors import (
     Conflict,
     Refused,
 )
-from persistence.messages.outbox import StoredCommand
+from persistence.engine.queries import PAGE_BYTES
+from persistence.messages.models import StoredCommand
 from tests.sample.thing_table import things
 from tests.support.component import rows
 from tests.support.failing_batches import (

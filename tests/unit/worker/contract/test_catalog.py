@@ -3,8 +3,10 @@
 import ast
 import json
 import re
+import sys
 from datetime import UTC, datetime, timedelta
 from html.parser import HTMLParser
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -17,7 +19,7 @@ from schemas.errors import Undecodable
 from tests.sample.aggregates import ORDER
 from tests.support.component import settings
 from tests.support.project import ROOT
-from worker.cli import cli, common
+from worker.cli import cli
 from worker.composition import compose
 from worker.consumer.headers import date_of
 from worker.contract.document import document
@@ -161,7 +163,11 @@ def test_without_the_extra_one_sentence_says_how_to_have_it(monkeypatch, missing
     def without(name: str) -> Any:
         raise ModuleNotFoundError(f"No module named {missing!r}", name=missing)
 
-    monkeypatch.setattr(common, "import_module", without)
+    finder = SimpleNamespace(
+        find_spec=lambda name, *_: without(name) if name.endswith(".document") else None
+    )
+    monkeypatch.delitem(sys.modules, "worker.contract.document")
+    monkeypatch.setattr(sys, "meta_path", [finder, *sys.meta_path])
     printed = CliRunner().invoke(cli, ["catalog"])
     assert printed.exit_code == 1
     assert f"The catalogue needs {missing}, which is not installed" in printed.output

@@ -7,7 +7,8 @@ from dataclasses import replace
 
 import pytest
 
-from worker.console.visitors import ConsoleSettings, Token
+from worker.console.settings import ConsoleSettings
+from worker.console.tokens import Token
 from worker.dev import addresses
 from worker.dev.errors import ServerFailed
 from worker.dev.ports import free_port
@@ -33,7 +34,7 @@ def started(monkeypatch):
         ports.append(port)
         yield f"amqp://guest:guest@127.0.0.1:{port}/%2F"
 
-    monkeypatch.setattr(addresses, "rabbitmq", start)
+    monkeypatch.setattr(addresses, "provide_rabbitmq", start)
     return ports
 
 

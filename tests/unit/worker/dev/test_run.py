@@ -43,8 +43,8 @@ class FakeSystem:
         self.calls, self.running = [], True
         self.revisions = {"0001"}
         self._trials, self._ready, self._changes = iter(trials), iter(ready), changes
-        monkeypatch.setattr(processes, "worker", self._try)
-        monkeypatch.setattr(processes, "start", self._start)
+        monkeypatch.setattr(processes, "run_worker_command", self._try)
+        monkeypatch.setattr(processes, "start_worker_process", self._start)
         monkeypatch.setattr(reloading, "_is_ready", lambda _: next(self._ready, True))
         monkeypatch.setattr(reloading, "revisions", lambda _: self.revisions)
 

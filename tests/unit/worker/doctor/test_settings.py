@@ -2,11 +2,11 @@
 
 import pytest
 
-from schemas.message import CatalogueError
+from schemas.errors import CatalogueError
 from tests.support.component import settings
 from worker.doctor.configuration import examine_settings
 from worker.doctor.findings import OK, WARNING, WRONG
-from worker.runtime.showing import length
+from worker.runtime.units import length
 
 
 def states(**changes: object) -> list[str]:

@@ -28,7 +28,7 @@ class Pages:
         self._bound = bound
         self._more = more
 
-    def ours(self, kind: str, name: str, *more: str) -> Any:
+    def get_in_vhost(self, kind: str, name: str, *more: str) -> Any:
         if kind == "exchange":
             assert more == ("bindings", "source")
             return [{}] * self._bound
@@ -48,7 +48,9 @@ class Pages:
 @pytest.fixture
 def blind(monkeypatch):
     """Nothing may be looked at, as on RabbitMQ 4.3 without the configure right."""
-    monkeypatch.setattr(topology.topology, "see", lambda _, declaration: Seen(declaration, None))
+    monkeypatch.setattr(
+        topology.topology, "inspect_declaration", lambda _, declaration: Seen(declaration, None)
+    )
 
 
 def test_the_management_api_tells_it(blind):

@@ -9,11 +9,11 @@ import pytest
 from persistence.engine.database import Database
 from persistence.operations.groups import Groups
 from persistence.operations.processes import Process, Span
-from persistence.operations.server import look_at_work
+from persistence.operations.work_status import look_at_work
 from tests.support.component import component, settings
 from tests.support.console import bury, wrong
 from tests.support.processes import SIGN
-from worker.dev.processes import free_port
+from worker.dev.ports import free_port
 from worker.doctor.dead_letters import examine_causes_on_hold
 from worker.doctor.findings import Finding
 from worker.doctor.processes import (
@@ -25,7 +25,7 @@ from worker.doctor.processes import (
 from worker.doctor.queue_status import QueueStatus
 from worker.doctor.readiness import examine_readiness
 from worker.operations.actions import Actions
-from worker.runtime.health import HealthServer, serve
+from worker.runtime.health_server import HealthServer, serve
 from worker.settings import Settings
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
@@ -249,8 +249,8 @@ def said(port: int | None, host: str = "127.0.0.1") -> list[tuple[str, str]]:
 
 
 def test_a_process_that_lives_and_does_not_work_is_told_with_its_reasons(process):
-    port = process("the broker does not have us\nthe database is not usable")
-    reasons = "the broker does not have us; the database is not usable"
+    port = process("not connected to the broker\nthe database is not usable")
+    reasons = "not connected to the broker; the database is not usable"
     assert said(port) == [("wrong", f"The process at port {port} is not ready: {reasons}.")]
 
 

@@ -18,7 +18,7 @@ from tests.support.component import component
 from tests.support.console import bury, console, wrong
 from tests.support.messages import CREATE, create, read
 from worker.console import state
-from worker.console.visitors import Token
+from worker.console.tokens import Token
 from worker.consumer.batch import BatchProcessor
 
 THING, APPLIED, WAITS = (UUID(int=number) for number in (1, 2, 3))
@@ -64,7 +64,7 @@ def test_a_look_at_bodies_is_one_entry_by_either_door(filled, words):
 
 
 def test_a_later_look_at_the_same_page_is_another_entry(filled, monkeypatch):
-    monkeypatch.setattr(state, "SAME_LOOK", 0)
+    monkeypatch.setattr(state, "REPEATED_VIEW_SECONDS", 0)
     with console(filled) as client:
         client.get("/letters")
         client.get("/letters")

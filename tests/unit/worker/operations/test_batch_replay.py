@@ -20,9 +20,9 @@ from persistence.messages.dead_letters import dead_letters
 from persistence.messages.inbox import inbox
 from persistence.messages.outbox import outbox
 from persistence.operations import replays
-from persistence.operations.groups import EVERY
 from persistence.operations.replays import Operation, settle_all
 from persistence.operations.retention import OLD_OPERATIONS
+from persistence.operations.selection import EVERY
 from persistence.relay import RelaySession
 from persistence.unit_of_work import UnitOfWork
 from tests.support.component import rows

@@ -17,7 +17,7 @@ from tests.support.component import component, rows
 from tests.support.console import bury, console, wrong
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.processes import SIGN
-from worker.console.visitors import Token
+from worker.console.tokens import Token
 from worker.consumer.batch import BatchProcessor
 from worker.operations.actions import Actions
 

@@ -9,10 +9,10 @@ import pytest
 from click import ClickException
 
 from schemas.codec import Codec
-from schemas.message import Undecodable
+from schemas.errors import Undecodable
 from tests.sample.aggregates import ORDER
 from tests.support.messages import CREATE, UPDATE, codec, message
-from worker.amqp.channels import Sending
+from worker.amqp.publisher import Sending
 from worker.amqp.wire import Message
 from worker.cli.sending import _draft_or_sentence
 from worker.composition import catalogue
@@ -149,7 +149,7 @@ class FakePublisher:
         self._is_taken = broker.is_taken
         broker.publisher = self
 
-    def hear_replies(self, hear: Callable[[Message], None]) -> None:
+    def consume_direct_replies(self, hear: Callable[[Message], None]) -> None:
         self.hear = hear
 
     def publish(self, *arguments: Any) -> Sending:

@@ -120,7 +120,7 @@ def expire(processor: BatchProcessor, batch: list[Decoded]) -> None:
 
 
 def postpone(processor: BatchProcessor, batch: list[Decoded]) -> None:
-    defer(processor, *batch, error="Locked: lock timeout")
+    defer(processor, *batch, error="LockTimeout: lock timeout")
 
 
 @pytest.mark.parametrize("settle", [expire, postpone])

@@ -5,9 +5,9 @@ from uuid import UUID
 from hypothesis import given
 from hypothesis import strategies as st
 
-from persistence.messages.outbox import OutgoingMessage
-from persistence.relay import OutboxRow
-from worker.amqp.channels import Sending
+from persistence.messages.models import OutgoingMessage
+from persistence.outbox_rows import OutboxRow
+from worker.amqp.publisher import Sending
 from worker.relay.outbox_source import deletable
 
 A, B = UUID(int=1), UUID(int=2)

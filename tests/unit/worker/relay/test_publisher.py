@@ -8,13 +8,14 @@ from uuid import UUID
 import pytest
 from structlog.testing import capture_logs
 
-from persistence.engine.bulk import PAGE_BYTES
 from persistence.engine.errors import StorageUnavailable
-from persistence.messages.outbox import EVENT, REPLY, OutgoingMessage
-from persistence.relay import OutboxRow
+from persistence.engine.queries import PAGE_BYTES
+from persistence.messages.models import OutgoingMessage
+from persistence.messages.outbox import EVENT, REPLY
+from persistence.outbox_rows import OutboxRow
 from tests.support.component import settings
-from worker.amqp.channels import Sending
-from worker.amqp.topology import OUTAGES
+from worker.amqp.publisher import Sending
+from worker.amqp.reply_codes import OUTAGES
 from worker.relay import outbox_source
 from worker.relay import publisher as module
 from worker.relay.policy import EVENT_POLICY, MAX_INTERNAL_ERRORS_IN_A_ROW, REPLY_POLICY
@@ -60,7 +61,7 @@ class FakeBroker:
         self.lost: BrokerUnavailable | None = None
         self.closed = 0
 
-    def lose(self, error: BrokerUnavailable) -> None:
+    def mark_failed(self, error: BrokerUnavailable) -> None:
         self.lost = self.lost or error
 
     def flush(self) -> None: ...

@@ -8,8 +8,8 @@ from structlog.testing import capture_logs
 from persistence.engine.errors import Refused
 from persistence.operations.audit import OLD_ENTRIES
 from persistence.operations.processes import OLD_PROCESSES
-from persistence.operations.replays import OLD_LETTERS
-from persistence.relay import OLD_COMMANDS, Doubt, Ending
+from persistence.operations.retention import OLD_LETTERS
+from persistence.retention import OLD_COMMANDS, Doubt, Ending
 from tests.support.component import settings
 from worker.relay import retention
 from worker.relay.retention import (
@@ -155,5 +155,5 @@ def test_what_fails_rests_for_an_hour_and_keeps_nothing_else_from_its_turn(later
     assert ended == [OLD_LETTERS, OLD_ENTRIES, OLD_ENTRIES, OLD_LETTERS]
     assert all(each.closed == 1 for each in sessions)
     assert [(log["table"], log["reason"]) for log in logs] == [
-        ("dead_letters", "Refused: no right")
+        ("dead_letters", "StatementRefused: no right")
     ] * 2

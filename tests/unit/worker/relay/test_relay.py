@@ -13,7 +13,7 @@ from persistence.engine.errors import Conflict, Locked, Refused
 from tests.support.component import component
 from worker.relay import relay as module
 from worker.relay.relay import Relay
-from worker.runtime import health, stop
+from worker.runtime import health, pause, stop
 from worker.runtime.exceptions import Stopped
 from worker.runtime.health import Health
 from worker.runtime.stop import StopFlag
@@ -37,9 +37,9 @@ class World:
 
     def __init__(self, database: Database, monkeypatch: pytest.MonkeyPatch) -> None:
         self.now = 1000.0
-        for part in (module, stop, health):
+        for part in (module, stop, pause, health):
             monkeypatch.setattr(part, "monotonic", lambda: self.now)
-        monkeypatch.setattr(stop, "sleep", self.pass_by)
+        monkeypatch.setattr(pause, "sleep", self.pass_by)
         self.health = Health(database, 30)
         self.relay = Relay(component(database), StopFlag(1), self.health)
         self.publisher = FakePublisher()

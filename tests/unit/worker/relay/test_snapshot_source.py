@@ -16,7 +16,7 @@ from tests.sample.order_table import metadata
 from tests.support.component import rows
 from tests.support.messages import message
 from tests.support.orders import orders_component
-from worker.amqp.channels import Sending
+from worker.amqp.publisher import Sending
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.decoding import Decoder
 from worker.relay.snapshot_messages import SnapshotMessage

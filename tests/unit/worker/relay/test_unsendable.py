@@ -9,8 +9,10 @@ from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
 from persistence.messages.dead_letters import dead_letters
-from persistence.messages.outbox import OutgoingMessage, outbox
-from persistence.relay import OutboxRow, RelaySession
+from persistence.messages.models import OutgoingMessage
+from persistence.messages.outbox import outbox
+from persistence.outbox_rows import OutboxRow
+from persistence.relay import RelaySession
 from tests.support.component import component, rows
 from worker.component import Component
 from worker.operations.replaying import replay_one

@@ -5,14 +5,14 @@ import os
 
 import pytest
 
-from tests.support import warm
+from tests.support import interpreter
 from worker.runtime.exceptions import SettingsError
-from worker.runtime.tracing import tracing_of
+from worker.runtime.tracing import configure_tracing
 
 ONE_SPAN = """\
-from worker.runtime.tracing import tracing_of
-tracing = tracing_of("ours")
-with tracing.batch("queue", []):
+from worker.runtime.tracing import configure_tracing
+tracing = configure_tracing("ours")
+with tracing.batch_span("queue", []):
     pass
 tracing.finish()
 """
@@ -23,7 +23,7 @@ def printed(monkeypatch, **variables):
     monkeypatch.setenv("OTEL_TRACES_EXPORTER", "console")
     for name, value in variables.items():
         monkeypatch.setenv(name, value)
-    done = warm.script(ONE_SPAN, os.environ)
+    done = interpreter.script(ONE_SPAN, os.environ)
     assert done.returncode == 0, done.stderr
     return json.loads(done.stdout)
 
@@ -49,7 +49,7 @@ def test_the_service_is_the_component_unless_opentelemetry_s_variables_name_one(
 @pytest.mark.parametrize("value", ["", "none", "None"])
 def test_without_an_exporter_there_is_no_tracer(monkeypatch, value):
     monkeypatch.setenv("OTEL_TRACES_EXPORTER", value)
-    assert not tracing_of("ours").is_on
+    assert not configure_tracing("ours").is_on
 
 
 @pytest.mark.parametrize(
@@ -79,13 +79,13 @@ def test_what_cannot_be_is_told_in_a_sentence(monkeypatch, variables, said):
     for name, value in variables.items():
         monkeypatch.setenv(name, value)
     with pytest.raises(SettingsError) as error:
-        tracing_of("ours")
+        configure_tracing("ours")
     assert str(error.value) == said
 
 
 def test_the_protocol_that_there_is_may_be_named(monkeypatch):
     monkeypatch.setenv("OTEL_TRACES_EXPORTER", "otlp")
     monkeypatch.setenv("OTEL_EXPORTER_OTLP_PROTOCOL", "http/protobuf")
-    tracing = tracing_of("ours")
+    tracing = configure_tracing("ours")
     assert tracing.is_on
     tracing.finish()

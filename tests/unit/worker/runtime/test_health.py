@@ -75,7 +75,7 @@ def test_all_reasons_are_told_one_a_line(health, sqlite, monkeypatch):
     health.working(False)
     health.broker_outage.lost(OSError("refused"))
     health.trouble = "the last event waits for 70 s"
-    health.ticked = NOW - 31
+    health.last_tick_at = NOW - 31
     with sqlite.engine.begin() as connection:
         connection.exec_driver_sql("DROP TABLE alembic_version")
     reasons = str(health.why_not_ready()).splitlines()
@@ -86,7 +86,7 @@ def test_all_reasons_are_told_one_a_line(health, sqlite, monkeypatch):
 
 def broker(**state: Any) -> Any:
     """Return a connection that is well, but for what is given."""
-    return SimpleNamespace(**{"is_open": True, "blocked": False, "heard": NOW, **state})
+    return SimpleNamespace(**{"is_open": True, "blocked": False, "last_received_at": NOW, **state})
 
 
 def value(health: Health, name: str) -> float | None:
@@ -114,15 +114,15 @@ def test_where_the_broker_blocks_a_connection_it_is_not_ready(health):
 
 
 def test_where_the_broker_says_nothing_while_the_main_loop_turns_it_is_not_ready(health):
-    health.connected(broker(heard=NOW - 29))
+    health.connected(broker(last_received_at=NOW - 29))
     assert health.why_not_ready() is None
-    health.connected(broker(heard=NOW - 34))
+    health.connected(broker(last_received_at=NOW - 34))
     assert health.why_not_ready() == "the broker is silent for 34 s"
 
 
 def test_what_the_broker_said_while_the_main_loop_was_busy_is_still_to_be_read(health):
-    health.connected(broker(heard=NOW - 50))
-    health.ticked = NOW - 25
+    health.connected(broker(last_received_at=NOW - 50))
+    health.last_tick_at = NOW - 25
     assert health.why_not_ready() is None
 
 

@@ -10,7 +10,6 @@ from pathlib import Path
 import pytest
 from structlog.testing import capture_logs
 
-from tests.support import warm
 from tests.support.project import PYTHON, ROOT, environment
 from worker.runtime import summary as module
 from worker.runtime.summary import Summary
@@ -20,14 +19,14 @@ import os, sys, warnings, logging, threading
 from worker.runtime import output
 from worker.runtime.logs import configure_logs
 import structlog
-output.take_over(output=True)
+output.make_output_nonblocking(include_stdout=True)
 configure_logs("info", "json")
 log = structlog.get_logger()
 """
 
 
 def start(script: str, **options: object) -> "subprocess.Popen[bytes]":
-    return warm.Popen(
+    return subprocess.Popen(
         [PYTHON, "-c", START + script],
         **{"env": environment(), "cwd": ROOT, "stdin": subprocess.DEVNULL, **options},  # type: ignore[call-overload]
     )

@@ -9,9 +9,9 @@ from prometheus_client import generate_latest
 
 from persistence.engine.database import Database
 from persistence.engine.errors import StorageUnavailable, TooSlow
-from persistence.messages.outbox import ENDINGS
+from persistence.messages.results import ENDINGS
+from persistence.operations.backlog import Backlog
 from persistence.operations.processes import processes, say
-from persistence.operations.server import Backlog
 from tests.support.processes import SIGN
 from worker.runtime import backlog_metrics as module
 from worker.runtime.backlog_metrics import BacklogMetrics
@@ -101,7 +101,7 @@ class BacklogHarness:
         )
         self.trouble: str | None = None
         self.database = database
-        monkeypatch.setattr(module, "backlog", lambda *_: self.look())
+        monkeypatch.setattr(module, "read_backlog", lambda *_: self.look())
         self.metrics = BacklogMetrics(database, "tests", lambda: self.trouble)
 
     def look(self) -> Backlog:

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.project import PACKAGES, PYTHON, ROOT, environment
-from worker.cli.common import EXTRAS
+from worker.cli.extras import EXTRAS
 
 
 @pytest.fixture

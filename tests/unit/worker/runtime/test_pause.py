@@ -27,14 +27,14 @@ class PauseHarness:
         monkeypatch.setattr(stop_module, "monotonic", lambda: self.now)
         monkeypatch.setattr(module, "sleep", self.sleep)
         self.health = health = Health(database, 30)
-        health.ticked = self.now
+        health.last_tick_at = self.now
         monkeypatch.setattr(health, "tick", self.tick)
         self.stop = StopFlag(DRAIN)
         self.pause = Pause(self.stop, health)
 
     def tick(self) -> None:
         self.ticks += 1
-        self.health.ticked = self.now
+        self.health.last_tick_at = self.now
 
     def sleep(self, seconds: float) -> None:
         self.waits.append(seconds)

@@ -78,7 +78,7 @@ def test_a_process_says_what_it_is_and_leaves(database, begin):
 def test_it_says_how_much_of_the_time_the_main_thread_worked_and_waited(
     database, begin, activity, monkeypatch
 ):
-    monkeypatch.setattr(module, "INTERVAL", 0.05)
+    monkeypatch.setattr(module, "STATUS_INTERVAL_SECONDS", 0.05)
     activity.intake = SimpleNamespace(held=3)
     begin()
     wait_for(lambda: only(database).is_active, "an active process")
@@ -98,8 +98,8 @@ def test_it_says_how_much_of_the_time_the_main_thread_worked_and_waited(
     [(StorageUnavailable("away"), ["without the database"]), (Conflict("a lock"), [])],
 )
 def test_a_time_without_the_database_is_told_afterwards(database, begin, monkeypatch, error, told):
-    monkeypatch.setattr(module, "INTERVAL", 0.01)
-    monkeypatch.setattr(module, "LATE", 0.3)
+    monkeypatch.setattr(module, "STATUS_INTERVAL_SECONDS", 0.01)
+    monkeypatch.setattr(module, "STATUS_OVERDUE_SECONDS", 0.3)
     real = module.say
     attempted_at: list[float] = []
 
@@ -109,7 +109,7 @@ def test_a_time_without_the_database_is_told_afterwards(database, begin, monkeyp
             raise error
         real(*arguments)
 
-    monkeypatch.setattr(module, "say", say)
+    monkeypatch.setattr(module, "store_status_report", say)
     begin()
     spans = [span for span in only(database).spans if span.what != "frozen"]  # by a busy machine
     assert [span.what for span in spans] == told
@@ -124,7 +124,7 @@ def test_the_command_that_hangs_is_noted_at_once(database, begin):
 
 
 def test_a_database_that_does_not_answer_holds_up_nobody(database, begin, monkeypatch):
-    monkeypatch.setattr(module, "INTERVAL", 0.05)
+    monkeypatch.setattr(module, "STATUS_INTERVAL_SECONDS", 0.05)
     presence = begin()
     only(database)
     with locked(database), capture_logs() as logs:
@@ -145,7 +145,7 @@ def test_who_ends_a_process_does_not_wait_for_long(database, activity, monkeypat
         answer.wait(60)
         answered.set()
 
-    monkeypatch.setattr(module, "note_hung", note)
+    monkeypatch.setattr(module, "record_hung_command", note)
     presence.note_hung_command(COMMAND)
     assert not answered.is_set()
     assert asked.wait(60)
@@ -153,12 +153,14 @@ def test_who_ends_a_process_does_not_wait_for_long(database, activity, monkeypat
 
 
 def test_a_reason_is_told_once(database, begin, monkeypatch):
-    monkeypatch.setattr(module, "INTERVAL", 0.01)
+    monkeypatch.setattr(module, "STATUS_INTERVAL_SECONDS", 0.01)
     with database.engine.begin() as connection:
         connection.execute(text("ALTER TABLE processes RENAME TO elsewhere"))
     asked = []
     real = module.say
-    monkeypatch.setattr(module, "say", lambda *them: (asked.append(them), real(*them)))
+    monkeypatch.setattr(
+        module, "store_status_report", lambda *them: (asked.append(them), real(*them))
+    )
     with capture_logs() as logs:
         begin()
         wait_for(lambda: len(asked) > 3, "more than one attempt")

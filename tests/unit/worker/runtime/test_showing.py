@@ -22,7 +22,7 @@ from schemas import fields
 from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, message, read, update
 from worker.amqp.wire import received
-from worker.cli import cli, common, showing
+from worker.cli import cli, common, watch
 from worker.consumer.batch import BatchProcessor
 from worker.runtime.logs import configure_logs
 from worker.runtime.showing import harmless, harmless_lines, json_text, pretty, sanitize_log_event
@@ -151,7 +151,7 @@ def test_watch_shows_hostile_events_harmlessly(terminal, body, monkeypatch, caps
     monkeypatch.setattr(
         common, "console", Console(file=output, force_terminal=terminal, color_system=None)
     )
-    showing.show_event(received(HOSTILE, body))
+    watch.show_event(received(HOSTILE, body))
     shown = output.getvalue() + capsys.readouterr().out
     assert "2J" in shown
     assert is_plain(shown.replace("\n", ""))
@@ -159,7 +159,7 @@ def test_watch_shows_hostile_events_harmlessly(terminal, body, monkeypatch, caps
 
 def test_watch_shows_what_is_no_event_too(monkeypatch, capsys):
     monkeypatch.setattr(common, "console", Console(file=io.StringIO()))
-    showing.show_event(message(CREATE, json.dumps(create()).encode()[:-1]))
+    watch.show_event(message(CREATE, json.dumps(create()).encode()[:-1]))
     assert json.loads(capsys.readouterr().out)["body"].startswith("{")
 
 

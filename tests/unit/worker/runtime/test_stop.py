@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.support import warm
+from tests.support import interpreter
 from tests.support.project import environment
 from worker.runtime import stop as module
 from worker.runtime.exceptions import Stopped
@@ -25,7 +25,7 @@ def signals() -> Iterator[None]:
 
 def ran(script: str) -> "subprocess.CompletedProcess[str]":
     """Run the script and return when its last process has closed the pipe."""
-    return warm.script(script, environment())
+    return interpreter.script(script, environment())
 
 
 def test_nothing_asks_for_a_stop_at_first():
@@ -42,7 +42,7 @@ def test_a_flag_that_was_set_stays_set():
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT, signal.SIGHUP])
 def test_a_signal_asks_for_a_stop(number):
     flag = StopFlag(10)
-    flag.install()
+    flag.install_signal_handlers()
     os.kill(os.getpid(), number)
     assert flag
 
@@ -51,7 +51,7 @@ def test_a_signal_asks_for_a_stop(number):
 def test_a_hangup_that_nohup_had_ignored_stays_ignored():
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
     flag = StopFlag(10)
-    flag.install()
+    flag.install_signal_handlers()
     os.kill(os.getpid(), signal.SIGHUP)
     assert not flag
 
@@ -70,7 +70,7 @@ def test_another_signal_after_the_first_changes_nothing(numbers):
 import os
 from worker.runtime.stop import StopFlag
 flag = StopFlag(10)
-flag.install(at_once=lambda: print("at once", flush=True))
+flag.install_signal_handlers(before_forced_exit=lambda: print("at once", flush=True))
 for number in {[int(number) for number in numbers]}:
     os.kill(os.getpid(), number)
 print("draining", bool(flag), flush=True)
@@ -84,7 +84,7 @@ def test_a_second_ctrl_c_ends_the_process_at_once():
 import os, signal
 from worker.runtime.stop import StopFlag
 flag = StopFlag(10)
-flag.install(at_once=lambda: print("at once", flush=True))
+flag.install_signal_handlers(before_forced_exit=lambda: print("at once", flush=True))
 os.kill(os.getpid(), signal.SIGINT)
 print("draining", flush=True)
 os.kill(os.getpid(), signal.SIGINT)
@@ -103,7 +103,7 @@ supervisor = os.getpid()
 installed, ready = os.pipe()
 child = os.fork()
 if child == 0:
-    StopFlag(60, supervisor).install()
+    StopFlag(60, supervisor).install_signal_handlers()
     print("stuck", flush=True)
     os.write(ready, b"!")
     signal.alarm(60)  # where nobody ends it, and `ran` has given up
@@ -122,7 +122,7 @@ def test_a_signal_ends_what_a_handler_has_forked():
     script = """
 import os, signal
 from worker.runtime.stop import StopFlag
-StopFlag(10).install()
+StopFlag(10).install_signal_handlers()
 forked, ready = os.pipe()
 if not (child := os.fork()):
     signal.alarm(60)  # where nobody ends it
@@ -141,7 +141,7 @@ def test_a_hangup_that_nohup_had_ignored_ends_nothing_that_a_handler_has_forked(
 import os, signal
 from worker.runtime.stop import StopFlag
 signal.signal(signal.SIGHUP, signal.SIG_IGN)
-StopFlag(10).install()
+StopFlag(10).install_signal_handlers()
 if not (child := os.fork()):
     os.kill(os.getpid(), signal.SIGHUP)
     os._exit(7)
@@ -155,7 +155,7 @@ def test_what_a_handler_has_forked_does_not_outlive_the_process():
     script = """
 import os, signal
 from worker.runtime.stop import StopFlag
-StopFlag(10).install()
+StopFlag(10).install_signal_handlers()
 forked, ready = os.pipe()
 if os.fork() == 0:
     signal.alarm(60)  # where nobody ends it, and `ran` has given up
@@ -248,8 +248,7 @@ def test_who_has_let_go_has_a_moment_to_end(monkeypatch):
     assert flag.overdue
 
 
-def test_signals_are_answered_before_anything_is_imported_that_takes_long(monkeypatch):
-    monkeypatch.setattr(warm, "can_be", lambda *_: False)
+def test_signals_are_answered_before_anything_is_imported_that_takes_long():
     done = ran("""if True:
         import runpy, signal, sys
 

@@ -12,7 +12,7 @@ from uuid import UUID
 import pytest
 from structlog.testing import capture_logs
 
-from tests.support import warm
+from tests.support import interpreter
 from tests.support.component import settings
 from tests.support.pipes import fill
 from tests.support.project import environment
@@ -36,9 +36,9 @@ class WatchdogHarness:
         self.now = 1000.0
         monkeypatch.setattr(module, "monotonic", lambda: self.now)
         monkeypatch.setattr(stop_module, "monotonic", lambda: self.now)
-        monkeypatch.setattr(module, "leave", self._leave)
+        monkeypatch.setattr(module, "exit_immediately", self._leave)
         self.stop = StopFlag(drain_timeout=30)
-        self.health = SimpleNamespace(serving=True, ticked=self.now, activity=Activity())
+        self.health = SimpleNamespace(is_serving=True, last_tick_at=self.now, activity=Activity())
         self.presence = create_autospec(Presence, instance=True)
         self.watchdog = Watchdog(self.health, self.stop, self.presence, limit=60)  # type: ignore[arg-type]
 
@@ -78,7 +78,7 @@ def test_the_command_that_hangs_is_recorded(harness):
 def test_a_loop_that_turns_is_left_alone(harness):
     for _ in range(5):
         harness.pass_time(60)
-        harness.health.ticked = harness.now
+        harness.health.last_tick_at = harness.now
 
 
 def test_who_hangs_has_ended_when_the_broker_gives_its_commands_to_others():
@@ -87,7 +87,7 @@ def test_who_hangs_has_ended_when_the_broker_gives_its_commands_to_others():
 
 
 def test_whom_the_broker_does_not_have_gets_more_time(harness):
-    harness.health.serving = False
+    harness.health.is_serving = False
     harness.pass_time(300)
     with pytest.raises(Left, match=str(HUNG)):
         harness.pass_time(1)
@@ -112,7 +112,7 @@ def test_a_drain_may_take_its_time_and_no_more(harness):
 
 
 def test_who_is_stuck_and_holds_nothing_ends_a_moment_after_the_stop(harness):
-    harness.health.serving = False
+    harness.health.is_serving = False
     harness.stop.set()
     with capture_logs() as logs, pytest.raises(Left, match="0"):
         harness.pass_time(1)
@@ -148,26 +148,26 @@ import os, re, signal, sys, threading
 from types import SimpleNamespace
 from worker.runtime.stop import StopFlag
 from worker.runtime import watchdog
-from worker.runtime.presence import Activity
+from worker.runtime.activity import Activity
 from time import monotonic
-health = SimpleNamespace(serving=True, ticked=monotonic(), activity=Activity())
+health = SimpleNamespace(is_serving=True, last_tick_at=monotonic(), activity=Activity())
 stop = StopFlag(0)
-stop.install()
+stop.install_signal_handlers()
 presence = SimpleNamespace(lower_crash_counts=lambda: None)
-watchdog.Watchdog(health, stop, presence, limit=1).start()
+watchdog.Watchdog(health, stop, presence, hang_timeout_seconds=1).start()
 
 def where_it_hangs():
     print("working", flush=True)
     {work}
 
-with stop.holding():
+with stop.holding_messages():
     where_it_hangs()
 print("never")
 """
 
 
 def test_a_process_whose_loop_hangs_is_ended_with_its_stacks():
-    result = warm.script(PROCESS.format(work="os.read(os.pipe()[0], 1)"), environment())
+    result = interpreter.script(PROCESS.format(work="os.read(os.pipe()[0], 1)"), environment())
     assert result.returncode == HUNG
     assert "in where_it_hangs" in result.stdout
     assert "never" not in result.stdout
@@ -176,10 +176,10 @@ def test_a_process_whose_loop_hangs_is_ended_with_its_stacks():
 def test_a_process_in_which_no_thread_gets_a_turn_is_ended_with_its_stacks():
     soon = (
         "from worker.runtime import watchdog\n"
-        "watchdog.LEEWAY = 0\n"
+        "watchdog.FALLBACK_KILL_DELAY_SECONDS = 0\n"
         "watchdog.MULTICORE_MARGIN_CPU_SECONDS = 0\n"
     )
-    result = warm.script(
+    result = interpreter.script(
         soon + PROCESS.format(work="re.match('(a|a)*$', 'a' * 100 + 'b')"), environment()
     )
     assert result.returncode == signal.SIGPROF
@@ -189,7 +189,7 @@ def test_a_process_in_which_no_thread_gets_a_turn_is_ended_with_its_stacks():
 
 def test_a_process_that_is_stuck_ends_well_after_the_time_to_drain():
     work = "os.kill(os.getpid(), signal.SIGTERM); os.read(os.pipe()[0], 1)"
-    result = warm.script(PROCESS.format(work=work), environment())
+    result = interpreter.script(PROCESS.format(work=work), environment())
     assert result.returncode == 0
     assert "it goes back to the queue" in result.stdout
 

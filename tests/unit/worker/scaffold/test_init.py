@@ -13,7 +13,8 @@ from click.testing import Result
 from tests.support import command_line, installed
 from tests.support.project import PYTHON, ROOT
 from tests.support.secured import rights
-from worker.cli import common, scaffolding
+from worker.cli import scaffolding
+from worker.cli.errors import sentence
 from worker.scaffold import new_project, requirement
 from worker.scaffold.programs import run_program
 
@@ -54,7 +55,7 @@ def test_a_project_has_few_files_and_each_begins_with_what_it_is(folder):
     ],
 )
 def test_a_name_that_cannot_work_is_refused_in_a_sentence(folder, name, sentence):
-    told = common.sentence(worker("init", name).exception)
+    told = sentence(worker("init", name).exception)
     assert told.startswith(sentence)
     assert "\n" not in told
     assert [*folder.iterdir()] == []
@@ -62,7 +63,7 @@ def test_a_name_that_cannot_work_is_refused_in_a_sentence(folder, name, sentence
 
 def test_a_folder_that_is_there_stays_as_it_is(folder):
     (folder / "shop").mkdir()
-    told = common.sentence(worker("init", "shop").exception)
+    told = sentence(worker("init", "shop").exception)
     assert f"{folder / 'shop'} already exists" in told
     assert [*(folder / "shop").iterdir()] == []
 

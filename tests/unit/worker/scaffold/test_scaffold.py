@@ -13,7 +13,7 @@ from uuid import uuid4
 
 import pytest
 
-from tests.support import warm
+from tests.support import interpreter
 from tests.support.copy import copy_repository
 from tests.support.project import ROOT, environment
 
@@ -54,7 +54,7 @@ class RepositoryCopy:
 
     def python(self, *arguments: str, **settings: str) -> subprocess.CompletedProcess[str]:
         settings.setdefault("DATABASE_URL", f"sqlite:///{self.database}")
-        return warm.run(arguments, self._environment(**settings), self.folder, seconds=300)
+        return interpreter.run(arguments, self._environment(**settings), self.folder, seconds=300)
 
     def worker(self, *arguments: str) -> str:
         """Return what a command said that went well."""

@@ -1,1 +1,0 @@
-from tests.support.replay_scenario import World as World  # noqa  TEMPORARY

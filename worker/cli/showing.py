@@ -1,3 +1,0 @@
-"""Moved names."""
-
-from worker.cli.watch import show_event as show_event  # noqa  TEMPORARY
