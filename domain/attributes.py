@@ -48,7 +48,7 @@ class Meta:
     example: Any = None
 
 
-class Kind(NamedTuple):
+class ParsedAnnotation(NamedTuple):
     """A type annotation, split into its plain type, its `Meta` values and its optionality.
 
     Attributes:
@@ -62,7 +62,7 @@ class Kind(NamedTuple):
     is_optional: bool
 
 
-def kind_of(hint: Any) -> Kind:
+def parse_annotation(hint: Any) -> ParsedAnnotation:
     """Split a type annotation into its plain type, its `Meta` values and its optionality.
 
     Args:
@@ -81,7 +81,7 @@ def kind_of(hint: Any) -> Kind:
         for extra in extras:
             if isinstance(extra, Meta):
                 meta |= {name: value for name, value in vars(extra).items() if value is not None}
-    return Kind(layers[-1], meta, any(map(_is_optional, layers)))
+    return ParsedAnnotation(layers[-1], meta, any(map(_is_optional, layers)))
 
 
 def new_types_of(hint: Any) -> list[NewType]:
@@ -89,13 +89,13 @@ def new_types_of(hint: Any) -> list[NewType]:
     return [layer for layer in _unwrap_annotation(hint) if isinstance(layer, NewType)]
 
 
-def kinds(cls: type[Any]) -> dict[str, Kind]:
+def parse_field_annotations(cls: type[Any]) -> dict[str, ParsedAnnotation]:
     """Return the parsed annotation of each field of a dataclass, by field name.
 
     Raises:
         DefinitionError: The annotation of a field cannot be resolved.
     """
-    return {name: kind_of(hint) for name, hint in field_types(cls).items()}
+    return {name: parse_annotation(hint) for name, hint in field_types(cls).items()}
 
 
 def field_types(cls: type[Any]) -> dict[str, Any]:
@@ -121,12 +121,12 @@ def field_type(cls: type[Any], name: str) -> Any:
         DefinitionError: The annotation cannot be resolved, for example because it uses a type that
             is imported under `TYPE_CHECKING`.
     """
-    place = f"{name_of(cls)}.{name}"
+    place = f"{qualified_name(cls)}.{name}"
     try:
         owner = next(base for base in cls.__mro__ if name in get_annotations(base))
         hint = evaluate(get_annotations(owner)[name], owner.__module__, vars(owner))
         hint = expand_aliases(hint)
-        kind_of(hint)  # resolves an alias inside a `NewType`, too
+        parse_annotation(hint)  # resolves an alias inside a `NewType`, too
     except DefinitionError as error:
         raise unresolvable_type_error(place, error.__cause__ or error) from error
     except Exception as error:  # an annotation is an expression, which may raise anything
@@ -134,7 +134,7 @@ def field_type(cls: type[Any], name: str) -> Any:
     return hint
 
 
-def declared_type(cls: type[Any], name: str) -> Any:
+def field_type_or_any(cls: type[Any], name: str) -> Any:
     """Return the resolved annotation of a field, or `Any` if it is missing or unresolvable.
 
     Use this where the annotation is optional, because the project defines the schema or the table.
@@ -145,7 +145,7 @@ def declared_type(cls: type[Any], name: str) -> Any:
         return Any
 
 
-def may_hold(hint: Any, expected: type[Any]) -> bool:
+def is_compatible_with_type(hint: Any, expected: type[Any]) -> bool:
     """Tell whether an annotation is compatible with `expected`; `| None` is ignored.
 
     Args:
@@ -155,10 +155,10 @@ def may_hold(hint: Any, expected: type[Any]) -> bool:
     Returns:
         True for the class, its subclasses, unions of these, `Any` and `object`.
     """
-    plain = kind_of(hint).type
+    plain = parse_annotation(hint).type
     if get_origin(plain) in (Union, UnionType):
         members = (member for member in get_args(plain) if member is not NoneType)
-        return all(may_hold(member, expected) for member in members)
+        return all(is_compatible_with_type(member, expected) for member in members)
     return plain in (Any, object) or (isinstance(plain, type) and issubclass(plain, expected))
 
 
@@ -175,7 +175,7 @@ def has_default(field: Field[Any]) -> bool:
     return field.default is not MISSING or field.default_factory is not MISSING
 
 
-def name_of(cls: type[Any]) -> str:
+def qualified_name(cls: type[Any]) -> str:
     """Return the name of a class with that of its module, for use in messages."""
     return f"{cls.__module__}.{cls.__qualname__}"
 

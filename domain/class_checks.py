@@ -9,7 +9,12 @@ from inspect import Parameter, get_annotations, iscoroutinefunction, signature
 from typing import Any
 from uuid import UUID
 
-from domain.attributes import declared_type, kind_of, may_hold, name_of
+from domain.attributes import (
+    field_type_or_any,
+    is_compatible_with_type,
+    parse_annotation,
+    qualified_name,
+)
 from domain.definition_error import DefinitionError
 from domain.messages import Command, Event
 from domain.public_events import ENVELOPE_FIELDS, domain_event_of, id_fields_of, is_public_event
@@ -24,7 +29,7 @@ def check_handler_methods(handler: type[Any]) -> None:
     method_names: dict[type[Command], str] = {}
     methods = marked_methods(handler)
     for name, method in methods.items():
-        place = f"{name_of(handler)}.{name}"
+        place = f"{qualified_name(handler)}.{name}"
         command = method.handles
         if not (isinstance(command, type) and issubclass(command, Command)):
             raise DefinitionError(
@@ -38,7 +43,8 @@ def check_handler_methods(handler: type[Any]) -> None:
         is_different_method = methods[earlier_name] != method
         if is_different_method and not _is_defined_further_down(handler, name, earlier_name):
             raise DefinitionError(
-                f"{name_of(handler)} has two methods for {name_of(command)}: {earlier_name} and"
+                f"{qualified_name(handler)} has two methods for {qualified_name(command)}:"
+                f" {earlier_name} and"
                 f" {name}. Remove one, or give an overriding method the name of the one that it"
                 " replaces."
             )
@@ -48,10 +54,10 @@ def check_handler_methods(handler: type[Any]) -> None:
 def check_command(command: type[Command]) -> None:
     """Check that a command is a dataclass, and that it does not use `command_id` for other data."""
     _check_has_dataclass_decorator(command)
-    if not may_hold(declared_type(command, "command_id"), UUID):
+    if not is_compatible_with_type(field_type_or_any(command, "command_id"), UUID):
         raise DefinitionError(
-            f"{describe_field(command, 'command_id')}, but in every command that name is the UUID"
-            " by which repeats are recognized. Rename the field."
+            f"{describe_field_type(command, 'command_id')}, but in every command that name is the"
+            " UUID by which repeats are recognized. Rename the field."
         )
 
 
@@ -59,8 +65,8 @@ def check_event(event: object, handler: type[Any]) -> None:
     """Check that an item of a handler's `events` can be created from its domain event."""
     if not is_public_event(event):
         raise DefinitionError(
-            f"{name_of(handler)}.events lists {event!r}, which does not extend `Event`. For the"
-            " events of another aggregate, list the `events` of its handler."
+            f"{qualified_name(handler)}.events lists {event!r}, which does not extend `Event`. For"
+            " the events of another aggregate, list the `events` of its handler."
         )
     domain_event = domain_event_of(event)
     if domain_event is not None:
@@ -75,13 +81,13 @@ def check_dto(dto: type[Any]) -> None:
     parameters = getattr(dto, "__dataclass_params__", None)
     if parameters is not None and parameters.frozen:
         raise DefinitionError(
-            f"{name_of(dto)} is frozen, but the repository has to set the fields of a DTO, such as"
-            " `version`. Remove `frozen=True`."
+            f"{qualified_name(dto)} is frozen, but the repository has to set the fields of a DTO,"
+            " such as `version`. Remove `frozen=True`."
         )
     if not any("__dict__" in vars(base) for base in dto.__mro__):
         raise DefinitionError(
-            f"{name_of(dto)} has slots, but the repository needs the `__dict__` of a DTO to track"
-            " its fields. Remove `slots=True` or `__slots__`."
+            f"{qualified_name(dto)} has slots, but the repository needs the `__dict__` of a DTO to"
+            " track its fields. Remove `slots=True` or `__slots__`."
         )
 
 
@@ -92,21 +98,24 @@ def check_dto_fields(dto: type[Any]) -> None:
     for name, declaration in {"id": "id: UUID", "version": "version: int = 0"}.items():
         if name not in dto.__dataclass_fields__:
             raise DefinitionError(
-                f"{name_of(dto)} has no field {name!r}, which every DTO needs. Add `{declaration}`."
+                f"{qualified_name(dto)} has no field {name!r}, which every DTO needs. Add"
+                f" `{declaration}`."
             )
 
 
 def check_is_dataclass(cls: type[Any]) -> None:
     """Check that a class is a dataclass, so that other parts can be derived from its fields."""
     if not is_dataclass(cls):
-        raise DefinitionError(f"{name_of(cls)} is not a dataclass. Put `@dataclass` before it.")
+        raise DefinitionError(
+            f"{qualified_name(cls)} is not a dataclass. Put `@dataclass` before it."
+        )
 
 
-def describe_field(cls: type[Any], name: str) -> str:
+def describe_field_type(cls: type[Any], name: str) -> str:
     """Return the beginning of a message, such as `shop.Open.account_id has the type int`."""
-    plain = kind_of(declared_type(cls, name)).type
+    plain = parse_annotation(field_type_or_any(cls, name)).type
     type_name = plain.__name__ if isinstance(plain, type) else repr(plain)
-    return f"{name_of(cls)}.{name} has the type {type_name}"
+    return f"{qualified_name(cls)}.{name} has the type {type_name}"
 
 
 def _is_defined_further_down(cls: type[Any], attribute: str, other_attribute: str) -> bool:
@@ -126,8 +135,8 @@ def _check_has_dataclass_decorator(cls: type[Any]) -> None:
         is_constant = hasattr(cls, name) and not isinstance(getattr(cls, name), Field)
         if not is_constant and "__dataclass_fields__" not in vars(cls):
             raise DefinitionError(
-                f"{name_of(cls)}.{name} is not a field, because the class has no decorator of its"
-                " own. Put the `@dataclass(...)` of its base class before it."
+                f"{qualified_name(cls)}.{name} is not a field, because the class has no decorator"
+                " of its own. Put the `@dataclass(...)` of its base class before it."
             )
 
 
@@ -136,21 +145,22 @@ def _check_envelope_fields(domain_event: type[Any]) -> None:
     own_fields = {field.name: field for field in fields(domain_event)}
     if "command_id" in own_fields:
         raise DefinitionError(
-            f"{name_of(domain_event)}.command_id has the name under which every event carries the"
-            " id of its command. Rename or remove the field."
+            f"{qualified_name(domain_event)}.command_id has the name under which every event"
+            " carries the id of its command. Rename or remove the field."
             f" {_NOT_AN_EVENT_HINT}"
         )
     if "event_id" in own_fields and own_fields["event_id"].default_factory is MISSING:
         raise DefinitionError(
-            f"{name_of(domain_event)}.event_id would become the id of the message, so subscribers"
+            f"{qualified_name(domain_event)}.event_id would become the id of the message, so"
+            " subscribers"
             " would take different events for repeats. Rename the field or, if it is the id of the"
             " message, give it `field(default_factory=uuid4)`."
             f" {_NOT_AN_EVENT_HINT}"
         )
-    timestamp_type = declared_type(domain_event, "timestamp")
-    if "timestamp" in own_fields and not may_hold(timestamp_type, datetime):
+    timestamp_type = field_type_or_any(domain_event, "timestamp")
+    if "timestamp" in own_fields and not is_compatible_with_type(timestamp_type, datetime):
         raise DefinitionError(
-            f"{describe_field(domain_event, 'timestamp')}, but in every event that name is the"
+            f"{describe_field_type(domain_event, 'timestamp')}, but in every event that name is the"
             " datetime at which it happened. Rename the field."
             f" {_NOT_AN_EVENT_HINT}"
         )
@@ -162,12 +172,15 @@ def _check_id_field(event: type[Event], domain_event: type[Any]) -> None:
     for name in sorted(ENVELOPE_FIELDS.union(id_fields)):
         if isinstance(getattr(event, name, None), property):
             raise DefinitionError(
-                f"{name_of(domain_event)}.{name} is a property, but the published event has a field"
-                " of that name. Rename the property."
+                f"{qualified_name(domain_event)}.{name} is a property, but the published event has"
+                " a field of that name. Rename the property."
             )
-    if len(id_fields) == 1 and not may_hold(declared_type(domain_event, id_fields[0]), UUID):
+    if len(id_fields) == 1 and not is_compatible_with_type(
+        field_type_or_any(domain_event, id_fields[0]), UUID
+    ):
         raise DefinitionError(
-            f"{describe_field(domain_event, id_fields[0])}, but the published event carries the id"
+            f"{describe_field_type(domain_event, id_fields[0])}, but the published event carries"
+            " the id"
             " of its aggregate, a UUID, under that name. Change the type, or rename the field."
         )
 
@@ -179,6 +192,6 @@ def _check_constructor(event: type[Event], domain_event: type[Any]) -> None:
         is_variadic = parameter.kind in (Parameter.VAR_POSITIONAL, Parameter.VAR_KEYWORD)
         if name not in available and parameter.default is Parameter.empty and not is_variadic:
             raise DefinitionError(
-                f"{name_of(event)}.{name} is required, but is not a field of"
-                f" {name_of(domain_event)}. Make it a field there, or give it a default."
+                f"{qualified_name(event)}.{name} is required, but is not a field of"
+                f" {qualified_name(domain_event)}. Make it a field there, or give it a default."
             )

@@ -8,7 +8,7 @@ from domain.aggregate_root import A, HasID
 from domain.event_factory import EventFactory, factories_for
 from domain.messages import Command, Event
 from domain.public_events import complete_events
-from domain.reflection import aggregate_of, marked_methods
+from domain.reflection import aggregate_class_of, marked_methods
 from domain.repository import Repository
 
 Listener: TypeAlias = Callable[[Event], None]
@@ -132,7 +132,7 @@ class CommandHandler(Generic[A]):
         cls._methods = {method.handles: method for method in marked_methods(cls).values()}
         if not isinstance(cls.events, tuple | list):
             return  # Probably a tuple without its comma. The checks at startup report it.
-        aggregate_class = aggregate_of(cls)
+        aggregate_class = aggregate_class_of(cls)
         if aggregate_class:
             cls.events = complete_events(aggregate_class, cls.events, cls._methods)
         cls._event_factories = factories_for(cls.events)

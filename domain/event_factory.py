@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from dataclasses import fields
 from typing import Any
 
-from domain.attributes import name_of
+from domain.attributes import qualified_name
 from domain.messages import CommandID, Event
 from domain.public_events import domain_event_of, id_fields_of
 
@@ -60,7 +60,7 @@ class EventFactory:
         value = getattr(source, self._id_field)
         if value != aggregate_id:
             raise ValueError(
-                f"{name_of(type(source))}.{self._id_field} is {value}, but the id of its"
+                f"{qualified_name(type(source))}.{self._id_field} is {value}, but the id of its"
                 f" aggregate is {aggregate_id}. Subscribers read that field as the aggregate's id:"
                 " set it to the id, or rename the field."
             )

@@ -6,7 +6,7 @@ from dataclasses import dataclass, fields
 from typing import Any, NewType
 from uuid import UUID
 
-from domain.attributes import declared_type, kind_of, name_of, new_types_of
+from domain.attributes import field_type_or_any, new_types_of, parse_annotation, qualified_name
 from domain.definition_error import DefinitionError
 from domain.messages import Command
 
@@ -23,7 +23,7 @@ def conventional_key(aggregate_name: str) -> str:
     return f"{words.lower()}_id"
 
 
-def find_key(
+def find_aggregate_id_field(
     commands: Collection[type[Command]],
     dto: type[Any] | None,
     aggregate_names: Sequence[str],
@@ -146,22 +146,24 @@ class _KeyEvidence:
 def _own_field_types(command: type[Command]) -> FieldTypes:
     """Return the types of a command's fields, except `command_id` and `timestamp`."""
     names = (field.name for field in fields(command))
-    return {n: declared_type(command, n) for n in names if n not in Command.__dataclass_fields__}
+    return {
+        n: field_type_or_any(command, n) for n in names if n not in Command.__dataclass_fields__
+    }
 
 
 def _id_new_type(dto: type[Any] | None) -> NewType | None:
     """Return the `NewType` of a DTO's `id`, such as `AccountID`, or None if it has none."""
-    return next(iter(new_types_of(declared_type(dto, "id"))), None) if dto else None
+    return next(iter(new_types_of(field_type_or_any(dto, "id"))), None) if dto else None
 
 
 def _is_uuid(hint: Any) -> bool:
-    return kind_of(hint).type is UUID
+    return parse_annotation(hint).type is UUID
 
 
 def _key_not_found_message(
     commands: Collection[type[Command]], aggregate: str, candidates: list[str]
 ) -> str:
-    classes = ", ".join(sorted(map(name_of, commands)))
+    classes = ", ".join(sorted(map(qualified_name, commands)))
     problem = f"Cannot tell which field of {classes} holds the id of the {aggregate}"
     if len(candidates) > 1:
         return (

@@ -13,11 +13,11 @@ from inspect import get_annotations
 from typing import Any, NamedTuple, TypeGuard
 from uuid import UUID
 
-from domain.attributes import name_of
+from domain.attributes import qualified_name
 from domain.definition_error import DefinitionError
-from domain.keys import KeyNotFound, conventional_key, find_key
+from domain.keys import KeyNotFound, conventional_key, find_aggregate_id_field
 from domain.messages import Command, Event
-from domain.reflection import dto_of, nested_classes
+from domain.reflection import dto_class_of, nested_classes
 
 ENVELOPE_FIELDS = frozenset(field.name for field in fields(Event))
 """The fields that every public event has."""
@@ -64,7 +64,7 @@ def complete_events(
     return (*listed, *(_generate_public_event(event, key, origin) for event in missing))
 
 
-def with_key(event: type[Event], key: str) -> type[Event]:
+def event_class_with_id_field(event: type[Event], key: str) -> type[Event]:
     """Return a variant of a generated event that carries the aggregate's id in the field `key`."""
     generated: Any = event
     return event if id_fields_of(event) == [key] else _regenerate_with_key(generated, key)
@@ -75,14 +75,16 @@ def is_public_event(value: object) -> TypeGuard[type[Event]]:
     return isinstance(value, type) and issubclass(value, Event)
 
 
-def is_generated(event: object) -> bool:
+def is_generated_event(event: object) -> bool:
     """Tell whether a public event was generated, and not written in the project."""
     return is_public_event(event) and _ORIGIN_ATTRIBUTE in vars(event)
 
 
 def is_generated_for(event: type[Event], aggregate: type[Any]) -> bool:
     """Tell whether a public event was generated for this aggregate or one of its bases."""
-    return is_generated(event) and vars(event)[_ORIGIN_ATTRIBUTE].aggregate in aggregate.__mro__
+    return (
+        is_generated_event(event) and vars(event)[_ORIGIN_ATTRIBUTE].aggregate in aggregate.__mro__
+    )
 
 
 def domain_event_of(event: object) -> type[Any] | None:
@@ -132,7 +134,7 @@ def _is_handwritten_for(event: type[Event], nested: list[type[Any]]) -> bool:
     A domain event outside any class counts as an event of this aggregate.
     """
     domain_event = domain_event_of(event)
-    if domain_event is None or is_generated(event):
+    if domain_event is None or is_generated_event(event):
         return False
     is_inside_a_class = "." in domain_event.__qualname__.rpartition("<locals>.")[2]
     return domain_event in nested or not is_inside_a_class
@@ -146,9 +148,11 @@ def _infer_key_from_classes(aggregate: type[Any], commands: Collection[type[Comm
     """
     dto = None
     with suppress(DefinitionError):
-        dto = dto_of(aggregate)
+        dto = dto_class_of(aggregate)
     try:
-        key = find_key(list(filter(is_dataclass, commands)), dto, [aggregate.__name__])
+        key = find_aggregate_id_field(
+            list(filter(is_dataclass, commands)), dto, [aggregate.__name__]
+        )
     except KeyNotFound:
         key = conventional_key(aggregate.__name__)
     return "id" if key in ENVELOPE_FIELDS else key
@@ -179,8 +183,8 @@ def _generate_public_event(domain_event: type[Any], key: str, origin: _Generated
         )
     except TypeError as error:
         raise DefinitionError(
-            f"{name_of(domain_event)} cannot be published with the key {key!r}: {error}. Declare"
-            " it with `@dataclass(frozen=True, kw_only=True)`."
+            f"{qualified_name(domain_event)} cannot be published with the key {key!r}: {error}."
+            " Declare it with `@dataclass(frozen=True, kw_only=True)`."
         ) from error
     event.__module__ = domain_event.__module__  # from Python 3.12 on, `make_dataclass` resets it
     return event

@@ -4,7 +4,7 @@ from inspect import get_annotations, getmembers
 from typing import Any, get_args
 
 from domain.annotations import evaluate, expand_aliases
-from domain.attributes import name_of, unresolvable_type_error
+from domain.attributes import qualified_name, unresolvable_type_error
 from domain.definition_error import DefinitionError
 
 
@@ -13,12 +13,12 @@ def marked_methods(handler: type[Any]) -> dict[str, Any]:
     return dict(getmembers(handler, lambda member: hasattr(member, "handles")))
 
 
-def aggregate_of(handler: type[Any]) -> type[Any] | None:
+def aggregate_class_of(handler: type[Any]) -> type[Any] | None:
     """Return the aggregate class of a handler: `Account` for `CommandHandler[Account]`, or None."""
     return _inherited_type_argument(handler)
 
 
-def dto_of(aggregate: type[Any]) -> type[Any]:
+def dto_class_of(aggregate: type[Any]) -> type[Any]:
     """Find the DTO class of an aggregate class.
 
     Args:
@@ -39,7 +39,7 @@ def dto_of(aggregate: type[Any]) -> type[Any]:
     if dto is None:
         name = aggregate.__name__
         raise DefinitionError(
-            f"{name_of(aggregate)} does not name the class of its DTO. Write"
+            f"{qualified_name(aggregate)} does not name the class of its DTO. Write"
             f" `class {name}(AggregateRoot[{name}DTO])`, with a class that is defined above it."
         )
     return dto
@@ -75,6 +75,6 @@ def _constructor_parameter_type(cls: type[Any]) -> type[Any] | None:
     try:
         hint = expand_aliases(evaluate(annotations[parameter], cls.__init__.__module__, {}))
     except Exception as error:  # an annotation is an expression, which may raise anything
-        place = f"{parameter!r} in {name_of(cls)}.__init__"
+        place = f"{parameter!r} in {qualified_name(cls)}.__init__"
         raise unresolvable_type_error(place, error) from error
     return hint if isinstance(hint, type) else None

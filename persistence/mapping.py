@@ -12,7 +12,7 @@ from uuid import UUID
 import sqlalchemy as sa
 from sqlalchemy.orm import registry
 
-from domain.attributes import Kind, field_type, kind_of, name_of
+from domain.attributes import ParsedAnnotation, field_type, parse_annotation, qualified_name
 from persistence.columns import (
     Choice,
     ExactDecimal,
@@ -75,11 +75,11 @@ class Mapping:
         for dto_field in fields(self.dto):
             if dto_field.name in self.table.c or dto_field.name in self.properties:
                 continue
-            kind = kind_of(field_type(self.dto, dto_field.name))
+            kind = parse_annotation(field_type(self.dto, dto_field.name))
             try:
                 self.table.append_column(_column_for_field(dto_field.name, kind))
             except TypeError as error:
-                place = f"{name_of(self.dto)}.{dto_field.name}"
+                place = f"{qualified_name(self.dto)}.{dto_field.name}"
                 reason = str(error).removesuffix(".")  # The command line adds a period.
                 raise MappingError(f"{place} has no column: {reason}") from error
 
@@ -101,7 +101,7 @@ class Mapping:
             MappingError: There is such a column, and the database is PostgreSQL.
         """
         for column in self.table.columns:
-            place = f"{name_of(self.dto)}.{column.key}"
+            place = f"{qualified_name(self.dto)}.{column.key}"
             check_column_name(column, place, is_postgresql=is_postgresql)
         for part in self.parts:
             part.check_column_names(is_postgresql=is_postgresql)
@@ -154,6 +154,8 @@ def table(name: str) -> sa.Table:
     Raises:
         MappingError: A table of this name exists already.
     """
+    if name in metadata.tables and metadata.tables[name].info.pop("is_shared", False):
+        return metadata.tables[name]
     if name in metadata.tables:
         raise MappingError(
             f"there is a table {name} already: write a Table of another name, and `mapping` with it"
@@ -162,7 +164,14 @@ def table(name: str) -> sa.Table:
     return sa.Table(name, metadata, is_positive)
 
 
-def _column_for_field(name: str, kind: Kind) -> sa.Column[Any]:
+def shared_table(name: str) -> sa.Table:
+    """Return the derived table of this name, which its aggregate may claim before or after."""
+    if name not in metadata.tables:
+        table(name).info["is_shared"] = True
+    return metadata.tables[name]
+
+
+def _column_for_field(name: str, kind: ParsedAnnotation) -> sa.Column[Any]:
     """Build the column for a field. Raise `TypeError` if no type stores it exactly."""
     if name == "version":  # Every aggregate has this field.
         return sa.Column(name, sa.Integer, nullable=False)

@@ -6,10 +6,10 @@ from uuid import UUID
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
-from persistence.engine.errors import Refused, driver_errors
-from persistence.engine.queries import OneOf, own, select_first_page
+from persistence.engine.errors import StatementRefused, translate_driver_errors
+from persistence.engine.queries import OneOf, select_first_page, select_for_component
 from persistence.messages.models import OutgoingMessage
-from persistence.messages.outbox import EVENT, REPLY
+from persistence.messages.outbox import EVENT_KIND, REPLY_KIND
 from persistence.tables import outbox
 
 
@@ -35,11 +35,11 @@ def _select_oldest_rows(is_of_kind: sa.ColumnElement[bool]) -> sa.Select[Any]:
     return query.with_only_columns(*(query.selected_columns[name] for name in names))
 
 
-OLDEST = {
-    EVENT: _select_oldest_rows(outbox.c.reply_to.is_(None)),
-    REPLY: _select_oldest_rows(outbox.c.reply_to.is_not(None)),
+SELECT_OLDEST_BY_KIND = {
+    EVENT_KIND: _select_oldest_rows(outbox.c.reply_to.is_(None)),
+    REPLY_KIND: _select_oldest_rows(outbox.c.reply_to.is_not(None)),
 }
-SELECT_LOWEST_ID = own(outbox, sa.func.min(outbox.c.id))
+SELECT_LOWEST_ID = select_for_component(outbox, sa.func.min(outbox.c.id))
 DELETE_BY_IDS = outbox.delete().where(OneOf(outbox.c.id))
 SELECT_OPEN_WRITERS = sa.text(
     "SELECT virtualtransaction FROM pg_locks WHERE relation = CAST('outbox' AS regclass)"
@@ -48,18 +48,20 @@ SELECT_OPEN_WRITERS = sa.text(
 )
 
 
-def require_relaying(database: Database, component: str) -> None:
+def check_outbox_deletable(database: Database, component: str) -> None:
     """Check that the oldest outbox rows can be deleted, in a transaction that is rolled back.
 
     Raises:
         PersistenceError: The relay could not delete the rows after publishing them.
     """
     parameters = {"component": component, "limit": 1000, "mark": 0}
-    with driver_errors(), database.engine.connect() as connection:
-        for select_oldest in OLDEST.values():
+    with translate_driver_errors(), database.engine.connect() as connection:
+        for select_oldest in SELECT_OLDEST_BY_KIND.values():
             ids = set(connection.scalars(select_oldest, parameters))
             connection.execute(DELETE_BY_IDS, {"ids": ids})
             # Another relay may delete them too, so check for remaining rows instead of counting.
             if remaining := ids.intersection(connection.scalars(select_oldest, parameters)):
-                raise Refused(f"{len(remaining)} rows of outbox stay where they are deleted.")
+                raise StatementRefused(
+                    f"{len(remaining)} rows of outbox stay where they are deleted."
+                )
         connection.rollback()

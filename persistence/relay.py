@@ -10,9 +10,9 @@ from persistence import outbox_rows, retention
 from persistence.engine.bulk import require_row_count
 from persistence.engine.database import Database
 from persistence.engine.locks import LockSession
-from persistence.engine.marks import LowWater, Mark
+from persistence.engine.marks import LowWaterMark, ScanMark
 from persistence.messages.models import OutgoingMessage
-from persistence.messages.outbox import EVENT, relay_name
+from persistence.messages.outbox import EVENT_KIND, relay_name
 from persistence.tables import outbox
 
 
@@ -23,11 +23,12 @@ class RelaySession(LockSession):
         super().__init__(database, relay_name(component))
         self._component = component
         self._outbox_marks = {
-            kind: LowWater(self._open_outbox_writers) for kind in outbox_rows.OLDEST
+            kind: LowWaterMark(self._open_outbox_writers)
+            for kind in outbox_rows.SELECT_OLDEST_BY_KIND
         }
         # The position of the oldest row that is left in each table.
-        self._purge_marks: dict[retention.Ending, Mark[Any]] = {
-            retention.OLD_COMMANDS: Mark(retention.OLD_COMMANDS.lowest)
+        self._purge_marks: dict[retention.PurgeRule, ScanMark[Any]] = {
+            retention.INBOX_PURGE_RULE: ScanMark(retention.INBOX_PURGE_RULE.initial_mark)
         }
 
     def _configure_session(self) -> None:
@@ -37,14 +38,14 @@ class RelaySession(LockSession):
         self._connection.execute(sa.text("SET synchronous_commit = off"))
         self.listen(relay_name(self._component))
 
-    def take_news(self) -> set[str]:
+    def take_notified_kinds(self) -> set[str]:
         """Return the kinds of messages (event, reply) that were notified since the last call."""
         return {kind for payload in self.notifications() for kind in payload.split()}
 
-    def oldest(self, limit: int, kind: str = EVENT) -> Sequence[outbox_rows.OutboxRow]:
+    def read_oldest(self, limit: int, kind: str = EVENT_KIND) -> Sequence[outbox_rows.OutboxRow]:
         """Return the oldest events or replies: at most `limit`, and about `MAX_PAGE_BYTES`."""
-        query = outbox_rows.OLDEST[kind]
-        rows = self._outbox_marks[kind].rows(
+        query = outbox_rows.SELECT_OLDEST_BY_KIND[kind]
+        rows = self._outbox_marks[kind].read_and_advance(
             lambda mark: self._query(query, limit=limit, mark=mark)
         )
         return [
@@ -63,7 +64,7 @@ class RelaySession(LockSession):
         # A writer locks the table before it draws an id, and holds the lock until it ends.
         return {writer for (writer,) in self._query(outbox_rows.SELECT_OPEN_WRITERS)}
 
-    def lowest(self) -> int | None:
+    def lowest_outbox_id(self) -> int | None:
         """Return the lowest id of the component's outbox rows, or None if there are none."""
         lowest: int | None = self._query(outbox_rows.SELECT_LOWEST_ID)[0][0]
         return lowest
@@ -79,7 +80,7 @@ class RelaySession(LockSession):
             result = self._connection.execute(outbox_rows.DELETE_BY_IDS, {"ids": ids})
             require_row_count(outbox, len(ids), result.rowcount)
 
-    def why_not_purge(self, days: float) -> retention.Doubt | None:
+    def check_clock_before_purge(self, days: float) -> retention.ClockSuspicion | None:
         """Return a reason to distrust the clock before purging the inbox, or None.
 
         With a wrong clock, a purge could delete the whole inbox, and duplicates would no longer be
@@ -91,30 +92,36 @@ class RelaySession(LockSession):
             now = self._database.fetch_server_time(self._connection)
         clock_difference = max(abs(now - expected), abs(now - datetime.now(UTC)))
         if clock_difference > retention.MAX_CLOCK_DIFFERENCE:
-            return retention.Doubt(
-                f"two clocks, ours and the database's, are {clock_difference} apart", passes=False
+            return retention.ClockSuspicion(
+                f"two clocks, ours and the database's, are {clock_difference} apart",
+                is_temporary=False,
             )
         since = self._purge_marks[
-            retention.OLD_COMMANDS
+            retention.INBOX_PURGE_RULE
         ].value  # when the oldest command in the inbox ended
-        ((oldest, newest),) = self._query(retention.REMEMBERED, own=self._component, since=since)
+        ((oldest, newest),) = self._query(
+            retention.SELECT_INBOX_TIME_SPAN, own=self._component, since=since
+        )
         middle = None
         if oldest:
             middle = oldest + (newest - oldest) / 2
         if days >= 1 and middle and now - timedelta(days=days) > middle:
-            return retention.Doubt(
-                f"it is {now} now, and most is older than {days:g} days", passes=True
+            return retention.ClockSuspicion(
+                f"it is {now} now, and most is older than {days:g} days", is_temporary=True
             )
         return None
 
-    def purge(self, rule: retention.Ending, days: float) -> int:
+    def purge(self, rule: retention.PurgeRule, days: float) -> int:
         """Delete up to `rule.limit` rows that are older than `days`, and return their number."""
-        mark = self._purge_marks.setdefault(rule, Mark(rule.lowest))
+        mark = self._purge_marks.setdefault(rule, ScanMark(rule.initial_mark))
         statements = rule.statements
         if self._database.is_postgresql and rule.on_postgresql:
             statements = rule.on_postgresql
         now = self._database.now()
-        times = {"border": now - timedelta(days=days), "lately": now - retention.SILENCE}
+        times = {
+            "border": now - timedelta(days=days),
+            "lately": now - retention.OPERATION_ABANDONED_AFTER,
+        }
         parameters = {"own": self._component, "limit": rule.limit, **times}
 
         def delete(since: Any) -> Sequence[Any]:
@@ -123,6 +130,6 @@ class RelaySession(LockSession):
                     result = self._connection.execute(statement, parameters | {"since": since})
                 return result.scalars().all()
 
-        deleted = mark.look(delete)
+        deleted = mark.scan(delete)
         mark.value = max(deleted, default=mark.value)
         return len(deleted)

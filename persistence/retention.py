@@ -5,28 +5,28 @@ from typing import Any, NamedTuple
 
 import sqlalchemy as sa
 
-from persistence.engine.marks import EVER
+from persistence.engine.marks import EARLIEST_TIME
 from persistence.messages.results import RETRYING
 from persistence.tables import inbox
 
 # An operation that has reported no progress for this long counts as abandoned.
-SILENCE = timedelta(minutes=2)
+OPERATION_ABANDONED_AFTER = timedelta(minutes=2)
 # Beyond this difference, one of two clocks must be wrong.
 MAX_CLOCK_DIFFERENCE = timedelta(hours=1)
 _IS_FINISHED_COMMAND = sa.and_(
     inbox.c.component == sa.bindparam("own"),
     inbox.c.status != RETRYING,
-    inbox.c.recorded_at >= sa.bindparam("since", EVER),
+    inbox.c.recorded_at >= sa.bindparam("since", EARLIEST_TIME),
 )
 # The times of the oldest finished command and of the newest row in the inbox.
-REMEMBERED = sa.select(
+SELECT_INBOX_TIME_SPAN = sa.select(
     sa.select(sa.func.min(inbox.c.recorded_at)).where(_IS_FINISHED_COMMAND).scalar_subquery(),
     # The newest row may be any component's, because only its time matters.
     sa.select(sa.func.max(inbox.c.recorded_at)).scalar_subquery(),
 )
 
 
-class Ending(NamedTuple):
+class PurgeRule(NamedTuple):
     """Describes how the expired rows of one table are deleted, a limited number at a time.
 
     Attributes:
@@ -40,7 +40,7 @@ class Ending(NamedTuple):
     """
 
     statements: tuple[Any, ...]
-    lowest: Any = 0
+    initial_mark: Any = 0
     limit: int = 1000
     on_postgresql: tuple[Any, ...] = ()
 
@@ -51,26 +51,27 @@ _EXPIRED_COMMAND_IDS = (
     .order_by(inbox.c.recorded_at)
     .limit(sa.bindparam("limit"))
 )
-FORGETTING = (
+DELETE_EXPIRED_COMMANDS = (
     inbox.delete()
     .where(inbox.c.component == sa.bindparam("own"), inbox.c.command_id.in_(_EXPIRED_COMMAND_IDS))
     .returning(inbox.c.recorded_at)
 )
-OLD_COMMANDS = Ending((FORGETTING,), lowest=EVER)
+INBOX_PURGE_RULE = PurgeRule((DELETE_EXPIRED_COMMANDS,), initial_mark=EARLIEST_TIME)
 
 
-def all_old_rows(time_column: sa.Column[Any]) -> Ending:
+def small_table_purge_rule(time_column: sa.Column[Any]) -> PurgeRule:
     """Build a rule that deletes all expired rows of a small table in one statement."""
     conditions = (
         time_column.table.c.component == sa.bindparam("own"),
         time_column < sa.bindparam("border"),
     )
-    return Ending(
-        (time_column.table.delete().where(*conditions).returning(time_column),), lowest=EVER
+    return PurgeRule(
+        (time_column.table.delete().where(*conditions).returning(time_column),),
+        initial_mark=EARLIEST_TIME,
     )
 
 
-def old_ids(table: sa.Table, time_column: sa.Column[Any]) -> sa.Select[Any]:
+def select_expired_ids(table: sa.Table, time_column: sa.Column[Any]) -> sa.Select[Any]:
     """Select the ids of the expired rows among a component's first rows after the mark."""
     # Ids rise roughly with time, so the query need not read more rows than it may delete.
     conditions = table.c.component == sa.bindparam("own"), table.c.id > sa.bindparam("since")
@@ -81,7 +82,7 @@ def old_ids(table: sa.Table, time_column: sa.Column[Any]) -> sa.Select[Any]:
     return sa.select(first_rows.c.id).where(first_rows.c.moment < sa.bindparam("border"))
 
 
-class Doubt(NamedTuple):
+class ClockSuspicion(NamedTuple):
     """A reason to suspect the clock, and so not to delete expired commands now.
 
     Attributes:
@@ -90,4 +91,4 @@ class Doubt(NamedTuple):
     """
 
     reason: str
-    passes: bool
+    is_temporary: bool

@@ -4,4 +4,4 @@ from persistence.operations import replays as _replays
 
 __all__ = ["settle_all"]
 
-settle_all = _replays.settle_all
+settle_all = _replays.update_replay_counts

@@ -13,7 +13,7 @@ from persistence.columns import SerialKey, Timestamp, metadata
 from persistence.columns.internal import OwnJSON
 
 # Marks a column that may hold personal data. Erasure searches these columns.
-PERSONAL = {"personal": True}
+PERSONAL_DATA = {"personal": True}
 # Marks a table that large batches fill with a binary COPY. That needs the exact column types: after
 # one has changed, only small batches work.
 _BINARY_COPY = {"binary": True}
@@ -35,7 +35,7 @@ def _table_keyed_by_component(name: str, *parts: Any, **options: Any) -> sa.Tabl
 # One row for each processed command, so that a duplicate is answered and not applied again.
 inbox = _table_keyed_by_component(
     "inbox",
-    sa.Column("command_id", sa.Uuid, primary_key=True, info=PERSONAL),
+    sa.Column("command_id", sa.Uuid, primary_key=True, info=PERSONAL_DATA),
     # A hash of the command's content, which detects an id that is reused for another command.
     sa.Column("digest", sa.Text, nullable=False),
     # The result, or `retrying` while the command waits.
@@ -43,7 +43,7 @@ inbox = _table_keyed_by_component(
     # The number of the latest attempt.
     sa.Column("attempt", sa.Integer, nullable=False),
     # The outcome, kept to answer duplicates.
-    sa.Column("outcome", OwnJSON, info=PERSONAL),
+    sa.Column("outcome", OwnJSON, info=PERSONAL_DATA),
     # When the status was written. Retention counts from here.
     sa.Column("recorded_at", Timestamp, nullable=False),
     sa.CheckConstraint("status IN ('applied', 'rejected', 'failed', 'retrying')", name="status"),
@@ -61,16 +61,16 @@ def _partial_index(condition: str) -> dict[str, Any]:
 outbox = _table_with_serial_id(
     "outbox",
     # The queue that gets an outcome. NULL for an event, which goes to the exchange.
-    sa.Column("reply_to", sa.Text, info=PERSONAL),
+    sa.Column("reply_to", sa.Text, info=PERSONAL_DATA),
     # The relay keeps the rows of one aggregate in order.
-    sa.Column("aggregate_id", sa.Uuid, info=PERSONAL),
+    sa.Column("aggregate_id", sa.Uuid, info=PERSONAL_DATA),
     # The rest is the AMQP message: its body and its properties.
     sa.Column("type", sa.Text, nullable=False),
-    sa.Column("body", sa.Text, nullable=False, info=PERSONAL),
+    sa.Column("body", sa.Text, nullable=False, info=PERSONAL_DATA),
     sa.Column("message_id", sa.Text, nullable=False),
-    sa.Column("correlation_id", sa.Text, nullable=False, info=PERSONAL),
+    sa.Column("correlation_id", sa.Text, nullable=False, info=PERSONAL_DATA),
     sa.Column("timestamp", sa.BigInteger, nullable=False),
-    sa.Column("headers", OwnJSON, nullable=False, info=PERSONAL),
+    sa.Column("headers", OwnJSON, nullable=False, info=PERSONAL_DATA),
     # Separate indexes, so that a backlog of events does not slow the query for replies, or vice
     # versa.
     sa.Index("ix_outbox_events", "component", "id", **_partial_index("reply_to IS NULL")),
@@ -84,7 +84,7 @@ outbox = _table_with_serial_id(
     },
 )
 
-NEVER = datetime(9000, 1, 1, tzinfo=UTC)  # The `due_at` of a command that waits behind others.
+NEVER_DUE = datetime(9000, 1, 1, tzinfo=UTC)  # The `due_at` of a command that waits behind others.
 
 # Waiting commands: stored and acknowledged, to be applied later.
 retries = _table_with_serial_id(
@@ -92,22 +92,22 @@ retries = _table_with_serial_id(
     # The earliest time for the next attempt.
     sa.Column("due_at", Timestamp, nullable=False),
     # The message as it was delivered: its body and its AMQP properties.
-    sa.Column("body", sa.LargeBinary, nullable=False, info=PERSONAL),
-    sa.Column("properties", sa.JSON, nullable=False, info=PERSONAL),
+    sa.Column("body", sa.LargeBinary, nullable=False, info=PERSONAL_DATA),
+    sa.Column("properties", sa.JSON, nullable=False, info=PERSONAL_DATA),
     # These two match the command's inbox entry. A row where they do not is treated as a duplicate.
-    sa.Column("command_id", sa.Uuid, info=PERSONAL),
+    sa.Column("command_id", sa.Uuid, info=PERSONAL_DATA),
     sa.Column("attempt", sa.Integer),
     # Unused. The previous release reads it, so the column and its index go in the next one.
     sa.Column("sends", sa.Integer, nullable=False, server_default="0"),
     # The error of the previous attempt, in one line. NULL if no attempt has failed.
-    sa.Column("error", sa.Text, info=PERSONAL),
+    sa.Column("error", sa.Text, info=PERSONAL_DATA),
     # Why the command waits: for a `lock`, another `attempt`, its `date`, or its `turn`.
     sa.Column("reason", sa.Text),
     # `line` is the id of the aggregate in whose wait list the command is, if later commands must
     # wait for it. The list is sorted by `place`: the time, in microseconds, from which the command
     # could be applied. Only the order matters; rows that a migration has converted have their id
     # there.
-    sa.Column("line", sa.Uuid, info=PERSONAL),
+    sa.Column("line", sa.Uuid, info=PERSONAL_DATA),
     sa.Column("place", sa.BigInteger),
     # For a command that waits for its date: the aggregate whose wait list it then joins at the end.
     sa.Column("joins", sa.Uuid),
@@ -135,24 +135,24 @@ retries = _table_with_serial_id(
 # column needs a migration (see CONTRIBUTING.md), and a field in `DeadLetter`, in `DeadLetterView`
 # and in `DeadLetters.add`. The consumer and the relay must fill it, and the import of dead letters
 # must read it. The console shows it to users without the role `bodies` only if it is listed as
-# open. Mark it `PERSONAL` if it may hold personal data.
+# open. Mark it `PERSONAL_DATA` if it may hold personal data.
 dead_letters = _table_with_serial_id(
     "dead_letters",
     # The category of the failure, and its description.
     sa.Column("kind", sa.Text, nullable=False),
-    sa.Column("reason", sa.Text, nullable=False, info=PERSONAL),
+    sa.Column("reason", sa.Text, nullable=False, info=PERSONAL_DATA),
     # The id and the type of the message, if they could be read.
-    sa.Column("command_id", sa.Uuid, info=PERSONAL),
-    sa.Column("type", sa.Text, info=PERSONAL),
+    sa.Column("command_id", sa.Uuid, info=PERSONAL_DATA),
+    sa.Column("type", sa.Text, info=PERSONAL_DATA),
     # The validation errors.
-    sa.Column("errors", sa.JSON, nullable=False, info=PERSONAL),
-    sa.Column("traceback", sa.Text, info=PERSONAL),
+    sa.Column("errors", sa.JSON, nullable=False, info=PERSONAL_DATA),
+    sa.Column("traceback", sa.Text, info=PERSONAL_DATA),
     # The history of the failed attempts.
     sa.Column("attempts", sa.JSON, nullable=False),
     # The message: its body, the body's original size, and its AMQP properties.
-    sa.Column("body", sa.LargeBinary, nullable=False, info=PERSONAL),
+    sa.Column("body", sa.LargeBinary, nullable=False, info=PERSONAL_DATA),
     sa.Column("body_bytes", sa.Integer, nullable=False),
-    sa.Column("properties", sa.JSON, nullable=False, info=PERSONAL),
+    sa.Column("properties", sa.JSON, nullable=False, info=PERSONAL_DATA),
     # When the message became a dead letter.
     sa.Column("died_at", Timestamp, nullable=False),
     # The hash of the cause, which groups dead letters. NULL in rows of older releases.
@@ -167,8 +167,8 @@ dead_letters = _table_with_serial_id(
 dead_letter_groups = _table_keyed_by_component(
     "dead_letter_groups",
     sa.Column("fingerprint", sa.Text, primary_key=True),
-    sa.Column("note", sa.Text, info=PERSONAL),
-    sa.Column("owner", sa.Text, info=PERSONAL),
+    sa.Column("note", sa.Text, info=PERSONAL_DATA),
+    sa.Column("owner", sa.Text, info=PERSONAL_DATA),
     sa.Column("on_hold", sa.Boolean, nullable=False, server_default=sa.false()),
     # When the hold expires. NULL if it lasts until an operator releases it.
     sa.Column("held_until", Timestamp),
@@ -179,7 +179,7 @@ dead_letter_groups = _table_keyed_by_component(
 removed = _table_keyed_by_component(
     "removed",
     sa.Column("aggregate_type", sa.Text, primary_key=True),
-    sa.Column("aggregate_id", sa.Uuid, primary_key=True, info=PERSONAL),
+    sa.Column("aggregate_id", sa.Uuid, primary_key=True, info=PERSONAL_DATA),
     sa.Column("version", sa.Integer, nullable=False),
 )
 
@@ -191,13 +191,13 @@ operations = _table_with_serial_id(
     # The name of the operator that started it.
     sa.Column("actor", sa.Text, nullable=False),
     # Which dead letters or aggregates it covers.
-    sa.Column("selection", sa.JSON, nullable=False, info=PERSONAL),
+    sa.Column("selection", sa.JSON, nullable=False, info=PERSONAL_DATA),
     sa.Column("began_at", Timestamp, nullable=False),
     # When it last reported progress.
     sa.Column("seen_at", Timestamp, nullable=False),
     sa.Column("state", sa.Text, nullable=False),
     # Why it stopped early, if it did.
-    sa.Column("reason", sa.Text, info=PERSONAL),
+    sa.Column("reason", sa.Text, info=PERSONAL_DATA),
     *(
         sa.Column(name, sa.Integer, nullable=False, server_default="0")
         for name in _OPERATION_COUNTERS
@@ -223,7 +223,7 @@ senders = _table_keyed_by_component(
     "senders",
     sa.Column("type", sa.Text, primary_key=True),
     sa.Column("version", sa.Integer, primary_key=True, autoincrement=False),
-    sa.Column("sender", sa.Text, primary_key=True, info=PERSONAL),
+    sa.Column("sender", sa.Text, primary_key=True, info=PERSONAL_DATA),
     sa.Column("first_seen", Timestamp, nullable=False),
     sa.Column("last_seen", Timestamp, nullable=False),
     # The number of commands seen.
@@ -236,7 +236,7 @@ audit = _table_with_serial_id(
     sa.Column("at", Timestamp, nullable=False),
     sa.Column("actor", sa.Text, nullable=False),
     sa.Column("action", sa.Text, nullable=False),
-    sa.Column("parameters", sa.JSON, nullable=False, info=PERSONAL),
+    sa.Column("parameters", sa.JSON, nullable=False, info=PERSONAL_DATA),
     # The operating system's user, regardless of `actor`. NULL in rows of older releases.
     sa.Column("os_user", sa.Text),
     sa.Index(None, "component", "id"),
@@ -280,4 +280,4 @@ processes = sa.Table(
 )
 
 # All tables of this module.
-MACHINERY = frozenset(table for table in vars().values() if isinstance(table, sa.Table))
+WORKER_TABLES = frozenset(table for table in vars().values() if isinstance(table, sa.Table))

@@ -19,15 +19,15 @@ from persistence.aggregates.objects_map import ORMIdentityMap
 from persistence.aggregates.orm_session import UnitOfWorkSession
 from persistence.aggregates.unknown_parts import LostParts
 from persistence.engine import errors
-from persistence.engine.bulk import Change, Part
+from persistence.engine.bulk import TableRows, WriteStatement
 from persistence.engine.combined_writes import plan_writes
 from persistence.engine.database import Database, Transaction
-from persistence.engine.errors import driver_errors, translate_own_database_error
-from persistence.messages.dead_letters import DeadLetters
+from persistence.engine.errors import translate_driver_errors, translate_own_database_error
+from persistence.messages.dead_letters import DeadLetterStore
 from persistence.messages.inbox import Inbox
 from persistence.messages.list_heads import ListHead, read_list_heads
 from persistence.messages.outbox import Outbox, relay_name
-from persistence.messages.retries import Retries
+from persistence.messages.retries import WaitingCommandStore
 
 
 class UnitOfWork(AbstractContextManager["UnitOfWork"]):
@@ -74,13 +74,13 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         self._session: UnitOfWorkSession | None = None
         self._uses_savepoints = False
         self._is_written = False
-        self._combined_update: Part | None = None
+        self._combined_update: TableRows | None = None
         self._identity_maps: dict[type[Any], IdentityMap[Any]] = {}
         self._saved_events: list[SavedEvent] = []  # of the current command
         self.inbox = Inbox(self._transaction, component)
         self.outbox = Outbox(self._transaction, component)
-        self.retries = Retries(self._transaction, component)
-        self.dead_letters = DeadLetters(self._transaction, component)
+        self.retries = WaitingCommandStore(self._transaction, component)
+        self.dead_letters = DeadLetterStore(self._transaction, component)
 
     def __exit__(self, error_class: object, error: object, traceback: object) -> None:
         # Drop the references, so that a reference cycle cannot keep the batch in memory.
@@ -88,7 +88,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         for identity_map in self._identity_maps.values():
             identity_map.clear()
         try:
-            with driver_errors():
+            with translate_driver_errors():
                 if self._session:
                     self._session.close()
                 self._transaction.close()
@@ -118,7 +118,9 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         """Return the current time by the database's clock, in UTC."""
         return self._database.now()
 
-    def dtos(self, dto_class: type[D], name: str, *, removable: bool = False) -> IdentityMap[D]:
+    def identity_map(
+        self, dto_class: type[D], name: str, *, removable: bool = False
+    ) -> IdentityMap[D]:
         """Return the identity map from which a repository gets the aggregates of one type.
 
         Args:
@@ -175,7 +177,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         if session_may_have_changed or not all(
             identity_map.is_undoable for identity_map in self._identity_maps.values()
         ):
-            raise errors.NotUndone(
+            raise errors.SavepointsRequired(
                 f"The command cannot be undone in memory: {type(error).__name__}."
             ) from error
         self._saved_events.clear()
@@ -229,14 +231,14 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             for lost in identity_map.lost_parts
         ]
 
-    def wait_for_locks(self, seconds: float) -> None:
+    def set_lock_timeout(self, seconds: float) -> None:
         """Set the lock timeout for the rest of this transaction. Does nothing on SQLite.
 
         Args:
             seconds: The longest time that a statement waits for a lock.
         """
         if self._database.is_postgresql:
-            with driver_errors():
+            with translate_driver_errors():
                 self._transaction.execute(text(f"SET LOCAL lock_timeout = {int(seconds * 1000)}"))
 
     def commit(self) -> None:
@@ -247,7 +249,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         """
         if not self._is_written:
             self.write()
-        with driver_errors():
+        with translate_driver_errors():
             self._transaction.commit()
 
     def write(self) -> None:
@@ -270,17 +272,21 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         if self._session:
             yield self._session.flush
         buffers = (self.inbox, self.outbox, self.retries, self.dead_letters)
-        inserts = [buffer.new for buffer in buffers]
+        inserts = [buffer.pending_inserts for buffer in buffers]
         channel = relay_name(self._component)
         payload = " ".join(self.outbox.kinds)
-        writes: list[Change | Part] = [self.inbox.changed, *self.retries.changes, *inserts]
+        writes: list[WriteStatement | TableRows] = [
+            self.inbox.pending_updates,
+            *self.retries.changes,
+            *inserts,
+        ]
         if update := self._combined_update:
             for step in plan_writes(self._transaction, [update, *writes], channel, payload):
                 yield partial(self._run_combined_step, step, update.table)
         else:
             yield from plan_writes(self._transaction, writes, channel, payload)
-        yield self.retries.write_moves
-        yield self.retries.write_turns
+        yield self.retries.write_postponements
+        yield self.retries.advance_wait_lists
 
     def _take_combined_update(self) -> None:
         """Save a round trip: let a small UPDATE of aggregates go with the inbox and the outbox.
@@ -299,10 +305,12 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         try:
             step()
         except NotSupportedError as error:
-            if errors.classify_error(error) is not errors.Refused:
+            if errors.classify_error(error) is not errors.StatementRefused:
                 raise
             self._database.mark_table_with_rules(table)
-            raise errors.Conflict(f"The table {table.name} needs its own statement.") from None
+            raise errors.TransactionConflict(
+                f"The table {table.name} needs its own statement."
+            ) from None
 
 
 class _UndoOnError(AbstractContextManager[None]):
@@ -323,7 +331,9 @@ def _command_refusal_or_raise(error: Exception) -> errors.PersistenceError | Non
         PersistenceError: The error affects the whole batch, as an outage or a deadlock does.
     """
     database_error = translate_own_database_error(error)
-    if database_error is None or isinstance(database_error, errors.Refused | errors.Collision):
+    if database_error is None or isinstance(
+        database_error, errors.StatementRefused | errors.ConcurrentWrite
+    ):
         return database_error
     if database_error is error:
         raise database_error
@@ -333,11 +343,11 @@ def _command_refusal_or_raise(error: Exception) -> errors.PersistenceError | Non
 @contextmanager
 def _write_errors() -> Iterator[None]:
     """Translate every exception of a write into a `PersistenceError`."""
-    with driver_errors():
+    with translate_driver_errors():
         try:
             yield
         except (errors.PersistenceError, SQLAlchemyError, OSError):
             raise  # OSError: no connection could be opened
         except Exception as error:  # Converting an unsupported value can raise anything.
             name = type(error).__name__
-            raise errors.Refused(f"A value cannot be sent: {name}: {error}.") from error
+            raise errors.StatementRefused(f"A value cannot be sent: {name}: {error}.") from error

@@ -6,7 +6,7 @@ from sqlalchemy import func, select
 
 from persistence.engine import errors
 from persistence.engine.database import Database
-from persistence.engine.errors import driver_errors
+from persistence.engine.errors import translate_driver_errors
 from persistence.messages.inbox import InboxEntry
 from persistence.messages.models import OutgoingMessage
 from persistence.messages.outbox import relay_name
@@ -16,14 +16,14 @@ from persistence.unit_of_work import UnitOfWork
 PROBE_LOCK_TIMEOUT_SECONDS = 0.5
 
 
-def require_write(database: Database) -> None:
+def check_database_writable(database: Database) -> None:
     """Check that the inbox and the outbox can be written, and that a commit completes.
 
     Raises:
         PersistenceError: The database does not accept writes now.
     """
     with UnitOfWork(database, "") as unit:
-        unit.wait_for_locks(PROBE_LOCK_TIMEOUT_SECONDS)
+        unit.set_lock_timeout(PROBE_LOCK_TIMEOUT_SECONDS)
         unit.inbox.record(InboxEntry(uuid4(), "", RETRYING, 1))
         unit.outbox.add(OutgoingMessage("", "", "", "", 0, {}))
         unit.write()
@@ -32,14 +32,14 @@ def require_write(database: Database) -> None:
     # A commit can hang although writes work, as when a synchronous standby is down. So commit a
     # transaction that writes to the write-ahead log, but to no table.
     with UnitOfWork(database, "") as unit:
-        unit.wait_for_locks(PROBE_LOCK_TIMEOUT_SECONDS)
-        with driver_errors():
+        unit.set_lock_timeout(PROBE_LOCK_TIMEOUT_SECONDS)
+        with translate_driver_errors():
             write_to_wal = func.pg_logical_emit_message(True, "", "")
             # Commits that notify, as those of commands do, take a global lock. Wait for it too.
             unit.session.execute(select(write_to_wal, func.pg_notify(relay_name(""), "")))
         try:
             unit.commit()
-        except errors.Locked as error:
-            raise errors.StorageUnavailable(
+        except errors.LockTimeout as error:
+            raise errors.DatabaseUnavailable(
                 "the commit of another transaction does not end"
             ) from error

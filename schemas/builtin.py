@@ -5,7 +5,7 @@ from typing import Any
 
 from domain import messages
 from schemas.base import EventSchema
-from schemas.catalogue import schemas_of
+from schemas.catalogue import complete_schemas
 from schemas.fields import Uuid
 from schemas.fields.base import said
 
@@ -38,4 +38,4 @@ class CommandFailed(EventSchema):
 _DERIVED_COMMANDS = messages.CancelCommand, messages.SendSnapshot
 _DERIVED_EVENTS = messages.CommandCancelled, messages.SnapshotBegun, messages.SnapshotSent
 _PUBLIC_NAMES = {message: message.__name__ for message in (*_DERIVED_COMMANDS, *_DERIVED_EVENTS)}
-SCHEMAS = schemas_of([CommandRejected, CommandFailed], _PUBLIC_NAMES, published={})
+BUILTIN_SCHEMAS = complete_schemas([CommandRejected, CommandFailed], _PUBLIC_NAMES, published={})

@@ -7,7 +7,7 @@ from typing import Any
 
 from marshmallow import ValidationError
 
-from domain.attributes import name_of
+from domain.attributes import qualified_name
 from domain.definition_error import DefinitionError
 from domain.messages import Command
 from schemas.base import CommandSchema, EventSchema, MessageClass, SchemaClass
@@ -89,9 +89,10 @@ class Catalogue:
             for other in others:
                 if other.type != first.type:
                     raise CatalogueError(
-                        f"{name_of(type(first))} and {name_of(type(other))} are both schemas of the"
-                        f" event {name_of(first.message)}, which can be published under one name"
-                        " only"
+                        f"{qualified_name(type(first))} and {qualified_name(type(other))} are both"
+                        " schemas of the"
+                        f" event {qualified_name(first.message)}, which can be published under one"
+                        " name only"
                     )
 
     def _check_upcasters_have_targets(self) -> None:
@@ -110,7 +111,7 @@ def _check_names_are_unique(schemas: Iterable[CommandSchema | EventSchema]) -> N
             raise CatalogueError(f"two schemas are named {name} version {version}")
 
 
-def schemas_of(
+def complete_schemas(
     written: Sequence[SchemaClass],
     names: Mapping[type[Any], str],
     published: Mapping[type[Any], MessageClass],

@@ -6,7 +6,7 @@ from typing import Any
 
 from marshmallow import Schema, fields, missing
 
-from domain.attributes import has_default, name_of
+from domain.attributes import has_default, qualified_name
 from schemas import fields as wire_fields
 from schemas.base import CommandSchema, EventSchema
 from schemas.errors import CatalogueError
@@ -32,7 +32,7 @@ def check_schema(schema: CommandSchema | EventSchema) -> None:
         replacement = _replacement_for_non_json_field(field)
         if replacement:
             raise CatalogueError(
-                f"field {field.name!r} of {name_of(type(schema))} is marshmallow's"
+                f"field {field.name!r} of {qualified_name(type(schema))} is marshmallow's"
                 f" {type(field).__name__}, whose values JSON cannot take: use {replacement}"
             )
         if isinstance(field, wire_fields.Nested):
@@ -51,16 +51,16 @@ def _check_fields_match_class(schema: FastSchema, message: type[Any]) -> None:
             schema_field.required or schema_field.load_default is not missing
         ):
             raise CatalogueError(
-                f"{name_of(type(schema))} must have a field {field.name!r} that is required, as"
-                f" {name_of(message)} has no default"
+                f"{qualified_name(type(schema))} must have a field {field.name!r} that is required,"
+                f" as {qualified_name(message)} has no default"
             )
     for name, schema_field in unmatched.items():
         # The class has no such field, but an event may publish a property.
         is_property = is_event and hasattr(message, name)
         if not is_property and not isinstance(schema_field, _COMPUTED_FIELD_TYPES):
             raise CatalogueError(
-                f"{name_of(type(schema))} has a field {name!r}, which {name_of(message)}"
-                " does not have"
+                f"{qualified_name(type(schema))} has a field {name!r}, which"
+                f" {qualified_name(message)} does not have"
             )
 
 

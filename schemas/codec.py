@@ -13,7 +13,7 @@ from schemas.catalogue import Catalogue
 from schemas.errors import Undecodable, nested_too_deeply_error
 from schemas.fields import Uuid
 from schemas.fields.fast_schema import normalize_json
-from schemas.fields.json_numbers import whole
+from schemas.fields.json_numbers import to_int_if_whole
 
 EncodedEvent = tuple[str, int, str]  # a message's public type, its schema version, and its body
 
@@ -51,7 +51,7 @@ class Codec:
         """
         if not isinstance(version, int | float):
             return "command_id"
-        schema = self._catalogue.commands.get((type, whole(version)))
+        schema = self._catalogue.commands.get((type, to_int_if_whole(version)))
         return schema.wire_name("command_id") if schema else "command_id"
 
     def decode(self, type: str, content: dict[str, Any], version: int = 1) -> Command:
@@ -97,7 +97,9 @@ class Codec:
         schema = self._catalogue.commands.get((type, version))
         return schema.message if schema else None
 
-    def id_in(self, type: str, version: int, content: dict[str, Any], field: str) -> UUID | None:
+    def read_uuid_field(
+        self, type: str, version: int, content: dict[str, Any], field: str
+    ) -> UUID | None:
         """Read a UUID field from a command's raw content, without running code of the project.
 
         An older version may have another name for the field. In that case, return the first UUID
@@ -122,13 +124,13 @@ class Codec:
     def encode(self, message: Command | Event) -> EncodedEvent:
         """Serialize a message in its newest version, to its public type, version and JSON body."""
         schema = self._catalogue.by_class[type(message)]
-        return schema.type, schema.version, json_body.compact(schema.write(message))
+        return schema.type, schema.version, json_body.to_compact_json(schema.write(message))
 
     def encode_versions(self, event: Event) -> list[EncodedEvent]:
         """Serialize an event once for each version in which it is published, the oldest first."""
         schemas = self._catalogue.events[type(event)]
         return [
-            (schema.type, schema.version, json_body.compact(schema.write(event)))
+            (schema.type, schema.version, json_body.to_compact_json(schema.write(event)))
             for schema in schemas
         ]
 

@@ -73,7 +73,7 @@ class Contract(NamedTuple):
     parts: dict[str, Json]
 
 
-def describe(catalogue: Catalogue) -> Contract:
+def describe_messages(catalogue: Catalogue) -> Contract:
     """Generate the JSON Schema and the examples of every message in the catalogue."""
     command_converter = JsonSchemaConverter(for_events=False)
     event_converter = JsonSchemaConverter(for_events=True)

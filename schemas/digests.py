@@ -10,7 +10,7 @@ from typing import Any
 import orjson
 
 from schemas.errors import Undecodable, nested_too_deeply_error
-from schemas.fields.json_numbers import whole
+from schemas.fields.json_numbers import to_int_if_whole
 from schemas.fields.numbers import INT64_LIMIT
 
 # The most characters of JSON that are hashed in order to try all combinations of 7 and 7.0.
@@ -21,7 +21,9 @@ _UPPERCASE_UUID_START = re.compile('"[0-9a-f-]*+[A-F]')  # a quick test before t
 _QUOTED_UUID = re.compile('"[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}"')
 
 
-def digest(type: str, content: Mapping[str, Any], *, as_written: bool = False) -> str:
+def command_digest(
+    type: str, content: Mapping[str, Any], *, skip_normalization: bool = False
+) -> str:
     """Return the SHA-256 hash of a command's type and content, in hexadecimal.
 
     The hash ignores `timestamp`, the order of keys, null members, and the case of UUIDs.
@@ -37,16 +39,16 @@ def digest(type: str, content: Mapping[str, Any], *, as_written: bool = False) -
     content = {name: value for name, value in content.items() if name != "timestamp"}
     try:
         text = _fast_canonical_json(content) or _canonical_json(content)
-        if not as_written and ":null" in text:
+        if not skip_normalization and ":null" in text:
             text = _canonical_json(_drop_null_members(content))
     except RecursionError as error:
         raise nested_too_deeply_error() from error
-    if not as_written and _UPPERCASE_UUID_START.search(text):
+    if not skip_normalization and _UPPERCASE_UUID_START.search(text):
         text = _QUOTED_UUID.sub(lambda uuid: uuid[0].lower(), text)
     return sha256(f"{type}\n{text}".encode()).hexdigest()
 
 
-def digests_of_equals(type: str, content: Mapping[str, Any]) -> Iterator[str]:
+def digests_of_number_variants(type: str, content: Mapping[str, Any]) -> Iterator[str]:
     """Yield the digests that the content would have with its whole numbers written as 7 or 7.0.
 
     A sender may write 7 in the repeat of a command that had 7.0. All numbers under the same key are
@@ -56,7 +58,7 @@ def digests_of_equals(type: str, content: Mapping[str, Any]) -> Iterator[str]:
     number_keys: set[str] = set()
     try:
         with_integers = _rewrite_whole_numbers(content, frozenset(), number_keys)
-        yield digest(type, with_integers)
+        yield command_digest(type, with_integers)
     except (RecursionError, Undecodable):
         return  # content that is nested so deeply is compared only as it was written
 
@@ -66,7 +68,7 @@ def digests_of_equals(type: str, content: Mapping[str, Any]) -> Iterator[str]:
     for float_count in range(fewest_floats, len(number_keys) + 1):
         for float_keys in combinations(number_keys, float_count):
             variant = _rewrite_whole_numbers(with_integers, frozenset(float_keys), number_keys)
-            yield digest(type, variant)
+            yield command_digest(type, variant)
 
 
 def _rewrite_whole_numbers(
@@ -87,7 +89,7 @@ def _rewrite_whole_numbers(
         }
     if isinstance(value, list):
         return [_rewrite_whole_numbers(item, float_keys, seen_keys, key) for item in value]
-    number = whole(value)
+    number = to_int_if_whole(value)
     if type(number) is not int or not -INT64_LIMIT <= number < INT64_LIMIT:
         return value
     seen_keys.add(key)

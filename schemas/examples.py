@@ -3,8 +3,8 @@
 from typing import Any
 from uuid import UUID, uuid5
 
-from schemas.fields.containers import sort_key
-from schemas.fields.text import STORABLE
+from schemas.fields.containers import set_item_sort_key
+from schemas.fields.text import STORABLE_TEXT_PATTERN
 
 Json = dict[str, Any]  # a JSON object, such as a schema or a body
 
@@ -84,11 +84,14 @@ def _distinct_examples(schema: Json, example: Any, count: int) -> list[Any]:
     elif type(example) in (int, float):
         nearby = [example + step for step in (*range(count), *range(-1, -count, -1))]
         values = [n for n in nearby if schema.get("minimum", n) <= n <= schema.get("maximum", n)]
-    elif isinstance(example, str) and schema.get("pattern", STORABLE) == STORABLE:
+    elif (
+        isinstance(example, str)
+        and schema.get("pattern", STORABLE_TEXT_PATTERN) == STORABLE_TEXT_PATTERN
+    ):
         suffixes = [str(number) for number in range(count)]
         values = [
             example[: -len(suffix)] + suffix for suffix in suffixes if len(suffix) <= len(example)
         ]
     if len(values) < count:
         raise LookupError(f"no {count} examples of {schema}")
-    return sorted(values[:count], key=sort_key)
+    return sorted(values[:count], key=set_item_sort_key)

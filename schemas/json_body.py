@@ -10,7 +10,7 @@ from uuid import UUID
 import orjson
 
 from schemas.errors import Undecodable, nested_too_deeply_error
-from schemas.fields.json_numbers import read_float
+from schemas.fields.json_numbers import parse_json_float
 
 # Explanations for bodies in other formats, by their first bytes. The first match is used. No JSON
 # object begins with any of these prefixes.
@@ -32,7 +32,7 @@ _PROBLEM_BY_BODY_PREFIX: dict[bytes | tuple[bytes, ...], str] = {
 _JSON_TYPE_NAMES = {list: "array", str: "text (encoded twice?)", bool: "boolean", NoneType: "null"}
 
 
-def compact(content: dict[str, Any]) -> str:
+def to_compact_json(content: dict[str, Any]) -> str:
     """Serialize the output of a schema to JSON text without whitespace.
 
     Raises:
@@ -48,7 +48,7 @@ def compact(content: dict[str, Any]) -> str:
     return text
 
 
-def parse(body: bytes) -> dict[str, Any]:
+def parse_json_body(body: bytes) -> dict[str, Any]:
     """Parse the body of a message, which must be a JSON object in UTF-8.
 
     Raises:
@@ -105,7 +105,7 @@ _encode_with_stdlib = json.JSONEncoder(
     default=_serialize_uuid, separators=(",", ":"), ensure_ascii=False, allow_nan=False
 ).encode
 _decode_strict_json = json.JSONDecoder(
-    parse_float=read_float,
+    parse_float=parse_json_float,
     parse_constant=_refuse_nan_and_infinity,
     object_pairs_hook=_dict_without_duplicate_keys,
 ).decode

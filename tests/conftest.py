@@ -17,9 +17,9 @@ from persistence.config import masking
 from persistence.engine.database import Database
 from persistence.schema.migrating import migrate
 from tests.sample.things import make_table
-from tests.support.compiled import share_compiled
-from tests.support.postgresql import Migrated, PostgreSQLServer
-from tests.support.shared import SharedBroker, shared_url
+from tests.support.postgresql import MigratedDatabase, PostgreSQLServer
+from tests.support.shared_broker import SharedBroker, shared_url
+from tests.support.statement_cache import share_compiled
 from worker.dev import ports
 from worker.dev.processes import ServerProcess
 
@@ -120,7 +120,7 @@ def restore_log_configuration(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]
 @pytest.fixture(autouse=True)
 def restore_masked_secrets(monkeypatch: pytest.MonkeyPatch) -> None:
     """Forget the passwords that a test has read, or they would be masked in later tests' output."""
-    monkeypatch.setattr(masking, "_registered_secrets", dict(masking._own))
+    monkeypatch.setattr(masking, "_registered_secrets", dict(masking._registered_secrets))
 
 
 @pytest.fixture(scope="session")
@@ -182,26 +182,27 @@ def sqlite_template(tmp_path_factory: pytest.TempPathFactory) -> Path:
 @pytest.fixture(scope="session")
 def postgresql_copies(
     postgresql_server: PostgreSQLServer, postgresql_template: str
-) -> Iterator[Callable[[], Migrated]]:
+) -> Iterator[Callable[[], MigratedDatabase]]:
     """Makes another copy of the migrated database; all are dropped at the end."""
     with ExitStack() as copies:
 
-        def copy() -> Migrated:
+        def copy() -> MigratedDatabase:
             url = copies.enter_context(postgresql_server.database(postgresql_template))
-            return copies.enter_context(closing(Migrated(url)))
+            return copies.enter_context(closing(MigratedDatabase(url)))
 
         yield copy
 
 
 @pytest.fixture(scope="session")
-def idle_postgresql_databases() -> list[Migrated]:
+def idle_postgresql_databases() -> list[MigratedDatabase]:
     """Migrated databases, empty, that no test uses at the moment."""
     return []
 
 
 @pytest.fixture
 def migrated_postgresql_url(
-    postgresql_copies: Callable[[], Migrated], idle_postgresql_databases: list[Migrated]
+    postgresql_copies: Callable[[], MigratedDatabase],
+    idle_postgresql_databases: list[MigratedDatabase],
 ) -> Iterator[str]:
     idle = idle_postgresql_databases
     migrated = idle.pop() if idle else postgresql_copies()

@@ -20,7 +20,7 @@ from tools.workers import ROOT
 from worker.dev import docker_compose
 from worker.dev.errors import ServerFailed
 from worker.dev.ports import free_port
-from worker.dev.processes import ended_by_signals
+from worker.dev.processes import interrupt_on_termination_signals
 
 Words = Callable[..., list[str]]
 OURS = ("migrate", "consumer", "relay")
@@ -39,7 +39,7 @@ class Stage:
         self._settings = {
             "TAG": self._project,
             **{name: str(free_port()) for name in ports},
-            **docker_compose.passwords(),
+            **docker_compose.generate_compose_passwords(),
         }
 
     def compose(self, *arguments: str) -> str:
@@ -113,7 +113,11 @@ def main() -> int:
     """Run it from build to drain; return 1 where something is not as it should be."""
     say = _Clock()
     try:
-        with ended_by_signals(), server_folder("containers") as folder, _stage(folder) as stage:
+        with (
+            interrupt_on_termination_signals(),
+            server_folder("containers") as folder,
+            _stage(folder) as stage,
+        ):
             try:
                 _play(stage, say)
             except ServerFailed:

@@ -64,7 +64,7 @@ def run(*command: str, **environment: str) -> str:
     """Run a command outside of our virtual environment, in a language that each system has."""
     path = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
     ours = {**os.environ, "PATH": path, "LC_ALL": "C.UTF-8", **environment}
-    return processes.run(command, ours)
+    return processes.run_program(command, ours)
 
 
 def _base(suite: str) -> Path:

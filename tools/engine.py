@@ -12,7 +12,7 @@ from subprocess import DEVNULL, run
 
 from tools import debian, packages
 from tools.workers import ROOT
-from worker.dev.processes import ServerProcess, wait_until
+from worker.dev.processes import ServerProcess, wait_until_ready
 
 _SUITE = "trixie"  # its Docker knows Compose 2
 _PACKAGES = (
@@ -77,13 +77,13 @@ def engine(folder: Path) -> Iterator[Engine]:
     words = ["sh", "-ec", _ENGINE, "sh", str(root), str(ROOT), str(packages.cache())]
     outer = ServerProcess([*namespaces, *words], log, environment)
     try:
-        wait_until(lambda: bool(_child(outer.pid)), outer, "the engine", log, 10)
+        wait_until_ready(lambda: bool(_child(outer.pid)), outer, "the engine", log, 10)
         inner = _child(outer.pid)
         words = ["unshare", "--mount", "sh", "-ec", _NETWORK, "sh", str(root), inner]
         network = ServerProcess(words, folder / "network.log", environment)
         try:
             result = Engine(int(inner))
-            wait_until(lambda: _answers(result), outer, "the engine", log, 60)
+            wait_until_ready(lambda: _answers(result), outer, "the engine", log, 60)
             _stand_in(result)
             yield result
         finally:

@@ -10,7 +10,7 @@ from typing import TypeVar
 
 from persistence.engine.locks import FileLock
 from worker.dev.errors import ServerFailed
-from worker.dev.private_rabbitmq import rabbitmq_scripts
+from worker.dev.private_rabbitmq import find_rabbitmq_scripts
 
 T = TypeVar("T")
 Say = Callable[[str], object]
@@ -49,7 +49,7 @@ def found_or_installed(
 
 def install_rabbitmq(say: Say = in_silence) -> None:
     """Make sure that its programs are there."""
-    found_or_installed(rabbitmq_scripts, "rabbitmq-server", "RabbitMQ", "AMQP_URL", say)
+    found_or_installed(find_rabbitmq_scripts, "rabbitmq-server", "RabbitMQ", "AMQP_URL", say)
 
 
 def _install(package: str, program: str, variable: str | None, say: Say) -> None:

@@ -13,7 +13,7 @@ from tools.postgresql import server_user
 from tools.processes import as_user
 from tools.servers import server_folder
 from worker.dev.ports import LOOPBACK, free_port
-from worker.dev.processes import ServerProcess, wait_until
+from worker.dev.processes import ServerProcess, wait_until_ready
 
 _PLACES = f"{os.environ.get('PATH', '')}:/usr/sbin:/usr/local/sbin"
 
@@ -36,7 +36,7 @@ def pgbouncer(url: str, pool_mode: str, pool_size: int = 20, ignored: str = "") 
             shutil.chown(configuration, user)
         server = ServerProcess([program, configuration], log, os.environ, **as_user(user))
         try:
-            wait_until(lambda: _answers(pooled), server, "PgBouncer", log, 30)
+            wait_until_ready(lambda: _answers(pooled), server, "PgBouncer", log, 30)
             yield pooled
         finally:
             server.stop()

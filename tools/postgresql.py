@@ -15,7 +15,7 @@ from psycopg import sql
 from tools.processes import as_user, start_on_a_free_port
 from worker.dev.errors import ServerFailed
 from worker.dev.ports import LOOPBACK, free_port
-from worker.dev.processes import ServerProcess, run, wait_until
+from worker.dev.processes import ServerProcess, run_program, wait_until_ready
 
 _HOMES = ("usr/lib/postgresql/*/bin", "usr/pgsql-*/bin", "opt/homebrew/opt/postgresql@*/bin")
 
@@ -106,7 +106,7 @@ class PostgreSQLCluster:
             *(f"{self._programs}/pg_basebackup", f"--dbname={login} port={primary_port}"),
             *(f"--pgdata={data}", "--write-recovery-conf", "--checkpoint=fast", "--no-sync"),
         ]
-        run(words, _environment(), cwd="/", timeout=120, **as_user(self._user))
+        run_program(words, _environment(), cwd="/", timeout=120, **as_user(self._user))
         with (data / "postgresql.auto.conf").open("a") as settings:
             settings.write(f"primary_conninfo = '{login} port={stream_port}'\n")
         self.start()
@@ -162,7 +162,7 @@ class PostgreSQLCluster:
             arguments += ["-c", f"{name}={value}"]
         user = as_user(self._user)
         self._server = ServerProcess(arguments, log, _environment(), signal.SIGQUIT, **user)
-        wait_until(self._answers, self._server, "PostgreSQL", log, timeout)
+        wait_until_ready(self._answers, self._server, "PostgreSQL", log, timeout)
 
     def _make_folder(self) -> None:
         self._folder.mkdir(parents=True, exist_ok=True)
@@ -175,7 +175,7 @@ class PostgreSQLCluster:
             *(f"{self._programs}/initdb", f"--pgdata={self._folder}/data", "--no-sync"),
             *("--username=postgres", "--auth=trust", "--encoding=UTF8", "--no-locale"),
         ]
-        run(words, _environment(), cwd="/", **as_user(self._user))
+        run_program(words, _environment(), cwd="/", **as_user(self._user))
 
     def _answers(self) -> bool:
         try:

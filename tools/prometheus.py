@@ -10,7 +10,7 @@ from urllib.request import urlopen
 from tools.packages import found_or_installed
 from tools.servers import server_folder
 from worker.dev.ports import LOOPBACK, free_port
-from worker.dev.processes import ServerProcess, wait_until
+from worker.dev.processes import ServerProcess, wait_until_ready
 
 _EVERY = "200ms"  # between two scrapes, so that a test need not wait
 _CONFIGURATION = """\
@@ -50,7 +50,7 @@ def prometheus(ports: Sequence[int], rules: Path) -> Iterator[str]:
         ]
         server = ServerProcess(arguments, log, os.environ)
         try:
-            wait_until(lambda: _answers(f"{address}/-/ready"), server, "Prometheus", log, 30)
+            wait_until_ready(lambda: _answers(f"{address}/-/ready"), server, "Prometheus", log, 30)
             yield address
         finally:
             server.stop()

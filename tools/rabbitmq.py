@@ -13,12 +13,12 @@ from worker.dev import docker_compose, servers
 from worker.dev.errors import ServerFailed
 from worker.dev.ports import free_port
 from worker.dev.private_rabbitmq import (
-    NO_EPMD_OF_ITS_OWN,
+    ERLANG_ISOLATION_ARGUMENTS,
     PrivateRabbitMQ,
-    rabbitmq_scripts,
-    version,
+    find_rabbitmq_scripts,
+    installed_rabbitmq_version,
 )
-from worker.dev.processes import ServerProcess, ended_by_signals, run
+from worker.dev.processes import ServerProcess, interrupt_on_termination_signals, run_program
 
 _ADVANCED = "advanced.config"
 _COOKIE = ".erlang.cookie"  # who knows it belongs to the cluster
@@ -30,9 +30,9 @@ def rabbitmq(say: Say = in_silence) -> Iterator[str]:
 
     It is the one that `worker dev` would have, but one is installed where there is none.
     """
-    with ended_by_signals():
+    with interrupt_on_termination_signals():
         if os.environ.get("AMQP_URL") or docker_compose.has_compose():
-            with servers.rabbitmq(say) as url:
+            with servers.provide_rabbitmq(say) as url:
                 yield url
         else:
             with private_rabbitmq(say) as node:
@@ -75,7 +75,7 @@ class RabbitMQNode(PrivateRabbitMQ):
     def ctl(self, *arguments: str) -> str:
         """Run rabbitmqctl against this node and return what it printed."""
         program = str(self._scripts / "rabbitmqctl")
-        return run([program, "--quiet", *arguments], self._environment(), timeout=60)
+        return run_program([program, "--quiet", *arguments], self._environment(), timeout=60)
 
     def start(self, timeout: float = 180) -> None:
         """Start the node, or start it again on its old data; return when AMQP answers."""
@@ -127,7 +127,7 @@ class RabbitMQNode(PrivateRabbitMQ):
         return {
             **super()._environment(),
             "RABBITMQ_ADVANCED_CONFIG_FILE": str(self._folder / _ADVANCED),
-            "RABBITMQ_CTL_ERL_ARGS": NO_EPMD_OF_ITS_OWN,
+            "RABBITMQ_CTL_ERL_ARGS": ERLANG_ISOLATION_ARGUMENTS,
             "RABBITMQ_CTL_DIST_PORT_MIN": str(self._ctl_port),
             "RABBITMQ_CTL_DIST_PORT_MAX": str(self._ctl_port + 10),
         }
@@ -149,5 +149,5 @@ def private_rabbitmq(say: Say = in_silence) -> Iterator[RabbitMQNode]:
 
 def rabbitmq_version() -> list[int]:
     """Return the version of the RabbitMQ that nodes are started from; nothing where none is."""
-    scripts = rabbitmq_scripts()
-    return version(scripts) if scripts else []
+    scripts = find_rabbitmq_scripts()
+    return installed_rabbitmq_version(scripts) if scripts else []

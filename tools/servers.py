@@ -9,26 +9,26 @@ from pathlib import Path
 
 from tools.packages import Say, found_or_installed, in_silence, install_rabbitmq
 from tools.postgresql import PostgreSQLCluster, postgresql_programs, server_user
-from worker.dev.docker_compose import ADMIN, has_compose, service
-from worker.dev.processes import ended_by_signals
+from worker.dev.docker_compose import ADMIN_NAME_AND_PASSWORD, has_compose, run_compose_service
+from worker.dev.processes import interrupt_on_termination_signals
 
 _MAKE_ADMIN = (
     *("psql", "--username=postgres", "--command"),
-    f"CREATE ROLE {ADMIN} SUPERUSER LOGIN PASSWORD '{ADMIN}'",
+    f"CREATE ROLE {ADMIN_NAME_AND_PASSWORD} SUPERUSER LOGIN PASSWORD '{ADMIN_NAME_AND_PASSWORD}'",
 )
 
 
 @contextmanager
 def postgresql(say: Say = in_silence) -> Iterator[str]:
     """Yield the SQLAlchemy URL of a database next to which others may be created."""
-    with ended_by_signals():
+    with interrupt_on_termination_signals():
         url = os.environ.get("DATABASE_URL", "")
         if url.startswith("postgresql"):
             say("Using the PostgreSQL of DATABASE_URL")
             yield url
         elif has_compose():
             say("Starting PostgreSQL with Docker Compose")
-            with service("database", _MAKE_ADMIN) as address:
+            with run_compose_service("database", _MAKE_ADMIN) as address:
                 yield f"postgresql+psycopg://{address}/component"
         else:
             with _private_postgresql(say) as cluster:

@@ -10,9 +10,9 @@ from uuid import UUID
 from domain import class_checks
 from domain.attributes import field_types
 from domain.handling import CommandHandler, Listener
-from domain.keys import find_key
+from domain.keys import find_aggregate_id_field
 from domain.messages import Command, Event, Snapshot
-from domain.reflection import aggregate_of
+from domain.reflection import aggregate_class_of
 from persistence.aggregates.repository import ORMRepository
 from persistence.aggregates.views import SQLViews
 from persistence.engine.database import Database
@@ -23,7 +23,7 @@ from worker import derivation
 from worker.runtime.exceptions import SettingsError
 from worker.settings import Settings
 
-Named = tuple[str, UUID]  # the kind of an aggregate, and its id
+KindAndId = tuple[str, UUID]  # the kind of an aggregate, and its id
 DERIVED: Any = None  # the default of a part that is derived from the classes
 
 
@@ -100,7 +100,7 @@ class Aggregate:
         self._derive_messages()
 
     @property
-    def state(self) -> type[Snapshot] | None:
+    def snapshot_class(self) -> type[Snapshot] | None:
         """The class of this aggregate's snapshot messages, or None if it offers none."""
         view: Any = self.view
         return derivation.snapshot_class(view, self.name) if self.snapshot else None
@@ -122,7 +122,7 @@ class Aggregate:
             The repository.
         """
         self.mapping.apply()
-        dtos = unit_of_work.dtos(self.mapping.dto, self.name, removable=self.removable)
+        dtos = unit_of_work.identity_map(self.mapping.dto, self.name, removable=self.removable)
         return ORMRepository(dtos, self.aggregate, self.name)
 
     def views(self, database: Database) -> SQLViews[Any]:
@@ -148,7 +148,7 @@ class Aggregate:
         aggregate_id: UUID = getattr(command, self.keys[0])
         return aggregate_id
 
-    def named_by(self, command: Command) -> Iterable[Named]:
+    def referenced_aggregates(self, command: Command) -> Iterable[KindAndId]:
         """List all aggregates that a command refers to by `keys` and `others`.
 
         Args:
@@ -195,7 +195,7 @@ class Aggregate:
         if self.commands is DERIVED:
             self._set_frozen_field("commands", derivation.command_module(self.handler))
         if self.aggregate is DERIVED:
-            self._set_frozen_field("aggregate", aggregate_of(self.handler))
+            self._set_frozen_field("aggregate", aggregate_class_of(self.handler))
         if self.aggregate is None:
             raise SettingsError(
                 f"AGGREGATES: the handler of {self.name} does not name its aggregate class. Add it"
@@ -219,7 +219,9 @@ class Aggregate:
             for command in derivation.sorted_commands(self.handler):
                 field_types(command)  # report an unresolvable type, which may be that of the key
             names = [self.name, self.aggregate.__name__]
-            key = find_key(self.handler.commands(), self.mapping.dto, names, self.others)
+            key = find_aggregate_id_field(
+                self.handler.commands(), self.mapping.dto, names, self.others
+            )
             self._set_frozen_field("keys", (key,))
 
     def _derive_messages(self) -> None:
@@ -230,7 +232,7 @@ class Aggregate:
 
         handled = self.handler.commands()
         commands = [cls for cls in derivation.commands_of(self.commands) if cls in handled]
-        snapshots = [self.state] if self.state else []
+        snapshots = [self.snapshot_class] if self.snapshot_class else []
         messages: list[type[Command | Event]] = [*commands, *self.events, *snapshots]
         schemas = derivation.derive_schemas(
             self.name, messages, self.schemas, self.handler, replacements

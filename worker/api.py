@@ -12,22 +12,16 @@ Example:
 """
 
 from persistence.messages.dead_letters import DeadLetterView
-from persistence.operations.groups import Group as DeadLetterGroup
-from persistence.operations.groups import Groups as DeadLetterGroups
-from persistence.operations.importing import import_letters as import_dead_letters
-from persistence.operations.letters import DeadLetterViews as DeadLetterReader
+from persistence.operations.groups import DeadLetterGroup, DeadLetterGroups
+from persistence.operations.importing import import_dead_letters
+from persistence.operations.letters import DeadLetterReader
 from persistence.operations.purging import purge_in_batches
-from persistence.operations.replays import Operation
-from persistence.operations.replays import Operations as OperationStore
-from persistence.operations.replays import settle_all as update_replay_counts
-from persistence.operations.selection import Selection as DeadLetterSelection
-from worker.operations.correcting import corrected as with_corrected_body
-from worker.operations.json_lines import from_line as from_json_line
-from worker.operations.json_lines import to_json_line
-from worker.operations.letters import ReplayPreview
-from worker.operations.letters import preview as preview_replay
-from worker.operations.replaying import Replay
-from worker.operations.replaying import replay_one as replay_dead_letter
+from persistence.operations.replays import Operation, OperationStore, update_replay_counts
+from persistence.operations.selection import DeadLetterSelection
+from worker.operations.correcting import with_corrected_body
+from worker.operations.json_lines import from_json_line, to_json_line
+from worker.operations.letters import ReplayPreview, preview_replay
+from worker.operations.replaying import Replay, replay_dead_letter
 from worker.runtime.exceptions import NotReplayable
 
 __all__ = [

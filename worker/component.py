@@ -33,7 +33,7 @@ class Component:
     Attributes:
         settings: The settings of the process.
         aggregates: The entries of `AGGREGATES`.
-        owners: The entry of the aggregate that handles each command class.
+        aggregate_by_command: The entry of the aggregate that handles each command class.
         codec: Converts commands and events from and to JSON.
         why_not_allowed: Takes a command type and a broker user. Returns the reason why the user
             may not send that type, or None if the user may.
@@ -51,7 +51,7 @@ class Component:
     def __init__(self, settings: Settings, aggregates: Iterable[Aggregate], codec: Codec) -> None:
         self.settings = settings
         self.aggregates = tuple(aggregates)
-        self.owners = {
+        self.aggregate_by_command = {
             command_class: aggregate
             for aggregate in self.aggregates
             for command_class in aggregate.handler.commands()
@@ -62,7 +62,7 @@ class Component:
         self.database = settings.open_database()
 
     @cached_property
-    def ruled(self) -> frozenset[str]:
+    def restrictable_command_types(self) -> frozenset[str]:
         """The command types that a rule in `ALLOWED_SENDERS` may name.
 
         `CancelCommand` is not among them: a user who may send a command may also cancel it.
@@ -72,15 +72,15 @@ class Component:
     def _check_permission(self, command_type: str, user: str | None) -> str | None:
         """Return the reason why a user may not send a type of command, or None if the user may."""
         rules = self.settings.allowed_senders
-        if command_type in self.ruled:
+        if command_type in self.restrictable_command_types:
             return permissions.why_not_allowed(rules, command_type, user)
         # `CancelCommand` and unknown types are open to every user who may send some command.
-        for known_type in self.ruled:
+        for known_type in self.restrictable_command_types:
             if permissions.why_not_allowed(rules, known_type, user) is None:
                 return None
         return f"Only users in ALLOWED_SENDERS may send commands; your user_id is {user!r}."
 
-    def owner(self, command: Command | None) -> Aggregate | None:
+    def aggregate_for(self, command: Command | None) -> Aggregate | None:
         """Find the aggregate that handles a command.
 
         Args:
@@ -89,9 +89,9 @@ class Component:
         Returns:
             The aggregate's entry. None for a built-in command, and if `command` is None.
         """
-        return self.owners.get(type(command))  # type: ignore[arg-type]  # NoneType is never a key
+        return self.aggregate_by_command.get(type(command))  # type: ignore[arg-type]  # NoneType is never a key
 
-    def owner_of_type(self, type: str, version: int) -> Aggregate | None:
+    def aggregate_for_type(self, type: str, version: int) -> Aggregate | None:
         """Find the aggregate that handles a type of command.
 
         Args:
@@ -101,7 +101,7 @@ class Component:
         Returns:
             The aggregate's entry, or None if no aggregate handles the type.
         """
-        return self.owners.get(self.codec.command_class(type, version))
+        return self.aggregate_by_command.get(self.codec.command_class(type, version))
 
     def aggregate_id(self, command: Command | None) -> UUID | None:
         """Return the id of the aggregate that a command is for.
@@ -114,10 +114,12 @@ class Component:
         """
         if not command:
             return None
-        aggregate = self.owners.get(type(command))
+        aggregate = self.aggregate_by_command.get(type(command))
         return aggregate.key(command) if aggregate else None
 
-    def aggregate_id_in(self, type: str, version: int, content: dict[str, Any]) -> UUID | None:
+    def aggregate_id_in_message(
+        self, type: str, version: int, content: dict[str, Any]
+    ) -> UUID | None:
         """Read the aggregate's id from a message, without running the project's command class.
 
         Args:
@@ -128,12 +130,12 @@ class Component:
         Returns:
             The id, or None if it cannot be determined.
         """
-        aggregate = self.owner_of_type(type, version)
+        aggregate = self.aggregate_for_type(type, version)
         if aggregate is None:
             return None
-        return self.codec.id_in(type, version, content, aggregate.keys[0])
+        return self.codec.read_uuid_field(type, version, content, aggregate.keys[0])
 
-    def kinds_in_snapshots(self, requested: Sequence[str] | None) -> tuple[str, ...]:
+    def resolve_snapshot_aggregates(self, requested: Sequence[str] | None) -> tuple[str, ...]:
         """Validate the names of the aggregates that a snapshot request asks for.
 
         Args:
@@ -166,7 +168,7 @@ class Component:
 
     def handlers(
         self, unit_of_work: UnitOfWork, heartbeat: dispatch.Heartbeat = dispatch.no_heartbeat
-    ) -> dispatch.Handlers:
+    ) -> dispatch.CommandDispatcher:
         """Create the command handlers of all aggregates, with their dependencies and listeners.
 
         Args:
@@ -176,8 +178,8 @@ class Component:
         Returns:
             An object that passes each command to its handler.
         """
-        return dispatch.Handlers(
-            self.aggregates, self.owners, self.settings, unit_of_work, heartbeat
+        return dispatch.CommandDispatcher(
+            self.aggregates, self.aggregate_by_command, self.settings, unit_of_work, heartbeat
         )
 
     def read_database(self) -> Database:

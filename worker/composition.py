@@ -5,7 +5,7 @@ from dataclasses import replace
 from itertools import chain
 
 import schemas.builtin
-from domain.public_events import domain_event_of, is_generated
+from domain.public_events import domain_event_of, is_generated_event
 from schemas.catalogue import Catalogue
 from schemas.codec import Codec
 from worker.aggregate_entry import Aggregate
@@ -41,12 +41,12 @@ def compose(settings: Settings, aggregates: Iterable[Aggregate] | None = None) -
         ```
     """
     if aggregates is None:
-        aggregates = aggregates_of_environment()
+        aggregates = load_aggregates()
     else:
         aggregates = _link_foreign_events(tuple(aggregates))
     entries = tuple(aggregates)
     component = Component(settings, entries, Codec(catalogue(entries)))
-    check_rule_types(settings.allowed_senders, component.ruled)
+    check_rule_types(settings.allowed_senders, component.restrictable_command_types)
     unit_of_work = component.unit_of_work()
     for entry in entries:
         dependencies = entry.dependencies(unit_of_work, settings) if entry.dependencies else {}
@@ -67,14 +67,14 @@ def check_classes(settings: Settings) -> None:
         CatalogueError: Messages, schemas and handlers do not fit each other.
         MappingError: The database cannot have a column for a field.
     """
-    entries = aggregates_of_environment()
+    entries = load_aggregates()
     catalogue(entries)
     with settings.open_database() as database:  # no connection is opened
         for entry in entries:
             entry.mapping.check_column_names(is_postgresql=database.is_postgresql)
 
 
-def aggregates_of_environment() -> tuple[Aggregate, ...]:
+def load_aggregates() -> tuple[Aggregate, ...]:
     """Return the entries of the module that the environment variable `AGGREGATES` names.
 
     Raises:
@@ -98,7 +98,9 @@ def catalogue(aggregates: Sequence[Aggregate]) -> Catalogue:
         DefinitionError: An id, a key or a command's `timestamp` has the wrong type.
     """
     entries = _link_foreign_events(aggregates)
-    result = Catalogue(chain(schemas.builtin.SCHEMAS, *(entry.schemas for entry in entries)))
+    result = Catalogue(
+        chain(schemas.builtin.BUILTIN_SCHEMAS, *(entry.schemas for entry in entries))
+    )
     check_entries(entries, result)
     return result
 
@@ -115,7 +117,7 @@ def _link_foreign_events(entries: Sequence[Aggregate]) -> tuple[Aggregate, ...]:
         replacements = {
             event: by_domain_event.get(domain_event_of(event), event)
             for event in entry.handler.events
-            if is_generated(event) and event not in published
+            if is_generated_event(event) and event not in published
         }
         handler = replace_events(entry.handler, replacements)
         linked.append(entry if handler is entry.handler else replace(entry, handler=handler))

@@ -8,8 +8,8 @@ from inspect import signature
 from typing import Any
 from uuid import UUID
 
-from domain.attributes import declared_type, may_hold, name_of
-from domain.class_checks import describe_field
+from domain.attributes import field_type_or_any, is_compatible_with_type, qualified_name
+from domain.class_checks import describe_field_type
 from domain.definition_error import DefinitionError
 from domain.messages import Command
 from domain.public_events import domain_event_of, id_fields_of
@@ -56,7 +56,7 @@ def check_dependencies(entry: Aggregate, dependencies: Mapping[str, Any]) -> Non
             problem = f"does not take {parameter!r}, which `dependencies` gives."
         else:
             problem = f"needs {parameter!r}: name it in `dependencies`."
-        handler = f"{name_of(entry.handler)}, the handler of {entry.name},"
+        handler = f"{qualified_name(entry.handler)}, the handler of {entry.name},"
         raise SettingsError(f"AGGREGATES: {handler} {problem}") from error
 
 
@@ -65,7 +65,7 @@ def _describe_mistakes(entries: Sequence[Aggregate], catalogue: Catalogue) -> It
     for entry in entries:
         for message in (*sorted_commands(entry.handler), *entry.handler.events):
             if message not in catalogue.by_class:
-                yield f"{name_of(message)} has no schema"
+                yield f"{qualified_name(message)} has no schema"
 
     name_counts = Counter(entry.name for entry in entries)
     handler_counts = Counter(
@@ -77,7 +77,7 @@ def _describe_mistakes(entries: Sequence[Aggregate], catalogue: Catalogue) -> It
     for entry in entries:
         for command in commands_of(entry.commands):
             if command not in handler_counts:
-                yield f"{name_of(command)} has no handler"
+                yield f"{qualified_name(command)} has no handler"
         for kind in entry.others.values():
             if kind not in name_counts:
                 yield f"{entry.name} names the unknown aggregate {kind} in `others`"
@@ -96,7 +96,7 @@ def _describe_undecorated_events(entry: Aggregate) -> Iterator[str]:
     common_bases = {base for event in events for base in event.__mro__[1:]}
     for event in events:
         if not is_dataclass(event) and event not in common_bases:
-            yield f"{name_of(event)} needs `@dataclass(frozen=True, kw_only=True)` before it"
+            yield f"{qualified_name(event)} needs `@dataclass(frozen=True, kw_only=True)` before it"
 
 
 def _describe_missing_keys(entry: Aggregate) -> Iterator[str]:
@@ -106,7 +106,7 @@ def _describe_missing_keys(entry: Aggregate) -> Iterator[str]:
     further_keys = [*entry.keys[1:], *entry.others]
     for command in commands:
         if key not in command.__dataclass_fields__:
-            yield f"{name_of(command)} has no field {key!r}, its aggregate's key"
+            yield f"{qualified_name(command)} has no field {key!r}, its aggregate's key"
     for name in further_keys:
         if not any(name in command.__dataclass_fields__ for command in commands):
             yield f"{entry.name} names a key {name!r}, which is a field of none of its commands"
@@ -118,12 +118,16 @@ def _describe_invalid_public_events(entry: Aggregate) -> Iterator[str]:
         domain_event = domain_event_of(event)
         id_fields = id_fields_of(event)
         if domain_event is None:
-            yield f"{name_of(event)} extends none of the events of {entry.aggregate.__qualname__}"
+            aggregate_name = entry.aggregate.__qualname__
+            yield f"{qualified_name(event)} extends none of the events of {aggregate_name}"
         elif not id_fields and entry.keys[0] in domain_event.__dataclass_fields__:
-            yield f"{name_of(event)} must repeat `{entry.keys[0]}: UUID`, to mark it as the id"
+            yield (
+                f"{qualified_name(event)} must repeat `{entry.keys[0]}: UUID`, to mark it as the id"
+            )
         elif len(id_fields) != 1:
             yield (
-                f"{name_of(event)} must have one field more than {domain_event.__qualname__}, the"
+                f"{qualified_name(event)} must have one field more than"
+                f" {domain_event.__qualname__}, the"
                 f" id of its {entry.name}, and has {id_fields or 'none'}"
             )
 
@@ -131,13 +135,13 @@ def _describe_invalid_public_events(entry: Aggregate) -> Iterator[str]:
 def _check_id_type(entry: Aggregate) -> None:
     """Raise `DefinitionError` unless the id of an entry's DTO is a UUID."""
     dto = entry.mapping.dto
-    if may_hold(declared_type(dto, "id"), UUID):
+    if is_compatible_with_type(field_type_or_any(dto, "id"), UUID):
         return
     # An explicit UUID column takes precedence over the annotation.
     if not getattr(entry.mapping.column("id").type, "as_uuid", False):
         raise DefinitionError(
-            f"{describe_field(dto, 'id')}, but the id of an aggregate must be a UUID. Declare it as"
-            " `UUID`, or as a `NewType` of it."
+            f"{describe_field_type(dto, 'id')}, but the id of an aggregate must be a UUID. Declare"
+            " it as `UUID`, or as a `NewType` of it."
         )
 
 
@@ -146,15 +150,16 @@ def _check_key_type(command: type[Command], key: str, schema: MessageSchema) -> 
     wire_field = _wire_field(schema, key)
     if isinstance(wire_field, fields.Uuid):
         return  # an explicit schema takes precedence over the annotation
-    if not may_hold(declared_type(command, key), UUID):
+    if not is_compatible_with_type(field_type_or_any(command, key), UUID):
         raise DefinitionError(
-            f"{describe_field(command, key)}, but it is a key, and the id of an aggregate must be a"
+            f"{describe_field_type(command, key)}, but it is a key, and the id of an aggregate must"
+            " be a"
             " UUID. Declare it as `UUID`, or correct `keys` or `others` in the aggregate's entry."
         )
     may_be_converted = any(schema._hooks.values()) or hasattr(command, "__post_init__")
     if type(wire_field) in (fields.Text, fields.Integer) and not may_be_converted:
         raise DefinitionError(
-            f"{name_of(type(schema))} reads the key {key!r} of {name_of(command)} as"
+            f"{qualified_name(type(schema))} reads the key {key!r} of {qualified_name(command)} as"
             f" {type(wire_field).__name__}, but the id of an aggregate must be a UUID. Use `Uuid`."
         )
 
@@ -162,9 +167,11 @@ def _check_key_type(command: type[Command], key: str, schema: MessageSchema) -> 
 def _check_timestamp_type(command: type[Command], schema: MessageSchema) -> None:
     """Refuse a field `timestamp` that would get a datetime although it declares another type."""
     is_read_as_datetime = isinstance(_wire_field(schema, "timestamp"), fields.Timestamp)
-    if is_read_as_datetime and not may_hold(declared_type(command, "timestamp"), datetime):
+    if is_read_as_datetime and not is_compatible_with_type(
+        field_type_or_any(command, "timestamp"), datetime
+    ):
         raise DefinitionError(
-            f"{describe_field(command, 'timestamp')}, but in every command that name is the"
+            f"{describe_field_type(command, 'timestamp')}, but in every command that name is the"
             " datetime at which it was sent. Rename the field."
         )
 

@@ -7,17 +7,22 @@ from functools import cache
 from types import ModuleType
 from typing import Any
 
-from domain.attributes import field_types, name_of
+from domain.attributes import field_types, qualified_name
 from domain.class_checks import check_dto_fields
 from domain.definition_error import DefinitionError
 from domain.handling import CommandHandler
 from domain.messages import Command, Event, Snapshot
-from domain.public_events import ENVELOPE_FIELDS, domain_event_of, is_generated_for, with_key
-from domain.reflection import dto_of, nested_classes
+from domain.public_events import (
+    ENVELOPE_FIELDS,
+    domain_event_of,
+    event_class_with_id_field,
+    is_generated_for,
+)
+from domain.reflection import dto_class_of, nested_classes
 from persistence.mapping import Mapping as TableMapping
 from persistence.mapping import plural, table
 from schemas.base import SchemaClass
-from schemas.catalogue import schemas_of
+from schemas.catalogue import complete_schemas
 from worker.runtime.exceptions import SettingsError
 
 HandlerClass = type[CommandHandler[Any]]
@@ -26,7 +31,7 @@ EventReplacements = Mapping[type[Event], type[Event]]
 
 def sorted_commands(handler: HandlerClass) -> list[type[Command]]:
     """Return the commands of a handler in an order that is the same at every start."""
-    return sorted(handler.commands(), key=name_of)
+    return sorted(handler.commands(), key=qualified_name)
 
 
 def command_module(handler: HandlerClass) -> ModuleType:
@@ -50,7 +55,7 @@ def derive_mapping(name: str, aggregate: type[Any]) -> TableMapping:
         DefinitionError: The aggregate names no DTO, or the DTO lacks `id` or `version`.
         MappingError: The table exists already, or a field cannot be stored.
     """
-    dto = dto_of(aggregate)
+    dto = dto_class_of(aggregate)
     check_dto_fields(dto)
     return TableMapping(dto, table(plural(name)))
 
@@ -77,10 +82,10 @@ def events_with_key(handler: HandlerClass, aggregate: type[Any], key: str) -> Ev
         key = "id"
     if generated and key in ENVELOPE_FIELDS:
         raise DefinitionError(
-            f"The key of {name_of(aggregate)} is {key!r}, but in every event that name belongs to"
-            " the message itself. Rename the field in the aggregate's commands."
+            f"The key of {qualified_name(aggregate)} is {key!r}, but in every event that name"
+            " belongs to the message itself. Rename the field in the aggregate's commands."
         )
-    return {event: with_key(event, key) for event in generated}
+    return {event: event_class_with_id_field(event, key) for event in generated}
 
 
 def replace_events(handler: HandlerClass, replacements: EventReplacements) -> HandlerClass:
@@ -129,7 +134,9 @@ def derive_schemas(
         CatalogueError: A field has no form in JSON.
     """
     types = {message: f"{name}.{message.__name__}" for message in messages}
-    return schemas_of(written, types, {**_index_by_domain_event(handler.events), **replacements})
+    return complete_schemas(
+        written, types, {**_index_by_domain_event(handler.events), **replacements}
+    )
 
 
 @cache

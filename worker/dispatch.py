@@ -9,9 +9,9 @@ from uuid import UUID
 from domain.handling import CommandHandler
 from domain.messages import Command, Event
 from persistence.aggregates.repository import ORMRepository
-from persistence.engine.errors import Locked
+from persistence.engine.errors import LockTimeout
 from persistence.unit_of_work import UnitOfWork
-from worker.aggregate_entry import Aggregate, Named
+from worker.aggregate_entry import Aggregate, KindAndId
 from worker.runtime.exceptions import Quit
 from worker.settings import Settings
 
@@ -23,7 +23,7 @@ def no_heartbeat() -> None:
     """Do nothing. This is the heartbeat for code that has no broker connection to keep alive."""
 
 
-class Handlers:
+class CommandDispatcher:
     """The command handlers and repositories of all aggregates, bound to one unit of work."""
 
     def __init__(
@@ -52,7 +52,7 @@ class Handlers:
 
     def lock(
         self, commands: Iterable[Command], *, wait: bool = True, skipped_kinds: Collection[str] = ()
-    ) -> set[Named]:
+    ) -> set[KindAndId]:
         """Lock and load the aggregates that the commands refer to.
 
         Args:
@@ -70,10 +70,10 @@ class Handlers:
         for command in commands:
             aggregate = self._aggregate_by_command.get(type(command))
             if aggregate:
-                for kind, aggregate_id in aggregate.named_by(command):
+                for kind, aggregate_id in aggregate.referenced_aggregates(command):
                     ids_by_kind[kind].add(aggregate_id)
 
-        skipped: set[Named] = set()
+        skipped: set[KindAndId] = set()
         for kind, ids in ids_by_kind.items():
             if kind in skipped_kinds:
                 skipped.update((kind, aggregate_id) for aggregate_id in ids)
@@ -81,8 +81,8 @@ class Handlers:
             self._heartbeat()
             try:
                 locked_by_others = self._repositories[kind].lock(ids, wait=wait)
-            except Locked as error:
-                error.kind = kind
+            except LockTimeout as error:
+                error.aggregate_type = kind
                 raise
             skipped.update((kind, aggregate_id) for aggregate_id in locked_by_others)
         return skipped

@@ -17,13 +17,13 @@ class Environment(Env):
     """An `environs.Env` that treats empty variables as unset, and rejects stray quotes."""
 
     def _get_value(self, env_key: str, default: Any) -> Any:
-        value = environment.variable(env_key)
+        value = environment.read_variable(env_key)
         return default if value is None else value
 
-    def parsed(self, name: str, default: str, parse: Callable[[str], T]) -> T:
+    def read_parsed(self, name: str, default: str, parse: Callable[[str], T]) -> T:
         """Read a variable and convert it with `parse`. A `ValueError` gets the variable's name."""
         text = self.str(name, default)
-        with environment.naming(name):
+        with environment.errors_naming_variable(name):
             return parse(text)
 
     def one_of(self, choices: tuple[str, ...], name: str, default: str) -> str:
@@ -34,17 +34,17 @@ class Environment(Env):
 
     def optional(self, name: str, parse: Callable[[str], T]) -> T | None:
         """Read a variable and convert it with `parse`, or return None if it is unset."""
-        if environment.variable(name) is None:
+        if environment.read_variable(name) is None:
             return None
-        return self.parsed(name, "", parse)
+        return self.read_parsed(name, "", parse)
 
 
 @contextmanager
-def naming_variables() -> Iterator[None]:
+def raise_as_settings_error() -> Iterator[None]:
     """Convert errors about invalid environment variables to `SettingsError`."""
     try:
         yield
-    except (EnvError, environment.WrongVariable) as error:
+    except (EnvError, environment.InvalidVariable) as error:
         # environs formats its reasons as a Python list. Remove the brackets and quotes.
         message = re.sub(r"\[[\"'](.*)[\"']\]$", r"\1", str(error))
         raise SettingsError(message) from error

@@ -7,7 +7,7 @@ from worker.runtime.exceptions import SettingsError
 
 UsersByCommandType = Mapping[str, frozenset[str]]
 
-NOT_ALLOWED = "not-allowed"  # the error code of the outcome, and the kind of the dead letter
+NOT_ALLOWED_CODE = "not-allowed"  # the error code of the outcome, and the kind of the dead letter
 _ANY_COMMAND_TYPE = "*"
 
 

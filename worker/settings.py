@@ -13,13 +13,13 @@ from environs import validate
 
 import worker.environment
 from persistence.config import environment, project
-from persistence.config.masking import hide, hide_password
+from persistence.config.masking import register_secret, register_url_passwords
 from persistence.engine.database import Database
 from worker import permissions
 from worker.amqp.broker import Broker
-from worker.amqp.correlation import header_names
+from worker.amqp.correlation import parse_correlation_header_names
 from worker.amqp.declarations import BrokerSettings
-from worker.amqp.url import check_nodes, first_node, nodes
+from worker.amqp.url import first_node, split_node_urls, validate_amqp_urls
 from worker.runtime.exceptions import SettingsError
 from worker.runtime.logger import log
 from worker.team import TeamSettings, read_team_settings
@@ -160,7 +160,7 @@ class Settings(BrokerSettings):
         return Broker(self.amqp_url, f"{self.component_name} {role}", self.heartbeat, **options)
 
 
-@worker.environment.naming_variables()
+@worker.environment.raise_as_settings_error()
 def read_settings() -> Settings:
     """Read the settings from environment variables. No server is contacted.
 
@@ -176,43 +176,51 @@ def read_settings() -> Settings:
         ```
     """
     env = worker.environment.Environment()
-    hide(os.environ.get("CONSOLE_TOKEN", ""))  # in every process, because any of them could log it
+    register_secret(
+        os.environ.get("CONSOLE_TOKEN", "")
+    )  # in every process, because any of them could log it
     _check_prometheus_folder()
     # A project's module may define `NAME` and `read_team_settings`. A clone uses worker/team.py.
     project_module = import_aggregates_module() if project.package() else None
     default_name = getattr(project_module, "NAME", "component")
     read_project_settings = getattr(project_module, "read_team_settings", read_team_settings)
 
-    name = env.parsed("COMPONENT_NAME", default_name, _parse_component_name)
-    database_url = environment.database_url(
+    name = env.read_parsed("COMPONENT_NAME", default_name, _parse_component_name)
+    database_url = environment.read_database_url(
         "DATABASE_URL", "sqlite:///component.db", _warn_of_unreadable_url_file
     )
     single_active_consumer = env.bool("SINGLE_ACTIVE_CONSUMER", None)
-    correlation_headers = env.parsed("CORRELATION_HEADERS", "user-id,session-id", header_names)
+    correlation_headers = env.read_parsed(
+        "CORRELATION_HEADERS", "user-id,session-id", parse_correlation_header_names
+    )
     if os.environ.get("CORRELATION_HEADERS") == "":  # Only here, empty does not mean the default.
         correlation_headers = ()
     default_log_format = "console" if sys.stderr.isatty() else "json"
     return Settings(
         database_url=database_url,
-        read_database_url=environment.database_url(
+        read_database_url=environment.read_database_url(
             "READ_DATABASE_URL", database_url, _warn_of_unreadable_url_file
         ),
-        amqp_url=environment.secret(
+        amqp_url=environment.read_secret_url(
             "AMQP_URL",
             "amqp://guest:guest@127.0.0.1:5672/%2F",
             _check_and_mask_amqp_urls,
             _warn_of_unreadable_url_file,
         ),
         component_name=name,
-        command_queue=env.parsed("COMMAND_QUEUE", f"{name}.commands", _parse_queue_or_exchange),
-        event_exchange=env.parsed("EVENT_EXCHANGE", f"{name}.events", _parse_queue_or_exchange),
+        command_queue=env.read_parsed(
+            "COMMAND_QUEUE", f"{name}.commands", _parse_queue_or_exchange
+        ),
+        event_exchange=env.read_parsed(
+            "EVENT_EXCHANGE", f"{name}.events", _parse_queue_or_exchange
+        ),
         declare=env.bool("DECLARE", True),
         management_url=env.optional("MANAGEMENT_URL", _parse_management_url),
         single_active_consumer=single_active_consumer,
         prefetch_count=env.int("PREFETCH_COUNT", 2000, validate=validate.Range(1, 65535)),
         batch_size=env.int("BATCH_SIZE", 1000, validate=validate.Range(1, 10_000)),
         max_attempts=env.int("MAX_ATTEMPTS", 5, validate=validate.Range(1, 1000)),
-        retry_delays=env.parsed("RETRY_DELAYS", "1,5,30,120", _parse_retry_delays),
+        retry_delays=env.read_parsed("RETRY_DELAYS", "1,5,30,120", _parse_retry_delays),
         ordered_retries=env.bool("ORDERED_RETRIES", single_active_consumer is not False),
         max_message_bytes=env.int("MAX_MESSAGE_BYTES", 2**20, validate=validate.Range(1)),
         inbox_retention_days=env.float("INBOX_RETENTION_DAYS", 30, validate=_RETENTION_DAYS_RANGE),
@@ -253,7 +261,7 @@ def _check_prometheus_folder() -> None:
     variable = "PROMETHEUS_MULTIPROC_DIR"
     path = os.environ.get(variable)
     if path is not None and not os.access(path or ".", os.W_OK | os.X_OK):
-        with environment.naming(variable):
+        with environment.errors_naming_variable(variable):
             raise ValueError(
                 f"There is no folder {path} to write to."
                 " Unset the variable: each process serves its own metrics."
@@ -266,20 +274,20 @@ def _warn_of_unreadable_url_file(error: str) -> None:
 
 def _check_and_mask_amqp_urls(urls: str) -> None:
     """Validate the URL of each broker node, and register its password for masking."""
-    for url in nodes(urls):
-        environment.require_one_at(url)
-    check_nodes(urls)
-    for url in nodes(urls):
-        hide_password(url)
+    for url in split_node_urls(urls):
+        environment.reject_unescaped_at_sign(url)
+    validate_amqp_urls(urls)
+    for url in split_node_urls(urls):
+        register_url_passwords(url)
 
 
 def _parse_management_url(url: str) -> str:
-    environment.require_one_at(url)
+    environment.reject_unescaped_at_sign(url)
     # The error for an invalid port may quote the password, so it must not be shown.
     with suppress(ValueError):
         parts = urlsplit(url)
         if parts.scheme in ("http", "https") and parts.hostname and parts.port != 0:
-            hide_password(url)
+            register_url_passwords(url)
             return url
     raise ValueError("Must be http://host:port or https://host:port.")
 

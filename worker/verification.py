@@ -6,25 +6,25 @@ from time import monotonic
 from typing import Any, NamedTuple
 
 from persistence.aggregates.verification import CheckedPage, Problem, UnknownParts, check_pages
-from persistence.config.masking import without_secrets
+from persistence.config.masking import mask_secrets
 from persistence.config.project import program
 from persistence.engine.database import Database
 from worker.aggregate_entry import Aggregate
-from worker.amqp.storable import printable
-from worker.runtime.units import counted
+from worker.amqp.storable import to_storable_text
+from worker.runtime.units import format_count
 
 SAMPLE_SECONDS = 2.0
 CANNOT_BE_LOADED = "cannot-be-loaded"
 UNKNOWN_PARTS = "unknown-parts"
 
 
-def check_all(aggregate: Aggregate, database: Database) -> Iterator[CheckedPage]:
+def check_all_stored(aggregate: Aggregate, database: Database) -> Iterator[CheckedPage]:
     """Load every stored aggregate of one kind, and yield the result of each page."""
     aggregate.mapping.apply()
     return check_pages(database, aggregate.mapping.dto, aggregate.aggregate)
 
 
-def describe(aggregate: Aggregate, problem: Problem) -> dict[str, Any]:
+def describe_problem(aggregate: Aggregate, problem: Problem) -> dict[str, Any]:
     """Return a problem with a stored aggregate as the JSON object that `verify` prints."""
     if isinstance(problem, UnknownParts):
         kind = UNKNOWN_PARTS
@@ -38,7 +38,7 @@ def describe(aggregate: Aggregate, problem: Problem) -> dict[str, Any]:
         "id": problem.aggregate_id,
         "field": problem.field,
         "problem": kind,
-        "reason": printable(without_secrets(reason)),
+        "reason": to_storable_text(mask_secrets(reason)),
     }
 
 
@@ -61,7 +61,7 @@ def check_sample(aggregates: Sequence[Aggregate], database: Database) -> list[Sa
         checked = 0
         counts = Counter[tuple[type, str]]()
         examples: dict[tuple[type, str], Problem] = {}
-        for page in check_all(aggregate, database):
+        for page in check_all_stored(aggregate, database):
             checked += page.aggregate_count
             for problem in page.problems:
                 group = (type(problem), problem.place)
@@ -74,9 +74,8 @@ def check_sample(aggregates: Sequence[Aggregate], database: Database) -> list[Sa
 
 
 def _build_warning(example: Problem, count: int, checked: int) -> SampleWarning:
-    scope = (
-        f"in {count:,} of {counted(checked, 'aggregate')} checked, such as {example.aggregate_id}"
-    )
+    checked_text = format_count(checked, "aggregate")
+    scope = f"in {count:,} of {checked_text} checked, such as {example.aggregate_id}"
     if isinstance(example, UnknownParts):
         parts = ", ".join(example.parts)
         sentence = f"{example.place} has parts that its class does not know ({parts}) {scope}."

@@ -93,8 +93,10 @@ class FlatIdentityMap(IdentityMap[D]):
     def _set_version(self, dto: D, version: int) -> None:
         vars(dto)["version"] = version  # skips the ORM's change tracking
 
-    def take_small_update(self) -> bulk.Part | None:
-        if len(self._tracked) >= bulk.MANY or not self._transaction.database.can_combine_writes(
+    def take_small_update(self) -> bulk.TableRows | None:
+        if len(
+            self._tracked
+        ) >= bulk.MIN_ROWS_FOR_COPY or not self._transaction.database.can_combine_writes(
             self._table
         ):
             return None
@@ -107,7 +109,7 @@ class FlatIdentityMap(IdentityMap[D]):
         values = [self._values_to_update(entry) for entry in changed]
         checked = checked_rows(self._table, values, self._transaction.database.engine.name)
         self._mark_written(changed)
-        return bulk.Part(self._table, checked, key=(self._column_keys["id"],))
+        return bulk.TableRows(self._table, checked, key=(self._column_keys["id"],))
 
     def _write_changed(self, changed: Sequence[TrackedAggregate[D]]) -> None:
         if new := [

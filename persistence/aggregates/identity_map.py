@@ -17,10 +17,10 @@ from domain.aggregate_root import D
 from domain.messages import Event
 from persistence.aggregates.load_errors import AggregateLoadError, LoadFailure, TolerantLoader
 from persistence.aggregates.unknown_parts import LostParts
-from persistence.engine.bulk import Part, insert_rows
+from persistence.engine.bulk import TableRows, insert_rows
 from persistence.engine.database import Transaction
-from persistence.engine.errors import Collision, driver_errors
-from persistence.engine.queries import OneOf, by_uuid
+from persistence.engine.errors import ConcurrentWrite, translate_driver_errors
+from persistence.engine.queries import OneOf, uuid_sort_key
 from persistence.tables import removed
 
 IMMUTABLE_TYPES = (
@@ -76,11 +76,11 @@ class RemovedVersions:
         if any(
             versions.get(aggregate_id, 0) != version for aggregate_id, version in created.items()
         ):
-            raise Collision("Another transaction has removed an aggregate of this batch.")
+            raise ConcurrentWrite("Another transaction has removed an aggregate of this batch.")
         if deleted:
             rows = [
                 {**self._scope, "aggregate_id": aggregate_id, "version": deleted[aggregate_id]}
-                for aggregate_id in sorted(deleted, key=by_uuid)
+                for aggregate_id in sorted(deleted, key=uuid_sort_key)
             ]
             insert_rows(self._transaction, removed, rows)
 
@@ -157,7 +157,7 @@ class IdentityMap(ABC, Generic[D]):
         ids = {aggregate_id for aggregate_id in ids if aggregate_id not in self._tracked}
         if not ids:
             return set()
-        with driver_errors():
+        with translate_driver_errors():
             load_all = partial(self._load, wait=wait)
             loader = TolerantLoader(self._transaction.connection, self._dto_class, load_all)
             dtos, failures = loader.load(list(ids))
@@ -246,7 +246,7 @@ class IdentityMap(ABC, Generic[D]):
         """Whether the transaction has looked up any aggregate of this type."""
         return bool(self._tracked)
 
-    def take_small_update(self) -> Part | None:
+    def take_small_update(self) -> TableRows | None:
         """Hand the changes to the caller if they are one small UPDATE; `write` then omits them."""
         return None
 
@@ -258,9 +258,9 @@ class IdentityMap(ABC, Generic[D]):
                 so another consumer could create it.
         """
         self._write_entries(self._tracked.values())
-        with driver_errors():
+        with translate_driver_errors():
             if self._absent_ids and self._existing_ids(self._absent_ids):
-                raise Collision("An aggregate was created by another transaction.")
+                raise ConcurrentWrite("An aggregate was created by another transaction.")
 
     def write_command(self) -> None:
         """Write the current command's changes, and evict its aggregates.

@@ -6,17 +6,17 @@ from typing import Any
 import sqlalchemy as sa
 from sqlalchemy.orm import Mapper
 
-from domain.attributes import name_of
-from persistence.aggregates.mapping_checks import mapped_columns, mappers
+from domain.attributes import qualified_name
+from persistence.aggregates.mapping_checks import mapped_columns, walk_mappers
 from persistence.engine.value_checks import check_for_column, enable_value_check
 
 
 @cache
 def enable_value_checks(dto_class: type[Any]) -> None:
     """Have each value of a mapped DTO, and of its parts, checked before it is written."""
-    for mapper in mappers(sa.inspect(dto_class), set()):
+    for mapper in walk_mappers(sa.inspect(dto_class), set()):
         for name, column in mapped_columns(mapper):
-            enable_value_check(column, f"{name_of(mapper.class_)}.{name}")
+            enable_value_check(column, f"{qualified_name(mapper.class_)}.{name}")
         for event in ("before_insert", "before_update"):
             if not sa.event.contains(mapper, event, _check_object):
                 sa.event.listen(mapper, event, _check_object)

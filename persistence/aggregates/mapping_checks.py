@@ -11,10 +11,10 @@ from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import Mapper
 from sqlalchemy.orm.exc import UnmappedClassError
 
-from domain.attributes import field_type, kind_of, name_of
+from domain.attributes import field_type, parse_annotation, qualified_name
 from persistence.columns import FiniteFloat
 from persistence.engine.errors import MappingError
-from persistence.engine.row_encoding import plain
+from persistence.engine.row_encoding import underlying_type
 
 _EXACT_DECIMAL_ADVICE = "use Decimal and a column ExactDecimal(digits, places)"
 
@@ -25,7 +25,7 @@ def check_mapping(dto_class: type[Any]) -> None:
     root: Mapper[Any] | None = sa.inspect(dto_class, raiseerr=False)
     if root is None:
         raise MappingError(f"{dto_class.__qualname__} is not mapped to a table")
-    dto_name = name_of(dto_class)
+    dto_name = qualified_name(dto_class)
     try:
         root.registry.configure(cascade=True)
     except SQLAlchemyError as error:  # A relationship is invalid.
@@ -38,7 +38,7 @@ def check_mapping(dto_class: type[Any]) -> None:
     id_type: Any = root.column_attrs["id"].columns[0].type
     if isinstance(id_type, sa.String | sa.Integer) or not getattr(id_type, "as_uuid", True):
         raise MappingError(f"{dto_name}.id is kept as {id_type!r}, and no UUID finds it: use Uuid")
-    for mapper in mappers(root, set()):
+    for mapper in walk_mappers(root, set()):
         _check_columns_have_fields(mapper, is_part=mapper is not root)
         for name, column in mapped_columns(mapper):
             _check_no_rounding(mapper.class_, name, column)
@@ -46,17 +46,17 @@ def check_mapping(dto_class: type[Any]) -> None:
 
 def _check_no_rounding(dto_class: type[Any], name: str, column: sa.Column[Any]) -> None:
     """Raise `MappingError` if the column would round the numbers of the attribute `name`."""
-    place = f"{name_of(dto_class)}.{name}"
-    stored_as = plain(column.type.dialect_impl(sqlite()))
+    place = f"{qualified_name(dto_class)}.{name}"
+    stored_as = underlying_type(column.type.dialect_impl(sqlite()))
     may_round = isinstance(stored_as, sa.Numeric | sa.Float)
     field = getattr(dto_class, "__dataclass_fields__", {}).get(name)
     if field is None:  # such as a column of a composite
         is_float = isinstance(column.type, FiniteFloat)
     elif may_round:
-        is_float = kind_of(field_type(dto_class, name)).type is float
+        is_float = parse_annotation(field_type(dto_class, name)).type is float
     else:  # annotations stay unresolved: a table that is written in full does not need them
         is_float = field.type in (float, float | None, "float", "float | None")
-    declared = plain(column.type)
+    declared = underlying_type(column.type)
     holds_floats = isinstance(declared, sa.Double) and not declared.asdecimal
     if is_float and not holds_floats:
         raise MappingError(
@@ -72,7 +72,7 @@ def _check_columns_have_fields(mapper: Mapper[Any], *, is_part: bool) -> None:
     """Raise `MappingError` if a mapped column has no field in the dataclass."""
     if not is_dataclass(mapper.class_):
         return  # Only a dataclass declares its fields.
-    dto_name = name_of(mapper.class_)
+    dto_name = qualified_name(mapper.class_)
     names = {field.name for field in fields(mapper.class_)}
     if mapper.composites or mapper.inherits or mapper.polymorphic_on is not None:
         return  # Columns and fields do not correspond one to one.
@@ -94,7 +94,7 @@ def mapped_columns(mapper: Mapper[Any]) -> Iterator[tuple[str, sa.Column[Any]]]:
             yield attribute.key, column
 
 
-def mappers(mapper: Mapper[Any], seen: set[Mapper[Any]]) -> Iterator[Mapper[Any]]:
+def walk_mappers(mapper: Mapper[Any], seen: set[Mapper[Any]]) -> Iterator[Mapper[Any]]:
     """Yield the mapper, and recursively those of its parts and subclasses, except `seen`.
 
     Raises:
@@ -107,9 +107,9 @@ def mappers(mapper: Mapper[Any], seen: set[Mapper[Any]]) -> Iterator[Mapper[Any]
     for relationship in mapper.relationships:
         if relationship.lazy in ("dynamic", "write_only"):
             raise MappingError(
-                f"{name_of(mapper.class_)}.{relationship.key} is read later"
+                f"{qualified_name(mapper.class_)}.{relationship.key} is read later"
                 f" (lazy={relationship.lazy!r}); an aggregate is loaded whole: leave that out"
             )
-        yield from mappers(relationship.mapper, seen)
+        yield from walk_mappers(relationship.mapper, seen)
     for subclass in mapper.self_and_descendants:
-        yield from mappers(subclass, seen)
+        yield from walk_mappers(subclass, seen)

@@ -20,7 +20,7 @@ from sqlalchemy.orm.attributes import flag_modified
 from domain.aggregate_root import D
 from persistence.aggregates.columns_map import select_for_update
 from persistence.aggregates.identity_map import IMMUTABLE_TYPES, IdentityMap, TrackedAggregate
-from persistence.aggregates.mapping_checks import mappers
+from persistence.aggregates.mapping_checks import walk_mappers
 from persistence.aggregates.orm_session import UnitOfWorkSession
 from persistence.aggregates.unknown_parts import Originals, merge_with_originals, originals_of
 from persistence.columns.value_objects import recording_originals
@@ -141,7 +141,7 @@ def _mutable_attributes(state: InstanceState[Any]) -> Iterator[str]:
 
 @cache
 def _class_and_parts(dto_class: type[Any]) -> frozenset[type[Any]]:
-    return frozenset(mapper.class_ for mapper in mappers(inspect(dto_class), set()))
+    return frozenset(mapper.class_ for mapper in walk_mappers(inspect(dto_class), set()))
 
 
 @cache

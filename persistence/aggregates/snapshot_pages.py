@@ -11,13 +11,13 @@ import sqlalchemy as sa
 from persistence.aggregates.identity_map import page_of_ids
 from persistence.aggregates.load_errors import Loaded, LoadFailure, TolerantLoader
 from persistence.engine.database import Database
-from persistence.engine.errors import driver_errors
+from persistence.engine.errors import translate_driver_errors
 from persistence.engine.queries import OneOf
 from persistence.mapping import Mapping
 from persistence.tables import removed
 
 
-class Page(NamedTuple):
+class SnapshotPage(NamedTuple):
     """Consecutive aggregates of one kind, by id. An empty page marks the end.
 
     Attributes:
@@ -32,7 +32,7 @@ class Page(NamedTuple):
 
 
 @dataclass(frozen=True)
-class PageReader:
+class SnapshotPageReader:
     """Reads the aggregates of one kind.
 
     An aggregate moves between its own table and the table `removed`. A page reads both at one
@@ -45,19 +45,19 @@ class PageReader:
     mapping: Mapping
     fields: Sequence[str]
 
-    def read(self, after: UUID | None, limit: int) -> Page:
+    def read(self, after: UUID | None, limit: int) -> SnapshotPage:
         """Return the aggregates that follow an id.
 
         Raises:
             PersistenceError: The database fails, or one of the two tables is locked.
         """
-        with driver_errors(), self._consistent_reads() as connection:
+        with translate_driver_errors(), self._consistent_reads() as connection:
             stored_ids = set(page_of_ids(connection, self.mapping.dto, after, limit))
             versions = self._removed_versions(connection, after, limit)
             ids = sorted(stored_ids | versions.keys())[:limit]
             loaded = self._load(connection, [id for id in ids if id in stored_ids])
         removed_versions = {id: versions[id] for id in ids if id not in stored_ids}
-        return Page(loaded.values, removed_versions, loaded.failures)
+        return SnapshotPage(loaded.values, removed_versions, loaded.failures)
 
     @contextmanager
     def _consistent_reads(self) -> Iterator[sa.Connection]:

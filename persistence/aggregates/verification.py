@@ -13,7 +13,7 @@ from persistence.aggregates.objects_map import load_with_parts, orm_states
 from persistence.aggregates.unknown_parts import originals_of
 from persistence.columns.value_objects import Original, recording_originals
 from persistence.engine.database import Database
-from persistence.engine.errors import driver_errors
+from persistence.engine.errors import translate_driver_errors
 
 AGGREGATES_PER_PAGE = 500
 
@@ -53,7 +53,7 @@ def check_pages(
     """
     last_id = None
     while True:
-        with driver_errors(), database.engine.connect() as connection:
+        with translate_driver_errors(), database.engine.connect() as connection:
             ids = page_of_ids(connection, dto_class, last_id, AGGREGATES_PER_PAGE)
             if not ids:
                 return

@@ -11,7 +11,12 @@ from decimal import Decimal, InvalidOperation
 from typing import Any, Literal, get_args, get_origin
 from uuid import UUID
 
-from domain.attributes import Kind, kind_of, kinds, name_of
+from domain.attributes import (
+    ParsedAnnotation,
+    parse_annotation,
+    parse_field_annotations,
+    qualified_name,
+)
 from persistence.columns.decimals import ExactDecimal
 from persistence.columns.json_forms import (
     DataclassForm,
@@ -35,10 +40,10 @@ _SUPPORTED = (
 
 def form_of(annotation: Any) -> Form:
     """Return the form of a type. Raise `TypeError` if its values cannot be stored exactly."""
-    return _form(kind_of(annotation), enclosing=())
+    return _form(parse_annotation(annotation), enclosing=())
 
 
-def _form(kind: Kind, enclosing: tuple[type, ...]) -> Form:
+def _form(kind: ParsedAnnotation, enclosing: tuple[type, ...]) -> Form:
     """Return the form of a type that is used inside the dataclasses `enclosing`."""
     form = _scalar_form(kind) or _composite_form(kind.type, enclosing)
     if form is None:
@@ -48,7 +53,7 @@ def _form(kind: Kind, enclosing: tuple[type, ...]) -> Form:
     return OptionalForm(form) if kind.is_optional else form
 
 
-def _scalar_form(kind: Kind) -> Form | None:
+def _scalar_form(kind: ParsedAnnotation) -> Form | None:
     if kind.type is Decimal and {"digits", "places"} <= kind.meta.keys():
         return _limited_decimal_form(ExactDecimal(kind.meta["digits"], kind.meta["places"]))
     if get_origin(kind.type) is Literal:
@@ -66,19 +71,19 @@ def _composite_form(python_type: Any, enclosing: tuple[type, ...]) -> Form | Non
     if not arguments:
         return None
     if origin is list or (origin is tuple and arguments[1:] == (...,)):
-        return SequenceForm(origin, _form(kind_of(arguments[0]), enclosing))
+        return SequenceForm(origin, _form(parse_annotation(arguments[0]), enclosing))
     if origin in (set, frozenset):
-        return SetForm(origin, _form(kind_of(arguments[0]), enclosing))
-    if origin is dict and kind_of(arguments[0]).type is str:
-        return DictForm(_form(kind_of(arguments[-1]), enclosing))
+        return SetForm(origin, _form(parse_annotation(arguments[0]), enclosing))
+    if origin is dict and parse_annotation(arguments[0]).type is str:
+        return DictForm(_form(parse_annotation(arguments[-1]), enclosing))
     return None
 
 
 def _dataclass_form(dataclass_type: type[Any], enclosing: tuple[type, ...]) -> Form:
-    name = name_of(dataclass_type)
+    name = qualified_name(dataclass_type)
     if dataclass_type in enclosing:
         raise TypeError(f"{name} contains itself: store the inner values as a flat tuple")
-    field_kinds = kinds(dataclass_type)
+    field_kinds = parse_field_annotations(dataclass_type)
     parts = {}
     for field in fields(dataclass_type):
         if not field.init:

@@ -10,8 +10,8 @@ import sqlalchemy as sa
 from psycopg import pq
 
 from persistence.config import text_files
-from persistence.config.hosts import SEVERAL_HOSTS, check_hosts
-from persistence.config.masking import hide_password
+from persistence.config.hosts import SEVERAL_HOSTS_EXAMPLE, check_hosts
+from persistence.config.masking import register_url_passwords
 from persistence.config.reloadable_url import ReloadableUrl
 
 _QUOTE_CHARACTERS = "\"'`\xab\xbb\u2018-\u201f"  # including typographic quotes
@@ -30,20 +30,20 @@ _SQLITE_URL_PARAMETERS = {
 }
 
 
-class WrongVariable(ValueError):
+class InvalidVariable(ValueError):
     """An environment variable has an invalid value. The message names the variable."""
 
 
 @contextmanager
-def naming(variable: str) -> Iterator[None]:
+def errors_naming_variable(variable: str) -> Iterator[None]:
     """Turn a `ValueError` of the block into an `InvalidVariable` that names the variable."""
     try:
         yield
     except ValueError as error:
-        raise WrongVariable(_INVALID_VARIABLE_MESSAGE.format(variable, error)) from error
+        raise InvalidVariable(_INVALID_VARIABLE_MESSAGE.format(variable, error)) from error
 
 
-def variable(name: str) -> str | None:
+def read_variable(name: str) -> str | None:
     """Return the value of an environment variable, or None if it is unset or empty.
 
     Docker Compose passes an unset variable on as an empty one. Kubernetes sets `CONSOLE_PORT` to
@@ -55,7 +55,7 @@ def variable(name: str) -> str | None:
     value = os.environ.get(name)
     if not value or (name.endswith("_PORT") and _KUBERNETES_SERVICE_PATTERN.match(value)):
         return None
-    with naming(name):
+    with errors_naming_variable(name):
         return _validate_raw_value(value)
 
 
@@ -77,8 +77,8 @@ def _validate_raw_value(value: str) -> str:
     return value
 
 
-def secret(
-    name: str, default: str, check: Callable[[str], None], tell: Callable[[str], None]
+def read_secret_url(
+    name: str, default: str, check: Callable[[str], None], warn: Callable[[str], None]
 ) -> str:
     """Return the URL in a variable, or in the file that the variable `<name>_FILE` names.
 
@@ -89,39 +89,39 @@ def secret(
         name: The name of the variable.
         default: The URL to use if neither variable is set.
         check: Raises `ValueError` for an invalid URL.
-        tell: Is called with a message when a later read fails, unless it repeats the last one.
+        warn: Is called with a message when a later read fails, unless it repeats the last one.
 
     Raises:
         InvalidVariable: The URL is invalid or unreadable, or both variables are set.
     """
-    value = variable(name)
-    path = variable(f"{name}_FILE")
+    value = read_variable(name)
+    path = read_variable(f"{name}_FILE")
     if path is None:
-        with naming(name):
+        with errors_naming_variable(name):
             check(value or default)
         return value or default
     if value is not None:
-        raise WrongVariable(f'Environment variables "{name}" and "{name}_FILE" are both set.')
+        raise InvalidVariable(f'Environment variables "{name}" and "{name}_FILE" are both set.')
     last_valid_url = ""
     last_warning = ""
 
     def read_url_file() -> str:
         nonlocal last_valid_url, last_warning
         try:
-            url = _validate_raw_value(text_files.text_of(Path(path)).strip())
+            url = _validate_raw_value(text_files.read_text_file(Path(path)).strip())
             check(url)
             last_valid_url = url
         except (OSError, ValueError) as error:
             reason = _describe_read_error(error)
             message = _INVALID_VARIABLE_MESSAGE.format(f"{name}_FILE", f"{path}: {reason}")
             if not last_valid_url:
-                raise WrongVariable(message) from error
+                raise InvalidVariable(message) from error
             if message != last_warning:
-                tell(message)
+                warn(message)
             last_warning = message
         return last_valid_url
 
-    return ReloadableUrl.read_by(read_url_file)
+    return ReloadableUrl.from_loader(read_url_file)
 
 
 def _describe_read_error(error: OSError | ValueError) -> str:
@@ -132,12 +132,12 @@ def _describe_read_error(error: OSError | ValueError) -> str:
     return str(error)
 
 
-def database_url(name: str, default: str, tell: Callable[[str], None]) -> str:
+def read_database_url(name: str, default: str, warn: Callable[[str], None]) -> str:
     """Return the validated database URL from a variable, or from its `_FILE` variant."""
-    return secret(name, default, check_url, tell)
+    return read_secret_url(name, default, check_database_url, warn)
 
 
-def require_one_at(url: str) -> None:
+def reject_unescaped_at_sign(url: str) -> None:
     """Raise `ValueError` if the password in a URL contains an unescaped `@`.
 
     The rest of the password would be taken for the host name, and appear in messages.
@@ -150,10 +150,10 @@ def require_one_at(url: str) -> None:
         raise ValueError("Must have one @, before the host: write any other as %40.")
 
 
-def check_url(url: str) -> None:
+def check_database_url(url: str) -> None:
     """Raise `ValueError` for an unusable database URL. Register its password for masking."""
     if not url.startswith("sqlite"):
-        require_one_at(url)
+        reject_unescaped_at_sign(url)
     try:
         parsed = sa.make_url(url)
     except (sa.exc.ArgumentError, ValueError):
@@ -161,7 +161,7 @@ def check_url(url: str) -> None:
     if parsed is None or parsed.drivername not in _SUPPORTED_DRIVERS:
         message = "Must be sqlite:///file or postgresql+psycopg://user:password@host/name."
         if "," in url.partition("@")[2]:  # libpq's own list of hosts and ports
-            message += f" Several hosts are written as user:password@/name{SEVERAL_HOSTS}."
+            message += f" Several hosts are written as user:password@/name{SEVERAL_HOSTS_EXAMPLE}."
         raise ValueError(message)
     known_parameters = {default.keyword.decode() for default in pq.Conninfo.get_defaults()}
     if parsed.get_backend_name() == "sqlite":
@@ -181,4 +181,4 @@ def check_url(url: str) -> None:
         raise ValueError("A parameter behind its ? cannot be used.") from None
     if parsed.get_backend_name() == "postgresql":
         check_hosts(parsed)
-    hide_password(url)
+    register_url_passwords(url)

@@ -6,7 +6,7 @@ from typing import Any
 
 from sqlalchemy import URL
 
-SEVERAL_HOSTS = "?host=a:5432&host=b:5432&target_session_attrs=read-write"
+SEVERAL_HOSTS_EXAMPLE = "?host=a:5432&host=b:5432&target_session_attrs=read-write"
 _PRIMARY_ONLY = ("read-write", "primary")
 _SESSION_ATTRIBUTES = ("any", *_PRIMARY_ONLY, "read-only", "standby", "prefer-standby")
 _SOCKET_PREFIXES = ("/", "@")
@@ -28,7 +28,7 @@ def check_hosts(url: URL) -> None:
     options = connection_options(url)
     if not all(_is_valid_host(host) for host in _split_option(options, "host")):
         raise ValueError(
-            f"A host cannot be read. Write several hosts as {SEVERAL_HOSTS}, or with IPv6"
+            f"A host cannot be read. Write several hosts as {SEVERAL_HOSTS_EXAMPLE}, or with IPv6"
             " addresses as ?host=fd00::a,fd00::b&port=5432,5432."
         )
     if options.get("target_session_attrs", "any") not in ("", *_SESSION_ATTRIBUTES):

@@ -131,7 +131,7 @@ _SECRET_PATTERNS = (_TOKEN_WITH_KNOWN_PREFIX, _PASSWORD_HASH, _OPTION_OR_PRIVATE
 
 # The pattern for each spelling of a registered secret, oldest first. Replaced passwords stay
 # registered, because a recent message may still contain them.
-_own: dict[str, re.Pattern[str]] = {}
+_registered_secrets: dict[str, re.Pattern[str]] = {}
 _MAX_REGISTERED_SPELLINGS = 200
 # A shorter secret may be part of ordinary words, so it is only masked as a whole word.
 _MIN_LENGTH_TO_MASK_INSIDE_WORDS = 8
@@ -139,31 +139,31 @@ _URL_USER_AND_PASSWORD = re.compile(r"[\w+]+://(?P<user>[^:/@]*):(?P<password>[^
 _URL_PASSWORD_PARAMETER = re.compile(r"[?&](?:ssl)?password=([^&]+)")
 
 
-def hide(secret: str) -> None:
+def register_secret(secret: str) -> None:
     """Register a secret to be masked from now on, also in its URL-encoded and JSON forms."""
     spellings = {secret, quote(secret, safe=""), json.dumps(secret)[1:-1]} - {""}
     for spelling in spellings:
         pattern = re.escape(spelling)
         if len(spelling) < _MIN_LENGTH_TO_MASK_INSIDE_WORDS:
             pattern = rf"(?<!\w){pattern}(?!\w)"
-        _own.pop(spelling, None)  # Inserting it again makes it the newest.
-        _own[spelling] = re.compile(pattern)
-    while len(_own) > _MAX_REGISTERED_SPELLINGS:
-        oldest = next(iter(_own))
-        del _own[oldest]
+        _registered_secrets.pop(spelling, None)  # Inserting it again makes it the newest.
+        _registered_secrets[spelling] = re.compile(pattern)
+    while len(_registered_secrets) > _MAX_REGISTERED_SPELLINGS:
+        oldest = next(iter(_registered_secrets))
+        del _registered_secrets[oldest]
 
 
-def hide_password(url: str) -> None:
+def register_url_passwords(url: str) -> None:
     """Register the passwords in a URL to be masked from now on."""
     match = _URL_USER_AND_PASSWORD.match(url)
     # A password that equals the user name, as in guest:guest, is no secret: the name is shown.
     if match and match["password"] != match["user"]:
-        hide(unquote(match["password"]))
+        register_secret(unquote(match["password"]))
     for password in _URL_PASSWORD_PARAMETER.findall(url):
-        hide(unquote(password))
+        register_secret(unquote(password))
 
 
-def shown_url(url: "URL") -> str:
+def url_for_display(url: "URL") -> str:
     """Format a database URL for display, with masked passwords and unescaped hosts."""
     address = url.set(query={}).render_as_string(hide_password=True)
     parameters = {
@@ -173,9 +173,11 @@ def shown_url(url: "URL") -> str:
     return f"{address}?{query}" if query else address
 
 
-def without_secrets(text: str) -> str:
+def mask_secrets(text: str) -> str:
     """Return the text with passwords of URLs, and values of names such as `api_token`, masked."""
-    for secret, pattern in list(_own.items()):  # a copy: another thread may register a secret
+    for secret, pattern in list(
+        _registered_secrets.items()
+    ):  # a copy: another thread may register a secret
         if secret in text:
             text = pattern.sub(_MASK, text)
     if "@" in text:

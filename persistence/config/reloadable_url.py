@@ -13,13 +13,13 @@ class ReloadableUrl(str):
     reload: Callable[[], str]
 
     @classmethod
-    def read_by(cls, reload: Callable[[], str]) -> "ReloadableUrl":
+    def from_loader(cls, reload: Callable[[], str]) -> "ReloadableUrl":
         """Create a URL by calling `reload`, and keep that function for later calls."""
         url = cls(reload())
         url.reload = reload
         return url
 
 
-def latest(url: str) -> str:
+def current_url(url: str) -> str:
     """Return the current value of a URL, reading its file again if it came from one."""
     return url.reload() if isinstance(url, ReloadableUrl) else url

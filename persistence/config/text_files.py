@@ -7,17 +7,17 @@ from json import detect_encoding
 from pathlib import Path
 
 
-def text_of(path: Path, errors: str = "strict") -> str:
+def read_text_file(path: Path, errors: str = "strict") -> str:
     """Read a text file, detecting its encoding. `errors` is passed to `bytes.decode`."""
-    return whole_as_utf8(path.read_bytes()).decode(errors=errors)
+    return to_utf8(path.read_bytes()).decode(errors=errors)
 
 
-def whole_as_utf8(content: bytes) -> bytes:
+def to_utf8(content: bytes) -> bytes:
     """Convert the content of a file to UTF-8 without a byte order mark."""
-    return b"".join(as_utf8([content]))
+    return b"".join(stream_to_utf8([content]))
 
 
-def as_utf8(chunks: Iterable[bytes]) -> Iterator[bytes]:
+def stream_to_utf8(chunks: Iterable[bytes]) -> Iterator[bytes]:
     """Convert a stream of bytes to UTF-8 without a byte order mark.
 
     PowerShell's `>` writes UTF-16, for example. Invalid bytes do not raise here, so that the caller

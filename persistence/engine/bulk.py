@@ -15,17 +15,17 @@ from sqlalchemy.sql.dml import ReturningDelete, ReturningInsert, ReturningUpdate
 
 from persistence.engine import queries, row_encoding
 from persistence.engine.database import Transaction
-from persistence.engine.errors import Collision, Refused, driver_errors
+from persistence.engine.errors import ConcurrentWrite, StatementRefused, translate_driver_errors
 from persistence.engine.value_checks import checked_rows
 
-MANY = 100  # COPY needs more round trips, and is faster only from this many rows.
+MIN_ROWS_FOR_COPY = 100  # COPY needs more round trips, and is faster only from this many rows.
 
 Row = dict[str, Any]  # values by the keys of their columns
 
 ReturningStatement = ReturningInsert[Any] | ReturningUpdate[Any] | ReturningDelete[Any]
 
 
-class Part(NamedTuple):
+class TableRows(NamedTuple):
     """Rows to write to one table.
 
     Attributes:
@@ -40,7 +40,7 @@ class Part(NamedTuple):
     key: tuple[str, ...] = ()
 
 
-class Change(NamedTuple):
+class WriteStatement(NamedTuple):
     """A write statement that returns one column, with a callback for the returned values."""
 
     statement: ReturningStatement
@@ -59,11 +59,15 @@ def insert_rows(transaction: Transaction, table: sa.Table, rows: Sequence[Row]) 
     can_send_in_bulk = transaction.is_postgresql and not row_encoding.omits_python_default(
         table, column_keys
     )
-    if can_send_in_bulk and len(rows) >= MANY and row_encoding.binds_without_sql(table):
+    if (
+        can_send_in_bulk
+        and len(rows) >= MIN_ROWS_FOR_COPY
+        and row_encoding.binds_without_sql(table)
+    ):
         copy, options = row_encoding.copy_statement(table, column_keys)
         values = row_encoding.driver_values(table, rows)
         result = transaction.connection.exec_driver_sql(copy, values, options)
-    elif can_send_in_bulk and row_encoding.goes_as_json(table):
+    elif can_send_in_bulk and row_encoding.can_send_as_json(table):
         statement = row_encoding.json_statement(table, column_keys)
         result = transaction.execute(statement, row_encoding.json_parameter(table, rows))
     else:
@@ -85,7 +89,7 @@ def update_rows(
     """
     rows = checked_rows(table, rows, transaction.database.engine.name)
     column_keys = tuple(rows[0])
-    if transaction.is_postgresql and row_encoding.goes_as_json(table):
+    if transaction.is_postgresql and row_encoding.can_send_as_json(table):
         statement = row_encoding.json_statement(table, column_keys, tuple(key))
         result = transaction.execute(statement, row_encoding.json_parameter(table, rows))
     else:
@@ -117,14 +121,16 @@ def require_row_count(
     if affected >= expected:
         return
     if any(name not in table.c for name in key):
-        raise Collision(f"Another transaction has changed a row of {table.name} since it was read.")
-    raise Refused(
+        raise ConcurrentWrite(
+            f"Another transaction has changed a row of {table.name} since it was read."
+        )
+    raise StatementRefused(
         f"{expected - affected} of {expected} rows of {table.name} were left out by the database:"
         " check the table's triggers, rules and row-level security policies."
     )
 
 
-class Inserts:
+class InsertBuffer:
     """Base class that collects a batch's new rows for one table, until the batch is written."""
 
     _table: sa.Table
@@ -134,14 +140,14 @@ class Inserts:
         self._component = component
         self._rows: list[dict[str, Any]] = []
 
-    def remove(self, ids: Iterable[int]) -> int:
+    def delete_by_ids(self, ids: Iterable[int]) -> int:
         """Delete stored rows by id, at once, and return how many were deleted."""
         conditions = self._table.c.component == self._component, queries.OneOf(self._table.c.id)
-        with driver_errors():
+        with translate_driver_errors():
             statement = sa.delete(self._table).where(*conditions)
             return int(self._transaction.execute(statement, {"ids": list(ids)}).rowcount)
 
     @property
-    def new(self) -> Part:
+    def pending_inserts(self) -> TableRows:
         """The collected rows, ready to be inserted."""
-        return Part(self._table, self._rows)
+        return TableRows(self._table, self._rows)

@@ -8,11 +8,11 @@ import sqlalchemy as sa
 
 from persistence.engine import row_encoding
 from persistence.engine.bulk import (
-    MANY,
-    Change,
-    Part,
+    MIN_ROWS_FOR_COPY,
     ReturningStatement,
     Row,
+    TableRows,
+    WriteStatement,
     insert_rows,
     require_row_count,
     update_rows,
@@ -21,7 +21,10 @@ from persistence.engine.database import Transaction
 
 
 def plan_writes(
-    transaction: Transaction, writes: Iterable[Change | Part], channel: str, payload: str
+    transaction: Transaction,
+    writes: Iterable[WriteStatement | TableRows],
+    channel: str,
+    payload: str,
 ) -> Iterator[Callable[[], None]]:
     """Yield functions that execute the writes when they are called in order.
 
@@ -34,17 +37,17 @@ def plan_writes(
         channel: The PostgreSQL channel to notify.
         payload: The payload of the notification. If it is empty, none is sent.
     """
-    small_writes: list[Change | Part] = []
+    small_writes: list[WriteStatement | TableRows] = []
     separate_inserts = []
     for write in writes:
-        if isinstance(write, Change):
+        if isinstance(write, WriteStatement):
             small_writes.append(write)
         elif not write.rows:
             continue
         elif (
-            len(write.rows) < MANY
+            len(write.rows) < MIN_ROWS_FOR_COPY
             and transaction.is_postgresql
-            and row_encoding.goes_as_json(write.table)
+            and row_encoding.can_send_as_json(write.table)
         ):
             small_writes.append(write)
         elif write.key:
@@ -56,10 +59,15 @@ def plan_writes(
 
 
 def _execute_small_writes(
-    transaction: Transaction, writes: Iterable[Change | Part], channel: str, payload: str
+    transaction: Transaction,
+    writes: Iterable[WriteStatement | TableRows],
+    channel: str,
+    payload: str,
 ) -> None:
     """Execute the writes: as one statement on PostgreSQL, and one by one on SQLite."""
-    changes = [_rows_to_statement(*write) if isinstance(write, Part) else write for write in writes]
+    changes = [
+        _rows_to_statement(*write) if isinstance(write, TableRows) else write for write in writes
+    ]
     if not transaction.is_postgresql:
         for change in changes:
             result = transaction.execute(change.statement, change.parameters)
@@ -87,7 +95,9 @@ def _combine_statements(
     return sa.select(*columns)
 
 
-def _rows_to_statement(table: sa.Table, rows: Sequence[Row], key: tuple[str, ...]) -> Change:
+def _rows_to_statement(
+    table: sa.Table, rows: Sequence[Row], key: tuple[str, ...]
+) -> WriteStatement:
     """Build the statement that writes these rows, with a check that none was skipped."""
     statement = _counting_statement(table, tuple(rows[0]), key)
     parameters = row_encoding.json_parameter(table, rows)
@@ -95,7 +105,7 @@ def _rows_to_statement(table: sa.Table, rows: Sequence[Row], key: tuple[str, ...
     def check_count(returned_values: Sequence[Any]) -> None:
         require_row_count(table, len(rows), len(returned_values), key)
 
-    return Change(statement, parameters, check_count)
+    return WriteStatement(statement, parameters, check_count)
 
 
 @cache

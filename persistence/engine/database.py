@@ -12,9 +12,9 @@ from typing import Any
 import psycopg
 import sqlalchemy as sa
 
-from persistence.config.reloadable_url import latest
+from persistence.config.reloadable_url import current_url
 from persistence.engine import errors, sessions
-from persistence.engine.errors import driver_errors
+from persistence.engine.errors import translate_driver_errors
 from persistence.engine.identifiers import quote_all_keywords
 
 # Makes SQLAlchemy report the row count of an INSERT too, which `require_row_count` needs.
@@ -53,7 +53,7 @@ class Database(AbstractContextManager["Database"]):
         connections: int | None = None,
         lock_timeout: float | None = None,
     ) -> None:
-        self._given = url
+        self.configured_url = url
         self.url: sa.URL = sa.make_url(url)
         self.is_postgresql = self.url.get_backend_name() == "postgresql"
         self._deadline = deadline
@@ -77,7 +77,9 @@ class Database(AbstractContextManager["Database"]):
             sa.event.listen(self.engine, "begin", self._begin_sqlite)
         sa.event.listen(self.engine, "checkout", self._sync_clock_if_due)
         sa.event.listen(self.engine, "handle_error", self._on_error)
-        self.errors = Counter(dict.fromkeys(map(errors.name_of, errors.ERRORS), 0))
+        self.errors = Counter(
+            dict.fromkeys(map(errors.metric_label, errors.COUNTED_ERROR_CLASSES), 0)
+        )
 
     def __exit__(self, *error: object) -> None:
         self.dispose()
@@ -87,7 +89,7 @@ class Database(AbstractContextManager["Database"]):
         option = {"isolation_level": "AUTOCOMMIT"} if self.is_postgresql else {"begin": False}
         return self.engine.connect().execution_options(**option)
 
-    def in_transactions(self, connection: sa.Connection) -> None:
+    def leave_autocommit(self, connection: sa.Connection) -> None:
         """Switch an autocommit connection back to using transactions."""
         connection.rollback()
         level = connection.default_isolation_level
@@ -100,12 +102,12 @@ class Database(AbstractContextManager["Database"]):
 
     def read(self, query: sa.Executable, values: Mapping[str, Any] | None = None) -> Sequence[Any]:
         """Return the rows of a query. Raises a `PersistenceError`."""
-        with driver_errors(), self.engine.connect() as connection:
+        with translate_driver_errors(), self.engine.connect() as connection:
             return connection.execute(query, values).all()
 
     def write(self, statement: sa.Executable, values: Any = None) -> int:
         """Execute and commit a statement, and return its row count. Raises `PersistenceError`."""
-        with driver_errors(), self.engine.begin() as connection:
+        with translate_driver_errors(), self.engine.begin() as connection:
             return connection.execute(statement, values).rowcount
 
     def can_combine_writes(self, table: sa.Table) -> bool:
@@ -119,11 +121,11 @@ class Database(AbstractContextManager["Database"]):
     def now(self) -> datetime:
         """Return the current time by the database's clock, which all ages and due times use."""
         if self._clock_synced_at == -inf:
-            with driver_errors():
+            with translate_driver_errors():
                 self.engine.connect().close()
         return _EPOCH + timedelta(seconds=monotonic() + self._clock_offset_seconds)
 
-    def moment(self, after: int = 0) -> int:
+    def increasing_microseconds(self, after: int = 0) -> int:
         """Return the time in microseconds, raised above `after` and above every earlier result.
 
         The result is used for ordering. The plain time would not do: clocks may go back, and a
@@ -135,7 +137,7 @@ class Database(AbstractContextManager["Database"]):
 
     def fetch_server_time(self, connection: sa.Connection) -> datetime:
         """Synchronize with the database's clock now, and return its time."""
-        with driver_errors():
+        with translate_driver_errors():
             self._sync_clock(connection.connection.driver_connection)
         return self.now()
 
@@ -146,10 +148,10 @@ class Database(AbstractContextManager["Database"]):
             return
         error.is_from_own_database = True  # type: ignore[attr-defined]
         error_class = errors.classify_error(error)
-        if issubclass(error_class, errors.StorageUnavailable | errors.Stale):
+        if issubclass(error_class, errors.DatabaseUnavailable | errors.StaleSession):
             # After a switchover, for example, the connection would stay read-only.
             context.is_disconnect = True
-        self.errors[errors.name_of(error_class)] += 1
+        self.errors[errors.metric_label(error_class)] += 1
 
     def _sync_clock_if_due(self, connection: Any, record: object, proxy: object) -> None:
         if monotonic() - self._clock_synced_at > _CLOCK_SYNC_INTERVAL_SECONDS:
@@ -169,7 +171,7 @@ class Database(AbstractContextManager["Database"]):
         if not self.is_postgresql:
             return sessions.open_sqlite(self.url, self._deadline)
         try:
-            url = sa.make_url(latest(self._given))
+            url = sa.make_url(current_url(self.configured_url))
         except ValueError as error:
             raise sessions.UrlUnavailable(str(error)) from error
         if url.get_backend_name() != self.url.get_backend_name():
@@ -220,7 +222,7 @@ class Transaction(AbstractContextManager["Transaction"]):
 
     def read(self, query: sa.Executable, values: Mapping[str, Any]) -> Sequence[Any]:
         """Return the rows of a query. Raises a `PersistenceError`."""
-        with driver_errors():
+        with translate_driver_errors():
             return self.connection.execute(query, values).all()
 
     def commit(self) -> None:

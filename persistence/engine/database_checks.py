@@ -7,7 +7,7 @@ import sqlalchemy as sa
 
 from persistence.engine import errors
 from persistence.engine.database import Database, sqlite_file_path
-from persistence.engine.errors import driver_errors
+from persistence.engine.errors import translate_driver_errors
 
 _SQLITE_FILE_REMEDY = "Correct DATABASE_URL, or the file that it names."
 
@@ -31,20 +31,20 @@ def _check_sqlite(database: Database) -> None:
     """Check that SQLite is recent enough, and that its file can be read and written."""
     # Unlike a server, a file does not come back by itself. So no error here counts as an outage.
     try:
-        with driver_errors(), database.autocommit_connection() as connection:
+        with translate_driver_errors(), database.autocommit_connection() as connection:
             _check_server_version(connection)
             # reads the file without blocking writers
             connection.exec_driver_sql("PRAGMA schema_version")
             path = sqlite_file_path(connection)
-    except errors.Conflict:
+    except errors.TransactionConflict:
         return  # Another process is writing, so the file is writable.
-    except errors.StorageUnavailable as error:
-        raise errors.Unsuitable(
+    except errors.DatabaseUnavailable as error:
+        raise errors.UnsuitableDatabase(
             f"The SQLite file {database.url.database} is of no use: {error}.", _SQLITE_FILE_REMEDY
         ) from error
     for file_or_folder in (path, path.parent):
         if not os.access(file_or_folder, os.W_OK):
-            raise errors.Unsuitable(
+            raise errors.UnsuitableDatabase(
                 f"The SQLite file {path} is of no use: {file_or_folder} cannot be written.",
                 _SQLITE_FILE_REMEDY,
             )
@@ -61,7 +61,9 @@ def _check_server_version(connection: sa.Connection) -> None:
     version = connection.dialect.server_version_info or minimum
     if version < minimum:
         actual, required = (".".join(map(str, numbers)) for numbers in (version, minimum))
-        raise errors.Unsuitable(f"{name} {actual} is too old: {required} is the least.", remedy)
+        raise errors.UnsuitableDatabase(
+            f"{name} {actual} is too old: {required} is the least.", remedy
+        )
 
 
 def _check_postgresql(database: Database) -> None:
@@ -73,7 +75,7 @@ def _check_postgresql(database: Database) -> None:
     lock_key = randbits(63)
     backend_pid = sa.func.pg_backend_pid()
     try:
-        with driver_errors(), database.autocommit_connection() as connection:
+        with translate_driver_errors(), database.autocommit_connection() as connection:
             _check_server_version(connection)
             take_lock = sa.select(backend_pid, sa.func.pg_try_advisory_lock(lock_key))
             release_lock = sa.select(backend_pid, sa.func.pg_advisory_unlock(lock_key))
@@ -84,12 +86,12 @@ def _check_postgresql(database: Database) -> None:
                 has_own_session = (
                     has_own_session and connection.execute(release_lock).one() == pid_and_lock
                 )
-    except errors.StorageUnavailable as error:
+    except errors.DatabaseUnavailable as error:
         if "statement pooling mode" not in str(error):  # PgBouncer's refusal of a BEGIN
             raise
         has_own_session = False
     if not has_own_session:
-        raise errors.Unsuitable(
+        raise errors.UnsuitableDatabase(
             "The database is behind a pooler that gives each transaction another session (PgBouncer"
             " with pool_mode transaction or statement): locks and prepared statements need a fixed"
             " session.",

@@ -23,55 +23,55 @@ class PersistenceError(Exception):
             stored in the component's tables, but must not be logged or sent.
     """
 
-    said: str | None = None
+    server_message: str | None = None
 
 
-class StorageUnavailable(PersistenceError):
+class DatabaseUnavailable(PersistenceError):
     """The database is unreachable, full, read-only or shutting down. Wait and try again."""
 
 
-class Silent(StorageUnavailable):
+class DatabaseTimeout(DatabaseUnavailable):
     """The database did not answer within the deadline: it is down, or the batch is too large."""
 
 
-class TooSlow(StorageUnavailable):
+class StatementTimeout(DatabaseUnavailable):
     """The database cancelled a statement or transaction that took too long. Try a smaller batch."""
 
 
-class Doubtful(StorageUnavailable):
+class AmbiguousDatabaseError(DatabaseUnavailable):
     """A database error that may be an outage, or may be caused by a single command.
 
     Examples are a missing privilege, table or function.
     """
 
 
-class Conflict(PersistenceError):
+class TransactionConflict(PersistenceError):
     """A deadlock, serialization failure or lock stopped the transaction. Repeat it."""
 
 
-class Locked(Conflict):
+class LockTimeout(TransactionConflict):
     """Another transaction held a lock for longer than the lock timeout.
 
     Attributes:
         aggregate_type: The type of the aggregates that were being locked, if any were.
     """
 
-    kind: str | None = None
+    aggregate_type: str | None = None
 
 
-class Stale(Conflict):
+class StaleSession(TransactionConflict):
     """The session's cached schema or prepared statements are outdated. Retry on a new session."""
 
 
-class Collision(PersistenceError):
+class ConcurrentWrite(PersistenceError):
     """Another transaction wrote a row with the same key first. Read again, then retry."""
 
 
-class Refused(PersistenceError):
+class StatementRefused(PersistenceError):
     """The database rejects a value or a statement of this batch. A retry cannot help."""
 
 
-class NotUndone(PersistenceError):
+class SavepointsRequired(PersistenceError):
     """A failed command's changes cannot be undone in memory. Repeat the batch with savepoints."""
 
 
@@ -80,14 +80,14 @@ class CommandRefused(Exception):
 
     def __init__(self, refusal: PersistenceError) -> None:
         super().__init__(str(refusal))
-        self.said = refusal.said
+        self.server_message = refusal.server_message
 
 
 class MappingError(Exception):
     """The mapping of a DTO to its table is invalid. Raised at startup."""
 
 
-class Unsuitable(PersistenceError):
+class UnsuitableDatabase(PersistenceError):
     """The database cannot be used until an operator changes something. Waiting does not help.
 
     Attributes:
@@ -95,17 +95,17 @@ class Unsuitable(PersistenceError):
         remedy: A sentence that tells the operator how to solve it.
     """
 
-    def __init__(self, what: str, way_out: str = "") -> None:
-        super().__init__(f"{what} {way_out}".strip())
-        self.what = what
-        self.way_out = way_out
+    def __init__(self, problem: str, remedy: str = "") -> None:
+        super().__init__(f"{problem} {remedy}".strip())
+        self.problem = problem
+        self.remedy = remedy
 
 
-class DatabaseBehind(Unsuitable):
+class SchemaOutdated(UnsuitableDatabase):
     """The database lacks migrations that this release needs."""
 
 
-class MigrationMissing(Unsuitable):
+class MigrationMissing(UnsuitableDatabase):
     """The code defines tables or columns that no migration creates."""
 
 
@@ -113,19 +113,21 @@ class MigrationMissing(Unsuitable):
 # decides; without a match, the class is `StatementRefused`. The consumer's reaction to each class
 # is described in worker/consumer/recovery.py.
 _CODE_PREFIXES: dict[type[PersistenceError], str] = {
-    StorageUnavailable: "08 25 28 3D 53 57 58 SQLITE",  # 28: authentication failed
+    DatabaseUnavailable: "08 25 28 3D 53 57 58 SQLITE",  # 28: authentication failed
     # The timeouts for an idle transaction, for a whole transaction, and for a statement.
-    TooSlow: "25P03 25P04 57014 SQLITE_INTERRUPT",
+    StatementTimeout: "25P03 25P04 57014 SQLITE_INTERRUPT",
     # 2200H: a sequence is exhausted. The others can also come from a trigger that only one command
     # fires.
-    Doubtful: "2200H 3F 42 XX",
-    Conflict: "40 SQLITE_BUSY SQLITE_LOCKED",
-    Locked: "55P03",
-    Stale: "26 42P05 SQLITE_SCHEMA",  # a prepared statement is missing or duplicated
-    Collision: "23505 SQLITE_CONSTRAINT_PRIMARYKEY SQLITE_CONSTRAINT_UNIQUE",
+    AmbiguousDatabaseError: "2200H 3F 42 XX",
+    TransactionConflict: "40 SQLITE_BUSY SQLITE_LOCKED",
+    LockTimeout: "55P03",
+    StaleSession: "26 42P05 SQLITE_SCHEMA",  # a prepared statement is missing or duplicated
+    ConcurrentWrite: "23505 SQLITE_CONSTRAINT_PRIMARYKEY SQLITE_CONSTRAINT_UNIQUE",
     # 25P02: a handler ignored a database error and continued. 42809: a view accepts INSERT, but not
     # the COPY of a large batch. XX001, XX002: a single row or page is corrupt.
-    Refused: "25P02 42809 XX001 XX002 SQLITE_CONSTRAINT SQLITE_MISMATCH SQLITE_RANGE SQLITE_TOOBIG",
+    StatementRefused: (
+        "25P02 42809 XX001 XX002 SQLITE_CONSTRAINT SQLITE_MISMATCH SQLITE_RANGE SQLITE_TOOBIG"
+    ),
 }
 _CLASS_BY_CODE_PREFIX = {
     prefix: error_class
@@ -135,8 +137,8 @@ _CLASS_BY_CODE_PREFIX = {
 # Some SQLSTATEs are too general, and messages may be in any language. For those, the C function of
 # the server that raised the error decides.
 _CLASS_BY_SERVER_FUNCTION: dict[str | None, type[PersistenceError]] = {
-    "RevalidateCachedQuery": Stale,  # 0A000: a table has changed
-    "ExecWithCheckOptions": Refused,  # 42501, 44000: policy or view
+    "RevalidateCachedQuery": StaleSession,  # 0A000: a table has changed
+    "ExecWithCheckOptions": StatementRefused,  # 42501, 44000: policy or view
 }
 _SQLITE_DECODING_ERROR = (
     "Could not decode to UTF-8"  # the sqlite3 module's error for one stored text
@@ -144,17 +146,17 @@ _SQLITE_DECODING_ERROR = (
 _PLPGSQL_RAISE_FUNCTION = "exec_stmt_raise"  # reported for a RAISE in a trigger
 
 _METRIC_LABELS: dict[type[PersistenceError], str] = {
-    StorageUnavailable: "storage-unavailable",
-    TooSlow: "too-slow",
-    Doubtful: "doubtful",
-    Conflict: "conflict",
-    Locked: "locked",
-    Stale: "stale",
-    Collision: "collision",
-    Refused: "refused",
-    Silent: "silent",
+    DatabaseUnavailable: "storage-unavailable",
+    StatementTimeout: "too-slow",
+    AmbiguousDatabaseError: "doubtful",
+    TransactionConflict: "conflict",
+    LockTimeout: "locked",
+    StaleSession: "stale",
+    ConcurrentWrite: "collision",
+    StatementRefused: "refused",
+    DatabaseTimeout: "silent",
 }
-ERRORS = tuple(_METRIC_LABELS)
+COUNTED_ERROR_CLASSES = tuple(_METRIC_LABELS)
 
 # Without an error code, these come from the connection and not from the database server.
 _CONNECTION_ERRORS = (
@@ -199,7 +201,7 @@ _HINT_BY_ERROR_TEXT = {
 
 
 @contextmanager
-def driver_errors() -> Iterator[None]:
+def translate_driver_errors() -> Iterator[None]:
     """Translate errors of SQLAlchemy, the driver and the OS into a `PersistenceError`."""
     try:
         yield
@@ -210,7 +212,7 @@ def driver_errors() -> Iterator[None]:
         raise _to_persistence_error(error) from None
 
 
-def name_of(error_class: type[PersistenceError]) -> str:
+def metric_label(error_class: type[PersistenceError]) -> str:
     """Return the label under which the metrics count this class of error, such as `too-slow`."""
     return _METRIC_LABELS[error_class]
 
@@ -234,31 +236,31 @@ def is_database_failure(error: BaseException) -> bool:
     if not (isinstance(error, exc.DBAPIError) and getattr(error, "is_from_own_database", False)):
         return False
     cause = error.orig if isinstance(error.orig, Exception) else error
-    return _error_code(cause) is not None or classify_error(error) is not Refused
+    return _error_code(cause) is not None or classify_error(error) is not StatementRefused
 
 
 def classify_error(error: Exception) -> type[PersistenceError]:
     """Return the subclass of `PersistenceError` that corresponds to a driver's error."""
     cause = getattr(error, "orig", None) or error
     if isinstance(cause, NoAnswer):
-        return Silent
+        return DatabaseTimeout
     if isinstance(cause, sqlite3.OperationalError) and str(cause).startswith(
         _SQLITE_DECODING_ERROR
     ):
-        return Refused
+        return StatementRefused
     code = _error_code(cause)
     if not code:  # The error does not come from the server.
         is_invalidated = getattr(error, "connection_invalidated", False)
         is_connection_lost = isinstance(error, _CONNECTION_ERRORS) or is_invalidated
-        return StorageUnavailable if is_connection_lost else Refused
+        return DatabaseUnavailable if is_connection_lost else StatementRefused
     server_function = _diagnostic_field(cause, "source_function")
     if server_function in _CLASS_BY_SERVER_FUNCTION:
         return _CLASS_BY_SERVER_FUNCTION[server_function]
     longest_prefix = max(filter(code.startswith, _CLASS_BY_CODE_PREFIX), key=len, default="")
-    error_class = _CLASS_BY_CODE_PREFIX.get(longest_prefix, Refused)
+    error_class = _CLASS_BY_CODE_PREFIX.get(longest_prefix, StatementRefused)
     return (
-        Refused
-        if error_class is Doubtful and server_function == _PLPGSQL_RAISE_FUNCTION
+        StatementRefused
+        if error_class is AmbiguousDatabaseError and server_function == _PLPGSQL_RAISE_FUNCTION
         else error_class
     )
 
@@ -287,7 +289,7 @@ def _to_persistence_error(error: Exception) -> PersistenceError:
             break
 
     translated = classify_error(error)(message)
-    translated.said = f"{type(cause).__name__}: {first_line}"
+    translated.server_message = f"{type(cause).__name__}: {first_line}"
     return translated
 
 

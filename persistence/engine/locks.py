@@ -16,8 +16,8 @@ from typing import IO, Any, Self
 from sqlalchemy import Connection, func, select, text
 
 from persistence.engine.database import Database, sqlite_file_path
-from persistence.engine.errors import PersistenceError, driver_errors
-from persistence.engine.sessions import SILENCE
+from persistence.engine.errors import PersistenceError, translate_driver_errors
+from persistence.engine.sessions import IDLE_SESSION_TIMEOUT_SECONDS
 
 LOCK_POLL_INTERVAL_SECONDS = 0.3
 # Another user who can write to the folder must not be able to make this process change a file
@@ -34,14 +34,14 @@ class Lock(ABC):
 
     def acquire(self, *, wait: bool) -> bool:
         """Take the lock. If it is held by another process and `wait` is false, return False."""
-        while not self._take():
+        while not self._try_acquire():
             if not wait:
                 return False
             sleep(LOCK_POLL_INTERVAL_SECONDS)
         return True
 
     @abstractmethod
-    def _take(self) -> bool:
+    def _try_acquire(self) -> bool:
         """Take the lock if it is free, and tell whether it was."""
 
     @abstractmethod
@@ -57,7 +57,7 @@ class Lock(ABC):
         """Release the lock."""
 
 
-def lock(database: Database, connection: Connection, name: str) -> Lock:
+def create_lock(database: Database, connection: Connection, name: str) -> Lock:
     """Create the named lock, not yet acquired. On PostgreSQL, it ends with `connection`.
 
     The connection must be in autocommit mode.
@@ -80,7 +80,7 @@ class _AdvisoryLock(Lock):
     def is_held(self) -> bool:
         return not self._connection.scalar(select(func.pg_try_advisory_xact_lock_shared(self._key)))
 
-    def _take(self) -> bool:
+    def _try_acquire(self) -> bool:
         return bool(self._connection.scalar(select(func.pg_try_advisory_lock(self._key))))
 
     def release(self) -> None:
@@ -95,7 +95,7 @@ class FileLock(Lock):
         self._path = path
         self._file: IO[bytes] | None = None
 
-    def _take(self) -> bool:
+    def _try_acquire(self) -> bool:
         if self._file is None:
             descriptor = os.open(self._path, os.O_WRONLY | os.O_CREAT | _SAFE_OPEN_FLAGS, 0o600)
             if os.fstat(descriptor).st_uid == os.geteuid():
@@ -132,7 +132,7 @@ class LockSession:
     def __init__(self, database: Database, name: str) -> None:
         self._database = database
         self._first_error: tuple[type[PersistenceError], str] | None = None
-        with driver_errors():
+        with translate_driver_errors():
             self._connection = database.autocommit_connection()
         self._name = name
         self._locks: dict[str, Lock] = {}
@@ -147,7 +147,7 @@ class LockSession:
         """End the session, and release its locks."""
         # Discard the connection instead of returning it to the pool. That releases its locks,
         # whatever state it is in.
-        with driver_errors():
+        with translate_driver_errors():
             try:
                 self._connection.invalidate()
                 self._connection.close()
@@ -162,7 +162,7 @@ class LockSession:
         After a failure, the driver only says that the connection is closed, which hides the cause.
         """
         try:
-            with driver_errors():
+            with translate_driver_errors():
                 yield
         except PersistenceError as error:
             if self._first_error:
@@ -177,7 +177,7 @@ class LockSession:
         name = name or self._name
         with self._translating_errors():
             if name not in self._locks:
-                self._locks[name] = lock(self._database, self._connection, name)
+                self._locks[name] = create_lock(self._database, self._connection, name)
             if not self._locks[name].acquire(wait=False):
                 return False
             if self._database.is_postgresql:
@@ -187,11 +187,13 @@ class LockSession:
     def _configure_session(self) -> None:
         """Make the server end the session if this process freezes or its host disappears."""
         for name in ("tcp_user_timeout", "idle_session_timeout"):
-            self._connection.execute(text(f"SET {name} = {SILENCE * 1000:.0f}"))
+            self._connection.execute(
+                text(f"SET {name} = {IDLE_SESSION_TIMEOUT_SECONDS * 1000:.0f}")
+            )
         self._connection.execute(text("SET tcp_keepalives_idle = 10"))
         self._connection.execute(text("SET tcp_keepalives_interval = 5"))
 
-    def touch(self) -> None:
+    def keep_alive(self) -> None:
         """Run a query, so that the server does not end the session for being idle."""
         with self._translating_errors():
             self._connection.execute(select(1))

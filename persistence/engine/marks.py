@@ -11,23 +11,23 @@ from typing import Any, Generic, TypeVar
 
 # A full scan ignores the mark. The pause between two of them is at least this long, and at least
 # this multiple of the time that the last one took.
-FULL_INTERVAL = 5.0
+FULL_SCAN_INTERVAL_SECONDS = 5.0
 FULL_SCAN_PAUSE_FACTOR = 20
-WORTH = 2000  # A mark of ids is only raised by this many ids or more.
-EVER = datetime(1, 1, 1, tzinfo=UTC)  # the initial value of a mark of times
+MIN_MARK_ADVANCE_IDS = 2000  # A mark of ids is only raised by this many ids or more.
+EARLIEST_TIME = datetime(1, 1, 1, tzinfo=UTC)  # the initial value of a mark of times
 
 Value = TypeVar("Value")
 Result = TypeVar("Result")
 
 
-class Mark(Generic[Value]):
+class ScanMark(Generic[Value]):
     """The position at which a query for the oldest rows starts. The caller advances `value`."""
 
     def __init__(self, lowest: Value) -> None:
         self.value = self._lowest = lowest
         self._next_full_scan_at = 0.0
 
-    def look(self, read: Callable[[Value], Result]) -> Result:
+    def scan(self, read: Callable[[Value], Result]) -> Result:
         """Call `read` with the mark, or with the lowest value if a full scan is due."""
         started_at = monotonic()
         if started_at < self._next_full_scan_at:
@@ -35,12 +35,12 @@ class Mark(Generic[Value]):
         result = read(self._lowest)
         ended_at = monotonic()
         self._next_full_scan_at = ended_at + max(
-            FULL_INTERVAL, FULL_SCAN_PAUSE_FACTOR * (ended_at - started_at)
+            FULL_SCAN_INTERVAL_SECONDS, FULL_SCAN_PAUSE_FACTOR * (ended_at - started_at)
         )
         return result
 
 
-class LowWater(Mark[int]):
+class LowWaterMark(ScanMark[int]):
     """A mark that advances by itself, and stays below every id that is or will be in the table.
 
     A lower id may be committed after a higher one. So the mark rises to the lowest id found only
@@ -55,19 +55,19 @@ class LowWater(Mark[int]):
         self._candidate_mark: int | None = None
         self._awaited_writers: set[str] = set()
 
-    def rows(self, read: Callable[[int], Sequence[Any]]) -> Sequence[Any]:
+    def read_and_advance(self, read: Callable[[int], Sequence[Any]]) -> Sequence[Any]:
         """Call `read` with the id to start above, adjust the mark, and return the rows.
 
         The rows must have an `id`, and be sorted by it.
         """
-        rows = self.look(read)
+        rows = self.scan(read)
         below_first_id = rows[0].id - 1 if rows else None
         if below_first_id is not None and below_first_id < self.value:
             # A full scan has found a row below the mark.
             self.value = below_first_id
             self._candidate_mark = None
         elif self._candidate_mark is None:
-            if below_first_id is not None and below_first_id - self.value >= WORTH:
+            if below_first_id is not None and below_first_id - self.value >= MIN_MARK_ADVANCE_IDS:
                 self._awaited_writers = self._open_writers()
                 self._candidate_mark = below_first_id
         elif self._awaited_writers:

@@ -11,9 +11,9 @@ from sqlalchemy.sql.compiler import SQLCompiler
 from sqlalchemy.sql.functions import FunctionElement
 from sqlalchemy.types import UserDefinedType
 
-PAGE_BYTES = 8 * 2**20  # The total size of the message bodies that one query reads.
+MAX_PAGE_BYTES = 8 * 2**20  # The total size of the message bodies that one query reads.
 # A sort key that orders UUIDs as PostgreSQL does, faster than their own comparison.
-by_uuid = attrgetter("int")
+uuid_sort_key = attrgetter("int")
 
 
 class _IdArrayLiteral(UserDefinedType[Any]):
@@ -54,7 +54,7 @@ def _compile_as_any_array(condition: OneOf, compiler: SQLCompiler, **options: An
     return compiler.process(column == sa.any_(array), **options)
 
 
-def own(table: sa.Table, *columns: Any) -> sa.Select[Any]:
+def select_for_component(table: sa.Table, *columns: Any) -> sa.Select[Any]:
     """Select columns from the rows of the component that the parameter `component` names."""
     return sa.select(*columns).where(table.c.component == sa.bindparam("component"))
 
@@ -66,10 +66,10 @@ def select_first_page(
 
     The first row is always included, however large its body is.
     """
-    query = own(table, table, order.label("position")).where(*conditions)
+    query = select_for_component(table, table, order.label("position")).where(*conditions)
     rows = query.order_by(order, table.c.id).limit(sa.bindparam("limit")).subquery()
     bytes_before = sa.func.sum(sa.func.length(rows.c.body)).over(
         order_by=(rows.c.position, rows.c.id), rows=(None, -1)
     )
     sized = sa.select(rows, sa.func.coalesce(bytes_before, 0).label("before")).subquery()
-    return sa.select(sized).where(sized.c.before < PAGE_BYTES).order_by("position", "id")
+    return sa.select(sized).where(sized.c.before < MAX_PAGE_BYTES).order_by("position", "id")

@@ -20,11 +20,11 @@ from psycopg.types.json import Json, Jsonb
 from sqlalchemy.types import NullType, TypeDecorator, TypeEngine
 
 from persistence.columns import FiniteFloat
-from persistence.engine.errors import Refused
+from persistence.engine.errors import StatementRefused
 from persistence.engine.identifiers import quote_all_keywords
 
 # Prefix of a key in a row to update: `was_status` is the `status` that the row must still have.
-WAS = "was_"
+EXPECTED_VALUE_PREFIX = "was_"
 # Only PostgreSQL gets rows in bulk, so its dialect converts the values.
 _POSTGRESQL_DIALECT = sa.create_engine("postgresql+psycopg://").dialect
 quote_all_keywords(_POSTGRESQL_DIALECT)
@@ -36,7 +36,7 @@ def json_statement(
 ) -> sa.Insert | sa.Update:
     """Build an INSERT of the rows in a `json_parameter`, or an UPDATE if `key` is given."""
     # `json_parameter` has already applied the type decorators.
-    types = {name: plain(_column_types(table)[name]) for name in column_keys}
+    types = {name: underlying_type(_column_types(table)[name]) for name in column_keys}
     # A JSON column is sent as text and cast. So it can be NULL, and equals the result of a COPY.
     json_keys = {name for name in column_keys if isinstance(types[name], sa.JSON)}
     record_columns = [
@@ -70,7 +70,7 @@ def json_parameter(table: sa.Table, rows: Sequence[dict[str, Any]]) -> dict[str,
         encoded = orjson.dumps(records, _encode_for_json, options).decode()
     except TypeError as error:
         reason = error.__cause__ or error  # orjson wraps the error of `_encode_for_json`.
-        raise Refused(
+        raise StatementRefused(
             f"A row of {table.name} has a value that cannot be sent: {reason}."
         ) from error
     return {_json_parameter_name(table, column_keys): encoded}
@@ -109,7 +109,7 @@ def driver_values(table: sa.Table, rows: Sequence[dict[str, Any]]) -> list[tuple
                 values = list(map(convert, values))
             except Exception as error:  # A project's own column type can raise anything.
                 reason = f"{type(error).__name__}: {error}"
-                raise Refused(
+                raise StatementRefused(
                     f"Column {table.name}.{name} cannot take a value: {reason}."
                 ) from error
         elif any(
@@ -117,7 +117,9 @@ def driver_values(table: sa.Table, rows: Sequence[dict[str, Any]]) -> list[tuple
             for value_type in set(map(type, values))
         ):
             # JSON would store the member's value and COPY its name. Neither loads as a member.
-            raise Refused(f"Column {table.name}.{name} cannot take an enumeration: use Choice.")
+            raise StatementRefused(
+                f"Column {table.name}.{name} cannot take an enumeration: use Choice."
+            )
         columns.append(values)
     return list(zip(*columns, strict=True))
 
@@ -135,15 +137,15 @@ def _bind_processors(table: sa.Table, column_keys: tuple[str, ...]) -> dict[str,
 def _column_types(table: sa.Table) -> dict[str, TypeEngine[Any]]:
     """Return the PostgreSQL type of each column, by its key and by its `was_` key."""
     types = {column.key: column.type.dialect_impl(_POSTGRESQL_DIALECT) for column in table.columns}
-    return {f"{WAS}{name}": type_ for name, type_ in types.items()} | types
+    return {f"{EXPECTED_VALUE_PREFIX}{name}": type_ for name, type_ in types.items()} | types
 
 
 def column_for_key(table: sa.Table, name: str) -> sa.Column[Any]:
     """Return the column that a key of a row refers to, with or without the prefix `was_`."""
-    return table.c[name] if name in table.c else table.c[name.removeprefix(WAS)]
+    return table.c[name] if name in table.c else table.c[name.removeprefix(EXPECTED_VALUE_PREFIX)]
 
 
-def plain(column_type: TypeEngine[Any]) -> TypeEngine[Any]:
+def underlying_type(column_type: TypeEngine[Any]) -> TypeEngine[Any]:
     """Return the underlying SQL type of a column type, without its `TypeDecorator` layers."""
     while isinstance(column_type, TypeDecorator):
         column_type = column_type.impl_instance
@@ -151,7 +153,7 @@ def plain(column_type: TypeEngine[Any]) -> TypeEngine[Any]:
 
 
 @cache
-def goes_as_json(table: sa.Table) -> bool:
+def can_send_as_json(table: sa.Table) -> bool:
     """Tell whether every column of the table can be sent as JSON without loss."""
     exact_types = (
         sa.Boolean,
@@ -167,7 +169,7 @@ def goes_as_json(table: sa.Table) -> bool:
     for column_type in _column_types(table).values():
         if isinstance(column_type, FiniteFloat):
             continue  # Other floats may be infinite, which JSON cannot express.
-        sql_type = plain(column_type)
+        sql_type = underlying_type(column_type)
         if not isinstance(sql_type, exact_types) or isinstance(sql_type, sa.Float):
             return False
     return binds_without_sql(table)

@@ -19,13 +19,13 @@ from psycopg import errors, pq
 from sqlalchemy import URL
 
 from persistence.config import hosts
-from persistence.engine.errors import NoAnswer, Unsuitable
+from persistence.engine.errors import NoAnswer, UnsuitableDatabase
 
 # The server ends a session that holds locks after it was idle for this long, because its process
 # may be frozen. A long statement does not count as idle.
-SILENCE = 60.0
+IDLE_SESSION_TIMEOUT_SECONDS = 60.0
 # Followed by the process id, this names the sessions in pg_stat_activity.
-APPLICATION = "ddd-component"
+APPLICATION_NAME = "ddd-component"
 
 _REQUIRED_SETTINGS = {
     # A commit must be on disk before its message is acknowledged. The stronger `remote_apply` is
@@ -81,7 +81,7 @@ _CLIENT_KEEPALIVE_OPTIONS = {
 # Parts of the errors with which a pooler refuses startup options, or an old server a new setting.
 _OPTIONS_REFUSED_FRAGMENTS = "options", "idle_session_timeout"
 _HOST_FAILURE_PATTERN = re.compile(r"^- (host: .*)$", re.MULTILINE)
-PLANS_KEPT = 1.0  # Cached query plans are discarded this often.
+PLAN_LIFETIME_SECONDS = 1.0  # Cached query plans are discarded this often.
 _USABLE_STATUSES = {pq.TransactionStatus.IDLE, pq.TransactionStatus.INTRANS}
 
 
@@ -94,7 +94,7 @@ def _apply_settings(session: "PostgresConnection", lock_timeout: float | None) -
     """Check the encoding, and apply the required settings in one round trip."""
     encoding = session.info.parameter_status("server_encoding")
     if encoding != "UTF8":
-        raise Unsuitable(
+        raise UnsuitableDatabase(
             f"The database's encoding is {encoding}, which cannot store all Unicode text:",
             "make a new one with CREATE DATABASE … ENCODING 'UTF8' TEMPLATE template0.",
         )
@@ -104,7 +104,7 @@ def _apply_settings(session: "PostgresConnection", lock_timeout: float | None) -
     try:
         session.query_scalar(_APPLY_SETTINGS_SQL, json.dumps(settings))
     except errors.InsufficientPrivilege as error:
-        raise Unsuitable(
+        raise UnsuitableDatabase(
             f"A setting of the role or the database is unsafe, and cannot be overridden: {error}.",
             "Ask an administrator to reset it: ALTER ROLE … RESET, ALTER DATABASE … RESET.",
         ) from error
@@ -116,8 +116,8 @@ def _timeout_settings(deadline: float | None) -> dict[str, str]:
         timeouts = {
             "statement_timeout": 0.0,
             "lock_timeout": 0.0,
-            "idle_in_transaction_session_timeout": SILENCE,
-            "idle_session_timeout": SILENCE,
+            "idle_in_transaction_session_timeout": IDLE_SESSION_TIMEOUT_SECONDS,
+            "idle_session_timeout": IDLE_SESSION_TIMEOUT_SECONDS,
         }
     else:
         timeouts = {
@@ -151,7 +151,7 @@ class PostgresConnection(psycopg.Connection[Any]):
             monotonic() > self._discard_plans_at
             and self.info.transaction_status in _USABLE_STATUSES
         ):
-            self._discard_plans_at = monotonic() + PLANS_KEPT
+            self._discard_plans_at = monotonic() + PLAN_LIFETIME_SECONDS
             super().cursor().execute("DISCARD PLANS")
         return super().cursor(*arguments, **options)
 
@@ -183,7 +183,7 @@ def open_postgresql(
         "connect_timeout": max(2, int((deadline or 0) / 2)),
         **url_options,
     }
-    options["fallback_application_name"] = f"{APPLICATION} {os.getpid()}"
+    options["fallback_application_name"] = f"{APPLICATION_NAME} {os.getpid()}"
     with_timeouts = options
     user_options = str(options.get("options") or os.environ.get("PGOPTIONS", ""))
     if "service" not in options:  # A service file may set `options`, which must not be replaced.

@@ -17,7 +17,7 @@ import sqlalchemy as sa
 
 from persistence.columns import FiniteFloat, Timestamp
 from persistence.columns.floats import finite_float
-from persistence.engine.errors import Refused
+from persistence.engine.errors import StatementRefused
 
 _FIELD_INFO_KEY = "dto_field"  # key in `Column.info`
 _INTEGER_LIMIT = 2**63
@@ -40,7 +40,7 @@ class ValueCheck(NamedTuple):
         try:
             return None if value is None else self.convert(value)
         except (TypeError, ValueError) as error:
-            raise Refused(f"{self.field} cannot be stored exactly: {error}.") from error
+            raise StatementRefused(f"{self.field} cannot be stored exactly: {error}.") from error
 
 
 def enable_value_check(column: sa.Column[Any], field: str) -> None:

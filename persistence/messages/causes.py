@@ -3,13 +3,13 @@
 import re
 from hashlib import sha256
 
-LENGTH = 12  # few enough to copy, and enough to differ
-_COMPARED = 2000
+FINGERPRINT_HEX_DIGITS = 12  # few enough to copy, and enough to differ
+_COMPARED_REASON_CHARACTERS = 2000
 
-_FRAME = re.compile(r'^[ |]*File "([^"\n]+)", line \d+, in (.+)$', re.MULTILINE)
-_CLASS = re.compile(r"^(?: *\| )?([A-Za-z_][\w.]*)(?=:|$)", re.MULTILINE)
-_NOT_OURS = re.compile(r"[/\\](site|dist)-packages[/\\]|[/\\]lib(64)?[/\\]python\d|^<")
-_VARIABLE = re.compile(
+_TRACEBACK_FRAME = re.compile(r'^[ |]*File "([^"\n]+)", line \d+, in (.+)$', re.MULTILINE)
+_EXCEPTION_CLASS = re.compile(r"^(?: *\| )?([A-Za-z_][\w.]*)(?=:|$)", re.MULTILINE)
+_LIBRARY_PATH = re.compile(r"[/\\](site|dist)-packages[/\\]|[/\\]lib(64)?[/\\]python\d|^<")
+_VARIABLE_PART = re.compile(
     r"""(?<!\w)'[^'\n]*'(?!\w) | "[^"\n]*" | `[^`\n]*`
     | \b[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}\b
     | \b0[xX][0-9a-fA-F]+\b
@@ -17,7 +17,7 @@ _VARIABLE = re.compile(
     | (?:(?<!\w)[+-])?\d+(?:[.,:T+-]\d+)*(?:[eE][+-]?\d+|Z\b)?""",
     re.VERBOSE,
 )
-_SEVERAL = re.compile("#(?:, #)+")
+_PLACEHOLDER_LIST = re.compile("#(?:, #)+")
 
 
 def fingerprint(kind: str, type: str | None, reason: str, traceback: str | None) -> str:
@@ -28,21 +28,25 @@ def fingerprint(kind: str, type: str | None, reason: str, traceback: str | None)
     """
     traceback = traceback or ""
     place = ""
-    frames = list(_FRAME.finditer(traceback))
-    raised = _CLASS.search(traceback, frames[-1].end() + 1) if frames else None
-    if frame := own_frame(traceback):
+    frames = list(_TRACEBACK_FRAME.finditer(traceback))
+    raised = _EXCEPTION_CLASS.search(traceback, frames[-1].end() + 1) if frames else None
+    if frame := innermost_project_frame(traceback):
         folder_and_file = re.split(r"[/\\]", frame[1])[-2:]
         place = f"{'/'.join(folder_and_file)} {frame[2]}"
-    parts = kind, type or "", raised[1] if raised else "", place, normal(reason)
-    return sha256("\n".join(parts).encode(errors="replace")).hexdigest()[:LENGTH]
+    parts = kind, type or "", raised[1] if raised else "", place, normalize_reason(reason)
+    return sha256("\n".join(parts).encode(errors="replace")).hexdigest()[:FINGERPRINT_HEX_DIGITS]
 
 
-def normal(reason: str) -> str:
+def normalize_reason(reason: str) -> str:
     """Return the reason with `#` for each id, number and quoted part, or for a list of them."""
-    return _SEVERAL.sub("#", _VARIABLE.sub("#", reason[:_COMPARED]))
+    return _PLACEHOLDER_LIST.sub("#", _VARIABLE_PART.sub("#", reason[:_COMPARED_REASON_CHARACTERS]))
 
 
-def own_frame(traceback: str) -> re.Match[str] | None:
+def innermost_project_frame(traceback: str) -> re.Match[str] | None:
     """Return the line of the innermost frame that is not in a library."""
-    frames = [frame for frame in _FRAME.finditer(traceback) if not _NOT_OURS.search(frame[1])]
+    frames = [
+        frame
+        for frame in _TRACEBACK_FRAME.finditer(traceback)
+        if not _LIBRARY_PATH.search(frame[1])
+    ]
     return frames[-1] if frames else None

@@ -12,9 +12,9 @@ import sqlalchemy as sa
 
 from persistence.columns import Timestamp
 from persistence.engine.database import Database
-from persistence.engine.errors import driver_errors
+from persistence.engine.errors import translate_driver_errors
 from persistence.engine.queries import OneOf
-from persistence.messages.retries import ATTEMPT
+from persistence.messages.retries import WAITS_FOR_ATTEMPT
 from persistence.messages.wait_lists import has_id_in
 from persistence.tables import retries
 
@@ -49,15 +49,15 @@ class CrashCounts:
 
 def delay_after_crash(database: Database, row_id: int, due_at: datetime) -> None:
     """Make a row wait until `due_at` in case its next run crashes; its list waits with it."""
-    parameters = {"ids": [row_id], "due": due_at, "last_place": database.moment()}
-    with driver_errors(), database.autocommit_connection() as connection:
+    parameters = {"ids": [row_id], "due": due_at, "last_place": database.increasing_microseconds()}
+    with translate_driver_errors(), database.autocommit_connection() as connection:
         connection.execute(_delaying(database.is_postgresql), parameters)
 
 
 def _add_to_counts(database: Database, row_ids: Iterable[int], addend: int) -> set[int]:
     """Change the counts, and return the ids of the rows that were changed."""
     parameters = {"ids": list(row_ids), "addend": addend}
-    with driver_errors(), database.autocommit_connection() as connection:
+    with translate_driver_errors(), database.autocommit_connection() as connection:
         return set(connection.scalars(_adding(database.is_postgresql), parameters))
 
 
@@ -85,6 +85,6 @@ def _delaying(is_postgresql: bool) -> sa.Executable:
         due_at=sa.bindparam("due", type_=Timestamp),
         line=sa.func.coalesce(retries.c.line, retries.c.joins),
         place=sa.case((is_dated, last_place), else_=retries.c.place),
-        reason=sa.case((is_dated, ATTEMPT), else_=retries.c.reason),
+        reason=sa.case((is_dated, WAITS_FOR_ATTEMPT), else_=retries.c.reason),
         joins=None,
     )

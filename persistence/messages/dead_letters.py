@@ -8,11 +8,11 @@ from uuid import UUID
 
 from sqlalchemy import Row, bindparam, select
 
-from persistence.config.masking import without_secrets
-from persistence.engine.bulk import Inserts, update_rows
+from persistence.config.masking import mask_secrets
+from persistence.engine.bulk import InsertBuffer, update_rows
 from persistence.engine.database import Database, Transaction
-from persistence.engine.errors import driver_errors
-from persistence.engine.queries import OneOf, own
+from persistence.engine.errors import translate_driver_errors
+from persistence.engine.queries import OneOf, select_for_component
 from persistence.messages.causes import fingerprint
 from persistence.messages.models import DeadLetter
 from persistence.tables import dead_letters
@@ -22,7 +22,7 @@ UNSENDABLE = "unsendable"  # the kind of messages that could not be sent
 CANCELLED = "cancelled"  # the kind of waiting commands that were cancelled
 
 # The kinds of dead letters, which are also codes of `CommandFailed`: see docs/wire-format.md.
-KINDS = {
+DEAD_LETTER_KINDS = {
     "malformed": "No JSON object in UTF-8, compressed, or of another content type.",
     "unknown-type": "There is no such command, or not in this schema-version.",
     "invalid": "The body does not fit the schema; the reason names the fields.",
@@ -60,13 +60,13 @@ class DeadLetterView:
         return len(self.body) == self.body_bytes
 
 
-def view(row: Row[Any]) -> DeadLetterView:
+def dead_letter_view(row: Row[Any]) -> DeadLetterView:
     """Return the dead letter in a row, masking secrets that an older release may have stored."""
     values = {name: value for name, value in row._mapping.items() if name != "component"}
     return DeadLetterView(**values | _without_secrets(row))
 
 
-def words(letter: DeadLetter | DeadLetterView) -> dict[str, Any]:
+def masked_text_columns(letter: DeadLetter | DeadLetterView) -> dict[str, Any]:
     """Return a dead letter's text columns with secrets masked, and the hash of its cause."""
     texts = _without_secrets(letter)
     group = fingerprint(letter.kind, letter.type, texts["reason"], texts["traceback"])
@@ -75,24 +75,24 @@ def words(letter: DeadLetter | DeadLetterView) -> dict[str, Any]:
 
 def _without_secrets(letter: Any) -> dict[str, Any]:
     return {
-        "reason": without_secrets(letter.reason),
-        "traceback": letter.traceback and without_secrets(letter.traceback),
-        "errors": with_texts(letter.errors or {}, without_secrets),
+        "reason": mask_secrets(letter.reason),
+        "traceback": letter.traceback and mask_secrets(letter.traceback),
+        "errors": map_strings(letter.errors or {}, mask_secrets),
     }
 
 
-def with_texts(value: Any, change: Callable[[str], str]) -> Any:
+def map_strings(value: Any, change: Callable[[str], str]) -> Any:
     """Return a JSON value of any form with each of its texts changed; names and numbers stay."""
     if isinstance(value, str):
         return change(value)
     if isinstance(value, list):
-        return [with_texts(each, change) for each in value]
+        return [map_strings(each, change) for each in value]
     if isinstance(value, dict):
-        return {name: with_texts(each, change) for name, each in value.items()}
+        return {name: map_strings(each, change) for name, each in value.items()}
     return value
 
 
-class DeadLetters(Inserts):
+class DeadLetterStore(InsertBuffer):
     _table = dead_letters
 
     def add(self, letter: DeadLetter) -> None:
@@ -108,28 +108,30 @@ class DeadLetters(Inserts):
             "properties": letter.command.properties,
             "died_at": self._transaction.database.now(),
         }
-        self._rows.append(row | words(letter))
+        self._rows.append(row | masked_text_columns(letter))
 
     def lock(self, letter_ids: Iterable[int]) -> dict[int, DeadLetterView]:
-        conditions = _letter.component == self._component, OneOf(_letter.id)
-        query = select(dead_letters).where(*conditions).order_by(_letter.id).with_for_update()
+        conditions = _columns.component == self._component, OneOf(_columns.id)
+        query = select(dead_letters).where(*conditions).order_by(_columns.id).with_for_update()
         rows = self._transaction.read(query, {"ids": list(letter_ids)})
-        return {row.id: view(row) for row in rows}
+        return {row.id: dead_letter_view(row) for row in rows}
 
 
-_letter = dead_letters.c
+_columns = dead_letters.c
 _WITHOUT_FINGERPRINT = (
-    own(dead_letters, _letter.id, _letter.kind, _letter.type, _letter.reason, _letter.traceback)
-    .where(_letter.fingerprint.is_(None), _letter.id > bindparam("last"))
-    .order_by(_letter.id)
+    select_for_component(
+        dead_letters, _columns.id, _columns.kind, _columns.type, _columns.reason, _columns.traceback
+    )
+    .where(_columns.fingerprint.is_(None), _columns.id > bindparam("last"))
+    .order_by(_columns.id)
     .limit(500)  # in one transaction
 )
 
 
-def fill_in(database: Database, component: str) -> None:
+def fill_missing_fingerprints(database: Database, component: str) -> None:
     """Compute the hash of the cause for each dead letter that was stored without one."""
     parameters = {"component": component, "last": 0}
-    with driver_errors(), Transaction(database) as transaction:
+    with translate_driver_errors(), Transaction(database) as transaction:
         while rows := transaction.execute(_WITHOUT_FINGERPRINT, parameters).all():
             filled = [{"id": row_id, "fingerprint": fingerprint(*cause)} for row_id, *cause in rows]
             update_rows(transaction, dead_letters, ["id"], filled)

@@ -12,14 +12,14 @@ import sqlalchemy as sa
 
 from persistence.columns import Timestamp
 from persistence.engine.database import Database, Transaction
-from persistence.engine.errors import driver_errors
-from persistence.engine.marks import EVER, Mark
-from persistence.engine.queries import OneOf, own
+from persistence.engine.errors import translate_driver_errors
+from persistence.engine.marks import EARLIEST_TIME, ScanMark
+from persistence.engine.queries import OneOf, select_for_component
 from persistence.messages import wait_lists
 from persistence.messages.models import StoredCommand
-from persistence.messages.retries import ROW_COLUMNS, TURN, RetryRow, row_of
+from persistence.messages.retries import ROW_COLUMNS, WAITS_FOR_TURN, WaitingRow, waiting_row_from
 from persistence.messages.wait_lists import NOW, due_dated_rows, first_id, line_rows
-from persistence.tables import NEVER, retries
+from persistence.tables import NEVER_DUE, retries
 
 # A transaction commits within this time after it has chosen when a row is due.
 MAX_COMMIT_DELAY = timedelta(seconds=10)
@@ -30,7 +30,7 @@ _LOWEST_KEY = UUID(int=0)
 class Candidate(NamedTuple):
     """A row that may go into a batch. `shares_list`: it is dated, and not alone in its list."""
 
-    row: RetryRow
+    row: WaitingRow
     body_bytes: int
     shares_list: bool = False
 
@@ -48,13 +48,13 @@ class DueCommands:
     def __init__(self, database: Database, component: str) -> None:
         self._database = database
         self._component = component
-        self._earliest_due_at = Mark(EVER)
+        self._earliest_due_at = ScanMark(EARLIEST_TIME)
         self._sweep_start = _LOWEST_KEY
 
     def continue_places(self) -> None:
         """Have this process give out higher places than all stored ones, even if its clock lags."""
         ((last_place,),) = self._read(_LAST_PLACE)
-        self._database.moment(last_place or 0)
+        self._database.increasing_microseconds(last_place or 0)
 
     def due_rows(
         self,
@@ -66,13 +66,15 @@ class DueCommands:
         """Return the rows that have been due for longest, leaving out some lists and rows."""
         parameters = {"own": self._component, "now": now, "limit": limit}
         parameters |= {"skipped_keys": list(skipped_keys), "skipped_ids": list(skipped_row_ids)}
-        results = self._earliest_due_at.look(
+        results = self._earliest_due_at.scan(
             lambda since: self._read(_DUE_ROWS, since=since, **parameters)
         )
         if not (skipped_keys or skipped_row_ids):
             earliest = results[0].due_at if results else now
             self._earliest_due_at.value = earliest - MAX_COMMIT_DELAY
-        return [Candidate(row_of(result), result[-2], bool(result[-1])) for result in results]
+        return [
+            Candidate(waiting_row_from(result), result[-2], bool(result[-1])) for result in results
+        ]
 
     def next_due_at(self, after: datetime, until: datetime) -> datetime | None:
         """Return the first time in this period at which a row becomes due."""
@@ -108,15 +110,17 @@ class DueCommands:
         if not ids_by_key:
             return Placement(0, set())
         all_ids = [row_id for ids in ids_by_key.values() for row_id in ids]
-        with driver_errors(), Transaction(self._database) as transaction:
+        with translate_driver_errors(), Transaction(self._database) as transaction:
             locked = set(transaction.execute(_LOCK_DATED, {"ids": all_ids, "now": now}).scalars())
             # Stop at a row that another transaction holds: later rows would overtake it.
             movable = {
                 key: [*takewhile(locked.__contains__, ids)] for key, ids in ids_by_key.items()
             }
             movable_ids = [row_id for ids in movable.values() for row_id in ids]
-            last_place = self._database.moment()
-            self._database.moment(after=last_place + len(movable_ids))  # reserves these places
+            last_place = self._database.increasing_microseconds()
+            self._database.increasing_microseconds(
+                after=last_place + len(movable_ids)
+            )  # reserves these places
             transaction.execute(_PLACE_DATED, {"ids": movable_ids, "last_place": last_place})
             wait_lists.make_first_rows_due(transaction, self._component, movable)
             transaction.commit()
@@ -133,20 +137,20 @@ class DueCommands:
         keys = [key for (key,) in results]
         self._sweep_start = max(keys) if len(keys) == LISTS_PER_SWEEP else _LOWEST_KEY
         if keys:
-            with driver_errors(), Transaction(self._database) as transaction:
+            with translate_driver_errors(), Transaction(self._database) as transaction:
                 wait_lists.make_first_rows_due(transaction, self._component, keys)
                 transaction.commit()
 
     def _read(self, statement: sa.Executable, **parameters: object) -> Sequence[Any]:
         """Run a query outside any transaction, which saves two round trips."""
-        with driver_errors(), self._database.autocommit_connection() as connection:
+        with translate_driver_errors(), self._database.autocommit_connection() as connection:
             return connection.execute(statement, {"component": self._component, **parameters}).all()
 
 
 def _by_list(results: Iterable[Any]) -> dict[UUID, list[Candidate]]:
     lists: dict[Any, list[Candidate]] = defaultdict(list)
     for result in results:
-        row = row_of(result)
+        row = waiting_row_from(result)
         lists[row.list_key].append(Candidate(row, result[-1]))
     for candidates in lists.values():
         candidates.sort(key=lambda candidate: candidate.row.position)
@@ -178,17 +182,19 @@ _shares_list = sa.case(
 )
 _list_key = sa.func.coalesce(retries.c.line, retries.c.joins)
 _DUE_ROWS = (
-    own(retries, *_CANDIDATE_COLUMNS, _shares_list)
+    select_for_component(retries, *_CANDIDATE_COLUMNS, _shares_list)
     .where(retries.c.due_at >= sa.bindparam("since", type_=Timestamp), retries.c.due_at <= NOW)
     .where(sa.or_(_list_key.is_(None), ~OneOf(_list_key, "skipped_keys")))
     .where(~OneOf(retries.c.id, "skipped_ids"))
     .order_by(retries.c.due_at, retries.c.id)
     .limit(wait_lists.hidden_limit("limit"))
 )
-_NEXT_DUE_AT = own(retries, sa.func.min(retries.c.due_at)).where(
+_NEXT_DUE_AT = select_for_component(retries, sa.func.min(retries.c.due_at)).where(
     retries.c.due_at > NOW, retries.c.due_at <= sa.bindparam("until", type_=Timestamp)
 )
-_LAST_PLACE = own(retries, sa.func.max(retries.c.place)).where(retries.c.line.is_not(None))
+_LAST_PLACE = select_for_component(retries, sa.func.max(retries.c.place)).where(
+    retries.c.line.is_not(None)
+)
 _MESSAGES = sa.select(retries.c.id, retries.c.body, retries.c.properties).where(OneOf(retries.c.id))
 # An operator may have moved a row since it was read. `IS TRUE` keeps the plan on the primary key.
 _is_still_due = sa.and_(retries.c.joins.is_not(None), retries.c.due_at <= NOW).is_(sa.true())
@@ -206,8 +212,8 @@ _PLACE_DATED = (
         line=retries.c.joins,
         joins=None,
         place=sa.bindparam("last_place", type_=sa.BigInteger) + _ranked.c.rank,
-        reason=TURN,
-        due_at=NEVER,
+        reason=WAITS_FOR_TURN,
+        due_at=NEVER_DUE,
     )
 )
 _LIST_KEYS = wait_lists.select_list_keys(LISTS_PER_SWEEP)

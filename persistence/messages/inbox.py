@@ -8,10 +8,10 @@ from uuid import UUID
 
 from sqlalchemy import Executable, bindparam, cast, null, select, union_all
 
-from persistence.engine.bulk import Part
+from persistence.engine.bulk import TableRows
 from persistence.engine.database import Transaction
-from persistence.engine.errors import Collision
-from persistence.engine.queries import OneOf, by_uuid, own
+from persistence.engine.errors import ConcurrentWrite
+from persistence.engine.queries import OneOf, select_for_component, uuid_sort_key
 from persistence.messages.models import OutgoingMessage
 from persistence.messages.wait_lists import keys_with_wait_list, list_parameters
 from persistence.tables import inbox
@@ -41,19 +41,21 @@ class Inbox:
         self._transaction = transaction
         self._component = component
         self._entries: dict[UUID, InboxEntry] = {}
-        self._read: dict[UUID, tuple[str, int]] = {}  # status and attempt, as the table had them
+        self._state_when_read: dict[
+            UUID, tuple[str, int]
+        ] = {}  # status and attempt, as the table had them
         self._recorded: set[UUID] = set()
 
     def read(self, command_ids: Iterable[UUID]) -> None:
         """Read the entries of these commands."""
         parameters = {"component": self._component, "ids": list(command_ids)}
-        self._remember(self._transaction.read(_known, parameters))
+        self._remember(self._transaction.read(_READ_ENTRIES, parameters))
 
     def read_with_wait_lists(
         self, command_ids: Iterable[UUID], list_keys: Iterable[UUID], now: datetime
     ) -> set[UUID]:
         """Read the entries and, in the same round trip, return the keys that have a wait list."""
-        statement = _known_or_waiting(self._transaction.is_postgresql)
+        statement = _read_entries_and_list_keys(self._transaction.is_postgresql)
         parameters = list_parameters(self._component, list_keys, now) | {"ids": list(command_ids)}
         rows = self._transaction.read(statement, parameters | {"component": self._component})
         self._remember(row for row in rows if row.status is not None)
@@ -62,19 +64,21 @@ class Inbox:
     def _remember(self, rows: Iterable[Any]) -> None:
         for command_id, digest, status, attempt in rows:
             self._entries[command_id] = InboxEntry(command_id, digest, status, attempt)
-            self._read[command_id] = status, attempt
+            self._state_when_read[command_id] = status, attempt
 
     def get(self, command_id: UUID | None) -> InboxEntry | None:
         return self._entries.get(command_id) if command_id else None
 
     def outcome(self, entry: InboxEntry) -> OutgoingMessage | None:
-        """Return a known command's outcome. Raises `Collision` if its row has changed since."""
+        """Return a known command's outcome. Raises `ConcurrentWrite` if its row has changed."""
         if entry.outcome or entry.command_id in self._recorded:
             return entry.outcome
-        rows = self._transaction.read(_outcome, {"component": self._component, **entry._asdict()})
+        rows = self._transaction.read(
+            _READ_OUTCOME, {"component": self._component, **entry._asdict()}
+        )
         if not rows:
-            raise Collision("Another transaction has changed a command of this batch.")
-        outcome = rows[0].outcome and OutgoingMessage.restored(rows[0].outcome)
+            raise ConcurrentWrite("Another transaction has changed a command of this batch.")
+        outcome = rows[0].outcome and OutgoingMessage.from_stored(rows[0].outcome)
         # For the next call. This takes no more memory, because the caller keeps the outcome too.
         self._entries[entry.command_id] = entry._replace(outcome=outcome)
         return outcome
@@ -84,25 +88,27 @@ class Inbox:
         self._entries[entry.command_id] = entry
 
     @property
-    def new(self) -> Part:
-        return Part(inbox, self._rows(self._recorded.difference(self._read)))
+    def pending_inserts(self) -> TableRows:
+        return TableRows(inbox, self._rows(self._recorded.difference(self._state_when_read)))
 
     @property
-    def changed(self) -> Part:
+    def pending_updates(self) -> TableRows:
         """The rows of known commands, which must still be as they were read.
 
         Two consumers can have the same retry if a connection is lost during a slow handler. Only
         the first may settle the attempt; the second is rolled back.
         """
-        rows = self._rows(self._recorded.intersection(self._read))
+        rows = self._rows(self._recorded.intersection(self._state_when_read))
         for row in rows:
-            row["was_status"], row["was_attempt"] = self._read[row["command_id"]]
-        return Part(inbox, rows, (*_KEY, "was_status", "was_attempt"))
+            row["was_status"], row["was_attempt"] = self._state_when_read[row["command_id"]]
+        return TableRows(inbox, rows, (*_KEY, "was_status", "was_attempt"))
 
     def _rows(self, command_ids: set[UUID]) -> list[dict[str, Any]]:
         component = self._component
         now = self._transaction.database.now()
-        entries = (self._entries[command_id] for command_id in sorted(command_ids, key=by_uuid))
+        entries = (
+            self._entries[command_id] for command_id in sorted(command_ids, key=uuid_sort_key)
+        )
         return [
             {
                 "component": component,
@@ -110,14 +116,14 @@ class Inbox:
                 "digest": entry.digest,
                 "status": entry.status,
                 "attempt": entry.attempt,
-                "outcome": _stored(entry),
+                "outcome": _stored_outcome(entry),
                 "recorded_at": now,
             }
             for entry in entries
         ]
 
 
-def _stored(entry: InboxEntry) -> dict[str, Any] | None:
+def _stored_outcome(entry: InboxEntry) -> dict[str, Any] | None:
     outcome = entry.outcome._asdict() if entry.outcome else None
     if outcome and entry.aggregate_id:
         outcome["aggregate_id"] = str(entry.aggregate_id)
@@ -125,15 +131,15 @@ def _stored(entry: InboxEntry) -> dict[str, Any] | None:
 
 
 # Built once, because that takes longer than to run them.
-_outcome = select(inbox.c.outcome).where(
+_READ_OUTCOME = select(inbox.c.outcome).where(
     *(inbox.c[name] == bindparam(name) for name in (*_KEY, "status", "attempt"))
 )
 _columns = [inbox.c[name] for name in ("command_id", "digest", "status", "attempt")]
-_known = own(inbox, *_columns).where(OneOf(inbox.c.command_id))
+_READ_ENTRIES = select_for_component(inbox, *_columns).where(OneOf(inbox.c.command_id))
 
 
 @cache
-def _known_or_waiting(is_postgresql: bool) -> Executable:
+def _read_entries_and_list_keys(is_postgresql: bool) -> Executable:
     """Return the query for inbox entries, and for rows that have only the key of a wait list."""
     nulls = (cast(null(), column.type).label(column.name) for column in _columns[1:])
-    return union_all(_known, keys_with_wait_list(is_postgresql).add_columns(*nulls))
+    return union_all(_READ_ENTRIES, keys_with_wait_list(is_postgresql).add_columns(*nulls))

@@ -11,13 +11,13 @@ import sqlalchemy as sa
 from persistence.engine.database import Transaction
 from persistence.engine.queries import OneOf
 from persistence.messages import wait_lists
-from persistence.messages.retries import ROW_COLUMNS, RetryRow, row_of
+from persistence.messages.retries import ROW_COLUMNS, WaitingRow, waiting_row_from
 
 
 class ListHead(NamedTuple):
     """The first row of a wait list, and whether the list ends with dated rows."""
 
-    first: RetryRow
+    first: WaitingRow
     has_dated_rows: bool
 
 
@@ -32,7 +32,7 @@ def read_list_heads(
     parameters = wait_lists.list_parameters(component, keys, now)
     parameters |= {"ignored": list(ignored_row_ids), "rows_per_list": 1}
     results = transaction.read(_statement(transaction.is_postgresql), parameters)
-    rows = [row_of(result) for result in results]
+    rows = [waiting_row_from(result) for result in results]
     heads = {row.joins: ListHead(row, has_dated_rows=True) for row in rows if row.joins}
     for row in rows:
         if row.line:

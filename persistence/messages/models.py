@@ -17,7 +17,7 @@ class OutgoingMessage(NamedTuple):
     headers: dict[str, Any]
 
     @classmethod
-    def restored(cls, stored: Mapping[str, Any]) -> Self:
+    def from_stored(cls, stored: Mapping[str, Any]) -> Self:
         """Return the message with these fields; others, from a newer release, are left out."""
         return cls(**{name: stored[name] for name in cls._fields})
 

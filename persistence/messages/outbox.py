@@ -2,16 +2,16 @@
 
 from uuid import UUID
 
-from persistence.engine.bulk import Inserts
+from persistence.engine.bulk import InsertBuffer
 from persistence.messages.models import OutgoingMessage
 from persistence.tables import outbox
 
 # Header of a replayed command: the time of its first attempt, and the id of its first dead letter.
 ORIGIN_HEADER = "retry-origin"
 # The kinds of messages that the relay publishes.
-EVENT = "event"
-REPLY = "reply"
-RETRY = "retry"  # in metrics: a waiting command
+EVENT_KIND = "event"
+REPLY_KIND = "reply"
+RETRY_KIND = "retry"  # in metrics: a waiting command
 
 
 def relay_name(component: str) -> str:
@@ -19,7 +19,7 @@ def relay_name(component: str) -> str:
     return f"{component}.outbox"
 
 
-class Outbox(Inserts):
+class Outbox(InsertBuffer):
     """The messages that one transaction adds to the outbox."""
 
     _table = outbox
@@ -27,7 +27,7 @@ class Outbox(Inserts):
 
     @property
     def kinds(self) -> set[str]:
-        return {EVENT if row["reply_to"] is None else REPLY for row in self._rows}
+        return {EVENT_KIND if row["reply_to"] is None else REPLY_KIND for row in self._rows}
 
     def add(
         self,

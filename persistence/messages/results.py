@@ -3,10 +3,10 @@
 from typing import Final, Literal, get_args
 
 # The status of a command in the inbox.
-Status = Literal["applied", "rejected", "failed", "retrying"]
+InboxStatus = Literal["applied", "rejected", "failed", "retrying"]
 # Besides these: `duplicate`, a command that the inbox knew already; `dead`, a dead letter without
 # an inbox row of its own; `ignored`, an event that came because a `reply_to` named our queue.
-Ending = Literal[Status, "duplicate", "dead", "ignored"]
+CommandResult = Literal[InboxStatus, "duplicate", "dead", "ignored"]
 
 APPLIED: Final = "applied"
 REJECTED: Final = "rejected"
@@ -16,4 +16,4 @@ DUPLICATE: Final = "duplicate"
 DEAD: Final = "dead"
 IGNORED: Final = "ignored"
 
-ENDINGS: tuple[Ending, ...] = (*get_args(Status), DUPLICATE, DEAD, IGNORED)
+COMMAND_RESULTS: tuple[CommandResult, ...] = (*get_args(InboxStatus), DUPLICATE, DEAD, IGNORED)

@@ -8,50 +8,52 @@ from uuid import UUID
 import sqlalchemy as sa
 
 from persistence.columns import Timestamp
-from persistence.config.masking import without_secrets
-from persistence.engine.bulk import Change, Inserts, Row
+from persistence.config.masking import mask_secrets
+from persistence.engine.bulk import InsertBuffer, Row, WriteStatement
 from persistence.engine.database import Transaction
-from persistence.engine.errors import driver_errors
-from persistence.engine.marks import EVER
-from persistence.engine.queries import OneOf, own
+from persistence.engine.errors import translate_driver_errors
+from persistence.engine.marks import EARLIEST_TIME
+from persistence.engine.queries import OneOf, select_for_component
 from persistence.messages.models import StoredCommand
 from persistence.messages.results import RETRYING
 from persistence.messages.wait_lists import make_first_rows_due
-from persistence.tables import NEVER, inbox, retries
+from persistence.tables import NEVER_DUE, inbox, retries
 
 # Why a command waits: for a lock, for another attempt, for its date, or behind others of its
 # aggregate. worker/consumer/decisions.py chooses the reason. A new one also belongs in the
 # console's macro `waits`, in docs/command-line.md and in docs/architecture.md.
-LOCK = "lock"
-ATTEMPT = "attempt"
-DATE = "date"
-TURN = "turn"
-REASONS = (LOCK, ATTEMPT, DATE, TURN)
+WAITS_FOR_LOCK = "lock"
+WAITS_FOR_ATTEMPT = "attempt"
+WAITS_FOR_DATE = "date"
+WAITS_FOR_TURN = "turn"
+WAIT_REASONS = (WAITS_FOR_LOCK, WAITS_FOR_ATTEMPT, WAITS_FOR_DATE, WAITS_FOR_TURN)
 NOTIFICATION_HORIZON = timedelta(seconds=1)  # The consumer's polling finds later rows in time.
 
-has_no_date = retries.c.reason.is_distinct_from(DATE)  # it waits for something else
+has_no_date = retries.c.reason.is_distinct_from(WAITS_FOR_DATE)  # it waits for something else
 # Whether the command of a row waits for the attempt that the row has.
-awaits = sa.and_(
+matches_inbox_attempt = sa.and_(
     inbox.c.component == retries.c.component,
     inbox.c.command_id == retries.c.command_id,
     inbox.c.status == RETRYING,
     inbox.c.attempt == retries.c.attempt,
 )
 # The offset makes PostgreSQL look up each key. Else it may read all that wait, for each command.
-awaited = sa.exists(sa.select(inbox.c.command_id).where(awaits).offset(0))
-MOST_ASKERS = 10  # for one command, besides that of its first sender
+is_awaited_by_inbox = sa.exists(
+    sa.select(inbox.c.command_id).where(matches_inbox_attempt).offset(0)
+)
+MAX_REPLY_ADDRESSES = 10  # for one command, besides that of its first sender
 
 # The `reply_to` and `correlation_id` with which a sender asks for the outcome.
-Asker = list[str | None]
+ReplyAddress = list[str | None]
 
 
-def unlocked(*conditions: sa.ColumnElement[bool]) -> sa.ColumnElement[bool]:
+def lock_unlocked_rows(*conditions: sa.ColumnElement[bool]) -> sa.ColumnElement[bool]:
     """Select and lock those of these rows that no other transaction has locked."""
     query = sa.select(retries.c.id).where(*conditions)
     return retries.c.id.in_(query.with_for_update(skip_locked=True))
 
 
-class RetryRow(NamedTuple):
+class WaitingRow(NamedTuple):
     """The row of a waiting command, without its message.
 
     The wait list of an aggregate consists of the rows with its key in `line`, ordered by `place`,
@@ -69,7 +71,7 @@ class RetryRow(NamedTuple):
     error: str | None
     starts: int
     due_at: datetime
-    askers: list[Asker]
+    askers: list[ReplyAddress]
 
     @property
     def list_key(self) -> UUID | None:
@@ -82,19 +84,19 @@ class RetryRow(NamedTuple):
 
     def is_ready(self, now: datetime) -> bool:
         """Tell whether it can run once it is first in its list and its aggregates are locked."""
-        if self.due_at <= now or self.due_at == NEVER:
+        if self.due_at <= now or self.due_at == NEVER_DUE:
             return True
-        return self.reason == LOCK and self.error is None and not self.starts
+        return self.reason == WAITS_FOR_LOCK and self.error is None and not self.starts
 
 
-ROW_COLUMNS = [retries.c[name] for name in RetryRow._fields]
+ROW_COLUMNS = [retries.c[name] for name in WaitingRow._fields]
 
 
-def row_of(values: Sequence[Any]) -> RetryRow:
+def waiting_row_from(values: Sequence[Any]) -> WaitingRow:
     """Return the row from a result that begins with `ROW_COLUMNS`."""
     row_id, command_id, attempt, line, joins, place, reason, error, starts, due_at = values[:10]
     askers = values[10] or []
-    return RetryRow(
+    return WaitingRow(
         row_id, command_id, attempt, line, joins, place or 0, reason, error, starts, due_at, askers
     )
 
@@ -112,28 +114,30 @@ def notification_channel(component: str) -> str:
 class RowLocks(NamedTuple):
     """The reply addresses of each row that we locked, and the rows that others hold."""
 
-    askers: dict[int, list[Asker]]
+    reply_addresses: dict[int, list[ReplyAddress]]
     held_by_others: set[int]
 
 
-class Retries(Inserts):
+class WaitingCommandStore(InsertBuffer):
     """The changes that one transaction makes to the waiting commands."""
 
     _table = retries
 
     def __init__(self, transaction: Transaction, component: str) -> None:
         super().__init__(transaction, component)
-        self._moves: list[dict[str, Any]] = []
+        self._postponements: list[dict[str, Any]] = []
         self._settled: set[UUID] = set()
         self._shortened_lines: set[UUID] = set()
-        self._askers: dict[int, list[Asker]] = {}  # by row
+        self._reply_addresses: dict[int, list[ReplyAddress]] = {}  # by row
 
     @property
     def next_due_at(self) -> datetime | None:
         """The earliest time at which a row is due because of this transaction, once written."""
         if self._shortened_lines:
-            return EVER
-        times = [row["due_at"] for row in self._rows] + [move["due"] for move in self._moves]
+            return EARLIEST_TIME
+        times = [row["due_at"] for row in self._rows] + [
+            move["due"] for move in self._postponements
+        ]
         return min(times, default=None)
 
     def add(
@@ -144,26 +148,26 @@ class Retries(Inserts):
         attempt: int | None = None,
         error: str | None = None,
         *,
-        reason: str = ATTEMPT,
+        reason: str = WAITS_FOR_ATTEMPT,
         line: UUID | None = None,
         place: int | None = None,
         joins: UUID | None = None,
         starts: int = 0,
-        askers: list[Asker] | None = None,
+        askers: list[ReplyAddress] | None = None,
     ) -> None:
-        """Store a waiting command. `RetryRow` explains the columns.
+        """Store a waiting command. `WaitingRow` explains the columns.
 
         Without a `place`, a row with a `line` becomes its last one. `error` tells why the previous
         attempt failed.
         """
         if place is None:
-            place = self._transaction.database.moment()
+            place = self._transaction.database.increasing_microseconds()
         row: Row = {"component": self._component, "command_id": command_id, "attempt": attempt}
         row |= {"body": command.body, "properties": command.properties, "askers": askers or None}
-        row |= {"due_at": due_at, "reason": reason, "error": error and without_secrets(error)}
+        row |= {"due_at": due_at, "reason": reason, "error": error and mask_secrets(error)}
         self._rows.append(row | {"line": line, "place": place, "joins": joins, "starts": starts})
 
-    def settled(self, command_id: UUID) -> None:
+    def delete_rows_of_command(self, command_id: UUID) -> None:
         """Delete the rows of the command's attempts. The next one must be added after this."""
         self._settled.add(command_id)
         for row in [row for row in self._rows if row["command_id"] == command_id]:
@@ -173,26 +177,28 @@ class Retries(Inserts):
 
     def find(
         self, command_id: UUID, attempt: int, *, lock: bool = True
-    ) -> tuple[RetryRow, StoredCommand] | None:
+    ) -> tuple[WaitingRow, StoredCommand] | None:
         """Return the command that waits for this attempt. A row of this transaction has no id."""
         for new in self._rows:
             if (new["command_id"], new["attempt"]) == (command_id, attempt):
                 new["askers"] = new["askers"] or []
-                values: list[Any] = [new.get(name) for name in RetryRow._fields]
-                return RetryRow(*values), StoredCommand(new["body"], new["properties"])
+                values: list[Any] = [new.get(name) for name in WaitingRow._fields]
+                return WaitingRow(*values), StoredCommand(new["body"], new["properties"])
         parameters = {"component": self._component, "command": command_id, "attempt": attempt}
         for row in self._transaction.read(_LOCK_ATTEMPT if lock else _READ_ATTEMPT, parameters):
-            return row_of(row), StoredCommand(row.body, row.properties)
+            return waiting_row_from(row), StoredCommand(row.body, row.properties)
         return None
 
     def lock(self, row_ids: Collection[int]) -> RowLocks:
         """Lock these rows, without waiting for any. A row that is gone is in neither result."""
         rows = self._transaction.read(_LOCK_ROWS, {"ids": list(row_ids)})
         for row_id, askers in rows:
-            self._askers.setdefault(row_id, askers or [])  # The batch may share an earlier list.
-        missing = [row_id for row_id in row_ids if row_id not in self._askers]
+            self._reply_addresses.setdefault(
+                row_id, askers or []
+            )  # The batch may share an earlier list.
+        missing = [row_id for row_id in row_ids if row_id not in self._reply_addresses]
         existing = self._transaction.read(_READ_IDS, {"ids": missing}) if missing else []
-        return RowLocks(self._askers, {row.id for row in existing})
+        return RowLocks(self._reply_addresses, {row.id for row in existing})
 
     def lock_commands(self, command_ids: Collection[UUID]) -> set[UUID]:
         """Lock the rows of these commands without waiting; return the commands that others hold."""
@@ -201,46 +207,50 @@ class Retries(Inserts):
         held_by_others = self.lock([row.id for row in rows]).held_by_others
         return {row.command_id for row in rows if row.id in held_by_others}
 
-    def add_asker(self, command_id: UUID, attempt: int, asker: Asker) -> None:
+    def add_reply_address(self, command_id: UUID, attempt: int, asker: ReplyAddress) -> None:
         """Have the outcome of a waiting command sent to one more address."""
         waiting = self.find(command_id, attempt)
         if waiting is None:
             return
         row, command = waiting
         # The list is shared with the batch, which replies to it if the command ends there.
-        askers = self._askers.get(row.id, row.askers)
+        askers = self._reply_addresses.get(row.id, row.askers)
         first = [command.properties.get(name) for name in ("reply_to", "correlation_id")]
-        if asker == first or asker in askers or len(askers) >= MOST_ASKERS:
+        if asker == first or asker in askers or len(askers) >= MAX_REPLY_ADDRESSES:
             return
         askers.append(asker)
         if row.id is not None:
-            with driver_errors():
-                self._transaction.execute(_SET_ASKERS, {"row": row.id, "addresses": askers})
+            with translate_driver_errors():
+                self._transaction.execute(
+                    _SET_REPLY_ADDRESSES, {"row": row.id, "addresses": askers}
+                )
 
     def postpone(
         self, row_id: int, due_at: datetime, reason: str | None = None, error: str | None = None
     ) -> None:
         """Have the same attempt made at `due_at`, in the same place. None changes no column."""
-        error = error and without_secrets(error)
-        self._moves.append({"row": row_id, "due": due_at, "why": reason, "new_error": error})
+        error = error and mask_secrets(error)
+        self._postponements.append(
+            {"row": row_id, "due": due_at, "why": reason, "new_error": error}
+        )
 
     @property
-    def changes(self) -> list[Change]:
+    def changes(self) -> list[WriteStatement]:
         """The deletion of the rows of settled commands, which comes before new rows are added."""
         if not self._settled:
             return []
         parameters = {"own": self._component, "ids": list(self._settled)}
-        return [Change(_DELETE_SETTLED, parameters, self._note_shortened_lines)]
+        return [WriteStatement(_DELETE_SETTLED, parameters, self._note_shortened_lines)]
 
     def _note_shortened_lines(self, lines: Sequence[UUID | None]) -> None:
         self._shortened_lines.update(filter(None, lines))
 
-    def write_moves(self) -> None:
+    def write_postponements(self) -> None:
         """Write the new times of the rows that were postponed."""
-        if self._moves:
-            self._transaction.execute(_MOVE, self._moves)
+        if self._postponements:
+            self._transaction.execute(_POSTPONE, self._postponements)
 
-    def write_turns(self) -> None:
+    def advance_wait_lists(self) -> None:
         """Make the new first row of each list due, and notify the consumer."""
         transaction = self._transaction
         if self._shortened_lines:
@@ -258,7 +268,7 @@ def notify_consumer(connection: sa.Connection, component: str) -> None:
 
 _NOTIFY = sa.select(sa.func.pg_notify(sa.bindparam("channel"), ""))
 _READ_ATTEMPT = (
-    own(retries, *ROW_COLUMNS, retries.c.body, retries.c.properties)
+    select_for_component(retries, *ROW_COLUMNS, retries.c.body, retries.c.properties)
     .where(retries.c.command_id == sa.bindparam("command"))
     .where(retries.c.attempt == sa.bindparam("attempt"))
     .limit(1)
@@ -272,12 +282,14 @@ _READ_IDS_OF_COMMANDS = sa.select(retries.c.id, retries.c.command_id).where(
 )
 # In updates and deletions, no parameter may have the name of a column.
 _UPDATE_ROW = retries.update().where(retries.c.id == sa.bindparam("row"))
-_MOVE = _UPDATE_ROW.values(
+_POSTPONE = _UPDATE_ROW.values(
     due_at=sa.bindparam("due", type_=Timestamp),
     reason=sa.func.coalesce(sa.bindparam("why", type_=sa.Text), retries.c.reason),
     error=sa.func.coalesce(sa.bindparam("new_error", type_=sa.Text), retries.c.error),
 )
-_SET_ASKERS = _UPDATE_ROW.values(askers=sa.bindparam("addresses", type_=retries.c.askers.type))
+_SET_REPLY_ADDRESSES = _UPDATE_ROW.values(
+    askers=sa.bindparam("addresses", type_=retries.c.askers.type)
+)
 _DELETE_SETTLED = (
     retries.delete()
     .where(retries.c.component == sa.bindparam("own"), OneOf(retries.c.command_id))

@@ -15,7 +15,7 @@ import sqlalchemy as sa
 
 from persistence.columns import Timestamp
 from persistence.engine.database import Transaction
-from persistence.tables import NEVER, retries
+from persistence.tables import NEVER_DUE, retries
 
 # Returns the query for the ids of one part of the list with the given key, in their order.
 ListPart = Callable[[sa.ColumnElement[Any]], sa.Select[Any]]
@@ -104,7 +104,7 @@ def make_first_rows_due(transaction: Transaction, component: str, keys: Iterable
 @cache
 def _making_first_rows_due(is_postgresql: bool) -> sa.Update:
     firsts = first_rows_of_lists(line_rows, [retries.c.id], is_postgresql=is_postgresql)
-    stalled = firsts.where(retries.c.due_at == NEVER).with_for_update(skip_locked=True)
+    stalled = firsts.where(retries.c.due_at == NEVER_DUE).with_for_update(skip_locked=True)
     return retries.update().where(has_id_in(stalled, is_postgresql)).values(due_at=NOW)
 
 

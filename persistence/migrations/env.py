@@ -14,10 +14,10 @@ from alembic.operations import MigrationScript
 from alembic.script.revision import tuple_rev_as_scalar
 from alembic.util import CommandError
 
-from persistence.config.environment import WrongVariable, database_url
+from persistence.config.environment import InvalidVariable, read_database_url
 from persistence.config.project import program
 from persistence.engine.database import Database
-from persistence.engine.errors import MigrationMissing, Unsuitable
+from persistence.engine.errors import MigrationMissing, UnsuitableDatabase
 from persistence.schema.comparing import alembic_options
 from persistence.schema.history import histories, load_all_tables
 from persistence.schema.rendering import flatten
@@ -36,7 +36,7 @@ def finish_drafts(_: object, __: object, drafts: list[MigrationScript]) -> None:
             draft.rev_id = history.next_name(draft.message or "")
             context.script.file_template = "%(rev)s"
         if draft.head in (None, "head"):  # The command line passes None.
-            draft.head = tuple_rev_as_scalar(history.before(name))  # type: ignore[assignment]  # takes several
+            draft.head = tuple_rev_as_scalar(history.parents_of(name))  # type: ignore[assignment]  # takes several
             draft.splice = True  # The other branch may begin at the same revision.
 
 
@@ -45,7 +45,7 @@ def refuse_type_changes(draft: MigrationScript) -> None:
     for operations in draft.upgrade_ops_list:
         for operation in flatten(operations):
             if getattr(operation, "modify_type", None) is not None:
-                raise Unsuitable(
+                raise UnsuitableDatabase(
                     f"The type of {operation.table_name}.{operation.column_name} has changed.",
                     f'Write this migration with `{program()} new migration "what it does"`.',
                 )
@@ -59,7 +59,9 @@ context.script.revision_map = history.script.revision_map
 script = StringIO()  # The output of `--sql` is printed only if all migrations succeed.
 try:
     with (
-        Database(database_url("DATABASE_URL", "sqlite:///component.db", warn), None) as database,
+        Database(
+            read_database_url("DATABASE_URL", "sqlite:///component.db", warn), None
+        ) as database,
         database.engine.connect() as connection,
     ):
         context.configure(
@@ -73,7 +75,7 @@ try:
         )
         with context.begin_transaction():
             context.run_migrations()
-except (WrongVariable, Unsuitable) as error:
+except (InvalidVariable, UnsuitableDatabase) as error:
     raise CommandError(str(error)) from error
 except Exception as error:  # A migration can raise anything.
     if not context.is_offline_mode():

@@ -5,4 +5,4 @@ from persistence.operations import replays as _replays
 __all__ = ["Operation", "Operations"]
 
 Operation = _replays.Operation
-Operations = _replays.Operations
+Operations = _replays.OperationStore

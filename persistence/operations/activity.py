@@ -13,11 +13,11 @@ from persistence.tables import dead_letters, inbox
 MAX_CHARTED_ROWS = 100_000  # only this many of a table's latest rows are counted
 
 # The series that can be counted: a time column, and the column by which the counts are split.
-ENDED = (inbox.c.recorded_at, inbox.c.status)  # includes the status `retrying`
-DIED = (dead_letters.c.died_at, dead_letters.c.kind)
+COMMANDS_BY_STATUS = (inbox.c.recorded_at, inbox.c.status)  # includes the status `retrying`
+DEAD_LETTERS_BY_KIND = (dead_letters.c.died_at, dead_letters.c.kind)
 
 
-def past(
+def count_per_interval(
     database: Database,
     component: str,
     series: tuple[Any, Any],

@@ -16,19 +16,19 @@ import sqlalchemy as sa
 from persistence.engine.database import Database
 from persistence.operations.paging import read_pages
 from persistence.operations.texts import FORGOTTEN
-from persistence.retention import Ending, old_ids
+from persistence.retention import PurgeRule, select_expired_ids
 from persistence.tables import audit
 
-READ = "read"  # the audit action for viewing message bodies or other text from senders
-PAGE = 100  # audit entries per query; each may be a megabyte large
+READ_ACTION = "read"  # the audit action for viewing message bodies or other text from senders
+AUDIT_ENTRIES_PER_PAGE = 100  # audit entries per query; each may be a megabyte large
 
-_is_expired = audit.c.id.in_(old_ids(audit, audit.c.at))
+_is_expired = audit.c.id.in_(select_expired_ids(audit, audit.c.at))
 _retention_parameters: list[Any] = [
     sa.bindparam(name) for name in ("own", "since", "border", "limit")
 ]
 # A trigger allows deletion only after the action has been redacted. On PostgreSQL, both steps run
 # in a function with the rights of the table's owner.
-OLD_ENTRIES = Ending(
+AUDIT_RETENTION = PurgeRule(
     (
         audit.update().where(_is_expired).values(action=FORGOTTEN),
         audit.delete().where(_is_expired, audit.c.action == FORGOTTEN).returning(audit.c.id),
@@ -58,7 +58,7 @@ class AuditEntry:
     os_user: str | None
 
 
-def keep_for(database: Database, days: float | None) -> None:
+def store_audit_retention_days(database: Database, days: float | None) -> None:
     """Store in PostgreSQL the age from which other roles may delete audit entries.
 
     Only the owner of the tables can do this. With None, other roles may delete no entry.
@@ -75,7 +75,7 @@ def keep_for(database: Database, days: float | None) -> None:
     )
 
 
-def record(
+def add_audit_entry(
     database: Database, component: str, actor: str, action: str, parameters: dict[str, Any]
 ) -> None:
     """Add an audit entry in a transaction of its own. Call this before the operation runs.
@@ -89,7 +89,7 @@ def record(
     """
     insert = audit.insert().values(
         at=database.now(),
-        os_user=user(),
+        os_user=os_user_name(),
         component=component,
         actor=actor,
         action=action,
@@ -98,7 +98,7 @@ def record(
     database.write(insert)
 
 
-def user() -> str:
+def os_user_name() -> str:
     """Return the name of the operating system's user. Environment variables cannot fake it."""
     try:
         return getpwuid(os.getuid()).pw_name
@@ -106,7 +106,7 @@ def user() -> str:
         return f"user {os.getuid()}"
 
 
-class AuditEntries:
+class AuditLogReader:
     """Read the audit log of one component, optionally filtered.
 
     Args:
@@ -148,5 +148,5 @@ class AuditEntries:
 
     def all(self) -> Iterator[AuditEntry]:
         """Yield all entries, the oldest first."""
-        for page in read_pages(self._database, self._query, PAGE, audit.c.id):
+        for page in read_pages(self._database, self._query, AUDIT_ENTRIES_PER_PAGE, audit.c.id):
             yield from (AuditEntry(*row) for row in page)

@@ -5,10 +5,10 @@ from typing import Any, NamedTuple
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
-from persistence.engine.queries import own
+from persistence.engine.queries import select_for_component
 from persistence.messages import retries as waiting
-from persistence.messages.dead_letters import KINDS
-from persistence.operations.processes import Process, processes
+from persistence.messages.dead_letters import DEAD_LETTER_KINDS
+from persistence.operations.processes import ProcessStatus, list_processes
 from persistence.operations.selection import letter_is_not_on_hold
 from persistence.tables import dead_letters, outbox, retries
 
@@ -19,7 +19,9 @@ _row_limit = sa.bindparam("max_rows", type_=sa.Integer)
 
 def select_capped_count(table: sa.Table, *conditions: sa.ColumnElement[bool]) -> sa.Select[Any]:
     """Build a query that counts a component's rows, up to the parameter `max_rows`."""
-    counted_rows = own(table, table.c.id).where(*conditions).limit(_row_limit).subquery()
+    counted_rows = (
+        select_for_component(table, table.c.id).where(*conditions).limit(_row_limit).subquery()
+    )
     return sa.select(sa.func.count()).select_from(counted_rows)
 
 
@@ -28,7 +30,9 @@ def select_in_one_row(*queries: sa.Select[Any]) -> sa.Select[Any]:
     return sa.select(*(query.scalar_subquery() for query in queries))
 
 
-_event_timestamps = own(outbox, outbox.c.timestamp).where(outbox.c.reply_to.is_(None))
+_event_timestamps = select_for_component(outbox, outbox.c.timestamp).where(
+    outbox.c.reply_to.is_(None)
+)
 _SELECT_TOTALS = select_in_one_row(
     select_capped_count(outbox),
     _event_timestamps.order_by(outbox.c.id).limit(1),
@@ -36,14 +40,14 @@ _SELECT_TOTALS = select_in_one_row(
 )
 
 _body_size = sa.func.length(retries.c.body).label("body_size")
-_commands = own(retries, retries.c.reason, _body_size).limit(_row_limit).subquery()
+_commands = select_for_component(retries, retries.c.reason, _body_size).limit(_row_limit).subquery()
 _SELECT_WAITING_BY_REASON = sa.select(
     _commands.c.reason, sa.func.count(), sa.func.sum(_commands.c.body_size)
 ).group_by(_commands.c.reason)
 
 _is_alerting = sa.case((letter_is_not_on_hold(sa.bindparam("component")), 1), else_=0)
 _letters = (
-    own(dead_letters, dead_letters.c.kind, _is_alerting.label("is_alerting"))
+    select_for_component(dead_letters, dead_letters.c.kind, _is_alerting.label("is_alerting"))
     .limit(_row_limit)
     .subquery()
 )
@@ -71,27 +75,29 @@ class Backlog(NamedTuple):
     retries: int
     dead_letters: dict[str, int]
     alerting: dict[str, int]
-    processes: list[Process]
+    processes: list[ProcessStatus]
     waiting: dict[str, int]
     waiting_bytes: dict[str, int]
 
 
-def backlog(database: Database, component: str) -> Backlog:
+def read_backlog(database: Database, component: str) -> Backlog:
     """Count the unfinished work of a component. May raise `PersistenceError`."""
     parameters = {"component": component, "max_rows": MAX_COUNTED_ROWS}
     ((outbox_count, oldest_event, undated_count),) = database.read(_SELECT_TOTALS, parameters)
 
     # Report 0 for each kind, or Prometheus would not see its first dead letter as an increase.
-    letter_counts = dict.fromkeys(KINDS, 0)
-    alerting_counts = dict.fromkeys(KINDS, 0)
+    letter_counts = dict.fromkeys(DEAD_LETTER_KINDS, 0)
+    alerting_counts = dict.fromkeys(DEAD_LETTER_KINDS, 0)
     for kind, count, alerting_count in database.read(_SELECT_DEAD_LETTERS_BY_KIND, parameters):
         letter_counts[kind] = count
         alerting_counts[kind] = alerting_count
 
-    not_stopped = [process for process in processes(database, component) if not process.has_stopped]
+    not_stopped = [
+        process for process in list_processes(database, component) if not process.has_stopped
+    ]
 
-    waiting_counts = dict.fromkeys(waiting.REASONS, 0)
-    waiting_bytes = dict.fromkeys(waiting.REASONS, 0)
+    waiting_counts = dict.fromkeys(waiting.WAIT_REASONS, 0)
+    waiting_bytes = dict.fromkeys(waiting.WAIT_REASONS, 0)
     for reason, count, total_size in database.read(_SELECT_WAITING_BY_REASON, parameters):
         waiting_counts[reason] = count
         waiting_bytes[reason] = int(total_size)

@@ -14,7 +14,7 @@ from persistence.operations.paging import unindexed_on_sqlite
 from persistence.tables import inbox, outbox
 
 # A search reads only this many of the latest commands or unsent events, because no index helps it.
-SEARCHED = 20_000
+MAX_SEARCHED_ROWS = 20_000
 AGGREGATE_ID_HEADER = "aggregate-id"
 CAUSATION_ID_HEADER = "causation-id"
 
@@ -23,10 +23,10 @@ _SELECT_INBOX_ENTRIES = select(
 )
 
 # An event and the time at which its command ended. The time is None if the event is still unsent.
-KnownEvent = tuple[OutgoingMessage, datetime | None]
+EventWithTime = tuple[OutgoingMessage, datetime | None]
 
 
-class KnownCommand(NamedTuple):
+class CommandStatus(NamedTuple):
     """The state of a command, as the inbox records it.
 
     Attributes:
@@ -46,7 +46,7 @@ class KnownCommand(NamedTuple):
     aggregate_id: str | None = None
 
 
-class Commands:
+class CommandReader:
     """Read the commands that a component has received. Methods may raise `PersistenceError`."""
 
     def __init__(self, database: Database, component: str) -> None:
@@ -54,21 +54,21 @@ class Commands:
         self._component = component
         is_own = unindexed_on_sqlite(database.engine.dialect, inbox.c.component) == component
         self._latest = _SELECT_INBOX_ENTRIES.where(is_own).order_by(inbox.c.recorded_at.desc())
-        self._searched = self._latest.limit(SEARCHED).subquery()
+        self._searched = self._latest.limit(MAX_SEARCHED_ROWS).subquery()
         self._aggregate_id = self._searched.c.outcome[("headers", AGGREGATE_ID_HEADER)].as_string()
 
-    def find(self, command_id: UUID) -> KnownCommand | None:
+    def find(self, command_id: UUID) -> CommandStatus | None:
         """Return the command with this id, or None if the inbox does not have it."""
         query = _SELECT_INBOX_ENTRIES.where(
             inbox.c.component == self._component, inbox.c.command_id == command_id
         )
         return next(iter(self._read(query)), None)
 
-    def newest(self, limit: int) -> list[KnownCommand]:
+    def newest(self, limit: int) -> list[CommandStatus]:
         """Return the latest commands, the newest first."""
         return self._read(_newest_first(self._latest.limit(limit).subquery()))
 
-    def search_outcomes(self, limit: int, text: str, *, is_id: bool) -> list[KnownCommand]:
+    def search_outcomes(self, limit: int, text: str, *, is_id: bool) -> list[CommandStatus]:
         """Find recent commands whose outcome has this aggregate id, correlation id or body text.
 
         If the text is a UUID (`is_id`), only the bodies of rejections are searched.
@@ -92,28 +92,28 @@ class Commands:
             select(outbox)
             .where(outbox.c.component == self._component, outbox.c.reply_to.is_(None))
             .order_by(outbox.c.id)
-            .limit(SEARCHED)
+            .limit(MAX_SEARCHED_ROWS)
             .subquery()
         )
         query = select(next_events).where(next_events.c.headers[header].as_string() == str(value))
         rows = self._database.read(query.order_by(next_events.c.id.desc()).limit(limit))
-        return [OutgoingMessage.restored(row._asdict()) for row in rows]
+        return [OutgoingMessage.from_stored(row._asdict()) for row in rows]
 
-    def events_of(self, aggregate_id: UUID, limit: int) -> list[KnownEvent]:
+    def events_of(self, aggregate_id: UUID, limit: int) -> list[EventWithTime]:
         """Return the known events of an aggregate, the newest first.
 
         These are its unsent events and the first event of each command, which the inbox keeps.
         """
         unsent_events = self.unsent_events(AGGREGATE_ID_HEADER, aggregate_id, limit)
         unsent_by_id = {event.message_id: event for event in unsent_events}
-        events: list[KnownEvent] = [(event, None) for event in unsent_by_id.values()]
+        events: list[EventWithTime] = [(event, None) for event in unsent_by_id.values()]
         query = _newest_first(self._searched).where(self._aggregate_id == str(aggregate_id))
         for command in self._read(query.limit(limit)):
             if command.outcome and command.outcome.message_id not in unsent_by_id:
                 events.append((command.outcome, command.at))
         return events[:limit]
 
-    def _read(self, query: Select[Any]) -> list[KnownCommand]:
+    def _read(self, query: Select[Any]) -> list[CommandStatus]:
         return [_command_from_inbox_row(row) for row in self._database.read(query)]
 
 
@@ -130,11 +130,11 @@ def _newest_first(entries: Subquery) -> Select[Any]:
     )
 
 
-def _command_from_inbox_row(row: Any) -> KnownCommand:
+def _command_from_inbox_row(row: Any) -> CommandStatus:
     state = "waiting" if row.status == RETRYING else row.status
-    command = KnownCommand(row.command_id, state, row.recorded_at, row.attempt)
+    command = CommandStatus(row.command_id, state, row.recorded_at, row.attempt)
     if not row.outcome:
         return command
     aggregate_id = row.outcome.get("aggregate_id", row.outcome["headers"].get(AGGREGATE_ID_HEADER))
-    outcome = OutgoingMessage.restored(row.outcome)
+    outcome = OutgoingMessage.from_stored(row.outcome)
     return command._replace(outcome=outcome, aggregate_id=aggregate_id)

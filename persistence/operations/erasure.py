@@ -11,10 +11,10 @@ import sqlalchemy as sa
 from persistence import tables
 from persistence.columns import metadata
 from persistence.engine.database import Database
-from persistence.engine.errors import driver_errors
+from persistence.engine.errors import translate_driver_errors
 from persistence.operations.paging import read_pages
-from persistence.operations.texts import Sought
-from persistence.tables import MACHINERY, PERSONAL, audit, inbox
+from persistence.operations.texts import PersonSearch
+from persistence.tables import PERSONAL_DATA, WORKER_TABLES, audit, inbox
 
 SEARCHED_ROWS_PER_PAGE = 100  # each row may be a megabyte large
 
@@ -27,7 +27,7 @@ _REDACTED_TABLES = (tables.dead_letter_groups, tables.operations, audit)
 _SEARCHED_TABLES = (*PENDING_MESSAGE_TABLES, *_CONTENT_TABLES, *_REDACTED_TABLES)
 
 
-class Traces:
+class PersonalData:
     """The rows that mention one person, who is identified by a text or an id.
 
     Rows are read in pages and compared in Python: no database knows every way to write a text, and
@@ -46,7 +46,7 @@ class Traces:
         self._database = database
         self._read_database = read_database
         self._component = component
-        self._search = Sought(text)
+        self._search = PersonSearch(text)
 
     def count(self, searched_tables: Iterable[sa.Table] = _SEARCHED_TABLES) -> Counter[str]:
         """Count the matching rows by table name. Tables without a match are omitted."""
@@ -56,14 +56,14 @@ class Traces:
                 counts[table.name] += len(rows)
         return counts
 
-    def count_of_aggregates(self) -> Counter[str]:
+    def count_in_aggregate_tables(self) -> Counter[str]:
         """Count the matches in the aggregates' tables and in `removed`. `erase` keeps these."""
-        with driver_errors(), self._read_database.engine.connect() as connection:
+        with translate_driver_errors(), self._read_database.engine.connect() as connection:
             existing_names = sa.inspect(connection).get_table_names()
         aggregate_tables = [
             table
             for table in metadata.sorted_tables
-            if table not in MACHINERY and table.name in existing_names
+            if table not in WORKER_TABLES and table.name in existing_names
         ]
         return self.count([*aggregate_tables, tables.removed])
 
@@ -76,7 +76,7 @@ class Traces:
         """Delete or redact the matching rows, except for waiting commands and unsent messages."""
         for table in (*_CONTENT_TABLES, *_REDACTED_TABLES):
             for rows in self._matching_pages(table):
-                with driver_errors(), self._database.engine.begin() as connection:
+                with translate_driver_errors(), self._database.engine.begin() as connection:
                     # All writers change rows in the order of their keys, which avoids deadlocks.
                     for row in rows:
                         connection.execute(self._erasing_statement(table, row))
@@ -117,7 +117,7 @@ class Traces:
 
     def _row_conditions(self, table: sa.Table) -> list[sa.ColumnElement[bool]]:
         """Return the conditions for the rows of a table that need to be searched."""
-        if table not in MACHINERY:
+        if table not in WORKER_TABLES:
             return []
         component: sa.ColumnElement[str] = table.c.component
         if not component.primary_key:
@@ -130,7 +130,7 @@ class Traces:
 
     def _stream_pages(self, query: sa.Select[Any]) -> Iterator[Sequence[sa.Row[Any]]]:
         """Yield pages from one cursor, for a table that has no primary key to page by."""
-        with driver_errors(), self._read_database.engine.connect() as connection:
+        with translate_driver_errors(), self._read_database.engine.connect() as connection:
             streaming = connection.execution_options(yield_per=SEARCHED_ROWS_PER_PAGE)
             yield from streaming.execute(query).partitions()
 
@@ -138,13 +138,13 @@ class Traces:
         """Return the redacted value of each matching column. In JSON, only strings are redacted."""
         values = {}
         for column in table.c:
-            if column.info != PERSONAL:
+            if column.info != PERSONAL_DATA:
                 continue
             text = row._mapping[column.key]
             if not self._search.is_in(text):
                 continue
             stored = json.loads(text) if isinstance(column.type, sa.JSON) else text
-            redacted = self._search.without(stored)
+            redacted = self._search.redact(stored)
             if redacted != stored:
                 values[column.key] = redacted
         return values
@@ -157,7 +157,7 @@ def _searched_columns(table: sa.Table) -> list[sa.ColumnElement[Any]]:
     """
     columns: list[sa.ColumnElement[Any]] = []
     for column in table.c:
-        if table in MACHINERY and column.info != PERSONAL:
+        if table in WORKER_TABLES and column.info != PERSONAL_DATA:
             continue
         if isinstance(column.type, sa.LargeBinary):
             columns.append(column)
@@ -171,5 +171,5 @@ def _key_columns(table: sa.Table) -> list[sa.Label[Any]]:
     return [
         column.label(f"key_{column.name}")
         for column in table.primary_key
-        if table not in MACHINERY or column.name != "component"
+        if table not in WORKER_TABLES or column.name != "component"
     ]

@@ -10,9 +10,14 @@ from typing import Any
 
 import sqlalchemy as sa
 
-from persistence.config.masking import without_secrets
+from persistence.config.masking import mask_secrets
 from persistence.engine.database import Database
-from persistence.operations.selection import EVERY, GROUP_IS_ON_HOLD, SelectedLetters, Selection
+from persistence.operations.selection import (
+    ALL_DEAD_LETTERS,
+    GROUP_IS_ON_HOLD,
+    DeadLetterSelection,
+    SelectedLetters,
+)
 from persistence.tables import dead_letter_groups, dead_letters
 
 TREND_HOURS = 24  # how far back the hourly counts of a group reach
@@ -23,7 +28,7 @@ _group = dead_letter_groups.c
 
 
 @dataclass(frozen=True)
-class Group:
+class DeadLetterGroup:
     """The dead letters that have one cause.
 
     Attributes:
@@ -76,7 +81,7 @@ class Group:
         return self.held_count is not None and self.count > self.held_count
 
 
-class Groups:
+class DeadLetterGroups:
     """Read and annotate the groups of a component's dead letters.
 
     Every method raises `PersistenceError` if the database fails.
@@ -90,7 +95,9 @@ class Groups:
         self._database = database
         self._component = component
 
-    def largest(self, limit: int, chosen: Selection = EVERY) -> list[Group]:
+    def largest(
+        self, limit: int, chosen: DeadLetterSelection = ALL_DEAD_LETTERS
+    ) -> list[DeadLetterGroup]:
         """Return the groups that have the most dead letters.
 
         Args:
@@ -125,12 +132,12 @@ class Groups:
                 sa.func.count().label("letters"),
                 sa.func.count(_letter.fingerprint.distinct()).label("causes"),
             )
-            .where(*EVERY.conditions(self._component, self._database.engine.dialect))
+            .where(*ALL_DEAD_LETTERS.conditions(self._component, self._database.engine.dialect))
             .group_by(_letter.kind, _letter.type)
         )
         return self._database.read(query)
 
-    def find(self, fingerprint: str) -> Group | None:
+    def find(self, fingerprint: str) -> DeadLetterGroup | None:
         """Look up one group.
 
         Args:
@@ -139,9 +146,9 @@ class Groups:
         Returns:
             The group, or None if it has no dead letters.
         """
-        return next(iter(self.largest(1, Selection(group=fingerprint))), None)
+        return next(iter(self.largest(1, DeadLetterSelection(group=fingerprint))), None)
 
-    def held(self) -> list[Group]:
+    def held(self) -> list[DeadLetterGroup]:
         """List the groups on hold.
 
         Returns:
@@ -224,15 +231,15 @@ def _samples_of_largest_groups(
     )
 
 
-def _build_group(samples: Sequence[Any], trend: list[int]) -> Group:
+def _build_group(samples: Sequence[Any], trend: list[int]) -> DeadLetterGroup:
     """Build a group from the rows of its newest dead letters, the newest first."""
     newest = samples[0]
-    return Group(
+    return DeadLetterGroup(
         id=newest.fingerprint,
         count=newest.letters,
         kind=newest.kind,
         type=newest.type,
-        reason=without_secrets(newest.reason),
+        reason=mask_secrets(newest.reason),
         first_at=newest.first_at,
         last_at=newest.last_at,
         trend=trend,

@@ -6,9 +6,9 @@ from itertools import islice
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
-from persistence.engine.errors import driver_errors
-from persistence.engine.locks import lock
-from persistence.messages.dead_letters import DeadLetterView, words
+from persistence.engine.errors import translate_driver_errors
+from persistence.engine.locks import create_lock
+from persistence.messages.dead_letters import DeadLetterView, masked_text_columns
 from persistence.tables import dead_letters
 
 LETTERS_PER_IMPORT_TRANSACTION = 200
@@ -17,7 +17,7 @@ _COPIED_COLUMNS = {column.name for column in dead_letters.c} - {"id", "component
 _DUPLICATE_KEY_COLUMNS = ("component", "died_at", "kind", "command_id", "body")
 
 
-def import_letters(
+def import_dead_letters(
     database: Database, component: str, letters: Iterable[DeadLetterView]
 ) -> tuple[int, int]:
     """Store dead letters under new ids, and skip those that are already stored.
@@ -39,8 +39,8 @@ def import_letters(
     stored_count = 0
     given_count = 0
     remaining = iter(letters)
-    with driver_errors(), database.autocommit_connection() as lock_connection:
-        import_lock = lock(database, lock_connection, f"{component} import")
+    with translate_driver_errors(), database.autocommit_connection() as lock_connection:
+        import_lock = create_lock(database, lock_connection, f"{component} import")
         import_lock.acquire(wait=True)
         try:
             while batch := list(islice(remaining, LETTERS_PER_IMPORT_TRANSACTION)):
@@ -56,7 +56,7 @@ def import_letters(
 def _store_if_new(connection: sa.Connection, component: str, letter: DeadLetterView) -> bool:
     """Insert a dead letter unless it is a duplicate. Return whether it was inserted."""
     row = {name: getattr(letter, name) for name in _COPIED_COLUMNS}
-    row.update(words(letter), component=component)
+    row.update(masked_text_columns(letter), component=component)
     is_duplicate = [dead_letters.c[name] == row[name] for name in _DUPLICATE_KEY_COLUMNS]
     if connection.execute(sa.select(dead_letters.c.id).where(*is_duplicate).limit(1)).first():
         return False

@@ -8,10 +8,10 @@ from typing import Any
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
-from persistence.messages.dead_letters import MAX_BODY_BYTES, DeadLetterView, view
+from persistence.messages.dead_letters import MAX_BODY_BYTES, DeadLetterView, dead_letter_view
 from persistence.messages.outbox import ORIGIN_HEADER
 from persistence.operations import paging
-from persistence.operations.selection import EVERY, SelectedLetters, Selection
+from persistence.operations.selection import ALL_DEAD_LETTERS, DeadLetterSelection, SelectedLetters
 from persistence.tables import dead_letters
 
 _letter = dead_letters.c
@@ -22,7 +22,7 @@ _SELECT_WITH_SHORTENED_BODY = sa.select(
 _origin_header = _letter.properties[("headers", ORIGIN_HEADER)].as_string().label("origin")
 
 
-class DeadLetterViews:
+class DeadLetterReader:
     """Read the dead letters of one component.
 
     Every method raises `PersistenceError` if the database fails.
@@ -37,7 +37,7 @@ class DeadLetterViews:
         self._component = component
 
     def newest(
-        self, chosen: Selection, limit: int, before: int | None = None
+        self, chosen: DeadLetterSelection, limit: int, before: int | None = None
     ) -> list[DeadLetterView]:
         """Return one page of dead letters, the newest first.
 
@@ -55,7 +55,7 @@ class DeadLetterViews:
         return self._read(query.order_by(_letter.id.desc()).limit(limit))
 
     def oldest(
-        self, chosen: Selection, limit: int, after: int | None = None
+        self, chosen: DeadLetterSelection, limit: int, after: int | None = None
     ) -> list[DeadLetterView]:
         """Return one page of dead letters, the oldest first.
 
@@ -92,7 +92,7 @@ class DeadLetterViews:
             Each dead letter with all of its stored body. Each batch is ordered by id.
         """
         for batch in self.batches(ids):
-            conditions = self._select(Selection(ids=tuple(batch))).conditions()
+            conditions = self._select(DeadLetterSelection(ids=tuple(batch))).conditions()
             yield from self._read(sa.select(dead_letters).where(*conditions).order_by(_letter.id))
 
     def batches(self, ids: Sequence[int]) -> Iterator[list[int]]:
@@ -106,7 +106,7 @@ class DeadLetterViews:
         """
         return paging.ids_in_batches(self._database, ids, _letter.id)
 
-    def walk(self, chosen: Selection) -> Iterator[DeadLetterView]:
+    def walk(self, chosen: DeadLetterSelection) -> Iterator[DeadLetterView]:
         """Iterate over any number of dead letters, with bounded memory.
 
         Args:
@@ -119,7 +119,7 @@ class DeadLetterViews:
         while page := list(islice(rows, paging.IDS_PER_PAGE)):
             yield from self.find_many([row.id for row in page])
 
-    def count(self, chosen: Selection) -> int:
+    def count(self, chosen: DeadLetterSelection) -> int:
         """Count dead letters.
 
         Args:
@@ -136,10 +136,12 @@ class DeadLetterViews:
         Returns:
             The id, or 0 if there are no dead letters.
         """
-        query = sa.select(sa.func.max(_letter.id)).where(*self._select(EVERY).conditions())
+        query = sa.select(sa.func.max(_letter.id)).where(
+            *self._select(ALL_DEAD_LETTERS).conditions()
+        )
         return self._database.read(query)[0][0] or 0
 
-    def ids_in_replay_order(self, chosen: Selection) -> list[int]:
+    def ids_in_replay_order(self, chosen: DeadLetterSelection) -> list[int]:
         """List dead letters in the order in which their commands were first attempted.
 
         Args:
@@ -157,11 +159,13 @@ class DeadLetterViews:
     last = last_id
     in_order = ids_in_replay_order
 
-    def _select(self, selection: Selection, *conditions: sa.ColumnElement[bool]) -> SelectedLetters:
+    def _select(
+        self, selection: DeadLetterSelection, *conditions: sa.ColumnElement[bool]
+    ) -> SelectedLetters:
         return SelectedLetters(self._database, self._component, selection, *conditions)
 
     def _read(self, query: sa.Select[Any]) -> list[DeadLetterView]:
-        return [view(row) for row in self._database.read(query)]
+        return [dead_letter_view(row) for row in self._database.read(query)]
 
 
 def origin_header_for(letter: DeadLetterView) -> str:

@@ -9,11 +9,15 @@ from uuid import UUID
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
-from persistence.engine.errors import Conflict, Doubtful, driver_errors
-from persistence.engine.queries import own
-from persistence.engine.sessions import APPLICATION
+from persistence.engine.errors import (
+    AmbiguousDatabaseError,
+    TransactionConflict,
+    translate_driver_errors,
+)
+from persistence.engine.queries import select_for_component
+from persistence.engine.sessions import APPLICATION_NAME
 from persistence.messages import retries as waiting
-from persistence.tables import MACHINERY, retries
+from persistence.tables import WORKER_TABLES, retries
 
 MAX_LISTED_WAIT_LISTS = 1000
 
@@ -32,13 +36,15 @@ _SELECT_LOCK_HOLDERS = sa.text("""
         AND pid NOT IN (SELECT pid FROM waits WHERE mode <> 'AccessExclusiveLock')
         AND coalesce(xact_start < now() - interval '2 s', application_name NOT LIKE :ours)
     GROUP BY pid, usename, application_name, xact_start, backend_xid::text ORDER BY xact_start, pid
-""").bindparams(ours=f"{APPLICATION} %")
+""").bindparams(ours=f"{APPLICATION_NAME} %")
 
 _locked_aggregate_ids = (
-    own(retries, retries.c.line).where(retries.c.reason == waiting.LOCK).correlate(None)
+    select_for_component(retries, retries.c.line)
+    .where(retries.c.reason == waiting.WAITS_FOR_LOCK)
+    .correlate(None)
 )
 _SELECT_BLOCKED_WAIT_LISTS = (
-    own(retries, retries.c.line, sa.func.count(), sa.func.min(retries.c.place))
+    select_for_component(retries, retries.c.line, sa.func.count(), sa.func.min(retries.c.place))
     .where(retries.c.line.in_(_locked_aggregate_ids))
     .group_by(retries.c.line)
     .order_by(sa.func.count().desc())
@@ -46,7 +52,7 @@ _SELECT_BLOCKED_WAIT_LISTS = (
 )
 
 
-class Holder(NamedTuple):
+class LockHolder(NamedTuple):
     """A PostgreSQL session that holds locks on tables or rows.
 
     Attributes:
@@ -66,7 +72,7 @@ class Holder(NamedTuple):
     transaction: str | None
 
 
-class LockedLine(NamedTuple):
+class BlockedWaitList(NamedTuple):
     """The number of an aggregate's waiting commands, the first of which waits for a lock."""
 
     aggregate_id: UUID
@@ -74,26 +80,28 @@ class LockedLine(NamedTuple):
     since: datetime
 
 
-def find_blocked_wait_lists(database: Database, component: str) -> list[LockedLine]:
+def find_blocked_wait_lists(database: Database, component: str) -> list[BlockedWaitList]:
     """Return the wait lists that are blocked by a database lock, the longest first."""
     rows = database.read(_SELECT_BLOCKED_WAIT_LISTS, {"component": component})
     return [
-        LockedLine(aggregate_id, count, datetime.fromtimestamp((microseconds or 0) / 1e6, UTC))
+        BlockedWaitList(aggregate_id, count, datetime.fromtimestamp((microseconds or 0) / 1e6, UTC))
         for aggregate_id, count, microseconds in rows
     ]
 
 
-def find_lock_holders(database: Database, wait_lists: Sequence[LockedLine]) -> list[Holder]:
+def find_lock_holders(
+    database: Database, wait_lists: Sequence[BlockedWaitList]
+) -> list[LockHolder]:
     """Return the sessions that block these wait lists or, if that is unknown, all lock holders."""
     if not database.is_postgresql:
         return []
-    holders = [Holder(*row) for row in database.read(_SELECT_LOCK_HOLDERS)]
+    holders = [LockHolder(*row) for row in database.read(_SELECT_LOCK_HOLDERS)]
     if not wait_lists or len(holders) <= 1:
         return holders
     locked_tables = {name for holder in holders for name in holder.tables}
     aggregate_ids = [wait_list.aggregate_id for wait_list in wait_lists]
     transaction_ids: set[str] = set()
-    for table_name in locked_tables - {table.name for table in MACHINERY}:
+    for table_name in locked_tables - {table.name for table in WORKER_TABLES}:
         transaction_ids |= _transactions_locking_rows(database, table_name, aggregate_ids)
     blocking_holders = [holder for holder in holders if holder.transaction in transaction_ids]
     return blocking_holders or holders
@@ -105,7 +113,7 @@ def _transactions_locking_rows(
     """Return the ids of the transactions that last locked these aggregates' rows in one table."""
     transaction_ids: set[str] = set()
     # The whole table may be locked, or the database user may have no right to read it.
-    with suppress(Conflict, Doubtful), driver_errors():
+    with suppress(TransactionConflict, AmbiguousDatabaseError), translate_driver_errors():
         table = sa.Table(table_name, sa.MetaData(), autoload_with=database.engine)
         for column in table.primary_key:
             if isinstance(column.type, sa.Uuid):

@@ -18,9 +18,9 @@ from sqlalchemy import case
 from sqlalchemy.dialects import postgresql, sqlite
 
 from persistence.engine.database import Database
-from persistence.engine.errors import driver_errors
-from persistence.engine.queries import own
-from persistence.retention import all_old_rows
+from persistence.engine.errors import translate_driver_errors
+from persistence.engine.queries import select_for_component
+from persistence.retention import small_table_purge_rule
 from persistence.tables import processes as process_table
 
 CONSUMER = "consumer"
@@ -37,21 +37,23 @@ STATES = (ACTIVE, STANDBY, GONE)  # the states that the metrics count
 NO_BROKER = "without the broker"
 NO_DATABASE = "without the database"
 FROZEN = "frozen"
-SILENT = "without a sign of life"
+NOT_REPORTING = "without a sign of life"
 WAITING_TO_TAKE_OVER = "waiting to take over the queue"
 
-INTERVAL = 2.0  # seconds between two status reports of a process
-LATE = 4.5  # after this many seconds without a report, a process may be frozen or dead
+STATUS_INTERVAL_SECONDS = 2.0  # seconds between two status reports of a process
+STATUS_OVERDUE_SECONDS = (
+    4.5  # after this many seconds without a report, a process may be frozen or dead
+)
 GONE_AFTER_SECONDS = 30.0  # after this long without a report, a process counts as gone
 LIST_ENDED_PROCESSES_SECONDS = 3600.0  # a process is listed for this long after its last report
 REMEMBER_HUNG_COMMANDS_FOR = timedelta(days=1)
-KEPT = 7.0  # days after its last report until the row of a process is deleted
-OLD_PROCESSES = all_old_rows(process_table.c.seen_at)
+PROCESS_RETENTION_DAYS = 7.0  # days after its last report until the row of a process is deleted
+PROCESS_RETENTION = small_table_purge_rule(process_table.c.seen_at)
 
 _process = process_table.c
 
 
-class Span(NamedTuple):
+class ConditionPeriod(NamedTuple):
     """A period in which a process was in one condition, such as active or without the broker.
 
     Attributes:
@@ -66,7 +68,7 @@ class Span(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Sign:
+class StatusReport:
     """The status that a process reports about itself.
 
     Attributes:
@@ -96,14 +98,14 @@ class Sign:
     held: int
     busy: float
     waiting: float
-    spans: list[Span]
+    spans: list[ConditionPeriod]
     command: UUID | None
     has_stopped: bool
     uses_token: bool | None = field(default=None, kw_only=True)
 
 
 @dataclass(frozen=True)
-class Process(Sign):
+class ProcessStatus(StatusReport):
     """The latest status report of a process, with its age.
 
     Attributes:
@@ -125,26 +127,26 @@ class Process(Sign):
         """`active`, `standby`, `stopped` or `gone`."""
         if self.has_stopped:
             return STOPPED
-        max_silent_seconds = LATE if self.is_replaced else GONE_AFTER_SECONDS
+        max_silent_seconds = STATUS_OVERDUE_SECONDS if self.is_replaced else GONE_AFTER_SECONDS
         if self.silent > max_silent_seconds:
             return GONE
         return ACTIVE if self.is_active else STANDBY
 
     @property
-    def trouble(self) -> Span | None:
+    def trouble(self) -> ConditionPeriod | None:
         """The condition that keeps the process from working; `began` counts back from now."""
-        if self.silent > LATE and not self.has_stopped:
-            return Span(SILENT, self.silent)
+        if self.silent > STATUS_OVERDUE_SECONDS and not self.has_stopped:
+            return ConditionPeriod(NOT_REPORTING, self.silent)
         for span in self.spans:
             if span.ended is None and span.what != ACTIVE:
-                return Span(span.what, span.began + self.silent)
+                return ConditionPeriod(span.what, span.began + self.silent)
         return None
 
     def __str__(self) -> str:
         return f"{self.name} (process {self.pid} on {self.host})"
 
 
-def say(database: Database, component: str, report: Sign) -> None:
+def store_status_report(database: Database, component: str, report: StatusReport) -> None:
     """Insert or update the row of a process with its latest status report."""
     if report.command and not database.is_postgresql:
         content = json.dumps([str(report.id), str(report.command), report.spans, report.held])
@@ -157,7 +159,7 @@ def say(database: Database, component: str, report: Sign) -> None:
     database.write(insert.on_conflict_do_update(index_elements=["id"], set_=changes))
 
 
-def end_term(database: Database, component: str) -> None:
+def mark_consumers_inactive(database: Database, component: str) -> None:
     """Mark all consumers as not active, because a consumer that has died cannot do that itself."""
     update = process_table.update().where(
         _process.component == component, _process.role == CONSUMER, _process.is_active
@@ -167,7 +169,7 @@ def end_term(database: Database, component: str) -> None:
 
 def last_token(database: Database, component: str, names: Sequence[str]) -> str | None:
     """Return which of a queue's tokens the consumer took that subscribed last."""
-    query = own(process_table, _process.token).where(_process.token.in_(names))
+    query = select_for_component(process_table, _process.token).where(_process.token.in_(names))
     return next((row.token for row in database.read(query, {"component": component})), None)
 
 
@@ -178,7 +180,9 @@ def record_token(database: Database, process_id: UUID, name: str, names: Sequenc
     database.write(update.values(token=case((is_own_row, name))))
 
 
-def note_hung(database: Database, component: str, process_id: UUID, command_id: UUID) -> None:
+def record_hung_command(
+    database: Database, component: str, process_id: UUID, command_id: UUID
+) -> None:
     """Record the command whose handler hangs, just before the process is terminated."""
     if not database.is_postgresql:
         path = _status_file(database, component, "hung")
@@ -188,25 +192,25 @@ def note_hung(database: Database, component: str, process_id: UUID, command_id: 
     database.write(update.values(hung_command=command_id, seen_at=database.now()))
 
 
-def hung_commands(database: Database, component: str) -> set[UUID]:
+def read_hung_commands(database: Database, component: str) -> set[UUID]:
     """Return the ids of the commands whose handlers have hung recently."""
     if not database.is_postgresql:
         return _read_hung_commands_file(_status_file(database, component, "hung"))
-    query = own(process_table, _process.hung_command).where(
+    query = select_for_component(process_table, _process.hung_command).where(
         _process.hung_command.is_not(None),
         _process.seen_at > database.now() - REMEMBER_HUNG_COMMANDS_FOR,
     )
     return {row.hung_command for row in database.read(query, {"component": component})}
 
 
-def processes(
+def list_processes(
     database: Database, component: str, within: float = LIST_ENDED_PROCESSES_SECONDS
-) -> list[Process]:
+) -> list[ProcessStatus]:
     """Return the processes that have reported in the last `within` seconds, by role and name."""
     now = database.now()
     columns = [column for column in _process if column.name not in ("component", "token")]
     query = (
-        own(process_table, *columns)
+        select_for_component(process_table, *columns)
         .where(_process.seen_at > now - timedelta(seconds=within))
         .order_by(_process.role, _process.name, _process.began_at)
     )
@@ -220,9 +224,9 @@ def processes(
     for row in rows.values():
         latest_start = latest_starts[row["host"], row["name"]]
         row["is_replaced"] = latest_start > max(row["seen_at"], row["began_at"])
-        row["spans"] = [Span(*span) for span in row["spans"]]
+        row["spans"] = [ConditionPeriod(*span) for span in row["spans"]]
         row["silent"] = max(0.0, (now - row["seen_at"]).total_seconds())
-    return [Process(**row) for row in rows.values()]
+    return [ProcessStatus(**row) for row in rows.values()]
 
 
 # On SQLite, a handler's transaction locks the whole database. A process that is stuck in a handler
@@ -236,13 +240,13 @@ def _status_file(database: Database, component: str, suffix: str) -> Path:
 
 def _write_status_file(path: Path, text: str, truncate_or_append_flag: int) -> None:
     flags = truncate_or_append_flag | os.O_WRONLY | os.O_CREAT | os.O_NOFOLLOW | os.O_NONBLOCK
-    with driver_errors(), os.fdopen(os.open(path, flags, 0o600), "w") as file:
+    with translate_driver_errors(), os.fdopen(os.open(path, flags, 0o600), "w") as file:
         file.write(text)
 
 
 def _read_hung_commands_file(path: Path) -> set[UUID]:
     """Return the command ids in the file, or an empty set if the file is missing or too old."""
-    with driver_errors():
+    with translate_driver_errors():
         if not path.exists():
             return set()
         if time() - path.stat().st_mtime >= REMEMBER_HUNG_COMMANDS_FOR.total_seconds():
@@ -258,7 +262,7 @@ def _merge_stuck_report(rows: dict[UUID, dict[str, Any]], path: Path) -> None:
     if stuck_row["seen_at"] >= reported_at:
         return
     # Processes that reported until the database was locked are presumed to be alive.
-    locked_at = stuck_row["seen_at"] - timedelta(seconds=LATE)
+    locked_at = stuck_row["seen_at"] - timedelta(seconds=STATUS_OVERDUE_SECONDS)
     for row in rows.values():
         if locked_at < row["seen_at"] < reported_at and not row["has_stopped"]:
             row["seen_at"] = reported_at

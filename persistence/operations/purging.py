@@ -5,14 +5,16 @@ from collections.abc import Iterator
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
-from persistence.engine.errors import TooSlow
-from persistence.operations.selection import SelectedLetters, Selection
+from persistence.engine.errors import StatementTimeout
+from persistence.operations.selection import DeadLetterSelection, SelectedLetters
 from persistence.tables import dead_letters
 
 ROWS_PER_PURGE_TRANSACTION = 2000  # rows that one DELETE examines, whether they match or not
 
 
-def purge_in_batches(database: Database, component: str, chosen: Selection) -> Iterator[int]:
+def purge_in_batches(
+    database: Database, component: str, chosen: DeadLetterSelection
+) -> Iterator[int]:
     """Delete dead letters, in one transaction for each page of the table.
 
     This is a generator: nothing is deleted unless you iterate over it. After a page has exceeded
@@ -44,7 +46,7 @@ def purge_in_batches(database: Database, component: str, chosen: Selection) -> I
         try:
             conditions = SelectedLetters(database, component, chosen, is_on_page).conditions()
             deleted_count = database.write(dead_letters.delete().where(*conditions))
-        except TooSlow:
+        except StatementTimeout:
             page_size //= 4
             if page_size == 0:
                 raise

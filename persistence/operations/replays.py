@@ -12,11 +12,11 @@ from sqlalchemy.orm import Session
 
 from persistence.engine.bulk import Row
 from persistence.engine.database import Database
-from persistence.engine.errors import PersistenceError, driver_errors
+from persistence.engine.errors import PersistenceError, translate_driver_errors
 from persistence.messages.results import APPLIED, FAILED, REJECTED, RETRYING
 from persistence.operations import states
-from persistence.operations.snapshot_progress import Progress
-from persistence.retention import SILENCE
+from persistence.operations.snapshot_progress import SnapshotProgress
+from persistence.retention import OPERATION_ABANDONED_AFTER
 from persistence.tables import dead_letters, inbox, operation_commands, operations
 
 RESULTS_PER_TRANSACTION = 500  # replayed commands whose results are counted in one transaction
@@ -92,25 +92,27 @@ class ReplayedCommand(NamedTuple):
     fingerprint: str
 
 
-class Request(NamedTuple):
+class SnapshotRequest(NamedTuple):
     """The queue that receives a snapshot, and the correlation id and headers of its messages."""
 
     queue: str
     correlation_id: str
     headers: dict[str, Any]
 
-    def row(self, component: str, actor: str, command_id: UUID, kinds: Sequence[str]) -> Row:
+    def to_operation_row(
+        self, component: str, actor: str, command_id: UUID, kinds: Sequence[str]
+    ) -> Row:
         """Build the snapshot's row for `operations`. The relay sends it after the commit."""
         return {
             "component": component,
             "actor": actor,
             "selection": {"aggregates": list(kinds), **self._asdict()},
             "asked": 0,
-            "snapshot": Progress.at_start(command_id, kinds).to_stored(),
+            "snapshot": SnapshotProgress.at_start(command_id, kinds).to_stored(),
         }
 
 
-class Operations:
+class OperationStore:
     """Read and update the replays and snapshots of one component.
 
     Every method raises `PersistenceError` if the database fails.
@@ -137,8 +139,8 @@ class Operations:
         """
         now = self._database.now()
         row = {"component": self._component, "actor": actor, "selection": selection, "asked": asked}
-        with driver_errors(), self._database.engine.begin() as connection:
-            return begin(connection, now, row)
+        with translate_driver_errors(), self._database.engine.begin() as connection:
+            return insert_operation(connection, now, row)
 
     def update(self, operation_id: int, **values: Any) -> None:
         """Change columns of an operation, and record that its process is still alive.
@@ -211,10 +213,12 @@ class Operations:
         if before is not None:
             query = query.where(operations.c.id < before)
         rows = self._database.read(query.order_by(operations.c.id.desc()).limit(limit))
-        abandoned_before = self._database.now() - SILENCE
+        abandoned_before = self._database.now() - OPERATION_ABANDONED_AFTER
         return [_operation_from_row(row, abandoned_before) for row in rows]
 
-    def next_snapshot(self, excluded_ids: Collection[int]) -> tuple[int, Request, Progress] | None:
+    def next_snapshot(
+        self, excluded_ids: Collection[int]
+    ) -> tuple[int, SnapshotRequest, SnapshotProgress] | None:
         """Pick the running snapshot that has made no progress for the longest time.
 
         Args:
@@ -231,19 +235,23 @@ class Operations:
             .limit(1)
         )
         # The relay polls this while events wait, and a transaction would add two round trips.
-        with driver_errors(), self._database.autocommit_connection() as connection:
+        with translate_driver_errors(), self._database.autocommit_connection() as connection:
             row = connection.execute(query).first()
         if row is None:
             return None
-        request = Request(*(row.selection[name] for name in Request._fields))
-        return row.id, request, Progress.from_stored(row.snapshot, row.selection["aggregates"])
+        request = SnapshotRequest(*(row.selection[name] for name in SnapshotRequest._fields))
+        return (
+            row.id,
+            request,
+            SnapshotProgress.from_stored(row.snapshot, row.selection["aggregates"]),
+        )
 
 
-def begin(connection: Connection | Session, now: datetime, row: Row) -> int:
+def insert_operation(connection: Connection | Session, now: datetime, row: Row) -> int:
     """Insert a running operation in the caller's transaction, and return its id."""
     values = row | {"began_at": now, "seen_at": now, "state": states.RUNNING}
     insert = operations.insert().values(values).returning(operations.c.id)
-    with driver_errors():
+    with translate_driver_errors():
         return int(connection.execute(insert).scalar_one())
 
 
@@ -252,7 +260,7 @@ def record_replayed_messages(
 ) -> None:
     """Count messages as sent, in the transaction that sends them. None is an event or a reply."""
     rows = [{"operation_id": operation_id, **command._asdict()} for command in messages if command]
-    with driver_errors():
+    with translate_driver_errors():
         if rows:
             session.execute(operation_commands.insert(), rows)
         add_to_sent = _update_statement(operation_id, sent=operations.c.sent + len(messages))
@@ -275,7 +283,7 @@ def count_new_results(database: Database, component: str, operation_id: int) -> 
     )
     # Read first: usually no command has ended, and a write would block other processes.
     while database.read(_SELECT_ENDED_COMMANDS.limit(1), parameters):
-        with driver_errors(), database.engine.begin() as connection:
+        with translate_driver_errors(), database.engine.begin() as connection:
             connection.execute(lock_operation)
             ended = connection.execute(_SELECT_ENDED_COMMANDS, parameters).all()
             delete_ended = operation_commands.delete().where(
@@ -296,7 +304,7 @@ def count_new_results(database: Database, component: str, operation_id: int) -> 
     return counted
 
 
-def settle_all(database: Database, component: str) -> None:
+def update_replay_counts(database: Database, component: str) -> None:
     """Update the counts of all replays that no process is watching any more.
 
     A command can end after its replay has returned. Call this before you read the counts.
@@ -308,7 +316,7 @@ def settle_all(database: Database, component: str) -> None:
     Raises:
         PersistenceError: The database failed.
     """
-    is_abandoned = operations.c.seen_at < database.now() - SILENCE
+    is_abandoned = operations.c.seen_at < database.now() - OPERATION_ABANDONED_AFTER
     query = select(operations.c.id).where(
         operations.c.component == component,
         operations.c.id.in_(select(_replayed.operation_id).distinct()),

@@ -2,17 +2,17 @@
 
 from sqlalchemy import bindparam, exists, select
 
-from persistence.engine.marks import EVER
+from persistence.engine.marks import EARLIEST_TIME
 from persistence.operations.states import RUNNING
-from persistence.retention import Ending, old_ids
+from persistence.retention import PurgeRule, select_expired_ids
 from persistence.tables import dead_letters, operation_commands, operations
 
 # An operation that was updated recently may still be running, however short the retention time is.
 _expired_operation_ids = select(operations.c.id).where(
-    operations.c.id.in_(old_ids(operations, operations.c.seen_at)),
+    operations.c.id.in_(select_expired_ids(operations, operations.c.seen_at)),
     operations.c.seen_at < bindparam("lately"),
 )
-OLD_OPERATIONS = Ending(
+OPERATION_RETENTION = PurgeRule(
     (
         operation_commands.delete().where(
             operation_commands.c.operation_id.in_(_expired_operation_ids)
@@ -44,8 +44,8 @@ _expired_letters = (
     .cte("dead")
 )
 _is_expired_letter = _letter.id.in_(select(_expired_letters.c.id))
-OLD_LETTERS = Ending(
+DEAD_LETTER_RETENTION = PurgeRule(
     (dead_letters.delete().where(_is_expired_letter).returning(_letter.died_at),),
-    lowest=EVER,
+    initial_mark=EARLIEST_TIME,
     limit=100,  # each dead letter may be a megabyte large
 )

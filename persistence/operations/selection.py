@@ -27,7 +27,7 @@ GROUP_IS_ON_HOLD = sa.and_(_group.on_hold.is_(True), _hold_has_not_expired)
 
 
 @dataclass(frozen=True, kw_only=True)
-class Selection:
+class DeadLetterSelection:
     """A filter for dead letters. A dead letter must meet every criterion that is given.
 
     `text` and `aggregate` read each dead letter that meets the other criteria, so combine them
@@ -125,7 +125,7 @@ class Selection:
         return {name: value for name, value in criteria.items() if value not in (None, (), False)}
 
 
-EVERY = Selection()
+ALL_DEAD_LETTERS = DeadLetterSelection()
 """The selection without criteria, which matches every dead letter of a component."""
 
 
@@ -148,7 +148,7 @@ class SelectedLetters:
         self,
         database: Database,
         component: str,
-        selection: Selection,
+        selection: DeadLetterSelection,
         *further_conditions: sa.ColumnElement[bool],
     ) -> None:
         self._database = database
@@ -198,7 +198,7 @@ class SelectedLetters:
         return (row.id for row in self.rows(descending=descending))
 
 
-def _text_searches(selection: Selection) -> list[ColumnSearch]:
+def _text_searches(selection: DeadLetterSelection) -> list[ColumnSearch]:
     """Return the criteria of a selection that need a text search."""
     searches = []
     if selection.aggregate is not None:

@@ -8,14 +8,14 @@ from sqlalchemy import select
 from sqlalchemy.dialects import postgresql, sqlite
 
 from persistence.engine.database import Database
-from persistence.retention import all_old_rows
+from persistence.retention import small_table_purge_rule
 from persistence.tables import senders
 
 # One statement deletes all expired rows: the table is small, because a process tracks few senders.
-OLD_SENDERS = all_old_rows(senders.c.last_seen)
+SENDER_RETENTION = small_table_purge_rule(senders.c.last_seen)
 
 
-class Sender(NamedTuple):
+class SenderKey(NamedTuple):
     """The key under which commands are counted: message type, schema version and sender's name."""
 
     type: str
@@ -23,8 +23,8 @@ class Sender(NamedTuple):
     sender: str
 
 
-def add_senders(
-    database: Database, component: str, counts: Mapping[Sender, int], now: datetime
+def add_sender_counts(
+    database: Database, component: str, counts: Mapping[SenderKey, int], now: datetime
 ) -> None:
     """Add to the senders' command counts in one transaction. May raise `PersistenceError`."""
     shared_values = {"component": component, "first_seen": now, "last_seen": now}
@@ -45,7 +45,7 @@ def add_senders(
     database.write(upsert, rows)
 
 
-def seen_senders(database: Database, component: str) -> Sequence[Any]:
+def read_sender_counts(database: Database, component: str) -> Sequence[Any]:
     """Return the component's rows of the table `senders`, ordered by type, version and sender."""
     columns = [column for column in senders.c if column.name != "component"]
     query = select(*columns).where(senders.c.component == component)

@@ -11,18 +11,20 @@ from sqlalchemy.dialects.postgresql import REGCLASS
 
 from persistence.columns import metadata
 from persistence.engine.database import Database
-from persistence.engine.errors import driver_errors
+from persistence.engine.errors import translate_driver_errors
 
-LONG = 300.0  # seconds from which a transaction is reported, because it holds back VACUUM
+LONG_TRANSACTION_SECONDS = (
+    300.0  # seconds from which a transaction is reported, because it holds back VACUUM
+)
 
 # The name of each visible sequence, and the fraction of its range that is `used`.
-SEQUENCES = sa.text("""
+SELECT_SEQUENCE_USAGE = sa.text("""
     SELECT sequencename, CAST(last_value AS float8) / max_value AS used FROM pg_sequences
     WHERE schemaname = ANY (current_schemas(false)) AND last_value IS NOT NULL ORDER BY used DESC
 """)
 
 
-def settings(database: Database) -> dict[str, str]:
+def read_server_settings(database: Database) -> dict[str, str]:
     """Return the server's version and durability settings, without this session's overrides."""
     names = ["server_version", "synchronous_commit", "fsync", "full_page_writes"]
     query = sa.text("SELECT name, reset_val FROM pg_settings WHERE name = ANY (:names)")
@@ -48,13 +50,13 @@ def long_transactions(database: Database) -> Sequence[Any]:
         ) AS holders
         WHERE lasts > :seconds ORDER BY lasts DESC LIMIT 5
     """)
-    return database.read(query, {"seconds": LONG})
+    return database.read(query, {"seconds": LONG_TRANSACTION_SECONDS})
 
 
-def behind(database: Database) -> list[Any]:
+def find_lagging_sequences(database: Database) -> list[Any]:
     """Find sequences that would repeat an id. Return each name, last value and highest used id."""
     lagging: list[Any] = []
-    with driver_errors(), database.engine.connect() as connection:
+    with translate_driver_errors(), database.engine.connect() as connection:
         quote_table = connection.dialect.identifier_preparer.format_table
         for table in metadata.sorted_tables:
             id_column = table.autoincrement_column
@@ -69,7 +71,7 @@ def behind(database: Database) -> list[Any]:
     return lagging
 
 
-def rows(database: Database) -> list[Any]:
+def estimate_table_sizes(database: Database) -> list[Any]:
     """Estimate the `live` and `dead` rows of each `table`, and its `size` in bytes with indexes."""
     query = sa.text("""
         SELECT relname AS "table", n_live_tup AS live, n_dead_tup AS dead,

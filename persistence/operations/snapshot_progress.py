@@ -13,12 +13,12 @@ from uuid import UUID
 MAX_SKIPPED_IDS = 100  # of each kind, in the last message of a snapshot
 
 
-class Progress(NamedTuple):
+class SnapshotProgress(NamedTuple):
     """The position of a snapshot: the aggregates already sent, and the kinds still to be sent.
 
     Attributes:
         command_id: The command that has asked for the snapshot.
-        left: The kinds of aggregates that are not finished, beginning with the current one.
+        remaining_kinds: The kinds of aggregates that are not finished, the current one first.
         counts: The number of aggregates that were sent, by kind.
         last_id: The highest id of the current kind that was sent or skipped.
         skipped: The number of aggregates that could not be loaded, by kind.
@@ -26,7 +26,7 @@ class Progress(NamedTuple):
     """
 
     command_id: UUID
-    left: list[str]
+    remaining_kinds: list[str]
     counts: dict[str, int]
     last_id: UUID | None
     skipped: dict[str, int]
@@ -57,12 +57,12 @@ class Progress(NamedTuple):
         counts = dict(self.counts)
         position = None
         if self.last_id is not None:
-            kind = self.left[0]
+            kind = self.remaining_kinds[0]
             position = {"last_id": str(self.last_id), "count": counts[kind]}
             counts[kind] = 0
         return {
             "command_id": str(self.command_id),
-            "left": self.left,
+            "left": self.remaining_kinds,
             "counts": counts,
             "after": None,
             "are_removed": False,
@@ -74,8 +74,8 @@ class Progress(NamedTuple):
     def after_page(self, sent: Sequence[UUID], skipped: Sequence[UUID]) -> Self:
         """Return the progress after a page of aggregates. An empty page finishes the kind."""
         if not sent and not skipped:
-            return self._replace(left=self.left[1:], last_id=None)
-        kind = self.left[0]
+            return self._replace(remaining_kinds=self.remaining_kinds[1:], last_id=None)
+        kind = self.remaining_kinds[0]
         counts = {**self.counts, kind: self.counts[kind] + len(sent)}
         progress = self._replace(counts=counts, last_id=max([*sent, *skipped]))
         if not skipped:

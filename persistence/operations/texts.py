@@ -14,7 +14,7 @@ from unicodedata import normalize
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
-from persistence.messages.dead_letters import with_texts
+from persistence.messages.dead_letters import map_strings
 from persistence.operations.paging import ids_in_batches
 
 FORGOTTEN = "[forgotten]"  # replaces erased text; the triggers of the audit table check for it
@@ -71,16 +71,16 @@ class TextSearch:
         return bool(self._decomposed_pattern.search(normalize("NFD", folded)))
 
 
-class Sought(TextSearch):
+class PersonSearch(TextSearch):
     """A search for a text that identifies a person: a name, a number or an id.
 
     A number matches only as a whole, not inside a longer number or an id. A long number matches
     however its digits are grouped.
     """
 
-    def without(self, value: Any) -> Any:
+    def redact(self, value: Any) -> Any:
         """Return a JSON value in which each string with a match is replaced by `FORGOTTEN`."""
-        return with_texts(value, lambda text: FORGOTTEN if self.is_in(text) else text)
+        return map_strings(value, lambda text: FORGOTTEN if self.is_in(text) else text)
 
     def _matches(self, text: str) -> bool:
         if super()._matches(text):

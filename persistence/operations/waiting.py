@@ -11,29 +11,33 @@ from uuid import UUID
 from sqlalchemy import ColumnElement, Select, case, false, func, literal, null, or_, select
 
 from persistence.engine.database import Database
-from persistence.engine.errors import driver_errors
+from persistence.engine.errors import translate_driver_errors
 from persistence.engine.queries import OneOf
 from persistence.messages import retries as waiting
 from persistence.messages.causes import fingerprint
 from persistence.messages.models import StoredCommand
 from persistence.operations import paging
-from persistence.operations.letters import DeadLetterViews
-from persistence.operations.selection import EVERY
+from persistence.operations.letters import DeadLetterReader
+from persistence.operations.selection import ALL_DEAD_LETTERS
 from persistence.operations.texts import ColumnSearch
-from persistence.tables import NEVER, inbox, retries
+from persistence.tables import NEVER_DUE, inbox, retries
 
 COMMANDS_PER_RESCHEDULE_TRANSACTION = 1000
 MAX_GROUPED_ERRORS = 10_000  # only this many of the most frequent errors are grouped into causes
-SMALL = 4096  # a list reads bodies up to this many bytes; it needs them only for the aggregate id
+MAX_LISTED_BODY_BYTES = (
+    4096  # a list reads bodies up to this many bytes; it needs them only for the aggregate id
+)
 FULL_BODIES_PER_PAGE = 50  # each body may be a megabyte large
 
-_has_due_time = retries.c.due_at != NEVER
+_has_due_time = retries.c.due_at != NEVER_DUE
 _message_type = retries.c.properties["type"].as_string()
-_body_if_small = case((func.length(retries.c.body) <= SMALL, retries.c.body), else_=b"")
+_body_if_small = case(
+    (func.length(retries.c.body) <= MAX_LISTED_BODY_BYTES, retries.c.body), else_=b""
+)
 _CAUSE_COLUMNS = (_message_type.label("type"), retries.c.reason, retries.c.error)
 
 
-class WaitingRow(NamedTuple):
+class WaitingCommand(NamedTuple):
     """A command that is stored to be applied later.
 
     Attributes:
@@ -78,7 +82,7 @@ class WaitingCause(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Waiting:
+class WaitingCommands:
     """Read and reschedule the waiting commands of one component.
 
     Attributes:
@@ -93,21 +97,23 @@ class Waiting:
     type: str | None = None
     within: timedelta | None = None
 
-    def soonest(self, limit: int, *, skip: int = 0, naming: str | None = None) -> list[WaitingRow]:
+    def due_next(
+        self, limit: int, *, skip: int = 0, containing: str | None = None
+    ) -> list[WaitingCommand]:
         """Return the commands that are due next, in that order. Large bodies are left empty.
 
         Args:
             limit: The maximum number of commands.
             skip: The number of commands on earlier pages.
-            naming: Only commands that have this text in the body, or as their correlation id.
+            containing: Only commands that have this text in the body, or as their correlation id.
         """
         query = self._select_commands(_body_if_small).order_by(retries.c.due_at, retries.c.id)
-        if naming is None:
+        if containing is None:
             return self._read(query.offset(skip).limit(limit))
-        row_ids = list(islice(self._row_ids_mentioning(naming), skip, skip + limit))
+        row_ids = list(islice(self._row_ids_mentioning(containing), skip, skip + limit))
         return self._read(query.where(retries.c.id.in_(row_ids)))
 
-    def oldest(self) -> float | None:
+    def longest_wait_seconds(self) -> float | None:
         """Return the longest waiting time in seconds, ignoring commands that wait for a date."""
         query = self._select(func.min(inbox.c.recorded_at)).where(waiting.has_no_date)
         ((waiting_since,),) = self.database.read(query)
@@ -144,7 +150,7 @@ class Waiting:
                 )
         return sorted(causes.values(), key=lambda cause: -cause.commands)
 
-    def find(self, command_id: UUID) -> WaitingRow | None:
+    def find(self, command_id: UUID) -> WaitingCommand | None:
         """Return a waiting command with its whole body, or None if it is not waiting."""
         query = self._select_commands(retries.c.body).where(retries.c.command_id == command_id)
         return next(iter(self._read(query.limit(1))), None)
@@ -164,7 +170,7 @@ class Waiting:
         is_own = retries.c.component == self.component
         return paging.ids_in_batches(self.database, command_ids, retries.c.command_id, is_own)
 
-    def move(self, command_ids: Sequence[UUID], to: datetime | None = None) -> set[UUID]:
+    def reschedule(self, command_ids: Sequence[UUID], to: datetime | None = None) -> set[UUID]:
         """Make commands due at the given time, or now. Return the ids of those that were changed.
 
         A command that waits for its turn is not changed, because it would lose its position. One
@@ -172,12 +178,14 @@ class Waiting:
         applying at this moment is skipped: it will end, or begin a new wait.
         """
         if to:
-            is_movable: ColumnElement[bool] = retries.c.reason.in_((waiting.ATTEMPT, waiting.DATE))
+            is_movable: ColumnElement[bool] = retries.c.reason.in_(
+                (waiting.WAITS_FOR_ATTEMPT, waiting.WAITS_FOR_DATE)
+            )
         else:
             is_movable = _has_due_time
-        is_selected = waiting.unlocked(
+        is_selected = waiting.lock_unlocked_rows(
             retries.c.component == self.component,
-            waiting.awaited,
+            waiting.is_awaited_by_inbox,
             OneOf(retries.c.command_id),
             is_movable,
         )
@@ -186,7 +194,7 @@ class Waiting:
         # A row that is due already keeps its time, by which dated rows are ordered in their list.
         keeps_time = retries.c.due_at < now if new_time == now else false()
         new_due_at = literal(new_time, retries.c.due_at.type)
-        waits_for_date = retries.c.reason == waiting.DATE
+        waits_for_date = retries.c.reason == waiting.WAITS_FOR_DATE
         new_place = waiting.in_microseconds(new_time)
         update = (
             retries.update()
@@ -200,7 +208,7 @@ class Waiting:
         moved_ids: set[UUID] = set()
         for start in range(0, len(command_ids), COMMANDS_PER_RESCHEDULE_TRANSACTION):
             batch = list(command_ids[start : start + COMMANDS_PER_RESCHEDULE_TRANSACTION])
-            with driver_errors(), self.database.engine.begin() as connection:
+            with translate_driver_errors(), self.database.engine.begin() as connection:
                 moved_ids.update(connection.execute(update, {"ids": batch}).scalars())
                 waiting.notify_consumer(connection, self.component)
         return moved_ids
@@ -220,7 +228,7 @@ class Waiting:
 
     def _select(self, *columns: Any) -> Select[Any]:
         """Select columns of the waiting commands, joined with their inbox entries."""
-        query = select(*columns).join_from(retries, inbox, waiting.awaits)
+        query = select(*columns).join_from(retries, inbox, waiting.matches_inbox_attempt)
         query = query.where(retries.c.component == self.component)
         if self.type is not None:
             query = query.where(_message_type == self.type)
@@ -242,9 +250,9 @@ class Waiting:
             retries.c.properties,
         )
 
-    def _read(self, query: Select[Any]) -> list[WaitingRow]:
+    def _read(self, query: Select[Any]) -> list[WaitingCommand]:
         return [
-            WaitingRow._make((*leading_fields, StoredCommand(body, properties)))
+            WaitingCommand._make((*leading_fields, StoredCommand(body, properties)))
             for *leading_fields, body, properties in self.database.read(query)
         ]
 
@@ -255,7 +263,7 @@ def _cause_id(message_type: str | None, reason: str, error: str | None) -> str:
     return fingerprint(reason, message_type, error or "", None)
 
 
-def sent_again(database: Database, component: str) -> Iterator[Any]:
+def stored_messages_to_decode(database: Database, component: str) -> Iterator[Any]:
     """Yield the stored messages that may be decoded again: waiting commands, then dead letters.
 
     Each has `id`, `body`, `properties`, `kind` and `body_bytes` (the size before any truncation).
@@ -270,4 +278,4 @@ def sent_again(database: Database, component: str) -> Iterator[Any]:
     ).where(retries.c.component == component)
     for page in paging.read_pages(database, query, FULL_BODIES_PER_PAGE, retries.c.id):
         yield from page
-    yield from DeadLetterViews(database, component).walk(EVERY)
+    yield from DeadLetterReader(database, component).walk(ALL_DEAD_LETTERS)

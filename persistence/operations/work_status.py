@@ -7,46 +7,48 @@ from datetime import datetime, timedelta
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
-from persistence.engine.errors import driver_errors
-from persistence.engine.locks import lock
-from persistence.engine.queries import own
+from persistence.engine.errors import translate_driver_errors
+from persistence.engine.locks import create_lock
+from persistence.engine.queries import select_for_component
 from persistence.messages import retries as waiting
-from persistence.messages.causes import normal
+from persistence.messages.causes import normalize_reason
 from persistence.messages.dead_letters import CANCELLED
 from persistence.messages.outbox import relay_name
 from persistence.messages.results import RETRYING
 from persistence.operations.backlog import (
     MAX_COUNTED_ROWS,
-    backlog,
+    read_backlog,
     select_capped_count,
     select_in_one_row,
 )
-from persistence.operations.groups import Group, Groups
+from persistence.operations.groups import DeadLetterGroup, DeadLetterGroups
 from persistence.operations.lock_waits import (
-    Holder,
-    LockedLine,
+    BlockedWaitList,
+    LockHolder,
     find_blocked_wait_lists,
     find_lock_holders,
 )
-from persistence.operations.processes import Process
-from persistence.operations.selection import Selection
+from persistence.operations.processes import ProcessStatus
+from persistence.operations.selection import DeadLetterSelection
 from persistence.tables import dead_letters, inbox, retries
 
 MAX_REPORTED_CAUSES = 3  # groups of dead letters that the status names
 NEW_DEAD_LETTER_SECONDS = 600.0  # a dead letter counts as new for this long, as in the alert rule
 SAMPLED_RETRY_ERRORS = 200  # the most frequent error is taken from this many of the latest retries
 
-_waits_after_failure = retries.c.error.is_not(None) & (retries.c.reason == waiting.ATTEMPT)
+_waits_after_failure = retries.c.error.is_not(None) & (
+    retries.c.reason == waiting.WAITS_FOR_ATTEMPT
+)
 _SELECT_TIMES_AND_FAILURE_COUNTS = select_in_one_row(
-    own(retries, sa.func.min(retries.c.due_at)),
-    own(dead_letters, sa.func.max(dead_letters.c.died_at)),
-    own(inbox, sa.func.min(inbox.c.recorded_at)).where(inbox.c.status != RETRYING),
-    own(inbox, sa.func.max(inbox.c.recorded_at)),
+    select_for_component(retries, sa.func.min(retries.c.due_at)),
+    select_for_component(dead_letters, sa.func.max(dead_letters.c.died_at)),
+    select_for_component(inbox, sa.func.min(inbox.c.recorded_at)).where(inbox.c.status != RETRYING),
+    select_for_component(inbox, sa.func.max(inbox.c.recorded_at)),
     select_capped_count(retries, _waits_after_failure),
     select_capped_count(retries, _waits_after_failure, retries.c.place > sa.bindparam("minute")),
 )
 _SELECT_LATEST_RETRY_ERRORS = (
-    own(retries, retries.c.error)
+    select_for_component(retries, retries.c.error)
     .where(_waits_after_failure)
     .order_by(retries.c.id.desc())
     .limit(SAMPLED_RETRY_ERRORS)
@@ -54,7 +56,7 @@ _SELECT_LATEST_RETRY_ERRORS = (
 
 
 @dataclass(frozen=True)
-class Work:
+class WorkStatus:
     """The state of a component's work at one moment.
 
     Ages are in seconds by the database's clock, and None if there is no such row.
@@ -87,7 +89,7 @@ class Work:
     overdue: float | None
     dead_letters: dict[str, int]
     alerting: int
-    causes: list[Group]
+    causes: list[DeadLetterGroup]
     new_letters: dict[str, int]
     newest_dead_letter: float | None
     remembered: float | None
@@ -95,10 +97,10 @@ class Work:
     newly_failing: int
     failure: str | None
     idle: float | None
-    locked: list[LockedLine]
-    holders: list[Holder]
+    locked: list[BlockedWaitList]
+    holders: list[LockHolder]
     relay_works: bool
-    processes: list[Process]
+    processes: list[ProcessStatus]
     at: datetime
 
     def age(self, time: datetime) -> float:
@@ -106,9 +108,9 @@ class Work:
         return max(0.0, (self.at - time).total_seconds())
 
 
-def look_at_work(database: Database, component: str) -> Work:
+def read_work_status(database: Database, component: str) -> WorkStatus:
     """Read the present state of a component's work. May raise `PersistenceError`."""
-    counts = backlog(database, component)
+    counts = read_backlog(database, component)
     now = database.now()
     parameters = {
         "component": component,
@@ -118,14 +120,14 @@ def look_at_work(database: Database, component: str) -> Work:
     (row,) = database.read(_SELECT_TIMES_AND_FAILURE_COUNTS, parameters)
     next_due_at, last_letter_at, first_command_at, last_command_at, failing, newly_failing = row
     failure = _most_frequent_retry_error(database, component) if failing else None
-    causes, new_letters = _main_causes(Groups(database, component), now)
+    causes, new_letters = _main_causes(DeadLetterGroups(database, component), now)
     wait_lists = []
-    if counts.waiting[waiting.LOCK]:
+    if counts.waiting[waiting.WAITS_FOR_LOCK]:
         wait_lists = find_blocked_wait_lists(database, component)
-    with driver_errors(), database.autocommit_connection() as connection:
-        relay_works = lock(database, connection, relay_name(component)).is_held()
+    with translate_driver_errors(), database.autocommit_connection() as connection:
+        relay_works = create_lock(database, connection, relay_name(component)).is_held()
     most_frequent_kinds = Counter(counts.dead_letters).most_common()
-    return Work(
+    return WorkStatus(
         outbox=counts.outbox_messages,
         oldest_event=None if counts.oldest_event is None else now.timestamp() - counts.oldest_event,
         retries=counts.retries,
@@ -152,15 +154,19 @@ def _most_frequent_retry_error(database: Database, component: str) -> str | None
     """Return the most frequent error of the latest retries, ignoring ids and numbers in it."""
     rows = database.read(_SELECT_LATEST_RETRY_ERRORS, {"component": component})
     errors: list[str] = [error for (error,) in rows]
-    frequency = Counter(map(normal, errors))
-    return max(errors, key=lambda error: frequency[normal(error)], default=None)
+    frequency = Counter(map(normalize_reason, errors))
+    return max(errors, key=lambda error: frequency[normalize_reason(error)], default=None)
 
 
-def _main_causes(groups: Groups, now: datetime) -> tuple[list[Group], dict[str, int]]:
+def _main_causes(
+    groups: DeadLetterGroups, now: datetime
+) -> tuple[list[DeadLetterGroup], dict[str, int]]:
     """Return the dead-letter groups to report, and the count of new dead letters by group id."""
     new_since = now - timedelta(seconds=NEW_DEAD_LETTER_SECONDS)
-    growing = groups.largest(MAX_REPORTED_CAUSES, Selection(but_held=True, since=new_since))
-    largest = groups.largest(MAX_REPORTED_CAUSES, Selection(but_held=True))
+    growing = groups.largest(
+        MAX_REPORTED_CAUSES, DeadLetterSelection(but_held=True, since=new_since)
+    )
+    largest = groups.largest(MAX_REPORTED_CAUSES, DeadLetterSelection(but_held=True))
     largest_by_id = {group.id: group for group in largest}
     # A group in `growing` counts only its new dead letters, so get the whole group.
     candidates = [largest_by_id.pop(group.id, None) or groups.find(group.id) for group in growing]

@@ -5,8 +5,8 @@ from pathlib import Path
 
 from persistence.config import project
 from persistence.engine.database import Database
-from persistence.engine.errors import Unsuitable
-from persistence.schema.history import histories, revisions
+from persistence.engine.errors import UnsuitableDatabase
+from persistence.schema.history import applied_revisions, histories
 
 # Steps that may change existing rows, such as all SQL but CREATE, or that need a person's decision.
 _RISKY_STEP = re.compile(
@@ -15,16 +15,16 @@ _RISKY_STEP = re.compile(
 )
 
 
-def require_additions(database: Database) -> None:
-    """Raise `Unsuitable` if a pending migration of the project may change or drop stored data."""
+def require_additive_migrations(database: Database) -> None:
+    """Raise `UnsuitableDatabase` if a project's pending migration may change or drop data."""
     history = histories()[-1]
-    applied = revisions(database) & history.names
+    applied = applied_revisions(database) & history.names
     if not applied:
         return  # A new database has no data to lose.
-    pending = history.of_team - applied - history.followed_by(applied)
+    pending = history.project_revisions - applied - history.ancestors_of(applied)
     for name in sorted(pending):
         path = Path(history.script.get_revision(name).path)
         upgrade_source, _, _ = path.read_text().partition("\ndef downgrade(")
         if _RISKY_STEP.search(upgrade_source):
             remedy = f"Read it, and run `{project.program()} migrate`."
-            raise Unsuitable(f"{path.name} does more than add, so it waits.", remedy)
+            raise UnsuitableDatabase(f"{path.name} does more than add, so it waits.", remedy)

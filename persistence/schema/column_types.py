@@ -8,11 +8,11 @@ import sqlalchemy as sa
 from alembic.runtime.migration import MigrationContext
 from sqlalchemy.types import TypeEngine
 
-from domain.attributes import kind_of
+from domain.attributes import parse_annotation
 from persistence.columns import ValueObject
 from persistence.columns.choices import Choice, LiteralText
 from persistence.columns.decimals import DecimalInt
-from persistence.engine.row_encoding import plain
+from persistence.engine.row_encoding import underlying_type
 
 ColumnType = TypeEngine[Any]
 
@@ -43,7 +43,7 @@ class NumberFormat:
 
 def number_format(column_type: ColumnType) -> NumberFormat | None:
     """Return the format of an integer or fixed-point type, and None for any other type."""
-    match plain(column_type):
+    match underlying_type(column_type):
         case DecimalInt(digits=digits, places=places):
             return NumberFormat.of_decimal(digits, places)
         case sa.BigInteger():
@@ -67,7 +67,7 @@ def exact_format(column_type: ColumnType) -> NumberFormat | None:
 
 def on_sqlite(column_type: ColumnType) -> ColumnType:
     """Return the type by which SQLite stores such a column."""
-    stored = plain(column_type)
+    stored = underlying_type(column_type)
     return stored._variant_mapping.get("sqlite", stored)
 
 
@@ -100,7 +100,7 @@ def text_content(column_type: ColumnType) -> str | None:
 
 def _describe(hint: Any) -> str:
     """Describe a stored type without class names, so that renaming a class changes nothing."""
-    kind = kind_of(hint).type
+    kind = parse_annotation(hint).type
     origin = get_origin(kind)
     arguments = get_args(kind)
     if origin in (list, tuple):

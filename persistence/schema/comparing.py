@@ -15,7 +15,7 @@ from persistence.columns import metadata
 from persistence.columns.decimals import DecimalInt
 from persistence.config import project
 from persistence.engine.database import Database
-from persistence.engine.errors import MigrationMissing, Unsuitable, driver_errors
+from persistence.engine.errors import MigrationMissing, UnsuitableDatabase, translate_driver_errors
 from persistence.schema.column_types import ColumnType, exact_format, types_differ
 from persistence.schema.history import histories, load_all_tables
 from persistence.schema.migrating import check_schema
@@ -54,21 +54,23 @@ def compare_with_migrations(database: Database) -> Comparison:
             comparison = _compare(scratch)
             _add_expression_indexes(comparison.operations, scratch)
             return comparison
-    except Unsuitable as error:
+    except UnsuitableDatabase as error:
         if not database.is_postgresql:
             raise
         _require_migrated(database, error)
-    with driver_errors(), database.engine.connect() as connection:
+    with translate_driver_errors(), database.engine.connect() as connection:
         return _compare(connection)
 
 
-def _require_migrated(database: Database, failure_on_sqlite: Unsuitable) -> None:
+def _require_migrated(database: Database, failure_on_sqlite: UnsuitableDatabase) -> None:
     try:
         is_current = check_schema(database)
-    except Unsuitable as error:
-        raise Unsuitable(f"{error} On an empty SQLite database: {failure_on_sqlite}") from error
+    except UnsuitableDatabase as error:
+        raise UnsuitableDatabase(
+            f"{error} On an empty SQLite database: {failure_on_sqlite}"
+        ) from error
     if not is_current:
-        raise Unsuitable(
+        raise UnsuitableDatabase(
             "The database has migrations of a later release, with which nothing is compared.",
             "Let DATABASE_URL name another one.",
         )

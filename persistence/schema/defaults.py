@@ -9,11 +9,11 @@ from typing import Any
 import sqlalchemy as sa
 from sqlalchemy.dialects import postgresql, sqlite
 
-from persistence.aggregates.mapping_checks import mappers
+from persistence.aggregates.mapping_checks import walk_mappers
 from persistence.columns import Timestamp
 from persistence.config import project
-from persistence.engine.errors import Unsuitable
-from persistence.engine.row_encoding import plain
+from persistence.engine.errors import UnsuitableDatabase
+from persistence.engine.row_encoding import underlying_type
 from persistence.schema.column_types import ColumnType, is_same_value, require_python_type
 
 Factory = Callable[[], Any]
@@ -41,7 +41,7 @@ def default_factory(column: sa.Column[Any]) -> Factory | None:
     """Return a function that gives the default of a column's field, if the field has a default."""
     for aggregate in project.module().AGGREGATES:
         aggregate.mapping.apply()
-        for mapper in mappers(sa.inspect(aggregate.mapping.dto), set()):
+        for mapper in walk_mappers(sa.inspect(aggregate.mapping.dto), set()):
             fields = getattr(mapper.class_, "__dataclass_fields__", {})
             for attribute in mapper.column_attrs:
                 if attribute.columns[0] is column and attribute.key in fields:
@@ -75,13 +75,13 @@ def default_for_old_rows(column: sa.Column[Any]) -> ConstantDefault | ComputedDe
         samples = [value, *(factory() for _ in range(_FACTORY_CALLS))]
         texts = {_as_text(column.type, sample, sqlite.dialect()) for sample in samples}
     except Exception as error:  # The factory and the class are the project's code.
-        raise Unsuitable(
+        raise UnsuitableDatabase(
             f"The default of {column} cannot be stored: {type(error).__name__}: {error}.",
             "Correct the default in the class.",
         ) from error
     if all(sample is None for sample in samples):
         return None
-    has_no_literal = isinstance(plain(column.type), sa.JSON | sa.LargeBinary | sa.ARRAY)
+    has_no_literal = isinstance(underlying_type(column.type), sa.JSON | sa.LargeBinary | sa.ARRAY)
     if reads_clock or len(texts) > 1 or has_no_literal:
         return ComputedDefault(value)
     return ConstantDefault(
@@ -118,7 +118,7 @@ def _call_and_watch_clock(factory: Factory) -> tuple[Any, bool]:
 
 def _require_round_trip(column_type: ColumnType, value: Any) -> None:
     """Store the value in a database in memory, and raise unless it comes back equal."""
-    if isinstance(plain(column_type), sa.ARRAY):
+    if isinstance(underlying_type(column_type), sa.ARRAY):
         return  # SQLite has no arrays.
     require_python_type(column_type, value)
     engine = sa.create_engine("sqlite://", poolclass=sa.NullPool)

@@ -19,12 +19,16 @@ from alembic.util import to_tuple
 from persistence.columns import metadata
 from persistence.config import project
 from persistence.engine.database import Database
-from persistence.engine.errors import driver_errors
-from persistence.schema.inspection import is_no_file
-from persistence.schema.revision_names import is_of_the_component, is_ours, number_of
-from persistence.tables import MACHINERY
+from persistence.engine.errors import translate_driver_errors
+from persistence.schema.inspection import is_missing_sqlite_file
+from persistence.schema.revision_names import (
+    is_on_component_branch,
+    is_shipped_revision,
+    revision_number,
+)
+from persistence.tables import WORKER_TABLES
 
-MIGRATIONS = Path(__file__).parents[1] / "migrations"
+MIGRATIONS_FOLDER = Path(__file__).parents[1] / "migrations"
 MAX_REVISION_ID_CHARACTERS = 32  # the size of the column in Alembic's version table
 
 
@@ -36,24 +40,26 @@ class History:
 
     Attributes:
         folders: The folders with the migration files.
-        of: The package of the project that owns the history; None for the component's history.
+        project_package: The package of the project that owns it; None for the component's.
     """
 
-    folders: tuple[Path, ...] = (MIGRATIONS / "versions",)
-    of: str | None = None
+    folders: tuple[Path, ...] = (MIGRATIONS_FOLDER / "versions",)
+    project_package: str | None = None
 
     @property
     def version_table(self) -> str:
-        return f"alembic_version_{self.of}" if self.of else "alembic_version"
+        return (
+            f"alembic_version_{self.project_package}" if self.project_package else "alembic_version"
+        )
 
     @property
     def tables(self) -> list[sa.Table]:
         """The program's tables that these migrations must create."""
         if not project.migrations():
             return metadata.sorted_tables
-        if self.of is None:
-            return [table for table in metadata.sorted_tables if table in MACHINERY]
-        return [table for table in metadata.sorted_tables if table not in MACHINERY]
+        if self.project_package is None:
+            return [table for table in metadata.sorted_tables if table in WORKER_TABLES]
+        return [table for table in metadata.sorted_tables if table not in WORKER_TABLES]
 
     @cached_property
     def script(self) -> ScriptDirectory:
@@ -62,12 +68,12 @@ class History:
         Migrations that were moved from a clone into a project may name one of the component's as
         their parent. That parent belongs to another history now, so the link is dropped.
         """
-        script = ScriptDirectory(str(MIGRATIONS), version_locations=self.folders)
+        script = ScriptDirectory(str(MIGRATIONS_FOLDER), version_locations=self.folders)
         migrations = list(script._load_revisions())
         known = {migration.revision for migration in migrations}
         for migration in migrations:
             parents = to_tuple(migration.down_revision, default=())
-            kept = tuple(name for name in parents if name in known or not is_ours(name))
+            kept = tuple(name for name in parents if name in known or not is_shipped_revision(name))
             migration.down_revision = tuple_rev_as_scalar(kept)
         script.revision_map = RevisionMap(lambda: migrations)
         return script
@@ -78,9 +84,9 @@ class History:
         return {migration.revision for migration in self.script.walk_revisions()}
 
     @property
-    def of_team(self) -> set[str]:
+    def project_revisions(self) -> set[str]:
         """The revision ids of the migrations that the component does not ship."""
-        return {name for name in self.names if not is_ours(name)}
+        return {name for name in self.names if not is_shipped_revision(name)}
 
     def next_name(self, words: str, *, instead_of: str = "") -> str:
         """Return the revision id, which is also the file name, of a project's next migration.
@@ -89,12 +95,12 @@ class History:
             words: The description of the migration.
             instead_of: A migration that the new one replaces, and whose number it takes.
         """
-        highest_number = max(map(number_of, self.names), default=0)
-        number = number_of(instead_of) or highest_number + 1
+        highest_number = max(map(revision_number, self.names), default=0)
+        number = revision_number(instead_of) or highest_number + 1
         name = "_".join([f"{number:04}", *re.findall(r"\w+", words.lower())])
         return name[:MAX_REVISION_ID_CHARACTERS].rstrip("_")
 
-    def followed_by(self, revisions: Collection[str]) -> set[str]:
+    def ancestors_of(self, revisions: Collection[str]) -> set[str]:
         """Return the ids of all migrations that must be applied before one of these."""
         ancestors: set[str] = set()
         for migration in self.script.walk_revisions():  # the newest first
@@ -102,21 +108,21 @@ class History:
                 ancestors.update(migration._all_down_revisions)
         return ancestors
 
-    def before(self, revision: str = "") -> tuple[str, ...]:
+    def parents_of(self, revision: str = "") -> tuple[str, ...]:
         """Return the parents that a migration with this id would have, judging by the id alone.
 
         There are several if branches have not been merged. Without an id, return the parents of
         the project's next migration.
         """
-        if is_of_the_component(revision):
-            branch = self.names - self.of_team
+        if is_on_component_branch(revision):
+            branch = self.names - self.project_revisions
         else:
-            number = number_of(revision) or inf
-            candidates = (name for name in self.names if not is_of_the_component(name))
-            branch = {name for name in candidates if number_of(name) < number}
-        return tuple(sorted(branch - self.followed_by(branch)))
+            number = revision_number(revision) or inf
+            candidates = (name for name in self.names if not is_on_component_branch(name))
+            branch = {name for name in candidates if revision_number(name) < number}
+        return tuple(sorted(branch - self.ancestors_of(branch)))
 
-    def taken_by(self, connection: sa.Connection) -> set[str]:
+    def applied_heads(self, connection: sa.Connection) -> set[str]:
         """Return the revision ids in the database's version table: the newest of each branch."""
         return set(self.context(connection).get_current_heads())
 
@@ -144,9 +150,9 @@ def load_all_tables() -> None:
             import_module(module.name)
 
 
-def revisions(database: Database) -> set[str]:
+def applied_revisions(database: Database) -> set[str]:
     """Return the ids of the newest migrations that have been applied, of all histories."""
-    if is_no_file(database):
+    if is_missing_sqlite_file(database):
         return set()
-    with driver_errors(), database.engine.connect() as connection:
-        return {head for history in histories() for head in history.taken_by(connection)}
+    with translate_driver_errors(), database.engine.connect() as connection:
+        return {head for history in histories() for head in history.applied_heads(connection)}

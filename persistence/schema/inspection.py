@@ -17,12 +17,12 @@ _COLUMN_NAME_QUERIES = {
 }
 
 
-def is_no_file(database: Database) -> bool:
+def is_missing_sqlite_file(database: Database) -> bool:
     """Tell whether this is a SQLite database without a file. Connecting would create the file."""
     return not database.is_postgresql and not Path(database.url.database or "").exists()
 
 
-def all_missing(connection: sa.Connection, tables: Iterable[sa.Table]) -> list[str]:
+def missing_tables_and_columns(connection: sa.Connection, tables: Iterable[sa.Table]) -> list[str]:
     """Return the tables (`orders`) and columns (`orders.paid`) that the database lacks."""
     missing = []
     for table in tables:

@@ -20,16 +20,21 @@ from sqlalchemy import Connection, event, text
 from persistence.config.project import program
 from persistence.engine.database import Database
 from persistence.engine.database_checks import check_database
-from persistence.engine.errors import DatabaseBehind, PersistenceError, Unsuitable, driver_errors
-from persistence.engine.locks import lock
+from persistence.engine.errors import (
+    PersistenceError,
+    SchemaOutdated,
+    UnsuitableDatabase,
+    translate_driver_errors,
+)
+from persistence.engine.locks import create_lock
 from persistence.schema.history import histories, load_all_tables
-from persistence.schema.inspection import is_no_file
-from persistence.schema.migration_state import State
+from persistence.schema.inspection import is_missing_sqlite_file
+from persistence.schema.migration_state import MigrationState
 from persistence.schema.privileges import reset_privileges
 from persistence.schema.table_check import check_tables
 
 # A migration waits this long for a lock. It then lets others work for as long, and tries again.
-LOCK_WAIT = 2.0
+LOCK_WAIT_SECONDS = 2.0
 _LOCK_FAILURE_SQLSTATES = ("55P03", "40P01")  # lock_not_available, deadlock_detected
 
 # Called with the keywords `pid`, `application` and `since` of a session that blocks a migration.
@@ -54,16 +59,16 @@ def check_schema(database: Database) -> bool:
         DatabaseBehind: A migration is missing.
     """
     path = Path(database.url.database or "")
-    if is_no_file(database) and not os.access(path.parent, os.W_OK | os.X_OK):
+    if is_missing_sqlite_file(database) and not os.access(path.parent, os.W_OK | os.X_OK):
         # SQLite can neither find nor create its file. Waiting, as in an outage, would not help.
         raise PersistenceError(f"there is no file {path}, and none can be made")
     with _migration_errors(), database.autocommit_connection() as connection:
-        states = [State(history, connection) for history in histories()]
+        states = [MigrationState(history, connection) for history in histories()]
     if any(state.missing for state in states):
         heads = {head for state in states for head in state.current}
         position = ", ".join(sorted(heads)) or "nothing"
         remedy = f"run `{program()} migrate`."
-        raise DatabaseBehind(f"The database schema is behind (at {position}):", remedy)
+        raise SchemaOutdated(f"The database schema is behind (at {position}):", remedy)
     return not any(state.is_newer for state in states)
 
 
@@ -81,36 +86,36 @@ def migrate(database: Database, report_blocker: ReportBlocker = _ignore_blocker)
         MigrationMissing: The program has a table or column that no migration creates.
     """
     with database:
-        is_at_our_revision = apply(database, report_blocker)
+        is_at_our_revision = apply_migrations(database, report_blocker)
         if is_at_our_revision:
             check_tables(database)
     return is_at_our_revision
 
 
-def apply(database: Database, report_blocker: ReportBlocker = _ignore_blocker) -> bool:
+def apply_migrations(database: Database, report_blocker: ReportBlocker = _ignore_blocker) -> bool:
     """Apply all missing migrations as `migrate` does, but without checking the tables."""
     if database.is_postgresql:
         check_database(database)  # The lock below needs real sessions, which a pooler may not give.
     database.dispose()  # Open connections have cached the old tables.
-    without_deadline = Database(database._given, deadline=None)
+    without_deadline = Database(database.configured_url, deadline=None)
     with (
         _migration_errors(),
         without_deadline,
         without_deadline.autocommit_connection() as connection,
     ):
-        migration_lock = lock(database, connection, "migrate")
+        migration_lock = create_lock(database, connection, "migrate")
         finished = Event()
         try:
             migration_lock.acquire(wait=True)
             if not database.is_postgresql:
                 # Readers and the writer then do not wait for each other. The file keeps this mode.
                 connection.exec_driver_sql("PRAGMA journal_mode = WAL")
-            database.in_transactions(connection)
+            database.leave_autocommit(connection)
             _move_versions_to_project(connection)
-            states = [State(history, connection) for history in histories()]
+            states = [MigrationState(history, connection) for history in histories()]
             if database.is_postgresql:
                 pid = connection.scalar(text("SELECT pg_backend_pid()"))
-                arguments = (Database(database._given), pid, finished, report_blocker)
+                arguments = (Database(database.configured_url), pid, finished, report_blocker)
                 Thread(target=_report_blockers, args=arguments).start()
             load_all_tables()  # A migration may need the project's classes.
             for state in states:
@@ -130,10 +135,10 @@ def apply(database: Database, report_blocker: ReportBlocker = _ignore_blocker) -
 def _migration_errors() -> Iterator[None]:
     """Translate the errors of Alembic and of the database driver."""
     try:
-        with driver_errors():
+        with translate_driver_errors():
             yield
     except CommandError as error:
-        raise Unsuitable(f"The migrations cannot be applied: {error}.") from error
+        raise UnsuitableDatabase(f"The migrations cannot be applied: {error}.") from error
 
 
 def _report_blockers(
@@ -142,7 +147,7 @@ def _report_blockers(
     """Report each session that blocks the migrating session once, until the migrations end."""
     reported: set[Any] = set()
     with suppress(PersistenceError), database:
-        while not finished.wait(LOCK_WAIT / 4):
+        while not finished.wait(LOCK_WAIT_SECONDS / 4):
             blockers = set(database.read(_BLOCKING_SESSIONS, {"pid": migrating_pid}))
             for blocker in blockers - reported:
                 report_blocker(**blocker._mapping)
@@ -153,21 +158,21 @@ def _move_versions_to_project(connection: Connection) -> None:
     """Move the revisions of a clone that has become a project to the project's version table."""
     component, *projects = histories()
     for project in projects:
-        moved = tuple(component.taken_by(connection) & project.of_team)
+        moved = tuple(component.applied_heads(connection) & project.project_revisions)
         if not moved:
             continue
         deletion = text("DELETE FROM alembic_version WHERE version_num = :name")
         connection.execute(deletion, [{"name": name} for name in moved])
-        if not component.taken_by(connection):
+        if not component.applied_heads(connection):
             # The moved migrations followed the component's, whose newest must be recorded again.
             clone = replace(component, folders=component.folders + project.folders)
-            newest = max(clone.followed_by(moved) - clone.of_team)
+            newest = max(clone.ancestors_of(moved) - clone.project_revisions)
             component.context(connection).stamp(component.script, newest)
         project.context(connection).stamp(project.script, moved)  # type: ignore[arg-type]  # takes several
         connection.commit()
 
 
-def apply_migration(state: State, migration: Script) -> None:
+def apply_migration(state: MigrationState, migration: Script) -> None:
     """Apply one migration. If it cannot get a lock, let others work for a while and try again."""
     commits: list[Connection] = []  # A migration that has committed a part cannot be repeated.
     event.listen(state.connection, "commit", commits.append)
@@ -178,20 +183,24 @@ def apply_migration(state: State, migration: Script) -> None:
             cause = getattr(error, "orig", None) or error
             if commits or getattr(cause, "sqlstate", None) not in _LOCK_FAILURE_SQLSTATES:
                 raise _failed_migration_error(migration, error, cause) from None
-        sleep(LOCK_WAIT)
+        sleep(LOCK_WAIT_SECONDS)
 
 
-def _failed_migration_error(migration: Script, error: Exception, cause: object) -> Unsuitable:
+def _failed_migration_error(
+    migration: Script, error: Exception, cause: object
+) -> UnsuitableDatabase:
     path = Path(migration.path)
     frames = extract_tb(error.__traceback__)
     lines = [frame.lineno for frame in frames if frame.filename == str(path)]
     place = f"{path.name}, line {lines[-1]}" if lines else path.name
     # The SQL of a migration contains no data of senders, so the driver's message may be shown.
     message, _, _ = str(cause).strip().partition("\n")
-    return Unsuitable(f"The migration {place}, has failed: {type(cause).__name__}: {message}.")
+    return UnsuitableDatabase(
+        f"The migration {place}, has failed: {type(cause).__name__}: {message}."
+    )
 
 
-def _run_upgrade(state: State, migration: Script) -> None:
+def _run_upgrade(state: MigrationState, migration: Script) -> None:
     """Run a migration's `upgrade` function in one transaction."""
     script = state.history.script
     connection = state.connection
@@ -206,5 +215,5 @@ def _run_upgrade(state: State, migration: Script) -> None:
         )
         with environment.begin_transaction():
             if connection.dialect.name == "postgresql":
-                connection.execute(text(f"SET LOCAL lock_timeout = '{LOCK_WAIT}s'"))
+                connection.execute(text(f"SET LOCAL lock_timeout = '{LOCK_WAIT_SECONDS}s'"))
             environment.run_migrations()

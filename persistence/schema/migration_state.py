@@ -5,17 +5,17 @@ import re
 import sqlalchemy as sa
 from alembic.script.revision import Revision
 
-from persistence.engine.errors import Unsuitable
+from persistence.engine.errors import UnsuitableDatabase
 from persistence.schema.history import History
-from persistence.schema.inspection import all_missing
-from persistence.schema.revision_names import is_of_the_component
+from persistence.schema.inspection import missing_tables_and_columns
+from persistence.schema.revision_names import is_on_component_branch
 from persistence.tables import inbox, senders
 
 # Revisions that older releases passed through during an upgrade, and that no longer exist.
 _INTERMEDIATE_REVISION = re.compile(r"000[3-8]|c01[12]")
 
 
-class State:
+class MigrationState:
     """The progress of one database through one history of migrations.
 
     Attributes:
@@ -30,15 +30,15 @@ class State:
     def __init__(self, history: History, connection: sa.Connection) -> None:
         self.history = history
         self.connection = connection
-        self.current = history.taken_by(connection)
+        self.current = history.applied_heads(connection)
         unknown_revisions = self.current - history.names
         self.is_newer = bool(unknown_revisions)
         # Another program may number its migrations as we do.
-        if self.current and inbox.name in all_missing(connection, [inbox]):
+        if self.current and inbox.name in missing_tables_and_columns(connection, [inbox]):
             raise self._foreign_database_error(f"and has no table {inbox.name}")
         self._require_no_interrupted_upgrade()
 
-        absent = all_missing(connection, history.tables) if unknown_revisions else []
+        absent = missing_tables_and_columns(connection, history.tables) if unknown_revisions else []
         applied = self._applied_revisions(unknown_revisions, has_all_columns=not absent)
         oldest_first = reversed(list(history.script.walk_revisions()))
         self.missing = [
@@ -55,36 +55,36 @@ class State:
         history = self.history
         heads = set(self.current)
         for name in unknown_revisions:
-            heads.update(history.before(name))
-        has_component_head = any(map(is_of_the_component, self.current))
+            heads.update(history.parents_of(name))
+        has_component_head = any(map(is_on_component_branch, self.current))
         if unknown_revisions and has_all_columns and not has_component_head:
             # Nothing is missing, so a newer migration of the project must have merged the branches.
-            heads.update(filter(is_of_the_component, history.names))
-        ancestors = history.followed_by(heads)
+            heads.update(filter(is_on_component_branch, history.names))
+        ancestors = history.ancestors_of(heads)
         outdated_heads = self.current & ancestors
         if outdated_heads:
             raise self._foreign_database_error(f"but for {min(outdated_heads)}, which is behind")
         return heads | ancestors
 
-    def _foreign_database_error(self, evidence: str) -> Unsuitable:
+    def _foreign_database_error(self, evidence: str) -> UnsuitableDatabase:
         position = f"The database is at {', '.join(sorted(self.current))}"
         if self.is_newer:
             position += ", which is no migration of ours"
         version_table = self.history.version_table
-        return Unsuitable(
+        return UnsuitableDatabase(
             f"{position}, {evidence}: another program keeps its versions in {version_table}.",
             "Give each program a database or a PostgreSQL schema of its own.",
         )
 
     def _require_no_interrupted_upgrade(self) -> None:
-        """Raise `Unsuitable` if an older release stopped at a migration that no longer exists."""
-        if self.history.of:
+        """Raise `UnsuitableDatabase` if an upgrade stopped at a migration that no longer exists."""
+        if self.history.project_package:
             return
         intermediate = set(filter(_INTERMEDIATE_REVISION.fullmatch, self.current))
-        if "0009" in self.current and all_missing(self.connection, [senders]):
+        if "0009" in self.current and missing_tables_and_columns(self.connection, [senders]):
             intermediate.add("0009")  # The older migration of this name created fewer tables.
         if intermediate:
-            raise Unsuitable(
+            raise UnsuitableDatabase(
                 f"An upgrade of the database was interrupted at {min(intermediate)}:",
                 "finish it with the release that began it, then migrate with this one.",
             )

@@ -11,12 +11,12 @@ import sqlalchemy as sa
 from persistence.columns import metadata
 from persistence.config import project
 from persistence.engine.database import Database
-from persistence.engine.errors import Unsuitable, driver_errors
-from persistence.engine.row_encoding import plain
+from persistence.engine.errors import UnsuitableDatabase, translate_driver_errors
+from persistence.engine.row_encoding import underlying_type
 from persistence.schema.column_types import ColumnType, exact_format, number_format
 from persistence.schema.history import histories
 from persistence.schema.scratch import column_types, scratch_database
-from persistence.tables import MACHINERY
+from persistence.tables import WORKER_TABLES
 
 log = logging.getLogger(__name__)
 
@@ -32,7 +32,7 @@ def check_number_columns(database: Database) -> None:
     Raises:
         Unsuitable: There is such a column. The message names it.
     """
-    with driver_errors(), database.autocommit_connection() as connection:
+    with translate_driver_errors(), database.autocommit_connection() as connection:
         _check(connection)
 
 
@@ -65,7 +65,7 @@ def guard_number_columns(database: Database) -> None:
 def _check(connection: sa.Connection) -> None:
     if mismatches := list(_find_mismatches(connection)):
         program = project.program()
-        raise Unsuitable(
+        raise UnsuitableDatabase(
             f"Numbers would be changed: {'; '.join(mismatches)}.",
             f'If the class has changed, run `{program} new migration "what it does"` and'
             f" `{program} migrate`. If a newer release has changed the column, run that release.",
@@ -74,7 +74,7 @@ def _check(connection: sa.Connection) -> None:
 
 def _find_mismatches(connection: sa.Connection) -> Iterator[str]:
     is_sqlite = connection.dialect.name == "sqlite"
-    for table in [table for table in metadata.tables.values() if table not in MACHINERY]:
+    for table in [table for table in metadata.tables.values() if table not in WORKER_TABLES]:
         stored_types = column_types(connection, table.name)
         for column in table.columns:
             stored = stored_types.get(column.name)
@@ -88,8 +88,8 @@ def _find_mismatches(connection: sa.Connection) -> Iterator[str]:
 
 
 def _changes_numbers(stored: ColumnType, wanted: ColumnType, *, is_sqlite: bool) -> bool:
-    stored = plain(stored)
-    plain_wanted = plain(wanted)
+    stored = underlying_type(stored)
+    plain_wanted = underlying_type(wanted)
     if isinstance(plain_wanted, sa.String):
         return isinstance(stored, _NUMBER_TYPES)  # "007" would become 7.
     if isinstance(plain_wanted, sa.Double):
@@ -108,7 +108,7 @@ def _changes_numbers(stored: ColumnType, wanted: ColumnType, *, is_sqlite: bool)
 
 
 def _describe(column_type: ColumnType) -> str:
-    stored = plain(column_type)
+    stored = underlying_type(column_type)
     number = number_format(stored)
     if number is None:
         return type(stored).__name__.upper()
@@ -133,7 +133,7 @@ def _declared_types(folders: tuple[Path, ...]) -> dict[tuple[str, str], ColumnTy
                 for table in sa.inspect(scratch).get_table_names()
                 for column, declared in column_types(scratch, table).items()
             }
-    except Unsuitable as error:
+    except UnsuitableDatabase as error:
         log.warning(
             "The places of BIGINT columns are not checked, because a migration fails on an empty"
             " database. %s",

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
-from persistence.engine.errors import driver_errors
+from persistence.engine.errors import translate_driver_errors
 from persistence.schema.history import histories
 
 # TRIGGER is among them because a trigger on the audit would run inside the owner's functions.
@@ -79,7 +79,7 @@ def find_wrong_privileges(database: Database) -> WrongPrivileges:
     Raises:
         PersistenceError: If the database cannot be read.
     """
-    with driver_errors(), database.engine.connect() as connection:
+    with translate_driver_errors(), database.engine.connect() as connection:
         return _compare(connection)
 
 

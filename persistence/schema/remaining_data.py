@@ -5,12 +5,14 @@ from collections.abc import Collection, Sequence
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
-from persistence.engine.errors import driver_errors
-from persistence.schema.inspection import is_no_file
+from persistence.engine.errors import translate_driver_errors
+from persistence.schema.inspection import is_missing_sqlite_file
 from persistence.tables import dead_letters, outbox, retries
 
 
-def leftovers(database: Database, tables: Sequence[sa.Table], types: Collection[str]) -> list[str]:
+def describe_remaining_data(
+    database: Database, tables: Sequence[sa.Table], types: Collection[str]
+) -> list[str]:
     """Describe each kind of data that an aggregate still has, such as "rows in orders".
 
     Args:
@@ -18,7 +20,7 @@ def leftovers(database: Database, tables: Sequence[sa.Table], types: Collection[
         tables: The aggregate's tables.
         types: The message types of its commands and events.
     """
-    if is_no_file(database):
+    if is_missing_sqlite_file(database):
         return []
     type_property = retries.c.properties["type"].as_string()
     type_header = retries.c.properties["headers", "type"].as_string()
@@ -30,7 +32,7 @@ def leftovers(database: Database, tables: Sequence[sa.Table], types: Collection[
         (dead_letters, "dead letters", dead_letters.c.type.in_(types)),
     ]
     found = []
-    with driver_errors(), database.engine.connect() as connection:
+    with translate_driver_errors(), database.engine.connect() as connection:
         existing_tables = sa.inspect(connection).get_table_names()
         for table, description, condition in searches:
             has_row = sa.select(sa.select(table).where(condition).exists())

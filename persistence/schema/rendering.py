@@ -11,7 +11,7 @@ from alembic.runtime.migration import MigrationContext
 
 from persistence.columns import ExactDecimal
 from persistence.columns.decimals import MAX_DIGITS, DecimalInt
-from persistence.engine.row_encoding import plain
+from persistence.engine.row_encoding import underlying_type
 from persistence.schema.column_types import ColumnType, exact_format, on_sqlite, text_content
 from persistence.schema.defaults import ConstantDefault
 
@@ -43,7 +43,7 @@ def render_item(kind: str, item: object, context: AutogenContext) -> str | Liter
         return item.source
     if not isinstance(item, sa.types.TypeEngine):
         return False
-    stored = plain(item)
+    stored = underlying_type(item)
     if isinstance(stored, sa.Numeric) and exact_format(item):
         digits = stored.precision or 0
         if digits <= MAX_DIGITS:

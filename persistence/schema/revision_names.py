@@ -9,17 +9,17 @@ id. In a clone, both branches are in one folder, and a migration may merge them.
 import re
 
 
-def is_of_the_component(revision: str) -> bool:
+def is_on_component_branch(revision: str) -> bool:
     """Tell whether a migration is on the component's own branch, as c013 is."""
     return bool(re.fullmatch(r"c\d{3}", revision))
 
 
-def is_ours(revision: str) -> bool:
+def is_shipped_revision(revision: str) -> bool:
     """Tell whether the component ships this migration, as opposed to a project."""
     return bool(re.fullmatch(r"000\d|0010|c\d{3}", revision))
 
 
-def number_of(revision: str) -> int:
+def revision_number(revision: str) -> int:
     """Return the number at the start of a revision id such as 0011_colour; 0 if there is none."""
     match = re.match(r"(\d{4})(?:_|$)", revision)
     return int(match[1]) if match else 0

@@ -18,7 +18,7 @@ from sqlalchemy.dialects.sqlite.base import SQLiteTypeCompiler
 from persistence.schema.column_types import ColumnType
 from persistence.schema.history import histories
 from persistence.schema.migrating import apply_migration
-from persistence.schema.migration_state import State
+from persistence.schema.migration_state import MigrationState
 
 _alembic_lock = RLock()  # Alembic's `op` is a global.
 
@@ -53,7 +53,7 @@ def scratch_database() -> Iterator[sa.Connection]:
     dialect.type_compiler_instance = _NumberingTypeCompiler(dialect)
     with _alembic_lock, engine.connect() as connection:
         for history in histories():
-            state = State(history, connection)
+            state = MigrationState(history, connection)
             for migration in state.missing:
                 apply_migration(state, migration)
         yield connection

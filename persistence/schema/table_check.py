@@ -9,9 +9,9 @@ from alembic.util import to_tuple
 from persistence.columns import metadata
 from persistence.config import project
 from persistence.engine.database import Database
-from persistence.engine.errors import MigrationMissing, Unsuitable, driver_errors
+from persistence.engine.errors import MigrationMissing, UnsuitableDatabase, translate_driver_errors
 from persistence.schema.history import histories
-from persistence.schema.inspection import all_missing
+from persistence.schema.inspection import missing_tables_and_columns
 
 # A call in a migration that creates or drops something, with up to two names as arguments.
 _SCHEMA_CALL = re.compile(
@@ -29,8 +29,8 @@ def check_tables(database: Database) -> None:
         MigrationMissing: No migration creates a table or column that the program has.
         Unsuitable: An applied migration creates it, so its file was edited afterwards.
     """
-    with driver_errors(), database.autocommit_connection() as connection:
-        missing = all_missing(connection, metadata.tables.values())
+    with translate_driver_errors(), database.autocommit_connection() as connection:
+        missing = missing_tables_and_columns(connection, metadata.tables.values())
     if not missing:
         return
     creators = _creating_migrations()
@@ -45,9 +45,9 @@ def check_tables(database: Database) -> None:
     )
 
 
-def _edited_migration_error(migration: Script, lacking: list[str]) -> Unsuitable:
+def _edited_migration_error(migration: Script, lacking: list[str]) -> UnsuitableDatabase:
     parent = to_tuple(migration.down_revision, default=("base",))[0]
-    return Unsuitable(
+    return UnsuitableDatabase(
         f"{Path(migration.path).name} was changed after this database had taken it: it makes"
         f" {', '.join(lacking)}, which is not there.",
         f"`alembic downgrade {migration.revision}@{parent}` drops what it made, with all rows;"

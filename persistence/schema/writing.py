@@ -17,7 +17,7 @@ from persistence.engine.database import Database
 from persistence.mapping import Mapping
 from persistence.schema.comparing import alembic_options as comparison
 from persistence.schema.comparing import compare_with_migrations
-from persistence.schema.history import MIGRATIONS, histories, load_all_tables
+from persistence.schema.history import MIGRATIONS_FOLDER, histories, load_all_tables
 from persistence.schema.planning import comment, plan_migration
 from persistence.schema.rendering import (
     IMPORTS,
@@ -27,7 +27,14 @@ from persistence.schema.rendering import (
     render_operations,
 )
 
-__all__ = ["Differences", "NextMigration", "comparison", "referring_to", "render_item", "tables_of"]
+__all__ = [
+    "NextMigration",
+    "SchemaDifferences",
+    "comparison",
+    "render_item",
+    "tables_of",
+    "tables_referring_to",
+]
 
 _BEFORE_A_DROP = (
     "Workers of an older release need the column or table that is dropped here. Stop them first,"
@@ -35,7 +42,7 @@ _BEFORE_A_DROP = (
 )
 
 
-class Differences:
+class SchemaDifferences:
     """The differences between the program's tables and those that its migrations make.
 
     Attributes:
@@ -44,7 +51,7 @@ class Differences:
 
     def __init__(self, database: Database) -> None:
         comparison = compare_with_migrations(database)
-        self.steps = [_in_words(step) for step in flatten(comparison.operations)]
+        self.steps = [_describe_operation(step) for step in flatten(comparison.operations)]
         self._upgrade, self._downgrade = plan_migration(comparison)
 
     def migration(self, text: str) -> dict[str, str]:
@@ -53,7 +60,7 @@ class Differences:
         return {migration.path: migration.source(text, self._upgrade, self._downgrade)}
 
 
-def _in_words(operation: Any) -> str:
+def _describe_operation(operation: Any) -> str:
     """Describe one of Alembic's operations in words, such as `add column orders.colour`."""
     words = re.findall(r"[A-Z][a-z]+", type(operation).__name__.removesuffix("Op"))
     attributes = vars(operation)
@@ -73,26 +80,26 @@ class NextMigration:
 
     Attributes:
         name: Its revision id.
-        after: The revision that it follows, or several.
+        down_revision: The revision that it follows, or several.
         path: Its file, relative to the project's root folder.
     """
 
     def __init__(self, words: str, *, instead_of_newest: bool = False) -> None:
         history = histories()[-1]
-        newest = history.before()
-        self.after: Any = tuple_rev_as_scalar(newest)
+        newest = history.parents_of()
+        self.down_revision: Any = tuple_rev_as_scalar(newest)
         self.name = history.next_name(words)
         if instead_of_newest and newest:
-            self.after = history.script.get_revision(newest[0]).down_revision
+            self.down_revision = history.script.get_revision(newest[0]).down_revision
             self.name = history.next_name(words, instead_of=newest[0])
         self.path = str(history.folders[0].relative_to(project.root()) / f"{self.name}.py")
 
-    def creating(self, tables: Sequence[Table]) -> str:
+    def source_creating(self, tables: Sequence[Table]) -> str:
         """Return the source of a migration that creates these tables."""
         create, drop = map(render_operations, _creation_and_removal(tables))
         return self.source(f"Create the table {tables[0]}", create, drop)
 
-    def dropping(self, tables: Sequence[Table]) -> str:
+    def source_dropping(self, tables: Sequence[Table]) -> str:
         """Return the source of a migration that drops these tables."""
         create, drop = map(render_operations, _creation_and_removal(tables))
         return self.source(f"Drop the table {tables[0]}", drop, create)
@@ -103,12 +110,12 @@ class NextMigration:
             upgrade = [*comment(_BEFORE_A_DROP), *upgrade]
         with NamedTemporaryFile() as draft:
             template_to_file(
-                MIGRATIONS / "script.py.mako",
+                MIGRATIONS_FOLDER / "script.py.mako",
                 draft.name,
                 "utf-8",
                 message=message,
                 up_revision=self.name,
-                down_revision=self.after,
+                down_revision=self.down_revision,
                 branch_labels=None,
                 depends_on=None,
                 imports=IMPORTS,
@@ -126,7 +133,7 @@ def tables_of(mapping: Mapping, files: Iterable[Path]) -> list[Table]:
     return [t for t in metadata.sorted_tables if t is mapping.table or t.name in names]
 
 
-def referring_to(tables: Sequence[Table]) -> list[str]:
+def tables_referring_to(tables: Sequence[Table]) -> list[str]:
     """Return the names of the other tables that have a foreign key to one of these."""
     others = (table for table in metadata.sorted_tables if table not in tables)
     return sorted(

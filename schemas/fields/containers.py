@@ -11,7 +11,7 @@ from typing import Any
 from marshmallow import ValidationError, fields
 
 from schemas.fields.base import Field
-from schemas.fields.text import STORABLE, Text
+from schemas.fields.text import STORABLE_TEXT_PATTERN, Text
 
 
 class Container(Field[Any]):
@@ -127,7 +127,7 @@ class Set(List):
         """Serialize the items of a set or frozenset in ascending order."""
         if not isinstance(value, set | frozenset):
             raise self.unwritable()
-        return super().to_wire(sorted(value, key=sort_key))
+        return super().to_wire(sorted(value, key=set_item_sort_key))
 
     def from_wire(self, value: Any) -> Any:
         """Deserialize a JSON array to a set. Equal items are refused."""
@@ -137,7 +137,7 @@ class Set(List):
         return items
 
 
-def sort_key(item: object) -> tuple[Any, ...]:
+def set_item_sort_key(item: object) -> tuple[Any, ...]:
     """Return a key that orders the items of a set in the same way in every process.
 
     None comes first, numbers and times are ordered by value, and dataclasses field by field.
@@ -149,11 +149,11 @@ def sort_key(item: object) -> tuple[Any, ...]:
     if dataclasses.is_dataclass(item):
         item = tuple(getattr(item, field.name) for field in dataclasses.fields(item))
     if isinstance(item, frozenset):
-        item = tuple(sorted(item, key=sort_key))
+        item = tuple(sorted(item, key=set_item_sort_key))
     if item is None:
         return ("",)
     if isinstance(item, tuple):
-        return "parts", [sort_key(part) for part in item]
+        return "parts", [set_item_sort_key(part) for part in item]
     if isinstance(item, int | float | Decimal):
         return "number", item
     if isinstance(item, datetime) and item.utcoffset() is not None:
@@ -178,7 +178,7 @@ class Mapping(Container):
 
     def json_schema(self) -> dict[str, Any]:
         """Describe an object with storable keys, with the limits on its size."""
-        return {**super().json_schema(), "propertyNames": {"pattern": STORABLE}}
+        return {**super().json_schema(), "propertyNames": {"pattern": STORABLE_TEXT_PATTERN}}
 
     def to_wire(self, value: dict[str, Any]) -> dict[str, Any]:
         """Serialize each value of a dictionary with string keys."""

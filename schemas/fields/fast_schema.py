@@ -6,7 +6,7 @@ from marshmallow import Schema, ValidationError, fields, missing
 
 from schemas.fields.base import Field
 from schemas.fields.containers import Container
-from schemas.fields.json_numbers import whole
+from schemas.fields.json_numbers import to_int_if_whole
 from schemas.fields.numbers import Integer
 
 # The fast path bypasses these methods of marshmallow, so a field that overrides one cannot use it.
@@ -162,5 +162,5 @@ def normalize_json(schema_or_field: Schema | fields.Field[Any] | None, value: An
         return {key: normalize_json(item_descriptor, item) for key, item in value.items()}
 
     if isinstance(descriptor, Integer | fields.Integer):
-        return whole(value)
+        return to_int_if_whole(value)
     return value

@@ -20,7 +20,7 @@ class RoundedFloat(float):
     written: decimal.Decimal
 
 
-def read_float(text: str) -> float:
+def parse_json_float(text: str) -> float:
     """Parse a JSON number that has a fraction or an exponent.
 
     Returns:
@@ -58,7 +58,7 @@ def is_spelling_of_float(written: decimal.Decimal, number: float) -> bool:
     return written == decimal.Decimal(f"{number:.{digits - 1}e}")
 
 
-def whole(value: Any) -> Any:
+def to_int_if_whole(value: Any) -> Any:
     """Convert a float without a fraction, such as 7.0, to an int. Return other values unchanged."""
     if not isinstance(value, float) or not value.is_integer():
         return value

@@ -47,7 +47,9 @@ class Integer(Field[int]):
 
     def from_wire(self, value: Any) -> int:
         """Accept a whole number within the limits, and return it as an `int`."""
-        number = json_numbers.whole(value)  # many programs have only floats, and write 7 as 7.0
+        number = json_numbers.to_int_if_whole(
+            value
+        )  # many programs have only floats, and write 7 as 7.0
         if type(number) is not int or not self._min <= number <= self._max:
             raise self.refusal()
         return number

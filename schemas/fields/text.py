@@ -21,7 +21,7 @@ _UNSTORABLE_CHARACTER = re.compile("[\0\ud800-\udfff]")
 # .NET, the pattern refuses only NUL.
 _BASIC_PLANE = "[\\x01-\ud7ff\ue000-\uffff\U00010000]"
 _HIGHER_PLANES = "[^\\x00-\U00010000\ue000-\uffff]"
-STORABLE = f"^{_BASIC_PLANE}*({_HIGHER_PLANES}+{_BASIC_PLANE}+)*{_HIGHER_PLANES}*$"
+STORABLE_TEXT_PATTERN = f"^{_BASIC_PLANE}*({_HIGHER_PLANES}+{_BASIC_PLANE}+)*{_HIGHER_PLANES}*$"
 _DATE_PATTERN = re.compile("[0-9]{4}-[0-9]{2}-[0-9]{2}")
 _RFC_3339_PATTERN = re.compile(
     _DATE_PATTERN.pattern
@@ -68,7 +68,7 @@ class Text(Field[str]):
         limits: dict[str, Any] = {"minLength": self._min_length} if self._min_length else {}
         if self._max_length is not None:
             limits["maxLength"] = self._max_length
-        return {**self.written_schema(), "pattern": STORABLE, **limits}
+        return {**self.written_schema(), "pattern": STORABLE_TEXT_PATTERN, **limits}
 
     def written_schema(self) -> dict[str, Any]:
         """Describe any string: the limits apply to commands only."""

@@ -14,8 +14,8 @@ import pika
 from sqlalchemy import select
 
 from persistence.engine import locks
-from persistence.engine.bulk import Part
-from persistence.engine.row_encoding import WAS
+from persistence.engine.bulk import TableRows
+from persistence.engine.row_encoding import EXPECTED_VALUE_PREFIX
 from persistence.messages import retries
 from persistence.messages.crash_counts import CrashCounts
 from persistence.messages.inbox import Inbox
@@ -28,7 +28,7 @@ from worker.consumer import batch_runner, database_outage
 from worker.consumer.batch_loop import BatchLoop
 from worker.consumer.takeover import Takeover
 from worker.relay import outbox_source, publisher
-from worker.runtime.pause import Pause
+from worker.runtime.pause import MainLoopWaiter
 from worker.runtime.schema_check import require_schema
 from worker.runtime.watchdog import Watchdog
 
@@ -49,7 +49,7 @@ def ack_before_commit() -> None:
             batches.append(batch)
         if len(batches) == 2:
             self._deliveries.acknowledge(batch)
-            self._deliveries._intake.finish()
+            self._deliveries._intake.flush_acknowledgements()
             os._exit(1)
         return batch
 
@@ -92,7 +92,7 @@ def relay_without_lock() -> None:
 
 def consume_without_lock() -> None:
     """Every consumer believes that it is the only one."""
-    begin, take = locks._AdvisoryLock.__init__, locks._AdvisoryLock._take
+    begin, take = locks._AdvisoryLock.__init__, locks._AdvisoryLock._try_acquire
     of_consumers = set()
 
     def named(self: Any, connection: Any, name: str) -> None:
@@ -129,16 +129,21 @@ def delete_past_a_nack() -> None:
 
 def inbox_without_condition() -> None:
     """What is known of a command is changed by whoever comes, whatever it has become."""
-    changed = Inbox.changed.fget
+    changed = Inbox.pending_updates.fget
 
-    def in_any_state(inbox: Inbox) -> Part:
+    def in_any_state(inbox: Inbox) -> TableRows:
         table, rows, key = changed(inbox)  # type: ignore[misc]  # a property has its function
-        bare = [{name: row[name] for name in row if not name.startswith(WAS)} for row in rows]
-        return Part(table, bare, tuple(name for name in key if not name.startswith(WAS)))
+        bare = [
+            {name: row[name] for name in row if not name.startswith(EXPECTED_VALUE_PREFIX)}
+            for row in rows
+        ]
+        return TableRows(
+            table, bare, tuple(name for name in key if not name.startswith(EXPECTED_VALUE_PREFIX))
+        )
 
     mutate(Inbox, "changed", property(in_any_state))
     # Else it would hear before it writes that its connection, and with it the command, has gone.
-    mutate(Pause, "keep_alive_if_due", lambda self: None)
+    mutate(MainLoopWaiter, "keep_alive_if_due", lambda self: None)
 
 
 def rows_without_locks() -> None:
@@ -151,7 +156,7 @@ def rows_without_locks() -> None:
         askers = {row.id: row.askers or [] for row in self._transaction.execute(query)}
         return retries.RowLocks(askers, held_by_others=set())
 
-    mutate(retries.Retries, "lock", read_without_locking)
+    mutate(retries.WaitingCommandStore, "lock", read_without_locking)
 
 
 def rows_deleted_when_taken() -> None:

@@ -6,18 +6,18 @@ from uuid import uuid4
 import pytest
 
 from tests.support.checker import Report, check
-from tests.support.foreign import Sent, Subscriber, create, update
+from tests.support.foreign import SentCommand, Subscriber, create, update
 from tests.support.system import System
 from tests.support.traffic import start_consumers
 from tests.support.two_consumers import let_two_take_one_retry
 from tests.support.waiting import hold, wait_for
-from worker.runtime.watchdog import HUNG
+from worker.runtime.watchdog import HUNG_EXIT_CODE
 
 MODULE = "tests.chaos.mutants"
 pytestmark = pytest.mark.long
 
 
-def commands(count: int, things: int = 5) -> list[Sent]:
+def commands(count: int, things: int = 5) -> list[SentCommand]:
     ids = [str(uuid4()) for _ in range(things)]
     return [*map(create, ids), *(update(ids[i % things], f"{i}") for i in range(count))]
 
@@ -112,7 +112,7 @@ def a_handler_that_hangs(system: System, mutant: str) -> Report:
         hold(6)
         assert first.code is None, "it has not hung"
         return check(system, sent, subscriber.all())
-    assert first.wait() == HUNG, first.log()
+    assert first.wait() == HUNG_EXIT_CODE, first.log()
     system.start("consume")
     return settle_and_check(system, sent, subscriber)
 
@@ -133,7 +133,7 @@ def a_database_that_only_reads_for_a_while(system: System, mutant: str) -> Repor
 
 
 def settle_and_check(
-    system: System, sent: list[Sent], subscriber: Subscriber, *, repeats: bool = True
+    system: System, sent: list[SentCommand], subscriber: Subscriber, *, repeats: bool = True
 ) -> Report:
     last = create()  # one consumer takes the queue in its order: what came before is settled then
     system.sender().send([last])

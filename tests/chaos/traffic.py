@@ -14,7 +14,7 @@ import pika
 from pika.exceptions import AMQPError
 
 from tests.chaos.worker import FLAKY
-from tests.support.foreign import Heard, Sent, cancel, create, update
+from tests.support.foreign import ReceivedMessage, SentCommand, cancel, create, update
 
 AWAY = (AMQPError, OSError)  # what pika raises while the broker is away
 THINGS = 40
@@ -43,12 +43,12 @@ class Sender:
         self._queue = queue
         self._pause = 20 / rate
         self._stopping = threading.Event()
-        self._again: list[Sent] = []
-        self._to_cancel: list[Sent] = []
+        self._again: list[SentCommand] = []
+        self._to_cancel: list[SentCommand] = []
         self._late: set[str] = set()
         self.hot = str(uuid4())  # the thing that gets a third of all commands
         self._things = [str(uuid4()) for _ in range(THINGS)]
-        self.sent: list[Sent] = []
+        self.sent: list[SentCommand] = []
         self.published = 0
         self._thread = threading.Thread(target=self._run, daemon=True)
 
@@ -61,7 +61,7 @@ class Sender:
         self._thread.join(120)
         assert not self._thread.is_alive(), "the sender cannot publish"
 
-    def send_again(self, commands: list[Sent]) -> None:
+    def send_again(self, commands: list[SentCommand]) -> None:
         """Publish these once more, as who has heard nothing of them for long does.
 
         From now on, nobody can tell which place they have among the others.
@@ -70,7 +70,7 @@ class Sender:
         self._again += commands
 
     @property
-    def in_order(self) -> list[Sent]:
+    def in_order(self) -> list[SentCommand]:
         """The commands that have to take effect in this order."""
         return [command for command in self.sent if command.command_id not in self._late]
 
@@ -85,7 +85,7 @@ class Sender:
             batch = [create(born), *changes, update(born, "at once"), *self._cancels()]
             self._publish(self._with_repeats(batch), new=batch)
 
-    def _with_repeats(self, batch: list[Sent]) -> list[Sent]:
+    def _with_repeats(self, batch: list[SentCommand]) -> list[SentCommand]:
         """Add copies of these and of earlier ones anywhere, but after the first copy of each."""
         mixed = list(batch)
         for again in [*random.choices(self.sent, k=4), *random.sample(batch, k=8)]:
@@ -93,7 +93,7 @@ class Sender:
             mixed.insert(random.randint(first, len(mixed)), again)
         return mixed
 
-    def _command(self) -> Sent:
+    def _command(self) -> SentCommand:
         thing = self.hot if random.random() < 0.3 else random.choice(self._things)
         flaky = random.random() < 0.02  # each holds up the later ones for its thing
         dated = random.random() < 0.05
@@ -106,12 +106,12 @@ class Sender:
             self._to_cancel.append(command)
         return command
 
-    def _cancels(self) -> list[Sent]:
+    def _cancels(self) -> list[SentCommand]:
         """Cancel what was sent with the batches before, as far as it still waits."""
         cancelled, self._to_cancel = self._to_cancel, []
         return [cancel(command) for command in cancelled]
 
-    def _publish(self, commands: list[Sent], new: list[Sent] | None = None) -> None:
+    def _publish(self, commands: list[SentCommand], new: list[SentCommand] | None = None) -> None:
         self.sent += commands if new is None else new
         while True:
             try:
@@ -151,7 +151,7 @@ class Subscriber:
         self._url = url
         self._exchange = exchange
         self.queue = f"{exchange}.subscriber"
-        self.heard: list[Heard] = []
+        self.heard: list[ReceivedMessage] = []
         self._ids: set[str] = set()
         self._stopping = threading.Event()
         self._thread = threading.Thread(target=self._run, daemon=True)
@@ -193,7 +193,9 @@ class Subscriber:
         for method, properties, body in channel.consume(self.queue, inactivity_timeout=0.2):
             if method is not None:
                 self.heard.append(
-                    Heard(properties.type, json.loads(body), properties, self._exchange, "")
+                    ReceivedMessage(
+                        properties.type, json.loads(body), properties, self._exchange, ""
+                    )
                 )
                 self._ids.add(properties.message_id)
                 channel.basic_ack(method.delivery_tag)

@@ -2,9 +2,9 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.support.doctor import Hospital, open_hospital
+from tests.support.doctor import ManagedBroker, running_managed_broker
 from tests.support.fixtures import either_system, make_system, system
-from tests.support.secured import PASSWORD, Servers
+from tests.support.tls_servers import PASSWORD, TLSServers
 from tools.servers import install_programs, server_folder
 
 __all__ = ["either_system", "make_system", "system"]
@@ -13,25 +13,25 @@ __all__ = ["either_system", "make_system", "system"]
 
 
 @pytest.fixture(scope="package")
-def shared_managed_broker() -> Iterator[Hospital]:
+def shared_managed_broker() -> Iterator[ManagedBroker]:
     """A RabbitMQ with the management API."""
-    with open_hospital() as broker:
+    with running_managed_broker() as broker:
         yield broker
 
 
 @pytest.fixture
-def managed_broker(shared_managed_broker: Hospital) -> Iterator[Hospital]:
+def managed_broker(shared_managed_broker: ManagedBroker) -> Iterator[ManagedBroker]:
     """The same broker; the queues of the test's components are deleted afterwards."""
-    with shared_managed_broker.visit():
+    with shared_managed_broker.deleting_queues_afterwards():
         yield shared_managed_broker
 
 
 @pytest.fixture(scope="package")
-def servers() -> Iterator[Servers]:
+def servers() -> Iterator[TLSServers]:
     """A RabbitMQ and a PostgreSQL that accept only TLS."""
     install_programs()
     with server_folder("tls") as folder:
-        both = Servers(folder)
+        both = TLSServers(folder)
         try:
             both.broker.start()
             both.database.start()

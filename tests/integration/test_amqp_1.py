@@ -118,7 +118,7 @@ def test_what_the_broker_cannot_deliver_from_the_backstop_queue_costs_commands_n
     consumer = system.work()
     consumer.wait_for_log("cannot take from the backstop queue")
     assert "INTERNAL_ERROR" in consumer.log()
-    sent: list[foreign.Sent] = []
+    sent: list[foreign.SentCommand] = []
     while len(sent) < 20:
         sent.append(foreign.create())
         system.sender().send(sent[-1:])

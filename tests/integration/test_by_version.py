@@ -8,20 +8,20 @@ import pika
 import pytest
 
 from tests.support.clients import LANGUAGES, clients_of
-from tests.support.doctor import Hospital, declared, only, told
+from tests.support.doctor import ManagedBroker, declared, only_finding, problems_mentioning
 from tests.support.system import System
 from tests.support.waiting import wait_for
 from tools.rabbitmq import RabbitMQNode, rabbitmq_version
 from tools.servers import install_programs, server_folder
 from worker.amqp.broker import Broker
-from worker.amqp.publisher import Publisher, Sending
+from worker.amqp.publisher import Publisher, PublishStatus
 from worker.dev.ports import free_port
 
 OLD_FLAGS = "quorum_queue,implicit_default_bindings,virtual_host_metadata,user_limits"
 
 
 @pytest.fixture
-def upgraded() -> Iterator[Hospital]:
+def upgraded() -> Iterator[ManagedBroker]:
     """A RabbitMQ that was upgraded from before 3.9: nobody has enabled what is new since."""
     install_programs()
     with server_folder("rabbitmq") as folder:
@@ -31,12 +31,12 @@ def upgraded() -> Iterator[Hospital]:
         node = RabbitMQNode(folder, config=config, plugins=["rabbitmq_management"])
         try:
             node.start(240)  # it starts anew for each plugin that brings flags
-            yield Hospital(node, port)
+            yield ManagedBroker(node, port)
         finally:
             node.stop()
 
 
-def version(managed_broker: Hospital) -> tuple[int, ...]:
+def version(managed_broker: ManagedBroker) -> tuple[int, ...]:
     with Broker(managed_broker.node.url, "test", 30) as broker:
         return tuple(int(number) for number in broker.version.split(".")[:2])
 
@@ -64,13 +64,13 @@ def test_a_direct_reply_that_was_heard_does_not_count_as_returned(amqp_url: str)
         asking.wait(lambda: asking.ready)
         answering.wait(lambda: answering.ready)
         heard: list[bytes] = []
-        asking.hear_replies(lambda message: heard.append(message.body))
+        asking.consume_direct_replies(lambda message: heard.append(message.body))
         channel = broker.channel()
         queue = broker.call(channel.queue_declare, queue="", exclusive=True).queue
         asked: list[str] = []
         channel.basic_consume(queue, lambda *told: asked.append(told[2].reply_to), auto_ack=True)
         question = pika.BasicProperties(reply_to="amq.rabbitmq.reply-to")
-        replies: list[Sending] = []
+        replies: list[PublishStatus] = []
 
         def is_heard() -> bool:
             """Ask and answer once more: RabbitMQ 4.0 loses the first replies after its start."""
@@ -90,7 +90,7 @@ def test_a_direct_reply_that_was_heard_does_not_count_as_returned(amqp_url: str)
     [] < rabbitmq_version() < [4], reason="quorum queues have priorities from RabbitMQ 4.0 on"
 )
 def test_the_doctor_counts_commands_of_other_priorities(
-    managed_broker: Hospital, migrated_sqlite_url: str
+    managed_broker: ManagedBroker, migrated_sqlite_url: str
 ) -> None:
     if version(managed_broker) < (4, 0):  # it was installed after the tests were collected
         pytest.skip("quorum queues have priorities from RabbitMQ 4.0 on")
@@ -99,16 +99,16 @@ def test_the_doctor_counts_commands_of_other_priorities(
         for priority in (None, 4, 9):
             properties = pika.BasicProperties(priority=priority)
             connection.channel().basic_publish("", who.command_queue, b"", properties)
-        wait_for(lambda: told(who, "by priority"), "statistics", 30)
-    assert ": 1 of " in only(told(who, "by priority")).sentence
+        wait_for(lambda: problems_mentioning(who, "by priority"), "statistics", 30)
+    assert ": 1 of " in only_finding(problems_mentioning(who, "by priority")).sentence
 
 
 @pytest.mark.long
 @pytest.mark.server
 @pytest.mark.skipif(rabbitmq_version() >= [3, 12], reason="later ones always have the flag on")
 def test_the_doctor_misses_the_flag_without_which_dead_letters_may_be_lost(
-    upgraded: Hospital, migrated_sqlite_url: str
+    upgraded: ManagedBroker, migrated_sqlite_url: str
 ) -> None:
     who = declared(upgraded.component(migrated_sqlite_url))
-    finding = only(told(who, "stream_queue"))
-    assert (finding.state, "enable_feature_flag" in finding.way_out) == ("wrong", True)
+    finding = only_finding(problems_mentioning(who, "stream_queue"))
+    assert (finding.state, "enable_feature_flag" in finding.remedy) == ("wrong", True)

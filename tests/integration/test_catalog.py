@@ -19,14 +19,14 @@ from persistence.engine.database import Database
 from tests.sample.aggregates import AGGREGATES
 from tests.sample.sales import metadata
 from tests.support import component
-from tests.support.foreign import Heard, Sent, Subscriber
-from tests.support.generated import from_schema
+from tests.support.foreign import ReceivedMessage, SentCommand, Subscriber
+from tests.support.schema_strategies import from_schema
 from tests.support.system import System
 from tests.support.waiting import wait_for
 from tools.node import FOLDER, node_modules
 from worker.composition import compose
-from worker.contract.document import document
-from worker.contract.page import snippets, subscribing
+from worker.contract.document import build_asyncapi_document
+from worker.contract.page import snippets, subscriber_programs
 
 SETTINGS = {
     "AGGREGATES": "tests.sample.aggregates",
@@ -62,9 +62,9 @@ def catalogue(system: System) -> dict[str, Any]:
     return told
 
 
-def command(type: str, order_id: str, **fields: object) -> Sent:
+def command(type: str, order_id: str, **fields: object) -> SentCommand:
     body = {"command_id": str(uuid4()), "order_id": order_id, **fields}
-    return Sent(f"order.{type}", body)
+    return SentCommand(f"order.{type}", body)
 
 
 def made(schema: dict[str, Any], number: int) -> list[dict[str, Any]]:
@@ -81,7 +81,7 @@ def made(schema: dict[str, Any], number: int) -> list[dict[str, Any]]:
     return bodies
 
 
-def wait_for_outcome(replies: Subscriber, sent: Sent) -> None:
+def wait_for_outcome(replies: Subscriber, sent: SentCommand) -> None:
     wait_for(lambda: of_command(replies.heard, sent), f"the outcome of {sent.type}")
 
 
@@ -91,7 +91,9 @@ def test_whatever_the_schemas_alone_say_is_accepted_by_a_worker(system: System) 
         name for name in messages if name.startswith("order.") and "x-rejections" in messages[name]
     ]
     subscriber = system.subscriber()
-    sent = [Sent(name, body) for name in types for body in made(messages[name]["payload"], 8)]
+    sent = [
+        SentCommand(name, body) for name in types for body in made(messages[name]["payload"], 8)
+    ]
     assert len(sent) > len(types)
 
     system.sender().send(sent)
@@ -109,19 +111,19 @@ def test_everything_that_a_worker_says_is_as_the_document_says(system: System) -
     asking["user_id"] = "guest"
     sender = system.sender()
     later = command("Place", str(uuid4()))
-    sender.send([Sent(later.type, later.body, {"headers": {"x-delay": 3_600_000}})])
+    sender.send([SentCommand(later.type, later.body, {"headers": {"x-delay": 3_600_000}})])
     good = [
-        Sent("CancelCommand", {"command_id": str(uuid4()), "cancels": later.command_id}),
+        SentCommand("CancelCommand", {"command_id": str(uuid4()), "cancels": later.command_id}),
         command("Place", order_id, reference="R1"),
         command("AddLine", order_id, product="tea", quantity=2),
         command("AddLine", order_id, product="", quantity=0),  # which the database refuses
         command("Place", order_id),
         command("RemoveLine", order_id, product="tea"),
         command("Close", order_id),
-        Sent("SendSnapshot", {"command_id": str(uuid4()), "aggregates": ["order"]}),
+        SentCommand("SendSnapshot", {"command_id": str(uuid4()), "aggregates": ["order"]}),
     ]
     for one in good:
-        sender.send([Sent(one.type, one.body, asking)])
+        sender.send([SentCommand(one.type, one.body, asking)])
         wait_for_outcome(replies, one)
     for body, properties, _ in BAD:
         sender.send_raw(body, **properties, **asking)
@@ -144,11 +146,11 @@ def commands_of(messages: dict[str, Any]) -> list[str]:
     return [name for name, message in messages.items() if "x-rejections" in message]
 
 
-def of_command(heard: list[Heard], command: Sent) -> list[Heard]:
+def of_command(heard: list[ReceivedMessage], command: SentCommand) -> list[ReceivedMessage]:
     return [one for one in list(heard) if one.body["command_id"] == command.command_id]
 
 
-def faults(heard: Heard, described: dict[str, Any]) -> list[str]:
+def faults(heard: ReceivedMessage, described: dict[str, Any]) -> list[str]:
     """Return what a message has that the document does not say."""
     properties = {
         name: value
@@ -185,7 +187,7 @@ def test_the_programs_to_copy_send_commands(system: System, tmp_path: Path) -> N
 def test_the_programs_to_copy_hear_the_events(
     system: System, tmp_path: Path, language: str
 ) -> None:
-    programs = subscribing(catalogue(system))
+    programs = subscriber_programs(catalogue(system))
     words = command_of(language, programs[language], system, tmp_path)
     said_at_once = {**os.environ, "PYTHONUNBUFFERED": "1"}
     queue, said = f"{system.name}.events.copy", tmp_path / "said"
@@ -232,7 +234,9 @@ def test_the_official_parser_has_nothing_against_the_document() -> None:
     node_modules()
     told = subprocess.run(
         ["node", FOLDER / "parse.mjs"],
-        input=json.dumps(document(compose(component.settings(), AGGREGATES), "1.2.0")),
+        input=json.dumps(
+            build_asyncapi_document(compose(component.settings(), AGGREGATES), "1.2.0")
+        ),
         capture_output=True,
         text=True,
         check=False,

@@ -11,8 +11,8 @@ from tests.support.component import settings
 from tools.chromium import chromium
 from tools.node import node_modules
 from worker.composition import compose
-from worker.contract.document import document
-from worker.contract.page import page
+from worker.contract.document import build_asyncapi_document
+from worker.contract.page import render_catalogue_page
 
 pytestmark = pytest.mark.server  # a browser is no server, but has to be had in the same way
 
@@ -21,7 +21,9 @@ pytestmark = pytest.mark.server  # a browser is no server, but has to be had in 
 def address(tmp_path_factory: pytest.TempPathFactory) -> str:
     """The address of the page, in a file."""
     file = tmp_path_factory.mktemp("page") / "catalog.html"
-    file.write_text(page(document(compose(settings(), [ORDER]), "1.2.0")))
+    file.write_text(
+        render_catalogue_page(build_asyncapi_document(compose(settings(), [ORDER]), "1.2.0"))
+    )
     return file.as_uri()
 
 

@@ -4,7 +4,7 @@ from uuid import uuid4
 
 import pytest
 
-from persistence.engine.bulk import MANY
+from persistence.engine.bulk import MIN_ROWS_FOR_COPY
 from tests.support.checker import check
 from tests.support.foreign import create
 from tests.support.waiting import wait_for
@@ -18,7 +18,10 @@ def test_a_column_of_another_type_costs_time_only(make_system, postgresql_databa
     system.migrate()
     system.execute(f"ALTER TABLE {change}")
     system.call("declare")
-    subscriber, sent = system.subscriber(), [create(str(uuid4())) for _ in range(6 * MANY)]
+    subscriber, sent = (
+        system.subscriber(),
+        [create(str(uuid4())) for _ in range(6 * MIN_ROWS_FOR_COPY)],
+    )
     system.sender().send(sent)  # before the consumer starts, so that its batches are large
     system.start("consume")
     system.start("relay")

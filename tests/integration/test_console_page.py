@@ -10,20 +10,20 @@ import pytest
 from playwright.sync_api import Browser, Page, expect, sync_playwright
 
 from persistence.engine.database import Database
-from persistence.operations.groups import Groups
-from persistence.operations.letters import DeadLetterViews
-from persistence.operations.selection import EVERY
+from persistence.operations.groups import DeadLetterGroups
+from persistence.operations.letters import DeadLetterReader
+from persistence.operations.selection import ALL_DEAD_LETTERS
 from tests.support.component import settings
 from tests.support.console import console_of, serving, wrong
 from tests.support.console_data import create_waiting_command
 from tests.support.messages import UPDATE, read
-from tests.support.replay_scenario import World
+from tests.support.replay_scenario import ReplayScenario
 from tests.support.waiting import wait_for
 from tools.chromium import chromium
 from tools.node import node_modules
 from worker.console.roles import ALL_ROLES
 from worker.console.sampling import POINTS_PER_PLOT, Sample
-from worker.console.state import AppState
+from worker.console.state import ConsoleState
 from worker.console.tokens import Token
 
 expect.set_options(timeout=20_000)  # other tests may keep the machine busy
@@ -84,9 +84,9 @@ def browser() -> Iterator[Browser]:
 
 
 @pytest.fixture
-def world(sqlite: Database) -> World:
+def world(sqlite: Database) -> ReplayScenario:
     """A component with 200 dead letters of three causes; the handler is mended since."""
-    world = World(sqlite)
+    world = ReplayScenario(sqlite)
     world.failed(FAILED)
     world.broken.clear()
     world.processor.apply([read(UPDATE, wrong(value=number)) for number in range(INVALID)])
@@ -95,13 +95,13 @@ def world(sqlite: Database) -> World:
 
 
 @pytest.fixture
-def state(world: World) -> AppState:
+def state(world: ReplayScenario) -> ConsoleState:
     url = world.database.url.render_as_string(hide_password=False)
     return console_of(settings(url), world.component.aggregates)
 
 
 @pytest.fixture
-def address(state: AppState) -> Iterator[str]:
+def address(state: ConsoleState) -> Iterator[str]:
     with serving(state) as address:
         yield address
 
@@ -126,7 +126,7 @@ def page(request: pytest.FixtureRequest, browser: Browser, address: str) -> Iter
 
 
 @pytest.fixture
-def consumer(world: World) -> Iterator[None]:
+def consumer(world: ReplayScenario) -> Iterator[None]:
     """What relay and consumers do, as long as the test runs."""
     stop = Event()
 
@@ -142,11 +142,11 @@ def consumer(world: World) -> Iterator[None]:
 
 
 def test_every_page_can_be_read_by_everybody_and_nothing_sticks_out(
-    page: Page, world: World
+    page: Page, world: ReplayScenario
 ) -> None:
     page.add_init_script(path=node_modules() / "axe-core" / "axe.min.js")
     told, (thing,) = {}, world.things(1)
-    group = Groups(world.database, "tests").largest(1)[0].id
+    group = DeadLetterGroups(world.database, "tests").largest(1)[0].id
     for name, path in PAGES.items():
         page.goto(path.format(thing=thing, group=group))
         width = page.evaluate("document.documentElement.scrollWidth")
@@ -160,7 +160,7 @@ def test_every_page_can_be_read_by_everybody_and_nothing_sticks_out(
 
 @pytest.mark.parametrize("page", [(1440, "light")], ids=["screen"], indirect=True)
 def test_causes_are_found_replayed_corrected_and_put_on_hold(
-    page: Page, world: World, consumer: None
+    page: Page, world: ReplayScenario, consumer: None
 ) -> None:
     page.goto("/")
     page.get_by_role("link", name="Dead letters").first.click()
@@ -202,14 +202,18 @@ def test_causes_are_found_replayed_corrected_and_put_on_hold(
     expect(told).to_contain_text("Applied: thing.Updated, version 2")
     expect(page.get_by_role("button", name="Replay 1 letter")).to_be_disabled()
 
-    views = DeadLetterViews(world.database, "tests")
-    assert views.count(EVERY) == INVALID + MALFORMED - 1
-    held = [group.kind for group in Groups(world.database, "tests").largest(9) if group.on_hold]
+    views = DeadLetterReader(world.database, "tests")
+    assert views.count(ALL_DEAD_LETTERS) == INVALID + MALFORMED - 1
+    held = [
+        group.kind
+        for group in DeadLetterGroups(world.database, "tests").largest(9)
+        if group.on_hold
+    ]
     assert held == ["malformed"]
 
 
 def test_the_address_with_a_token_logs_in_and_no_request_repeats_it(
-    browser: Browser, world: World
+    browser: Browser, world: ReplayScenario
 ) -> None:
     token = Token("ann", ALL_ROLES, "token-of-ann-0123456789")
     url = world.database.url.render_as_string(hide_password=False)
@@ -240,12 +244,12 @@ def test_the_address_with_a_token_logs_in_and_no_request_repeats_it(
 
 
 def test_a_note_that_is_being_typed_survives_the_end_of_the_login(
-    browser: Browser, world: World
+    browser: Browser, world: ReplayScenario
 ) -> None:
     token = Token("ann", ALL_ROLES, "token-of-ann-0123456789")
     url = world.database.url.render_as_string(hide_password=False)
     state = console_of(settings(url), world.component.aggregates, tokens=(token,))
-    (group, *_) = Groups(world.database, "tests").largest(1)
+    (group, *_) = DeadLetterGroups(world.database, "tests").largest(1)
     with serving(state) as address, browser.new_context(base_url=address) as context:
         page = context.new_page()
         page.clock.install()
@@ -280,7 +284,7 @@ def test_a_command_is_filled_in_checked_and_copied_as_a_program(page: Page, addr
 
 @pytest.mark.parametrize("page", [(1440, "light")], ids=["screen"], indirect=True)
 def test_live_events_pause_while_nobody_can_see_them(
-    page: Page, state: AppState, world: World
+    page: Page, state: ConsoleState, world: ReplayScenario
 ) -> None:
     world.things(1)
     page.goto("/events")
@@ -295,7 +299,7 @@ def test_live_events_pause_while_nobody_can_see_them(
 
 @pytest.mark.parametrize("page", [(1440, "light")], ids=["screen"], indirect=True)
 def test_more_than_a_hundred_are_purged_only_once_their_number_is_typed(
-    page: Page, world: World
+    page: Page, world: ReplayScenario
 ) -> None:
     page.goto("/letters/chosen")
     button = page.get_by_role("button", name="Purge 200 letters")
@@ -313,12 +317,12 @@ def test_more_than_a_hundred_are_purged_only_once_their_number_is_typed(
     form.get_by_label("Enter 200 to confirm").fill("200")
     button.click()
     expect(page.get_by_text("No dead letters: nothing was given up.")).to_be_visible()
-    assert DeadLetterViews(world.database, "tests").count(EVERY) == 0
+    assert DeadLetterReader(world.database, "tests").count(ALL_DEAD_LETTERS) == 0
 
 
 @pytest.mark.parametrize("page", [(1440, "light")], ids=["screen"], indirect=True)
-def test_a_command_is_found_from_any_page_by_its_id(page: Page, world: World) -> None:
-    letter = DeadLetterViews(world.database, "tests").find(1)
+def test_a_command_is_found_from_any_page_by_its_id(page: Page, world: ReplayScenario) -> None:
+    letter = DeadLetterReader(world.database, "tests").find(1)
     assert letter
     page.goto("/audit")
     page.keyboard.press("c")
@@ -329,7 +333,9 @@ def test_a_command_is_found_from_any_page_by_its_id(page: Page, world: World) ->
     expect(page.get_by_role("heading", name="Dead letter 1")).to_be_visible()
 
 
-def test_the_keys_choose_rows_and_the_number_is_in_the_button(page: Page, world: World) -> None:
+def test_the_keys_choose_rows_and_the_number_is_in_the_button(
+    page: Page, world: ReplayScenario
+) -> None:
     page.goto("/letters")
     for key in "jxjjx":
         page.keyboard.press(key)
@@ -345,7 +351,9 @@ def test_the_keys_choose_rows_and_the_number_is_in_the_button(page: Page, world:
     expect(page.get_by_text("No dead letter fits.")).to_be_visible()
 
 
-def test_a_page_turns_grey_while_the_console_is_away(browser: Browser, world: World) -> None:
+def test_a_page_turns_grey_while_the_console_is_away(
+    browser: Browser, world: ReplayScenario
+) -> None:
     own = settings(world.database.url.render_as_string(hide_password=False))
     state = console_of(own, world.component.aggregates)
     with browser.new_context(base_url=state.console.address) as context:
@@ -359,7 +367,7 @@ def test_a_page_turns_grey_while_the_console_is_away(browser: Browser, world: Wo
         page.clock.fast_forward(PAUSE)
         expect(note).to_contain_text("No answer since")
         expect(figures).to_have_css("filter", "grayscale(1)")
-        with serving(AppState(own, state.console, world.component.aggregates)):
+        with serving(ConsoleState(own, state.console, world.component.aggregates)):
             page.clock.fast_forward(PAUSE)
             expect(note).to_have_count(0)
             # The first answer may come before the console has seen anything.
@@ -367,7 +375,7 @@ def test_a_page_turns_grey_while_the_console_is_away(browser: Browser, world: Wo
 
 
 @pytest.mark.parametrize("page", [(1440, "light")], ids=["screen"], indirect=True)
-def test_a_list_renews_itself_and_keeps_what_was_chosen(page: Page, world: World) -> None:
+def test_a_list_renews_itself_and_keeps_what_was_chosen(page: Page, world: ReplayScenario) -> None:
     def bury(count: int) -> None:
         world.processor.apply([read(UPDATE, b"{") for _ in range(count)])
         page.wait_for_load_state()
@@ -393,7 +401,7 @@ def test_a_list_renews_itself_and_keeps_what_was_chosen(page: Page, world: World
 
 
 @pytest.mark.parametrize("page", [(1440, "light")], ids=["screen"], indirect=True)
-def test_a_plot_tells_the_values_under_the_pointer(page: Page, state: AppState) -> None:
+def test_a_plot_tells_the_values_under_the_pointer(page: Page, state: ConsoleState) -> None:
     page.goto("/")
     work = state.sampler.last_hour[-1].work
     seen = [Sample(datetime.now(UTC), {"applied": 31.5}, work) for _ in range(POINTS_PER_PLOT)]
@@ -415,7 +423,7 @@ def test_the_first_row_is_on_the_first_screen_and_sorted_by_a_click(page: Page) 
 
 @pytest.mark.parametrize("page", [(1440, "light")], ids=["screen"], indirect=True)
 def test_waiting_commands_are_chosen_and_moved_and_no_key_sends_them(
-    page: Page, world: World
+    page: Page, world: ReplayScenario
 ) -> None:
     create_waiting_command(world.database)
     page.goto("/waiting")
@@ -434,7 +442,9 @@ def test_waiting_commands_are_chosen_and_moved_and_no_key_sends_them(
 
 
 @pytest.mark.parametrize("page", [(1440, "light")], ids=["screen"], indirect=True)
-def test_what_a_form_is_refused_for_stands_beside_the_field(page: Page, world: World) -> None:
+def test_what_a_form_is_refused_for_stands_beside_the_field(
+    page: Page, world: ReplayScenario
+) -> None:
     page.goto("/letters/chosen?kind=failed")
     rate = page.locator("[name=rate]")
     rate.fill("fast")

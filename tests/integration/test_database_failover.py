@@ -7,11 +7,11 @@ from uuid import uuid4
 import pytest
 
 from persistence.engine.database import Database
-from persistence.engine.errors import StorageUnavailable
+from persistence.engine.errors import DatabaseUnavailable
 from persistence.operations.replication import read_replication
 from tests.support.checker import check
 from tests.support.component import ping, settings
-from tests.support.doctor import only
+from tests.support.doctor import only_finding
 from tests.support.foreign import create, update
 from tests.support.postgresql import PostgreSQLServer, as_worker
 from tests.support.proxy import Proxy
@@ -54,10 +54,10 @@ def findings(url: str, words: str) -> list[Finding]:
 
 
 def test_the_doctor_warns_if_no_standby_is_synchronous(pair):
-    finding = only(findings(pair.url("postgres"), "none is synchronous"))
+    finding = only_finding(findings(pair.url("postgres"), "none is synchronous"))
     assert finding.state == "warning"
     assert STANDBY_NAME in finding.sentence
-    assert "synchronous_standby_names" in finding.way_out
+    assert "synchronous_standby_names" in finding.remedy
 
 
 def test_the_doctor_recognises_a_synchronous_standby_without_seeing_its_state(pair):
@@ -73,7 +73,7 @@ def test_the_doctor_reports_a_synchronous_standby_that_is_missing(pair):
     pair.primary.configure("synchronous_standby_names", "standby_2")
     shown = "SHOW synchronous_standby_names"
     wait_for(lambda: pair.primary.query(shown) == [("standby_2",)], "the new setting")
-    finding = only(findings(pair.url("postgres"), "Commits do not finish"))
+    finding = only_finding(findings(pair.url("postgres"), "Commits do not finish"))
     assert finding.state == "wrong"
     assert "standby_2" in finding.sentence
 
@@ -94,22 +94,22 @@ def test_the_replication_of_a_standby_is_not_judged(pair):
 def test_the_doctor_warns_of_several_hosts_without_a_choice_of_the_primary(pair):
     url = pair.url("postgres")
     assert not findings(url, "several hosts")
-    finding = only(findings(url.partition("&target_session_attrs")[0], "several hosts"))
+    finding = only_finding(findings(url.partition("&target_session_attrs")[0], "several hosts"))
     assert finding.state == "warning"
-    assert "target_session_attrs=read-write" in finding.way_out
+    assert "target_session_attrs=read-write" in finding.remedy
 
 
 def test_the_doctor_shows_the_hosts_as_they_were_written_and_no_password():
     ports = free_port(), free_port()
     url = url_of_hosts(*ports, database="component") + "&password=s3cret-of-query"
-    finding = only([f for f in examine(settings(url)).findings if f.subject == "database"])
+    finding = only_finding([f for f in examine(settings(url)).findings if f.subject == "database"])
     assert f"host=127.0.0.1:{ports[0]}&host=127.0.0.1:{ports[1]}" in finding.sentence
     assert "s3cret" not in finding.sentence
 
 
 def test_an_error_names_the_reason_for_each_host(pair):
     url = url_of_hosts(pair.primary.port, pair.standby.port, free_port(), database="missing")
-    with Database(url) as database, pytest.raises(StorageUnavailable) as error:
+    with Database(url) as database, pytest.raises(DatabaseUnavailable) as error:
         ping(database)
     assert 'database "missing" does not exist' in str(error.value)
     assert "Connection refused" in str(error.value)

@@ -9,24 +9,29 @@ import pytest
 import yaml
 
 from persistence.engine.database import Database
-from persistence.operations.processes import INTERVAL, say
+from persistence.operations.processes import STATUS_INTERVAL_SECONDS, store_status_report
 from tests.support.doctor import (
-    Hospital,
+    ManagedBroker,
     declare_by_hand,
     declared,
-    only,
-    told,
+    only_finding,
+    problems_mentioning,
 )
 from tests.support.processes import SIGN
 from tests.support.waiting import wait_for
-from worker.amqp.declarations import dead_letter_queue, declarations, definitions, topology_operator
+from worker.amqp.declarations import (
+    dead_letter_queue,
+    declarations,
+    render_definitions_json,
+    render_topology_operator_yaml,
+)
 from worker.dev.ports import free_port
 from worker.doctor import examine
 from worker.settings import Settings
 
 
 @pytest.fixture
-def ours(managed_broker: Hospital, migrated_sqlite_url: str) -> Settings:
+def ours(managed_broker: ManagedBroker, migrated_sqlite_url: str) -> Settings:
     """A component that is declared and migrated, and of which no process runs."""
     return declared(managed_broker.component(migrated_sqlite_url))
 
@@ -45,9 +50,11 @@ def test_another_program_that_takes_our_commands_is_told(ours):
     with pika.BlockingConnection(pika.URLParameters(ours.amqp_url)) as theirs:
         channel = theirs.channel()
         channel.basic_consume(ours.command_queue, lambda *_: None)
-        finding = only(told(ours, "Another program takes commands", ours.command_queue))
+        finding = only_finding(
+            problems_mentioning(ours, "Another program takes commands", ours.command_queue)
+        )
     assert finding.state == "wrong"
-    assert "COMMAND_QUEUE of its own" in finding.way_out
+    assert "COMMAND_QUEUE of its own" in finding.remedy
 
 
 def test_a_consumer_that_has_just_begun_is_no_stranger(ours, monkeypatch):
@@ -60,34 +67,40 @@ def test_a_consumer_that_has_just_begun_is_no_stranger(ours, monkeypatch):
 
         def register_during_the_wait(seconds: float) -> None:
             waits.append(seconds)
-            say(database, ours.component_name, replace(SIGN, is_active=True))
+            store_status_report(database, ours.component_name, replace(SIGN, is_active=True))
 
         monkeypatch.setattr("worker.doctor.sleep", register_during_the_wait)
-        assert told(ours, "Another program") == []
+        assert problems_mentioning(ours, "Another program") == []
     (seconds,) = waits
-    assert seconds > INTERVAL, "a consumer must have time for one report"
+    assert seconds > STATUS_INTERVAL_SECONDS, "a consumer must have time for one report"
 
 
 def test_a_broker_that_is_away_is_named_by_its_address(ours):
     port = free_port()
     away = replace(ours, amqp_url=f"amqp://guest:s3cret@127.0.0.1:{port}/%2F")
-    finding = only(told(away, f"127.0.0.1:{port}", "Connection refused"))
+    finding = only_finding(problems_mentioning(away, f"127.0.0.1:{port}", "Connection refused"))
     assert finding.state == "wrong"
     assert "s3cret" not in str(examine(away).findings)
 
 
 def test_a_wrong_password_is_called_that_and_not_shown(ours):
-    finding = only(
-        told(replace(ours, amqp_url=ours.amqp_url.replace(":guest@", ":s3cret@")), "Login")
+    finding = only_finding(
+        problems_mentioning(
+            replace(ours, amqp_url=ours.amqp_url.replace(":guest@", ":s3cret@")), "Login"
+        )
     )
     assert finding.state == "wrong"
-    assert "Correct user and password in AMQP_URL" in finding.way_out
-    assert "s3cret" not in finding.sentence + finding.way_out
+    assert "Correct user and password in AMQP_URL" in finding.remedy
+    assert "s3cret" not in finding.sentence + finding.remedy
 
 
 def test_a_virtual_host_that_is_missing_is_named(ours):
-    finding = only(told(replace(ours, amqp_url=ours.amqp_url.replace("%2F", "nowhere")), "nowhere"))
-    assert "rabbitmqctl add_vhost 'nowhere'" in finding.way_out
+    finding = only_finding(
+        problems_mentioning(
+            replace(ours, amqp_url=ours.amqp_url.replace("%2F", "nowhere")), "nowhere"
+        )
+    )
+    assert "rabbitmqctl add_vhost 'nowhere'" in finding.remedy
 
 
 RIGHTS = [
@@ -110,36 +123,40 @@ def test_each_missing_right_is_named(
     if is_declared:
         declared(who)
     url = managed_broker.user(**{right: rf"^(?!.*\.{end}$).*$"})
-    finding = only(told(replace(who, amqp_url=url), f"no {right} right on {kind}"))
+    finding = only_finding(
+        problems_mentioning(replace(who, amqp_url=url), f"no {right} right on {kind}")
+    )
     assert finding.state == "wrong"
     assert finding.sentence.split("'")[3].endswith(f".{end}")
-    assert "rabbitmqctl set_permissions -p '/'" in finding.way_out
+    assert "rabbitmqctl set_permissions -p '/'" in finding.remedy
 
 
 def test_the_rights_that_it_advises_are_enough(managed_broker, ours):
     name = managed_broker.user("^$", "^$", "^$").partition("//")[2].partition(":")[0]
     who = replace(ours, amqp_url=ours.amqp_url.replace("guest:guest", f"{name}:s3cret"))
-    advice = told(who, "no read right on")[0].way_out
+    advice = problems_mentioning(who, "no read right on")[0].remedy
     command = advice.partition("Give it: ")[2].partition(" Or set")[0]
     *_, user, configure, write, read = command.replace("'", "").split()
     assert user == name
     rights = {"configure": configure, "write": write, "read": read}
     managed_broker.put(f"permissions/%2F/{name}", rights)
-    assert not told(who, "right")
-    assert not told(who, "token")
+    assert not problems_mentioning(who, "right")
+    assert not problems_mentioning(who, "token")
 
 
 def test_a_user_who_may_not_declare_the_token_gets_a_warning(managed_broker, ours):
     who = replace(ours, amqp_url=managed_broker.user(configure=r"^(?!.*\.lock\d$).*$"))
-    finding = only(told(who, "may not declare its token"))
+    finding = only_finding(problems_mentioning(who, "may not declare its token"))
     assert finding.state == "warning"
-    assert r"\.lock[1-3]" in finding.way_out
+    assert r"\.lock[1-3]" in finding.remedy
 
 
 def test_nothing_is_left_of_what_the_doctor_tries(managed_broker, migrated_sqlite_url):
     who = managed_broker.component(migrated_sqlite_url)
     for _ in range(2):
-        assert [d.name for d in examine(who).missing] == [d.name for d in declarations(who)]
+        assert [d.name for d in examine(who).missing_declarations] == [
+            d.name for d in declarations(who)
+        ]
 
 
 def test_no_message_is_touched(ours):
@@ -161,15 +178,22 @@ def test_no_message_is_touched(ours):
 def test_a_queue_that_is_classic_is_named(managed_broker, migrated_sqlite_url):
     who = managed_broker.component(migrated_sqlite_url)
     declare_by_hand(who, queue=who.command_queue)
-    finding = only(told(who, "declared otherwise", "x-queue-type", who.command_queue))
+    finding = only_finding(
+        problems_mentioning(who, "declared otherwise", "x-queue-type", who.command_queue)
+    )
     assert finding.state == "wrong"
-    assert "delete it while it is empty" in finding.way_out
+    assert "delete it while it is empty" in finding.remedy
 
 
 def test_an_exchange_of_another_type_is_named(managed_broker, migrated_sqlite_url):
     who = managed_broker.component(migrated_sqlite_url)
     declare_by_hand(who, exchange=who.event_exchange, exchange_type="topic")
-    assert only(told(who, "declared otherwise", "topic", who.event_exchange)).state == "wrong"
+    assert (
+        only_finding(
+            problems_mentioning(who, "declared otherwise", "topic", who.event_exchange)
+        ).state
+        == "wrong"
+    )
 
 
 def test_both_are_named_where_we_may_not_declare(managed_broker, migrated_sqlite_url):
@@ -177,8 +201,16 @@ def test_both_are_named_where_we_may_not_declare(managed_broker, migrated_sqlite
     declare_by_hand(who, queue=who.command_queue)
     declare_by_hand(who, exchange=who.event_exchange, exchange_type="topic")
     who = replace(who, amqp_url=managed_broker.user(configure="^$"))
-    assert only(told(who, "x-queue-type is 'classic' instead of 'quorum'")).state == "wrong"
-    assert only(told(who, "type is 'topic' instead of 'fanout'")).state == "wrong"
+    assert (
+        only_finding(
+            problems_mentioning(who, "x-queue-type is 'classic' instead of 'quorum'")
+        ).state
+        == "wrong"
+    )
+    assert (
+        only_finding(problems_mentioning(who, "type is 'topic' instead of 'fanout'")).state
+        == "wrong"
+    )
 
 
 def test_what_cannot_be_compared_is_said_to_be_so(managed_broker, ours):
@@ -186,7 +218,7 @@ def test_what_cannot_be_compared_is_said_to_be_so(managed_broker, ours):
     blind = replace(
         ours, amqp_url=managed_broker.user(configure="^$"), declare=False, management_url=away
     )
-    findings = told(blind, "cannot be seen")
+    findings = problems_mentioning(blind, "cannot be seen")
     assert [f.state for f in findings] == ["unknown", "warning", "warning", "warning"]
     assert away in findings[0].sentence
 
@@ -198,8 +230,8 @@ def test_a_queue_of_an_earlier_release_is_told_with_the_policy_that_helps(
     quorum = {"x-queue-type": "quorum"}
     declare_by_hand(who, queue=dead_letter_queue(who), arguments=quorum)
     declared(who)
-    finding = only(told(who, "An earlier release"))
-    assert (finding.state, "rabbitmqctl set_policy" in finding.way_out) == ("warning", True)
+    finding = only_finding(problems_mentioning(who, "An earlier release"))
+    assert (finding.state, "rabbitmqctl set_policy" in finding.remedy) == ("warning", True)
 
 
 HARMS = [
@@ -212,12 +244,12 @@ HARMS = [
 
 
 @pytest.fixture(scope="module")
-def sick(shared_managed_broker: Hospital) -> Iterator[list[Settings]]:
-    with shared_managed_broker.visit():
+def sick(shared_managed_broker: ManagedBroker) -> Iterator[list[Settings]]:
+    with shared_managed_broker.deleting_queues_afterwards():
         yield made_ill(shared_managed_broker)
 
 
-def made_ill(managed_broker: Hospital) -> list[Settings]:
+def made_ill(managed_broker: ManagedBroker) -> list[Settings]:
     """Return a component for each of `HARMS`.
 
     The management API tells of all that only after seconds: so they are made ill together.
@@ -232,7 +264,11 @@ def made_ill(managed_broker: Hospital) -> list[Settings]:
     for who in patients:
         declared(who)
     for who in patients:
-        wait_for(lambda who=who: told(who, "The policy"), "the policy to be seen", every=0.2)
+        wait_for(
+            lambda who=who: problems_mentioning(who, "The policy"),
+            "the policy to be seen",
+            every=0.2,
+        )
     return patients
 
 
@@ -240,32 +276,39 @@ def made_ill(managed_broker: Hospital) -> list[Settings]:
 def test_a_policy_that_takes_something_is_named(sick, number):
     state, definition, _, words = HARMS[number]
     (name,) = definition
-    finding = only(told(sick[number], f"The policy '{sick[number].component_name}' sets {name}"))
+    finding = only_finding(
+        problems_mentioning(sick[number], f"The policy '{sick[number].component_name}' sets {name}")
+    )
     assert finding.state == state
     assert words in finding.sentence
 
 
 def test_a_queue_that_nobody_consumes_is_named(managed_broker, migrated_sqlite_url):
     who = declared(managed_broker.component(migrated_sqlite_url))
-    assert only(told(who, "Nobody consumes", "ask its /readyz")).state == "wrong"
+    assert (
+        only_finding(problems_mentioning(who, "Nobody consumes", "ask its /readyz")).state
+        == "wrong"
+    )
     with pika.BlockingConnection(pika.URLParameters(who.amqp_url)) as another:
         another.channel().basic_consume(who.command_queue, print)
-        assert not told(who, "Nobody consumes")
+        assert not problems_mentioning(who, "Nobody consumes")
 
 
 def test_what_is_missing_is_imported_from_what_it_prints(managed_broker, migrated_sqlite_url):
     who = managed_broker.component(migrated_sqlite_url, declare=False)
-    missing = examine(who).missing
-    assert len(told(who, "is missing", "Import what stands below")) == len(missing) == 3
-    managed_broker.put("definitions", json.loads(definitions(missing, "/")), "POST")
-    assert examine(replace(who, declare=True)).missing == []
-    assert not told(replace(who, declare=True), "declared")
+    missing = examine(who).missing_declarations
+    assert (
+        len(problems_mentioning(who, "is missing", "Import what stands below")) == len(missing) == 3
+    )
+    managed_broker.put("definitions", json.loads(render_definitions_json(missing, "/")), "POST")
+    assert examine(replace(who, declare=True)).missing_declarations == []
+    assert not problems_mentioning(replace(who, declare=True), "declared")
 
 
 def test_kubernetes_is_told_the_same(managed_broker, migrated_sqlite_url):
     who = managed_broker.component(migrated_sqlite_url)
-    documents = [*yaml.safe_load_all(topology_operator(declarations(who), "/"))]
-    of_rabbitmq = json.loads(definitions(declarations(who), "/"))
+    documents = [*yaml.safe_load_all(render_topology_operator_yaml(declarations(who), "/"))]
+    of_rabbitmq = json.loads(render_definitions_json(declarations(who), "/"))
     for document in documents:
         spec = document["spec"]
         (same,) = (d for kind in of_rabbitmq.values() for d in kind if d["name"] == spec["name"])

@@ -5,7 +5,7 @@ import signal
 import subprocess
 
 from persistence.engine.database import Database
-from persistence.operations.processes import processes
+from persistence.operations.processes import list_processes
 from tests.support import interpreter
 from tests.support.foreign import create
 from tests.support.system import System
@@ -46,7 +46,7 @@ def test_a_process_that_is_killed_has_gone_and_one_that_stops_has_left(system):
     with Database(system.database_url) as database:
 
         def known() -> dict[str, str]:
-            return {one.role: one.state for one in processes(database, system.name)}
+            return {one.role: one.state for one in list_processes(database, system.name)}
 
         wait_for(lambda: known().get("relay") == "active" and len(known()) == 2, "both")
         assert relay.stop() == 0, relay.log()

@@ -10,15 +10,15 @@ import pytest
 from sqlalchemy import insert, make_url, text
 
 from persistence.engine.database import Database
-from persistence.engine.locks import lock
+from persistence.engine.locks import create_lock
 from persistence.messages.dead_letters import dead_letters
 from persistence.messages.inbox import inbox
 from persistence.messages.outbox import outbox, relay_name
 from persistence.messages.retries import retries
 from persistence.operations import server
-from persistence.operations.groups import Groups
+from persistence.operations.groups import DeadLetterGroups
 from tests.support.component import settings
-from tests.support.doctor import only
+from tests.support.doctor import only_finding
 from tests.support.postgresql import connect
 from tests.support.waiting import wait_for
 from tools.pgbouncer import pgbouncer
@@ -53,7 +53,7 @@ def on(database: Database | str, **changes: object) -> Settings:
 def told(who: Settings, *words: str, state: str = "") -> list[Finding]:
     findings = [f for f in examine(who).findings if f.subject != "broker"]
     wanted = [f for f in findings if f.state == (state or f.state) and (state or f.state != "ok")]
-    return [f for f in wanted if all(word in f"{f.sentence} {f.way_out}" for word in words)]
+    return [f for f in wanted if all(word in f"{f.sentence} {f.remedy}" for word in words)]
 
 
 def broken(who: Settings) -> list[str]:
@@ -79,28 +79,31 @@ def test_a_database_that_is_well_lacks_only_the_relay(database):
 @pytest.mark.parametrize("at", ["0001", "0009"])
 def test_a_schema_that_is_behind_is_named(database, at):
     migrated_to(database, at)
-    finding = only(told(on(database), "behind", f"at {at}"))
-    assert (finding.state, finding.way_out) == ("wrong", "Run `python -m worker migrate`.")
+    finding = only_finding(told(on(database), "behind", f"at {at}"))
+    assert (finding.state, finding.remedy) == ("wrong", "Run `python -m worker migrate`.")
 
 
 def test_a_database_without_schema_is_behind(postgresql_database):
-    assert only(told(on(postgresql_database), "behind", "worker migrate")).state == "wrong"
+    assert only_finding(told(on(postgresql_database), "behind", "worker migrate")).state == "wrong"
 
 
 def test_a_file_that_is_missing_is_named_and_not_made(sqlite_database):
-    assert only(told(on(sqlite_database), "There is no file", "worker migrate")).state == "wrong"
+    assert (
+        only_finding(told(on(sqlite_database), "There is no file", "worker migrate")).state
+        == "wrong"
+    )
     assert not Path(make_url(sqlite_database).database).exists()
 
 
 def test_a_schema_that_is_ahead_is_no_fault(database):
     migrated_to(database, "9999")
-    assert only(told(on(database), "ahead of this program")).state == "warning"
+    assert only_finding(told(on(database), "ahead of this program")).state == "warning"
 
 
 def test_a_relay_that_works_is_found_and_left_alone(database):
     who = on(database)
     with database.autocommit_connection() as connection:
-        its = lock(database, connection, relay_name(who.component_name))
+        its = create_lock(database, connection, relay_name(who.component_name))
         assert its.acquire(wait=False)
         assert not told(who, "No relay works")
         assert its.acquire(wait=False), "it was taken away"
@@ -127,14 +130,17 @@ def test_a_relay_that_is_missing_while_the_outbox_fills_is_named(database):
     who = on(database)
     for _ in range(3):
         store_event(database, who)
-    finding = only(told(who, "No relay works; messages that wait in the outbox: 3."))
-    assert "Start `python -m worker relay`" in finding.way_out
+    finding = only_finding(told(who, "No relay works; messages that wait in the outbox: 3."))
+    assert "Start `python -m worker relay`" in finding.remedy
 
 
 def test_an_event_that_waits_for_long_is_named(database):
     who = on(database)
     store_event(database, who, seconds=600)
-    assert only(told(who, "wait in the outbox: 1", "the oldest event for 10 min")).state == "wrong"
+    assert (
+        only_finding(told(who, "wait in the outbox: 1", "the oldest event for 10 min")).state
+        == "wrong"
+    )
 
 
 def test_what_others_have_in_the_same_tables_is_not_counted(database):
@@ -148,7 +154,7 @@ def test_a_retry_that_is_overdue_is_named(database):
     row = {"component": who.component_name, "due_at": due, "body": b"", "properties": {}}
     with database.engine.begin() as connection:
         connection.execute(insert(retries), {**row, "reason": "attempt"})
-    assert only(told(who, "another attempt: 1", "overdue by 10 min")).state == "wrong"
+    assert only_finding(told(who, "another attempt: 1", "overdue by 10 min")).state == "wrong"
 
 
 def test_dead_letters_are_counted_by_kind(database):
@@ -158,7 +164,7 @@ def test_dead_letters_are_counted_by_kind(database):
     with database.engine.begin() as connection:
         for kind in ("failed", "failed", "malformed"):
             connection.execute(insert(dead_letters), {**row, "kind": kind})
-    finding = only(told(who, "2 failed, 1 malformed", "3 h ago"))
+    finding = only_finding(told(who, "2 failed, 1 malformed", "3 h ago"))
     assert finding.state == "warning"
 
 
@@ -168,12 +174,12 @@ def test_dead_letters_are_told_by_their_cause_unless_it_is_on_hold(database):
         letter = {**LETTER, "component": who.component_name, "fingerprint": fingerprint}
         with database.engine.begin() as connection:
             connection.execute(insert(dead_letters), {**letter, "kind": "failed", "type": "a.B"})
-    Groups(database, who.component_name).say("f2", on_hold=True)
-    finding = only(told(who, "of one cause: 2 failed a.B"))
-    assert "dead replay --group f1" in finding.way_out
+    DeadLetterGroups(database, who.component_name).say("f2", on_hold=True)
+    finding = only_finding(told(who, "of one cause: 2 failed a.B"))
+    assert "dead replay --group f1" in finding.remedy
     assert told(who, "of one cause: 1 failed") == []
     assert told(who, "Dead letters: 3 failed; 1 on hold or cancelled; the newest")
-    Groups(database, who.component_name).say("f1", on_hold=True)
+    DeadLetterGroups(database, who.component_name).say("f1", on_hold=True)
     assert told(who, "3 failed") == []
     assert told(who, "3 failed", "All are on hold", state="ok")
 
@@ -183,8 +189,8 @@ def test_what_died_of_its_body_is_to_be_corrected(database):
     letter = {**LETTER, "component": who.component_name, "fingerprint": "f1", "kind": "invalid"}
     with database.engine.begin() as connection:
         (died,) = connection.execute(insert(dead_letters), letter).inserted_primary_key
-    finding = only(told(who, "of one cause: 1 invalid"))
-    assert f"dead replay {died} --edit" in finding.way_out
+    finding = only_finding(told(who, "of one cause: 1 invalid"))
+    assert f"dead replay {died} --edit" in finding.remedy
 
 
 def test_an_inbox_that_does_not_forget_is_named(database):
@@ -199,27 +205,27 @@ def test_an_inbox_that_does_not_forget_is_named(database):
     }
     with database.engine.begin() as connection:
         connection.execute(insert(inbox), row)
-    assert only(told(who, "commands of 40 days ago", "after 30")).state == "warning"
+    assert only_finding(told(who, "commands of 40 days ago", "after 30")).state == "warning"
 
 
 def test_a_server_that_forgets_what_it_has_committed_is_named(postgresql):
     name = postgresql.url.database
     with connect(postgresql.url) as connection:
         connection.execute(text(f'ALTER DATABASE "{name}" SET synchronous_commit = off'))
-    finding = only(told(on(postgresql), "synchronous_commit is off"))
-    assert (finding.state, "RESET synchronous_commit" in finding.way_out) == ("wrong", True)
+    finding = only_finding(told(on(postgresql), "synchronous_commit is off"))
+    assert (finding.state, "RESET synchronous_commit" in finding.remedy) == ("wrong", True)
 
 
 def test_a_pooler_that_shares_sessions_is_named(migrated_postgresql_url):
     with pgbouncer(migrated_postgresql_url, "transaction") as url:
-        finding = only(told(on(url), "pooler"))
-    assert (finding.state, "Set pool_mode = session" in finding.way_out) == ("wrong", True)
+        finding = only_finding(told(on(url), "pooler"))
+    assert (finding.state, "Set pool_mode = session" in finding.remedy) == ("wrong", True)
 
 
 def test_an_encoding_that_cannot_hold_every_text_is_named(postgresql_server):
     with postgresql_server.database(encoding="SQL_ASCII") as url:
-        finding = only(told(on(url), "SQL_ASCII"))
-    assert (finding.state, "ENCODING 'UTF8'" in finding.way_out) == ("wrong", True)
+        finding = only_finding(told(on(url), "SQL_ASCII"))
+    assert (finding.state, "ENCODING 'UTF8'" in finding.remedy) == ("wrong", True)
 
 
 @pytest.mark.parametrize(("shift", "words"), [("+", "ahead of"), ("-", "behind")])
@@ -232,9 +238,9 @@ def test_a_clock_that_is_a_minute_off_is_named(postgresql, shift, words):
     )
     path = {"options": "-c search_path=public,pg_catalog"}
     url = postgresql.url.update_query_dict(path).render_as_string(hide_password=False)
-    finding = only(told(on(url), f"{words} this machine's"))
+    finding = only_finding(told(on(url), f"{words} this machine's"))
     assert re.search(r"clock is (5\d|6\d) s", finding.sentence)
-    assert (finding.state, "NTP" in finding.way_out) == ("wrong", True)
+    assert (finding.state, "NTP" in finding.remedy) == ("wrong", True)
 
 
 def test_a_long_transaction_is_named_by_its_session(postgresql, monkeypatch):
@@ -243,13 +249,13 @@ def test_a_long_transaction_is_named_by_its_session(postgresql, monkeypatch):
         pid = other.scalar(text("SELECT pg_backend_pid()"))
         other.execute(text("BEGIN; CREATE TEMPORARY TABLE kept (id int)"))
         monkeypatch.setattr(server, "LONG_TRANSACTION_SECONDS", 0.0)
-        finding = only(told(on(postgresql), f"session {pid} (", "report"))
-    assert (finding.state, "pg_terminate_backend" in finding.way_out) == ("warning", True)
+        finding = only_finding(told(on(postgresql), f"session {pid} (", "report"))
+    assert (finding.state, "pg_terminate_backend" in finding.remedy) == ("warning", True)
 
 
 def test_a_sequence_that_ends_soon_is_named(postgresql):
     execute(postgresql, "CREATE SEQUENCE short MAXVALUE 100; SELECT setval('short', 95)")
-    assert only(told(on(postgresql), "95% of the numbers of short")).state == "wrong"
+    assert only_finding(told(on(postgresql), "95% of the numbers of short")).state == "wrong"
 
 
 def test_a_sequence_that_began_anew_is_named_with_what_puts_it_right(postgresql):
@@ -257,9 +263,9 @@ def test_a_sequence_that_began_anew_is_named_with_what_puts_it_right(postgresql)
     for _ in range(3):
         store_event(postgresql, on(postgresql))
     execute(postgresql, "ALTER SEQUENCE outbox_id_seq RESTART")
-    finding = only(told(on(postgresql), "outbox_id_seq is at ", "numbers up to"))
+    finding = only_finding(told(on(postgresql), "outbox_id_seq is at ", "numbers up to"))
     assert finding.state == "wrong"
-    execute(postgresql, re.findall(r"SELECT [^)]*\)", finding.way_out)[0])
+    execute(postgresql, re.findall(r"SELECT [^)]*\)", finding.remedy)[0])
     assert told(on(postgresql), "outbox_id_seq") == []
 
 
@@ -286,12 +292,12 @@ def test_a_database_that_only_reads_is_named(postgresql):
     with connect(postgresql.url) as connection:
         setting = f'ALTER DATABASE "{name}" SET default_transaction_read_only = on'
         connection.execute(text(setting))
-    assert only(told(on(postgresql), "It takes no writes", "read-only")).state == "wrong"
+    assert only_finding(told(on(postgresql), "It takes no writes", "read-only")).state == "wrong"
 
 
 def test_a_database_that_is_away_is_named_without_its_password():
     url = f"postgresql+psycopg://me:s3cret@127.0.0.1:{free_port()}/nowhere"
-    finding = only(told(on(url), "me:***@127.0.0.1", "does not take us"))
+    finding = only_finding(told(on(url), "me:***@127.0.0.1", "does not take us"))
     assert finding.state == "wrong"
     assert "s3cret" not in str(finding)
 
@@ -309,15 +315,15 @@ def test_a_wrong_password_of_the_database_is_called_that_and_not_shown():
             with connect(cluster.url()) as connection:
                 connection.execute(text("CREATE ROLE me LOGIN PASSWORD 'right'"))
             url = cluster.url().replace("postgres@", "me:s3cret@")
-            finding = only(told(on(url), "password authentication failed"))
+            finding = only_finding(told(on(url), "password authentication failed"))
         finally:
             cluster.kill()
-    assert (finding.state, "correct DATABASE_URL" in finding.way_out) == ("wrong", True)
+    assert (finding.state, "correct DATABASE_URL" in finding.remedy) == ("wrong", True)
     assert "s3cret" not in str(finding)
 
 
 def test_the_other_database_of_the_query_side_is_looked_at(database, tmp_path):
     copy = tmp_path / "copy.db"
     who = replace(on(database), read_database_url=f"sqlite:///{copy}")
-    assert only(told(who, "READ_DATABASE_URL", "There is no file")).state == "wrong"
+    assert only_finding(told(who, "READ_DATABASE_URL", "There is no file")).state == "wrong"
     assert not copy.exists()

@@ -9,7 +9,7 @@ from uuid import uuid4
 import pytest
 
 from tests.support.clients import LANGUAGES, clients_of, table_of
-from tests.support.foreign import Sent
+from tests.support.foreign import SentCommand
 from tests.support.project import PYTHON, ROOT
 from tests.support.system import System
 from tests.support.waiting import wait_for
@@ -145,5 +145,7 @@ def test_followers_without_the_right_to_a_snapshot_say_what_to_do(
             wait_for(lambda it=follower, words=advice: words in it.complaints, "the advice")
 
 
-def command(name: str, entity_id: str, **fields: str) -> Sent:
-    return Sent(f"entity.{name}", {"command_id": str(uuid4()), "entity_id": entity_id, **fields})
+def command(name: str, entity_id: str, **fields: str) -> SentCommand:
+    return SentCommand(
+        f"entity.{name}", {"command_id": str(uuid4()), "entity_id": entity_id, **fields}
+    )

@@ -3,14 +3,14 @@
 from collections import defaultdict
 from itertools import chain, zip_longest
 
-from tests.support.foreign import Sent, create, update
+from tests.support.foreign import SentCommand, create, update
 from tests.support.system import System
 from tests.support.waiting import wait_for
 
 PAIRS = 300
 
 
-def change(thing_id: str, value: str, reply_to: str) -> Sent:
+def change(thing_id: str, value: str, reply_to: str) -> SentCommand:
     return update(thing_id, value, headers={"expected-version": 1}, reply_to=reply_to)
 
 

@@ -10,7 +10,7 @@ from uuid import UUID, uuid4
 import pytest
 
 from tests.support.checker import check
-from tests.support.foreign import Sent, create, update
+from tests.support.foreign import SentCommand, create, update
 from tests.support.system import System
 from tests.support.waiting import wait_for
 
@@ -133,7 +133,7 @@ def test_a_component_picks_the_id_of_a_thing_that_has_none(either_system: System
     subscriber = system.subscriber()
     system.work()
     command_id = str(uuid4())
-    system.sender().send([Sent("thing.Create", {"command_id": command_id})])
+    system.sender().send([SentCommand("thing.Create", {"command_id": command_id})])
     wait_for(lambda: subscriber.heard, "the event")
     thing_id = subscriber.heard[0].body["thing_id"]
     assert json.loads(system.call("show", thing_id)) == {

@@ -10,7 +10,7 @@ import pytest
 
 from persistence.engine.database import Database
 from tests.sample.sales import metadata
-from tests.support.foreign import Sent
+from tests.support.foreign import SentCommand
 from tests.support.system import System
 from tests.support.waiting import wait_for
 from tools.libraries import python
@@ -89,7 +89,7 @@ def test_bodies_of_generated_types_are_applied(
     subscriber = system.subscriber()
     system.work()
 
-    system.sender().send([Sent("order.Place", place), Sent("order.AddLine", line)])
+    system.sender().send([SentCommand("order.Place", place), SentCommand("order.AddLine", line)])
 
     wait_for(lambda: subscriber.distinct() == 2, "the outcomes")
     assert [event.type for event in subscriber.all()] == ["order.Placed", "order.LineAdded"]

@@ -12,7 +12,7 @@ import httpx
 import pytest
 
 from tests.support import installed
-from tests.support.foreign import Sent
+from tests.support.foreign import SentCommand
 from tests.support.project import PACKAGES, PYTHON
 from tests.support.system import System
 from tests.support.waiting import wait_for
@@ -105,7 +105,9 @@ def its_rule_is_heard(system: System, project: Path) -> None:
     subscriber, order = system.subscriber(), str(uuid4())
     create = {"command_id": str(uuid4()), "order_id": order}
     update = {"command_id": str(uuid4()), "order_id": order, "value": "more"}
-    system.sender().send([Sent("order.Create", create), Sent("order.UpdateValue", update)])
+    system.sender().send(
+        [SentCommand("order.Create", create), SentCommand("order.UpdateValue", update)]
+    )
     wait_for(lambda: len(subscriber.heard) == 2, "both outcomes")
     assert [heard.type for heard in subscriber.heard] == ["order.Created", "CommandRejected"]
     assert subscriber.heard[1].body["code"] == "sold"

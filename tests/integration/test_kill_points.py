@@ -7,7 +7,7 @@ from uuid import uuid4
 import pytest
 
 from tests.support.checker import check
-from tests.support.foreign import Sent, create, update
+from tests.support.foreign import SentCommand, create, update
 from tests.support.kill_points import CONSUMER_POINTS, RELAY_POINTS
 from tests.support.system import System
 from tests.support.waiting import wait_for
@@ -32,7 +32,7 @@ def test_processes_killed_anywhere_lose_nothing_and_double_nothing(
     subscriber, sender = system.subscriber(), system.sender()
     victim, other = ("consume", "relay") if point in CONSUMER_POINTS else ("relay", "consume")
     things = [str(uuid4()) for _ in range(5)]
-    sent: list[Sent] = [create(thing) for thing in things]
+    sent: list[SentCommand] = [create(thing) for thing in things]
     sender.send(sent)
     system.start(other, BATCH_SIZE="10")
     for kill in (1, 2, 3):

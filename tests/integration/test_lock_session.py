@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.foreign import Sent, create
+from tests.support.foreign import SentCommand, create
 from tests.support.health import get
 from tests.support.system import Process, System
 from tests.support.waiting import hold, wait_for
@@ -52,7 +52,7 @@ def lock_sessions(system: System) -> set[object]:
     return {pid for (pid,) in rows}
 
 
-def make_due_by_hand(system: System, command: Sent) -> None:
+def make_due_by_hand(system: System, command: SentCommand) -> None:
     """Let the command wait for tomorrow, make it due as an operator does, and see it applied."""
     applied_before = system.count("sample_things")
     system.sender().send([command])

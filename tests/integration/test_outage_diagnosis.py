@@ -12,7 +12,7 @@ from sqlalchemy import NullPool, create_engine, make_url, text
 
 from persistence.engine.database import Database
 from tests.support.console import console
-from tests.support.doctor import Hospital
+from tests.support.doctor import ManagedBroker
 from tests.support.foreign import update
 from tests.support.health import get
 from tests.support.proxy import Proxy
@@ -67,7 +67,7 @@ class MonitoredComponent:
 
 @pytest.fixture
 def make_monitored(
-    managed_broker: Hospital, tmp_path: Path, monkeypatch
+    managed_broker: ManagedBroker, tmp_path: Path, monkeypatch
 ) -> Iterator[Callable[..., MonitoredComponent]]:
     monkeypatch.setattr("worker.console.sampling.SAMPLE_INTERVAL_SECONDS", 0.5)
     with ExitStack() as stack:

@@ -16,7 +16,7 @@ from pika.spec import Connection
 from sqlalchemy import make_url
 
 from tests.support.checker import check
-from tests.support.foreign import Sent, create, update
+from tests.support.foreign import SentCommand, create, update
 from tests.support.health import get, metric
 from tests.support.proxy import Proxy
 from tests.support.system import Process, System, running_system
@@ -48,7 +48,7 @@ class ProxiedSystem:
         self.subscriber = system.subscriber()
         self._sender = system.sender()
         self.things = [str(uuid4()) for _ in range(20)]
-        self.sent: list[Sent] = []
+        self.sent: list[SentCommand] = []
         self.ports = free_port(), free_port()
         self.behind = {
             "AMQP_URL": f"amqp://guest:guest@127.0.0.1:{broker.port}/%2F?heartbeat={HEARTBEAT}",
@@ -74,7 +74,7 @@ class ProxiedSystem:
         start = len(self.sent)
         self._send([update(self.things[i % 20], f"{start + i}") for i in range(count)])
 
-    def _send(self, commands: list[Sent]) -> None:
+    def _send(self, commands: list[SentCommand]) -> None:
         self._sender.send(commands)
         self.sent += commands
 

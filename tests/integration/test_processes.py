@@ -17,9 +17,9 @@ import pytest
 from sqlalchemy import make_url
 
 from persistence.engine.database import Database
-from persistence.engine.locks import lock
+from persistence.engine.locks import create_lock
 from tests.support.checker import check
-from tests.support.foreign import Sent, create, update
+from tests.support.foreign import SentCommand, create, update
 from tests.support.health import get
 from tests.support.interpreter import worker_error
 from tests.support.pipes import fill
@@ -28,8 +28,8 @@ from tests.support.proxy import Proxy
 from tests.support.system import Process, System
 from tests.support.waiting import wait_for
 from worker.dev.ports import free_port
-from worker.runtime.supervisor import Child
-from worker.runtime.watchdog import HUNG
+from worker.runtime.supervisor import ChildProcess
+from worker.runtime.watchdog import HUNG_EXIT_CODE
 
 pytestmark = pytest.mark.new_processes
 
@@ -152,7 +152,7 @@ def test_a_migration_that_waits_for_its_turn_ends_at_once(system: System, module
     sessions = f"SELECT count(*) FROM pg_stat_activity WHERE {ours}"
     sessions += f" AND application_name <> '{CLEANER}'"
     with database, database.autocommit_connection() as connection:
-        lock(database, connection, "migrate").acquire(wait=True)
+        create_lock(database, connection, "migrate").acquire(wait=True)
         migrate = system.start("migrate", module=module)
         wait_for(lambda: system.query(sessions) == [(3,)], "another session")
         os.kill(worker_of(migrate), signal.SIGTERM)
@@ -251,7 +251,7 @@ def test_a_handler_that_never_returns_costs_its_neighbours_only_time(system: Sys
         return replaced() and system.count("inbox", "status = 'applied'") == 51
 
     wait_for(applied, "the neighbours", 60, every=0.2)
-    hung = next(c for c in consumers if c.code == HUNG)
+    hung = next(c for c in consumers if c.code == HUNG_EXIT_CODE)
     assert '"stacks": "MainThread:' in hung.log()
     assert "in update" in hung.log()
     assert f'"command": "{hanging.command_id}"' in hung.log()
@@ -264,7 +264,7 @@ def test_commands_that_come_one_by_one_leave_no_lines_of_their_own(system: Syste
     processes[0].wait_for_log('"consuming"')
     processes[1].wait_for_log('"relaying"')
     subscriber, sender = system.subscriber(), system.sender()
-    sent: list[Sent] = []
+    sent: list[SentCommand] = []
     while len(sent) < 100:
         sent.append(create())
         sender.send(sent[-1:])
@@ -297,7 +297,9 @@ def test_a_child_that_is_frozen_is_killed_and_started_again(system: System) -> N
         "AMQP_URL": system.amqp_url,
         "COMPONENT_NAME": system.name,
     }
-    child = Child("relay", ["relay", "--supervised-by", str(os.getpid())], settings, limit=3)
+    child = ChildProcess(
+        "relay", ["relay", "--supervised-by", str(os.getpid())], settings, freeze_timeout_seconds=3
+    )
 
     def is_up() -> bool:
         child.keep_running()
@@ -310,10 +312,10 @@ def test_a_child_that_is_frozen_is_killed_and_started_again(system: System) -> N
         os.kill(first, signal.SIGSTOP)
         wait_for(lambda: state(first) == "T", "the standstill")
         wait_for(lambda: is_up() and child._process.pid != first, "another one", every=0.2)
-        child.send(signal.SIGTERM)
+        child.send_signal(signal.SIGTERM)
         assert child.wait(10) == 0
     finally:
-        child.send(signal.SIGKILL)
+        child.send_signal(signal.SIGKILL)
 
 
 def test_run_starts_again_what_dies(either_system: System) -> None:

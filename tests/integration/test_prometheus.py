@@ -15,7 +15,7 @@ import pytest
 import yaml
 
 from tests.support.foreign import create, update
-from tests.support.postgresql import Migrated
+from tests.support.postgresql import MigratedDatabase
 from tests.support.system import ROOT, running_system
 from tests.support.waiting import wait_for
 from tools import dashboard
@@ -88,7 +88,7 @@ def query(address: str, expression: str) -> list[dict[str, Any]]:
 @pytest.fixture(scope="module")
 def scraped(
     amqp_url: str,
-    postgresql_copies: Callable[[], Migrated],
+    postgresql_copies: Callable[[], MigratedDatabase],
     tmp_path_factory: pytest.TempPathFactory,
 ) -> Iterator[str]:
     """The address of a Prometheus that scrapes a consumer and a relay which have done something."""

@@ -8,7 +8,7 @@ from uuid import uuid4
 
 import pytest
 
-from tests.support.foreign import Sent, Subscriber, create, update
+from tests.support.foreign import SentCommand, Subscriber, create, update
 from tests.support.project import ROOT
 from tests.support.system import System
 from tests.support.waiting import wait_for
@@ -51,12 +51,12 @@ class RestoreScenario:
     def send_again(self) -> list[str]:
         """Send what the journal has heard of since the backup; return the types of the answers."""
         replies = self.system.replies()
-        again = [Sent(s.type, s.body, {"reply_to": replies.queue}) for s in self.all()]
+        again = [SentCommand(s.type, s.body, {"reply_to": replies.queue}) for s in self.all()]
         self.sender.send(again)
         wait_for(lambda: len(replies.heard) == len(again), "an answer to each")
         return [answer.type for answer in replies.heard]
 
-    def all(self) -> list[Sent]:
+    def all(self) -> list[SentCommand]:
         return [*self.sent, *self.unsent, *self.since, *self.queued]
 
     def known(self) -> set[str]:

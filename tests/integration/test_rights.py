@@ -19,20 +19,20 @@ from persistence.schema.migrating import migrate
 from tests.sample.things import make_table
 from tests.support.component import settings
 from tests.support.foreign import create, update
-from tests.support.neighbour import Shop
 from tests.support.project import ROOT, environment
-from tests.support.secured import PASSWORD, Servers
+from tests.support.restricted_client import RestrictedClient
 from tests.support.system import System
+from tests.support.tls_servers import PASSWORD, TLSServers
 from tests.support.waiting import wait_for
 from tools.postgresql import PostgreSQLCluster, postgresql_programs
 from tools.servers import install_programs, server_folder
-from worker.console.live_events import Listener, Live
+from worker.console.live_events import EventListener, LiveEventFeed
 
 USERS = ROOT / "deploy" / "postgresql" / "users.sql"
 
 
 @pytest.fixture(scope="module")
-def component(servers: Servers, tmp_path_factory: pytest.TempPathFactory) -> Iterator[System]:
+def component(servers: TLSServers, tmp_path_factory: pytest.TempPathFactory) -> Iterator[System]:
     """A component that works as the users of docs/security.md, behind TLS."""
     servers.make_users()
     system = System(
@@ -61,14 +61,14 @@ def component(servers: Servers, tmp_path_factory: pytest.TempPathFactory) -> Ite
 
 
 @pytest.fixture
-def shop(servers: Servers, component: System) -> Iterator[Shop]:
-    result = Shop(servers.broker.url.replace("guest:guest", f"shop:{PASSWORD}"))
+def shop(servers: TLSServers, component: System) -> Iterator[RestrictedClient]:
+    result = RestrictedClient(servers.broker.url.replace("guest:guest", f"shop:{PASSWORD}"))
     yield result
     result.close()
 
 
 def test_worker_and_neighbour_do_all_they_must_with_the_documented_rights(
-    component: System, shop: Shop
+    component: System, shop: RestrictedClient
 ) -> None:
     who = {"user-id": "u-1", "session-id": 7}
     among_many = {f"h{i:03}": i for i in range(100)} | who
@@ -84,7 +84,7 @@ def test_worker_and_neighbour_do_all_they_must_with_the_documented_rights(
 
 
 def test_the_worker_takes_what_has_killed_workers_from_its_backstop_queue(
-    component: System, shop: Shop
+    component: System, shop: RestrictedClient
 ) -> None:
     shop.send(create(), queue="component.commands.dead", user_id="shop")
     wait_for(lambda: component.count("dead_letters", "kind = 'crash'"), "the dead letter")
@@ -92,7 +92,7 @@ def test_the_worker_takes_what_has_killed_workers_from_its_backstop_queue(
 
 
 def test_rows_that_a_policy_hides_are_an_outage_and_no_wrong_outcome(
-    component: System, servers: Servers, shop: Shop
+    component: System, servers: TLSServers, shop: RestrictedClient
 ) -> None:
     made = create()
     shop.send(made, user_id="shop")
@@ -112,7 +112,7 @@ def says(log: TextIO, words: str) -> bool:
     return words in log.read()
 
 
-def test_who_does_not_say_who_he_is_is_refused(component: System, shop: Shop) -> None:
+def test_who_does_not_say_who_he_is_is_refused(component: System, shop: RestrictedClient) -> None:
     made = create()
     shop.send(made)
     assert shop.take("shop.replies")[0] == "CommandFailed"
@@ -122,7 +122,7 @@ def test_who_does_not_say_who_he_is_is_refused(component: System, shop: Shop) ->
 
 
 def test_a_person_sends_and_watches_with_the_documented_rights(
-    component: System, servers: Servers
+    component: System, servers: TLSServers
 ) -> None:
     operator = {"AMQP_URL": servers.amqps("operator")}
     watching = component.start("watch", **operator)
@@ -132,18 +132,20 @@ def test_a_person_sends_and_watches_with_the_documented_rights(
 
 
 def test_the_console_sends_and_hears_events_with_the_documented_rights(
-    component: System, servers: Servers
+    component: System, servers: TLSServers
 ) -> None:
     url = servers.amqps("component_console")
-    live = Live(settings(component.database_url, amqp_url=url, event_exchange=component.exchange))
-    page = Listener(("thing.Created",))
+    live = LiveEventFeed(
+        settings(component.database_url, amqp_url=url, event_exchange=component.exchange)
+    )
+    page = EventListener(("thing.Created",))
 
     def hears() -> bool:
         component.call("send", "thing.Create", AMQP_URL=url)
-        assert page.trouble is None
+        assert page.broker_error is None
         return bool(page.events)
 
-    assert live.join(page)
+    assert live.add_listener(page)
     try:
         wait_for(hears, "an event")
     finally:
@@ -162,11 +164,13 @@ def test_the_console_sends_and_hears_events_with_the_documented_rights(
         ("queue_declare", ("component.elsewhere",)),
     ],
 )
-def test_a_neighbour_can_do_no_more(shop: Shop, method: str, arguments: tuple[Any, ...]) -> None:
+def test_a_neighbour_can_do_no_more(
+    shop: RestrictedClient, method: str, arguments: tuple[Any, ...]
+) -> None:
     assert "refused" in shop.refuses(method, *arguments)
 
 
-def test_a_neighbour_cannot_say_that_he_is_somebody_else(shop: Shop) -> None:
+def test_a_neighbour_cannot_say_that_he_is_somebody_else(shop: RestrictedClient) -> None:
     as_operator = pika.BasicProperties(user_id="operator")
     reason = shop.refuses("basic_publish", "", "component.commands", b"{}", as_operator)
     assert "user_id" in reason
@@ -186,13 +190,15 @@ def test_a_neighbour_cannot_say_that_he_is_somebody_else(shop: Shop) -> None:
     ],
 )
 def test_the_worker_cannot_change_the_schema(
-    component: System, servers: Servers, statement: str
+    component: System, servers: TLSServers, statement: str
 ) -> None:
     refused(servers.postgresql("component_worker", "component"), statement)
 
 
 @pytest.mark.parametrize("statement", ["DELETE FROM inbox", "INSERT INTO outbox DEFAULT VALUES"])
-def test_who_only_reads_cannot_write(component: System, servers: Servers, statement: str) -> None:
+def test_who_only_reads_cannot_write(
+    component: System, servers: TLSServers, statement: str
+) -> None:
     refused(servers.postgresql("component_reader", "component"), statement)
 
 

@@ -7,10 +7,10 @@ from uuid import uuid4
 import pytest
 
 from tests.support.checker import check
-from tests.support.foreign import Sent, create, update
+from tests.support.foreign import SentCommand, create, update
 from tests.support.health import get
-from tests.support.secured import PASSWORD, ROTATING, Servers
 from tests.support.system import System, running_system
+from tests.support.tls_servers import PASSWORD, ROTATING, TLSServers
 from tests.support.waiting import wait_for
 from worker.dev.ports import free_port
 
@@ -20,7 +20,7 @@ FIRST, SECOND, THIRD = PASSWORD, "second-password", "third-password"
 class Rotation:
     """A user of both servers, and the files in which the component finds the user's password."""
 
-    def __init__(self, servers: Servers, folder: Path) -> None:
+    def __init__(self, servers: TLSServers, folder: Path) -> None:
         self.user = ROTATING
         self.files = {f"{name}_FILE": str(folder / name) for name in ("AMQP_URL", "DATABASE_URL")}
         self._servers = servers
@@ -44,12 +44,12 @@ class Rotation:
 
 
 @pytest.fixture
-def rotation(servers: Servers, tmp_path: Path) -> Rotation:
+def rotation(servers: TLSServers, tmp_path: Path) -> Rotation:
     return Rotation(servers, tmp_path)
 
 
 @pytest.fixture
-def system(servers: Servers, rotation: Rotation, tmp_path: Path) -> Iterator[System]:
+def system(servers: TLSServers, rotation: Rotation, tmp_path: Path) -> Iterator[System]:
     url = servers.database.url(rotation.user)
     with running_system(servers.broker.url, url, tmp_path) as system:
         system.migrate()
@@ -72,9 +72,9 @@ def test_the_next_connections_use_the_new_passwords_and_nothing_is_lost_or_doubl
     relay.wait_for_log("relaying")
     sender, subscriber = system.sender(), system.subscriber()
     things = [str(uuid4()) for _ in range(20)]
-    sent: list[Sent] = []
+    sent: list[SentCommand] = []
 
-    def send(commands: list[Sent]) -> None:
+    def send(commands: list[SentCommand]) -> None:
         sender.send(commands)
         sent.extend(commands)
 

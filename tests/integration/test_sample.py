@@ -8,7 +8,7 @@ import pytest
 
 from persistence.engine.database import Database
 from tests.sample.sales import metadata
-from tests.support.foreign import Heard, Sent, Subscriber
+from tests.support.foreign import ReceivedMessage, SentCommand, Subscriber
 from tests.support.system import System
 from tests.support.waiting import wait_for
 
@@ -16,12 +16,12 @@ SETTINGS = {"AGGREGATES": "tests.sample.aggregates", "MAX_ATTEMPTS": "1", "BATCH
 ORDERS, KILLS = 24, 4
 
 
-def command(type: str, order_id: str, **fields: object) -> Sent:
+def command(type: str, order_id: str, **fields: object) -> SentCommand:
     body = {"command_id": str(uuid4()), "order_id": order_id, **fields}
-    return Sent(f"order.{type}", body)
+    return SentCommand(f"order.{type}", body)
 
 
-def life_of_an_order(number: int) -> list[Sent]:
+def life_of_an_order(number: int) -> list[SentCommand]:
     """Return commands: the database refuses one, the domain rejects two, one after the change."""
     order_id = str(uuid4())
     commands = [
@@ -36,9 +36,9 @@ def life_of_an_order(number: int) -> list[Sent]:
     return [*commands, command("Close", order_id)] if number % 2 else commands
 
 
-def histories(subscriber: Subscriber) -> dict[str, list[Heard]]:
+def histories(subscriber: Subscriber) -> dict[str, list[ReceivedMessage]]:
     """Return the distinct events of each order, by their versions: none may lack."""
-    events: dict[str, dict[int, Heard]] = defaultdict(dict)
+    events: dict[str, dict[int, ReceivedMessage]] = defaultdict(dict)
     for heard in list(subscriber.heard):
         if "aggregate-version" in heard.headers:
             version = heard.headers["aggregate-version"]
@@ -48,7 +48,7 @@ def histories(subscriber: Subscriber) -> dict[str, list[Heard]]:
     return {order: [versions[n] for n in sorted(versions)] for order, versions in events.items()}
 
 
-def lines_after(history: list[Heard]) -> set[tuple[str, int]] | None:
+def lines_after(history: list[ReceivedMessage]) -> set[tuple[str, int]] | None:
     """Return the lines that an order has after these events, None if it is gone."""
     lines: dict[str, int] = {}
     for heard in history:

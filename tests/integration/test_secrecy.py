@@ -9,13 +9,13 @@ import httpx
 import pytest
 
 from persistence.engine.database import Database
-from tests.support.foreign import Sent, create, update
+from tests.support.foreign import SentCommand, create, update
 from tests.support.health import get
 from tests.support.retrying import make_due
 from tests.support.span_collector import TRACE, collector
 from tests.support.system import System
 from tests.support.waiting import wait_for
-from worker.console.routes import PAGES
+from worker.console.routes import ROUTES
 from worker.dev.ports import free_port
 
 MARK = "Mustermann-4711"
@@ -69,7 +69,7 @@ def let_each_kind_of_failure_happen(system: System) -> None:
     sender = system.sender()
     sender.send([create(thing) for thing in things])
     first = update(things[0], f"good {MARK}", headers=marked)
-    other = Sent(first.type, {**first.body, "value": f"other {MARK}"}, {"headers": marked})
+    other = SentCommand(first.type, {**first.body, "value": f"other {MARK}"}, {"headers": marked})
     values = f"tell {MARK}", f"refused {MARK}", f"checked {MARK}"
     failing = [update(t, v, headers=marked) for t, v in zip(things[1:], values, strict=True)]
     nobody = update(str(uuid4()), MARK, headers=marked)
@@ -133,7 +133,7 @@ def pages(port: int, token: str) -> str:
     """Return all that the console shows this visitor, as pages and as JSON."""
     shown = []
     with httpx.Client(base_url=f"http://127.0.0.1:{port}", timeout=30) as client:
-        for page in PAGES:
+        for page in ROUTES:
             for accept in ("text/html", "application/json"):
                 if page.method == "GET" and page.path != "/events/stream":
                     headers = {"authorization": f"Bearer {token}", "accept": accept}

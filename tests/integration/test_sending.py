@@ -12,10 +12,10 @@ import pytest
 from click.testing import Result
 
 from tests.support.command_line import worker
-from tests.support.foreign import Sent
+from tests.support.foreign import SentCommand
 from tests.support.system import System, running_system
 from worker.amqp.broker import Broker
-from worker.amqp.publisher import Publisher, Sending
+from worker.amqp.publisher import Publisher, PublishStatus
 from worker.cli import sending
 from worker.operations import sending as sender
 
@@ -78,7 +78,7 @@ def test_a_rejection_is_an_outcome_and_an_exit_code(running, send):
 
 def test_a_command_that_waits_is_cancelled(running, send):
     command_id, later = str(uuid4()), {"headers": {"x-delay": 3_600_000}}
-    running.send_to(running.queue, Sent("thing.Create", {"command_id": command_id}, later))
+    running.send_to(running.queue, SentCommand("thing.Create", {"command_id": command_id}, later))
     outcomes = [
         json.loads(send(running, "CancelCommand", f"cancels={command_id}", "--wait").stdout)
         for _ in range(2)
@@ -269,7 +269,7 @@ def test_only_so_many_are_on_their_way_at_a_time(at_rest, send, monkeypatch):
     pending: list[int] = []
     publish = Publisher.publish
 
-    def counted(publisher: Publisher, *arguments: Any) -> Sending:
+    def counted(publisher: Publisher, *arguments: Any) -> PublishStatus:
         pending.append(publisher.pending)
         return publish(publisher, *arguments)
 

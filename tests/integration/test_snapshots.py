@@ -10,24 +10,26 @@ from sqlalchemy import text
 
 from persistence.engine.database import Database
 from tests.sample.order_table import metadata
-from tests.support.foreign import Sent, Subscriber, create, update
+from tests.support.foreign import SentCommand, Subscriber, create, update
 from tests.support.system import System
 from tests.support.waiting import wait_for
 
 BOTH = "tests.sample.aggregates"
 
 
-def snapshot(reply_to: str, **body: object) -> Sent:
+def snapshot(reply_to: str, **body: object) -> SentCommand:
     body = {"command_id": str(uuid4()), **body}
-    return Sent("SendSnapshot", body, {"reply_to": reply_to, "user_id": "guest"})
+    return SentCommand("SendSnapshot", body, {"reply_to": reply_to, "user_id": "guest"})
 
 
 def has_heard(subscriber: Subscriber, count: int) -> bool:
     return len(subscriber.heard) > count
 
 
-def order(type: str, order_id: str, **fields: object) -> Sent:
-    return Sent(f"order.{type}", {"command_id": str(uuid4()), "order_id": order_id, **fields})
+def order(type: str, order_id: str, **fields: object) -> SentCommand:
+    return SentCommand(
+        f"order.{type}", {"command_id": str(uuid4()), "order_id": order_id, **fields}
+    )
 
 
 def test_a_queue_is_sent_the_state_of_all_aggregates_and_of_removed_ones(either_system) -> None:

@@ -3,7 +3,7 @@
 import pika
 import pytest
 
-from tests.support.foreign import create, unattended
+from tests.support.foreign import create, parameters_without_heartbeat
 from tests.support.health import get
 from tests.support.system import System
 from tests.support.waiting import wait_for
@@ -14,7 +14,7 @@ def test_a_consumer_waits_for_the_token_says_so_and_then_holds_it(system: System
     token = f"{system.queue}.lock1"
     port = free_port()
     system.sender().send([create()])
-    with pika.BlockingConnection(unattended(system.amqp_url)) as predecessor:
+    with pika.BlockingConnection(parameters_without_heartbeat(system.amqp_url)) as predecessor:
         predecessor.channel().queue_declare(token, exclusive=True)
         consumer = system.start("consume", HTTP_PORT=str(port))
         consumer.wait_for_log("waiting to take over the queue")
@@ -24,7 +24,7 @@ def test_a_consumer_waits_for_the_token_says_so_and_then_holds_it(system: System
     assert get(port, "/readyz") == (200, "ok\n")
     wait_for(lambda: system.count("processes", f"uses_token AND token = '{token}'"), "the record")
     with (
-        pika.BlockingConnection(unattended(system.amqp_url)) as other,
+        pika.BlockingConnection(parameters_without_heartbeat(system.amqp_url)) as other,
         pytest.raises(pika.exceptions.ChannelClosedByBroker, match="RESOURCE_LOCKED"),
     ):
         other.channel().queue_declare(token, exclusive=True)

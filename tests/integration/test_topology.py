@@ -12,14 +12,14 @@ import pytest
 from structlog.testing import capture_logs
 
 from tests.support.component import settings
-from tests.support.doctor import Hospital
+from tests.support.doctor import ManagedBroker
 from tests.support.foreign import create
 from tests.support.system import System
 from tests.support.waiting import wait_for
 from tools.rabbitmq import RabbitMQNode
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import dead_letter_queue
-from worker.amqp.topology import Topology, declare
+from worker.amqp.topology import TopologyDeclarer, declare
 from worker.dev.ports import free_port
 from worker.runtime.exceptions import BrokerUnavailable, TopologyMismatch
 from worker.settings import Settings
@@ -30,20 +30,20 @@ ALL, NONE = ".*", "^$"
 
 
 @pytest.fixture
-def node(managed_broker: Hospital) -> RabbitMQNode:
+def node(managed_broker: ManagedBroker) -> RabbitMQNode:
     """A RabbitMQ whose users and policies are ours to set."""
     return managed_broker.node
 
 
 @pytest.fixture
-def ours(managed_broker: Hospital) -> Settings:
+def ours(managed_broker: ManagedBroker) -> Settings:
     """A component with a name of its own, as the administrator, and without a management API."""
     usual = settings()
     return managed_broker.component(usual.database_url, management_url=usual.management_url)
 
 
 @pytest.fixture
-def user(managed_broker: Hospital) -> Callable[..., str]:
+def user(managed_broker: ManagedBroker) -> Callable[..., str]:
     """Return what adds a user with these rights and returns his URL."""
     return managed_broker.user
 
@@ -70,7 +70,7 @@ def exists(who: Settings, queue: str) -> bool:
 
 @pytest.mark.parametrize("arguments", EARLIER.values(), ids=EARLIER)
 def test_the_backstop_queue_of_an_earlier_release_is_used_as_it_is(
-    managed_broker: Hospital, ours: Settings, arguments: dict[str, Any]
+    managed_broker: ManagedBroker, ours: Settings, arguments: dict[str, Any]
 ) -> None:
     backstop = dead_letter_queue(ours)
     declare_by_hand(ours, backstop, arguments)
@@ -118,7 +118,7 @@ def test_what_somebody_changes_under_a_process_is_waited_for(
             getattr(channel, f"{kind}_delete")(names[kind])
             getattr(channel, f"{kind}_declare")(names[kind], **others)
 
-    topology = Topology(ours, used)
+    topology = TopologyDeclarer(ours, used)
     with Broker(ours.amqp_url, "test", 30) as broker, capture_logs() as logs:
         topology.declare(broker)
         declare_anew(other)
@@ -128,12 +128,12 @@ def test_what_somebody_changes_under_a_process_is_waited_for(
             with pytest.raises(BrokerUnavailable, match=f"{names[used]}' was declared otherwise"):
                 topology.declare(broker)
         with pytest.raises(TopologyMismatch):
-            Topology(ours, used).declare(broker)
+            TopologyDeclarer(ours, used).declare(broker)
         assert [line["log_level"] for line in logs] == ["error"]
 
 
 def test_a_queue_that_there_is_no_room_for_is_not_taken_for_another_s(
-    managed_broker: Hospital, ours: Settings
+    managed_broker: ManagedBroker, ours: Settings
 ) -> None:
     managed_broker.put("vhost-limits/%2F/max-queues", {"value": 0})
     try:
@@ -182,7 +182,7 @@ def test_nothing_is_declared_where_we_are_told_so(ours: Settings) -> None:
 
 @pytest.mark.parametrize("limit", ["max-length", "max-length-bytes"])
 def test_a_limit_that_a_policy_sets_costs_no_message_of_the_backstop_queue(
-    managed_broker: Hospital, ours: Settings, limit: str
+    managed_broker: ManagedBroker, ours: Settings, limit: str
 ) -> None:
     declare_as(ours)
     with pika.BlockingConnection(pika.URLParameters(ours.amqp_url)) as connection:
@@ -236,7 +236,10 @@ def test_a_component_works_without_the_right_to_declare(
 
 @pytest.mark.long
 def test_replies_wait_for_a_right_that_was_taken_away(
-    managed_broker: Hospital, user: Callable[..., str], migrated_sqlite_url: str, tmp_path: Path
+    managed_broker: ManagedBroker,
+    user: Callable[..., str],
+    migrated_sqlite_url: str,
+    tmp_path: Path,
 ) -> None:
     system = System(managed_broker.node.url, migrated_sqlite_url, tmp_path)
     try:

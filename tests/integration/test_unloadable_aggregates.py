@@ -12,7 +12,7 @@ import pytest
 from persistence.engine.database import Database
 from tests.sample.firms import metadata
 from tests.support.customers import store
-from tests.support.foreign import Sent
+from tests.support.foreign import SentCommand
 from tests.support.waiting import wait_for
 
 FIRMS = {"AGGREGATES": "tests.sample.firms"}
@@ -24,7 +24,9 @@ UNLOADABLE = {
 
 
 def command(name, customer_id):
-    return Sent(f"customer.{name}", {"command_id": str(uuid4()), "customer_id": str(customer_id)})
+    return SentCommand(
+        f"customer.{name}", {"command_id": str(uuid4()), "customer_id": str(customer_id)}
+    )
 
 
 def register(system, count, **settings):

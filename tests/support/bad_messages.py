@@ -13,7 +13,7 @@ MAX_MESSAGE_BYTES = 20_000  # to run the worker with
 
 
 @dataclass(frozen=True)
-class Bad:
+class BadMessage:
     """An invalid message, in the raw form that pika sends."""
 
     kind: str
@@ -21,7 +21,7 @@ class Bad:
     properties: dict[str, Any] = field(default_factory=lambda: {"type": "thing.Create"})
 
 
-def bad_message(source: random.Random) -> Bad:
+def bad_message(source: random.Random) -> BadMessage:
     """Return a random invalid message."""
     return source.choice(_MAKERS)(source)
 
@@ -30,81 +30,83 @@ def _good_body(**fields: Any) -> dict[str, Any]:
     return {"command_id": str(uuid4()), "thing_id": str(uuid4()), **fields}
 
 
-def _update(**fields: Any) -> Bad:
+def _update(**fields: Any) -> BadMessage:
     body = _good_body(**{"value": "x", **fields})
-    return Bad("invalid", json.dumps(body).encode(), {"type": "thing.UpdateValue"})
+    return BadMessage("invalid", json.dumps(body).encode(), {"type": "thing.UpdateValue"})
 
 
-def _wrong_json_type(source: random.Random) -> Bad:
+def _wrong_json_type(source: random.Random) -> BadMessage:
     value = source.choice([None, 1, 1.5, True, [], {}, ["x"], {"x": 1}, 10**300, -0.0])
     names = ["value", "thing_id", "command_id"] + ["timestamp"] * (value is not None)
     name = source.choice(names)
     return _update(**{name: value})
 
 
-def _no_uuid(source: random.Random) -> Bad:
+def _no_uuid(source: random.Random) -> BadMessage:
     text = source.choice(["", "x", uuid4().hex, f"{{{uuid4()}}}", f"urn:uuid:{uuid4()}", "0" * 36])
     return _update(**{source.choice(["thing_id", "command_id"]): text})
 
 
-def _no_timestamp(source: random.Random) -> Bad:
+def _no_timestamp(source: random.Random) -> BadMessage:
     text = source.choice(["", "now", "2026-01-01", "2026-01-01T00:00:00", "2026-13-01T00:00:00Z"])
     return _update(timestamp=text)
 
 
-def _unknown_field(source: random.Random) -> Bad:
+def _unknown_field(source: random.Random) -> BadMessage:
     name = source.choice(["extra", "", "Value", "\0", "\ud800", "😀" * 50, "a" * 5000])
-    return Bad("invalid", json.dumps(_good_body(**{name: 1})).encode())
+    return BadMessage("invalid", json.dumps(_good_body(**{name: 1})).encode())
 
 
-def _missing_field(source: random.Random) -> Bad:
+def _missing_field(source: random.Random) -> BadMessage:
     body = _good_body(value="x")
     del body[source.choice(["command_id", "thing_id", "value"])]
-    return Bad("invalid", json.dumps(body).encode(), {"type": "thing.UpdateValue"})
+    return BadMessage("invalid", json.dumps(body).encode(), {"type": "thing.UpdateValue"})
 
 
-def _unstorable_text(source: random.Random) -> Bad:
+def _unstorable_text(source: random.Random) -> BadMessage:
     return _update(value=source.choice(["\0", "a\0b", "\ud800", "x\udfff", "\udc00\ud800"]))
 
 
-def _broken_json(source: random.Random) -> Bad:
+def _broken_json(source: random.Random) -> BadMessage:
     text = json.dumps(_good_body())
     cut = source.randrange(len(text))
     other = source.choice(
         [text[:cut], text + "}", "[" + text, "NaN", "", " ", text.replace('"', "'")]
     )
-    return Bad("malformed", other.encode())
+    return BadMessage("malformed", other.encode())
 
 
-def _no_object(source: random.Random) -> Bad:
-    return Bad("malformed", source.choice([b"[]", b"1", b"null", b'"x"', b"true", b"[{}]"]))
+def _no_object(source: random.Random) -> BadMessage:
+    return BadMessage("malformed", source.choice([b"[]", b"1", b"null", b'"x"', b"true", b"[{}]"]))
 
 
-def _broken_utf8(source: random.Random) -> Bad:
+def _broken_utf8(source: random.Random) -> BadMessage:
     text = json.dumps(_good_body()).encode()
-    return Bad(
+    return BadMessage(
         "malformed", source.choice([b"\xff" + text, text[:-1] + b"\xc3}", "ü".encode("latin1")])
     )
 
 
-def _nested_deeply(source: random.Random) -> Bad:
+def _nested_deeply(source: random.Random) -> BadMessage:
     depth = source.choice([2_000, 9_000])
-    return Bad("malformed", b'{"command_id":' + b"[" * depth + b"]" * depth + b"}")
+    return BadMessage("malformed", b'{"command_id":' + b"[" * depth + b"]" * depth + b"}")
 
 
-def _too_large(source: random.Random) -> Bad:
+def _too_large(source: random.Random) -> BadMessage:
     size = source.choice([MAX_MESSAGE_BYTES, 3 * MAX_MESSAGE_BYTES, 10 * MAX_MESSAGE_BYTES])
     body = json.dumps(_good_body(value="x" * size)).encode()
-    return Bad("too-large", body, {"type": "thing.UpdateValue"})
+    return BadMessage("too-large", body, {"type": "thing.UpdateValue"})
 
 
-def _unknown_type(source: random.Random) -> Bad:
+def _unknown_type(source: random.Random) -> BadMessage:
     text = "".join(source.choices(string.printable + "äß😀", k=source.randrange(60)))
     kind = source.choice([text, "thing.create", "Create", "tests.sample.thing.Create"])
-    return Bad("unknown-type", json.dumps(_good_body()).encode(), {"type": kind} if kind else {})
+    return BadMessage(
+        "unknown-type", json.dumps(_good_body()).encode(), {"type": kind} if kind else {}
+    )
 
 
-def _wrong_property(source: random.Random) -> Bad:
+def _wrong_property(source: random.Random) -> BadMessage:
     kind, name, value = source.choice(
         [
             ("malformed", "content_type", "application/xml"),
@@ -115,7 +117,9 @@ def _wrong_property(source: random.Random) -> Bad:
             ("unknown-type", "headers", {"schema-version": "one"}),
         ]
     )
-    return Bad(kind, json.dumps(_good_body()).encode(), {"type": "thing.Create", name: value})
+    return BadMessage(
+        kind, json.dumps(_good_body()).encode(), {"type": "thing.Create", name: value}
+    )
 
 
 def odd_headers(source: random.Random) -> dict[str, Any]:
@@ -125,7 +129,7 @@ def odd_headers(source: random.Random) -> dict[str, Any]:
 
 RAW = "\0raw"
 
-_MAKERS: tuple[Callable[[random.Random], Bad], ...] = (
+_MAKERS: tuple[Callable[[random.Random], BadMessage], ...] = (
     _wrong_json_type,
     _no_uuid,
     _no_timestamp,

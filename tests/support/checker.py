@@ -5,7 +5,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from uuid import UUID
 
-from tests.support.foreign import Heard, Sent
+from tests.support.foreign import ReceivedMessage, SentCommand
 from tests.support.system import System
 
 
@@ -31,13 +31,13 @@ DATES = {"deliver-at", "x-delay"}  # headers that name when a command is due
 
 def check(
     system: System,
-    sent: Sequence[Sent],
-    heard: Sequence[Heard],
+    sent: Sequence[SentCommand],
+    heard: Sequence[ReceivedMessage],
     *,
     repeats: bool = True,
     table: str = "sample_things",
-    in_order: Sequence[Sent] | None = None,
-    dead: Sequence[Sent] = (),
+    in_order: Sequence[SentCommand] | None = None,
+    dead: Sequence[SentCommand] = (),
 ) -> Report:
     """Compare what was sent (good commands only) with the tables and with what was heard.
 
@@ -72,8 +72,8 @@ def check(
 
 
 def _without_dead(
-    report: Report, system: System, dead: Sequence[Sent], heard: Sequence[Heard]
-) -> Sequence[Heard]:
+    report: Report, system: System, dead: Sequence[SentCommand], heard: Sequence[ReceivedMessage]
+) -> Sequence[ReceivedMessage]:
     """Check that each of these has a dead letter and was announced once; return other events."""
     letters = system.query("SELECT command_id FROM dead_letters WHERE command_id IS NOT NULL")
     known = {str(UUID(str(row[0]))) for row in letters}
@@ -86,12 +86,12 @@ def _without_dead(
     return [event for event in heard if _cause(event) not in ids]
 
 
-def _cause(event: Heard) -> str:
+def _cause(event: ReceivedMessage) -> str:
     return str(event.body["command_id"])
 
 
 def _check_inbox(
-    report: Report, commands: dict[str, Sent], inbox: dict[str, object], cancelled: set[str]
+    report: Report, commands: dict[str, SentCommand], inbox: dict[str, object], cancelled: set[str]
 ) -> None:
     for command_id in commands.keys() - inbox.keys():
         report.lost.append(f"command {command_id} is not in the inbox")
@@ -102,7 +102,9 @@ def _check_inbox(
             report.wrongly_dead.append(f"command {command_id} is {status}")
 
 
-def _check_events(report: Report, commands: dict[str, Sent], heard: Iterable[Heard]) -> None:
+def _check_events(
+    report: Report, commands: dict[str, SentCommand], heard: Iterable[ReceivedMessage]
+) -> None:
     events: dict[str, set[str]] = defaultdict(set)
     for event in heard:
         events[event.body["command_id"]].add(event.body["event_id"])
@@ -117,7 +119,7 @@ def _check_events(report: Report, commands: dict[str, Sent], heard: Iterable[Hea
         report.doubled.append(f"an event names command {command_id}, which nobody sent")
 
 
-def _check_order(report: Report, heard: Iterable[Heard]) -> None:
+def _check_order(report: Report, heard: Iterable[ReceivedMessage]) -> None:
     """A subscriber that takes only version last + 1 must end with every version."""
     last: Counter[str] = Counter()
     highest: Counter[str] = Counter()
@@ -135,7 +137,9 @@ def _check_order(report: Report, heard: Iterable[Heard]) -> None:
             )
 
 
-def _check_turns(report: Report, sent: Iterable[Sent], heard: Iterable[Heard]) -> None:
+def _check_turns(
+    report: Report, sent: Iterable[SentCommand], heard: Iterable[ReceivedMessage]
+) -> None:
     """The versions of an aggregate must follow the commands in the order in which they were sent.
 
     Only the first copy of a command counts. One with a date has no place among the others, and one
@@ -162,9 +166,11 @@ def _check_turns(report: Report, sent: Iterable[Sent], heard: Iterable[Heard]) -
     report.overtaken += overtaken.values()
 
 
-def _check_table(report: Report, system: System, table: str, heard: Iterable[Heard]) -> None:
+def _check_table(
+    report: Report, system: System, table: str, heard: Iterable[ReceivedMessage]
+) -> None:
     """The table must hold what the last version's event says, and as many versions as events."""
-    latest: dict[str, Heard] = {}
+    latest: dict[str, ReceivedMessage] = {}
     for event in heard:
         if "aggregate-id" in event.headers:
             known = latest.get(event.headers["aggregate-id"])

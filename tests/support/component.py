@@ -9,7 +9,7 @@ from sqlalchemy import Table, select
 
 from domain.messages import Command, Event
 from persistence.engine.database import Database
-from persistence.engine.errors import driver_errors
+from persistence.engine.errors import translate_driver_errors
 from tests.sample.thing import CommandHandler
 from tests.sample.things import THING
 from worker.component import Aggregate, Component
@@ -71,7 +71,7 @@ def sabotaged(sabotage: Sabotage) -> Aggregate:
 
 def ping(database: Database) -> int:
     """Return 1, or raise the `PersistenceError` that tells why the database does not answer."""
-    with driver_errors(), database.engine.connect() as connection:
+    with translate_driver_errors(), database.engine.connect() as connection:
         return connection.execute(select(1)).scalar_one()
 
 

@@ -11,17 +11,17 @@ import uvicorn
 from starlette.exceptions import StarletteDeprecationWarning
 
 from persistence.engine.database import Database
-from persistence.operations.letters import DeadLetterViews
-from persistence.operations.selection import EVERY
+from persistence.operations.letters import DeadLetterReader
+from persistence.operations.selection import ALL_DEAD_LETTERS
 from tests.sample.things import THING
 from tests.support.component import component, settings
 from tests.support.messages import read
 from tests.support.waiting import wait_for
 from worker.component import Aggregate
 from worker.console.application import make_app
-from worker.console.server import config_of
+from worker.console.server import build_uvicorn_config
 from worker.console.settings import ConsoleSettings
-from worker.console.state import AppState
+from worker.console.state import ConsoleState
 from worker.console.tokens import Token
 from worker.consumer.batch import BatchProcessor
 from worker.dev.ports import free_port
@@ -59,7 +59,7 @@ def console(
         url=url,
         has_public_catalogue=public,
     )
-    state = AppState(own, told, [THING])
+    state = ConsoleState(own, told, [THING])
     headers = {"origin": ORIGIN, "accept": "application/json"}
     client = TestClient(
         make_app(state),
@@ -75,10 +75,10 @@ def console(
         state.close()
 
 
-def bury(database: Database, body: Any, type: str = "thing.UpdateValue") -> int:
+def store_dead_letter(database: Database, body: Any, type: str = "thing.UpdateValue") -> int:
     """Store a message as a dead letter, and return the id of the dead letter."""
     BatchProcessor(component(database)).apply([read(type, body)])
-    return DeadLetterViews(database, "tests").newest(EVERY, 1)[0].id
+    return DeadLetterReader(database, "tests").newest(ALL_DEAD_LETTERS, 1)[0].id
 
 
 def wrong(**fields: Any) -> dict[str, Any]:
@@ -86,15 +86,17 @@ def wrong(**fields: Any) -> dict[str, Any]:
     return {"command_id": str(uuid4()), "thing_id": str(uuid4()), "value": 7, **fields}
 
 
-def console_of(own: Settings, aggregates: Sequence[Aggregate] = (THING,), **told: Any) -> AppState:
+def console_of(
+    own: Settings, aggregates: Sequence[Aggregate] = (THING,), **told: Any
+) -> ConsoleState:
     """Return what a console works with, at a free port; without tokens where none are told."""
-    return AppState(own, ConsoleSettings(port=free_port(), **told), aggregates)
+    return ConsoleState(own, ConsoleSettings(port=free_port(), **told), aggregates)
 
 
 @contextmanager
-def serving(state: AppState) -> Iterator[str]:
+def serving(state: ConsoleState) -> Iterator[str]:
     """Serve a console; give its address."""
-    config = config_of(state)
+    config = build_uvicorn_config(state)
     config.host, config.port = state.console.host, state.console.port
     config.timeout_graceful_shutdown = 1
     server = uvicorn.Server(config)

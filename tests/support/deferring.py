@@ -4,11 +4,11 @@ from datetime import UTC, datetime
 
 from worker.consumer.batch import BatchProcessor, BatchResult
 from worker.consumer.decisions import wait_after_error
-from worker.consumer.decoding import Decoded
+from worker.consumer.decoding import DecodedMessage
 
 
 def defer(
-    processor: BatchProcessor, *batch: Decoded, error: str = "StatementTimeout: locked"
+    processor: BatchProcessor, *batch: DecodedMessage, error: str = "StatementTimeout: locked"
 ) -> BatchResult:
     """Store the commands in the wait lists of their aggregates, without running them."""
     return processor.defer(batch, wait_after_error(error, datetime.now(UTC)))

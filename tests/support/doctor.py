@@ -26,7 +26,7 @@ _SOON = {  # milliseconds
 }
 
 
-class Hospital:
+class ManagedBroker:
     """A RabbitMQ node whose users and policies tests set through the management API."""
 
     def __init__(self, node: RabbitMQNode, port: int) -> None:
@@ -35,7 +35,7 @@ class Hospital:
         self._queues: list[str] = []
 
     @contextmanager
-    def visit(self) -> Iterator[None]:
+    def deleting_queues_afterwards(self) -> Iterator[None]:
         """Delete the queues of this block's components at its end: each keeps the node busy."""
         before = len(self._queues)
         yield
@@ -80,7 +80,7 @@ class Hospital:
 
 
 @contextmanager
-def open_hospital() -> Iterator[Hospital]:
+def running_managed_broker() -> Iterator[ManagedBroker]:
     install_programs()
     with server_folder("rabbitmq") as folder:
         port = free_port()
@@ -89,7 +89,7 @@ def open_hospital() -> Iterator[Hospital]:
         node = RabbitMQNode(folder, config=config, plugins=["rabbitmq_management"], advanced=_SOON)
         try:
             node.start()
-            yield Hospital(node, port)
+            yield ManagedBroker(node, port)
         finally:
             node.stop()
 
@@ -107,14 +107,14 @@ def declare_by_hand(who: Settings, **options: Any) -> None:
         getattr(connection.channel(), f"{kind}_declare")(durable=True, **options)
 
 
-def told(who: Settings, *words: str) -> list[Finding]:
+def problems_mentioning(who: Settings, *words: str) -> list[Finding]:
     """Return the findings that report a problem and contain all these words."""
     bad = [f for f in examine(who).findings if f.state != "ok"]
-    return [f for f in bad if all(word in f"{f.sentence} {f.way_out}" for word in words)]
+    return [f for f in bad if all(word in f"{f.sentence} {f.remedy}" for word in words)]
 
 
-def only(findings: list[Finding]) -> Finding:
+def only_finding(findings: list[Finding]) -> Finding:
     (finding,) = findings
-    assert finding.way_out
-    assert "\n" not in finding.sentence + finding.way_out
+    assert finding.remedy
+    assert "\n" not in finding.sentence + finding.remedy
     return finding

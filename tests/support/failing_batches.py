@@ -6,7 +6,7 @@ from typing import Any
 from uuid import UUID, uuid4
 
 from persistence.engine.database import Database
-from persistence.engine.errors import Locked, PersistenceError, Refused
+from persistence.engine.errors import LockTimeout, PersistenceError, StatementRefused
 from persistence.tables import retries
 from tests.support.batch_loops import LoopParts
 from tests.support.component import component, rows
@@ -24,11 +24,11 @@ from worker.runtime.activity import Activity
 Objection = Callable[[list[int]], None]
 
 IN_AN_HOUR = {"x-delay": 3_600_000}
-REFUSED = Refused("value too long")
-LOCKED = Locked("lock timeout")
+REFUSED = StatementRefused("value too long")
+LOCKED = LockTimeout("lock timeout")
 
 
-class World:
+class FailingBatchLoop:
     """Delivers commands to a batch loop, and records the batches that it tries.
 
     Attributes:
@@ -157,8 +157,8 @@ def locked_table(kind: str) -> Objection:
     """Fail every batch as the database does if the table of these aggregates is locked."""
 
     def object_to(tags: list[int]) -> None:
-        error = Locked("lock timeout")
-        error.kind = kind
+        error = LockTimeout("lock timeout")
+        error.aggregate_type = kind
         raise error
 
     return object_to

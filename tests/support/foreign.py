@@ -15,7 +15,7 @@ import pika
 
 
 @dataclass(frozen=True)
-class Sent:
+class SentCommand:
     """A command as the sender remembers it."""
 
     type: str
@@ -28,7 +28,7 @@ class Sent:
 
 
 @dataclass(frozen=True)
-class Heard:
+class ReceivedMessage:
     """A message as a subscriber received it."""
 
     type: str
@@ -42,21 +42,21 @@ class Heard:
         return self.properties.headers or {}
 
 
-def create(thing_id: str | None = None, **properties: Any) -> Sent:
+def create(thing_id: str | None = None, **properties: Any) -> SentCommand:
     body = {"command_id": str(uuid4()), "thing_id": thing_id or str(uuid4())}
-    return Sent("thing.Create", body, properties)
+    return SentCommand("thing.Create", body, properties)
 
 
-def update(thing_id: str, value: str, **properties: Any) -> Sent:
+def update(thing_id: str, value: str, **properties: Any) -> SentCommand:
     body = {"command_id": str(uuid4()), "thing_id": thing_id, "value": value}
-    return Sent("thing.UpdateValue", body, properties)
+    return SentCommand("thing.UpdateValue", body, properties)
 
 
-def cancel(command: Sent) -> Sent:
-    return Sent("CancelCommand", {"command_id": str(uuid4()), "cancels": command.command_id})
+def cancel(command: SentCommand) -> SentCommand:
+    return SentCommand("CancelCommand", {"command_id": str(uuid4()), "cancels": command.command_id})
 
 
-def unattended(url: str) -> pika.URLParameters:
+def parameters_without_heartbeat(url: str) -> pika.URLParameters:
     """Return connection parameters without heartbeats, which a waiting test cannot answer."""
     parameters = pika.URLParameters(url)
     parameters.heartbeat = 0
@@ -67,12 +67,12 @@ class Sender:
     """Publishes to the default exchange, each message confirmed."""
 
     def __init__(self, url: str, queue: str) -> None:
-        self._connection = pika.BlockingConnection(unattended(url))
+        self._connection = pika.BlockingConnection(parameters_without_heartbeat(url))
         self._channel = self._connection.channel()
         self._channel.confirm_delivery()
         self._queue = queue
 
-    def send(self, commands: Iterable[Sent]) -> None:
+    def send(self, commands: Iterable[SentCommand]) -> None:
         for command in commands:
             self.send_raw(
                 json.dumps(command.body).encode(),
@@ -94,7 +94,7 @@ class Sender:
         finally:
             self._channel = confirming
 
-    def send_at_once(self, commands: Iterable[Sent]) -> None:
+    def send_at_once(self, commands: Iterable[SentCommand]) -> None:
         with self.at_once():
             self.send(commands)
 
@@ -116,7 +116,7 @@ class Subscriber:
 
     def __init__(self, url: str, exchange: str | None = None, room: int | None = None) -> None:
         """Without an exchange: a queue for replies, named `queue`. `room`: messages it can hold."""
-        self.heard: list[Heard] = []
+        self.heard: list[ReceivedMessage] = []
         self._connection = pika.BlockingConnection(pika.URLParameters(url))
         self._channel = self._connection.channel()
         limits = {"x-max-length": room, "x-overflow": "reject-publish"} if room else {}
@@ -130,10 +130,10 @@ class Subscriber:
         self._thread = threading.Thread(target=self._channel.start_consuming, daemon=True)
         self._thread.start()
 
-    def of_type(self, *types: str) -> Sequence[Heard]:
+    def of_type(self, *types: str) -> Sequence[ReceivedMessage]:
         return [heard for heard in list(self.heard) if heard.type in types]
 
-    def all(self) -> list[Heard]:
+    def all(self) -> list[ReceivedMessage]:
         """Return everything, once nothing waits in the queue any more."""
         done = threading.Event()
         self._connection.add_callback_threadsafe(lambda: self._sync(done))
@@ -158,7 +158,7 @@ class Subscriber:
         self, channel: Any, method: Any, properties: pika.BasicProperties, body: bytes
     ) -> None:
         self.heard.append(
-            Heard(
+            ReceivedMessage(
                 properties.type, json.loads(body), properties, method.exchange, method.routing_key
             )
         )

@@ -23,7 +23,7 @@ def arm() -> None:
     # The fault itself: a method of the aggregate is replaced.
     Thing.update = hang  # type: ignore[method-assign]
     if "PATIENCE" in os.environ:
-        processes.patience = lambda settings: float(os.environ["PATIENCE"])
+        processes.hang_timeout_seconds = lambda settings: float(os.environ["PATIENCE"])
 
 
 if __name__ == "__main__":

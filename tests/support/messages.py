@@ -9,9 +9,9 @@ from pika import BasicProperties
 
 from schemas.codec import Codec
 from tests.sample.things import THING
-from worker.amqp.wire import Message, received
+from worker.amqp.wire import Message, message_from_pika
 from worker.composition import catalogue
-from worker.consumer.decoding import Decoded, Decoder
+from worker.consumer.decoding import DecodedMessage, Decoder
 
 MAX_BYTES = 10_000
 CREATE, UPDATE = "thing.Create", "thing.UpdateValue"
@@ -40,9 +40,9 @@ def _body(fields: dict[str, Any]) -> dict[str, Any]:
 def message(type: str | None, body: Any, **properties: Any) -> Message:
     """Return the message as the consumer gets it; a body that is not bytes is sent as JSON."""
     data = body if isinstance(body, bytes) else json.dumps(body).encode()
-    return received(BasicProperties(type=type, **properties), data)
+    return message_from_pika(BasicProperties(type=type, **properties), data)
 
 
-def read(type: str | None, body: Any, **properties: Any) -> Decoded:
+def read(type: str | None, body: Any, **properties: Any) -> DecodedMessage:
     """Return what the reader makes of such a message."""
     return Decoder(codec(), MAX_BYTES).decode(message(type, body, **properties))

@@ -24,7 +24,7 @@ from typing import Any
 from domain.handling import Change
 from tests.support.waiting import wait_for
 from worker.cli import main, processes
-from worker.composition import aggregates_of_environment
+from worker.composition import load_aggregates
 
 Method = Callable[[Any, Any], Change]
 
@@ -90,11 +90,11 @@ def misbehaving(sane: Method) -> Method:
 
 
 if __name__ == "__main__":
-    kind = aggregates_of_environment()[0]
+    kind = load_aggregates()[0]
     methods, commands = kind.handler._methods, kind.commands
     methods[commands.UpdateValue] = misbehaving(methods[commands.UpdateValue])
     if "HOLD" in os.environ:
         methods[commands.Create] = held(methods[commands.Create])
     if "PATIENCE" in os.environ:
-        processes.patience = lambda settings: float(os.environ["PATIENCE"])
+        processes.hang_timeout_seconds = lambda settings: float(os.environ["PATIENCE"])
     main()

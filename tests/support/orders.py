@@ -54,7 +54,7 @@ def _mischievous(aggregate: Aggregate, mischief: Mischief) -> Aggregate:
     return replace(aggregate, handler=Handler, dependencies=lambda unit, _: {"unit": unit})
 
 
-class World:
+class OrdersHarness:
     """A component with orders and things that applies batches to a database."""
 
     def __init__(self, database: Database, **changes: Any) -> None:

@@ -94,7 +94,7 @@ _STRUCTURE = f"""
 """
 
 
-class Migrated:
+class MigratedDatabase:
     """A migrated database, lent to one test after the other, empty each time.
 
     Dropping a database costs a checkpoint, a multiple of what a test takes. A new session costs

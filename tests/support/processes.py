@@ -2,9 +2,9 @@
 
 from uuid import UUID
 
-from persistence.operations.processes import Sign
+from persistence.operations.processes import StatusReport
 
-SIGN = Sign(
+SIGN = StatusReport(
     id=UUID(int=1),
     role="consumer",
     name="consume-1",

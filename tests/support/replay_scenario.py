@@ -6,19 +6,19 @@ from uuid import UUID, uuid4
 
 from domain.messages import Command
 from persistence.engine.database import Database
-from persistence.operations.letters import DeadLetterViews
-from persistence.operations.replays import Operation, Operations
-from persistence.operations.selection import EVERY
+from persistence.operations.letters import DeadLetterReader
+from persistence.operations.replays import Operation, OperationStore
+from persistence.operations.selection import ALL_DEAD_LETTERS
 from tests.sample.thing import UpdateValue
 from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import Decoded
+from worker.consumer.decoding import DecodedMessage
 from worker.operations.replaying import Replay
 
 
-class World:
+class ReplayScenario:
     """A component whose handler fails for the things that are broken."""
 
     def __init__(self, database: Database) -> None:
@@ -26,9 +26,9 @@ class World:
         self.broken: dict[UUID, Exception] = {}
         self.component = component(database, self._sabotage, max_attempts=2)
         self.processor = BatchProcessor(self.component)
-        self.views = DeadLetterViews(database, "tests")
-        self.operations = Operations(database, "tests")
-        self.batches: list[list[Decoded]] = []
+        self.views = DeadLetterReader(database, "tests")
+        self.operations = OperationStore(database, "tests")
+        self.batches: list[list[DecodedMessage]] = []
         self.before_each: Callable[[], object] = lambda: None
 
     def _sabotage(self, command: Command) -> None:
@@ -48,7 +48,7 @@ class World:
         self.processor.apply([read(UPDATE, body) for body in commands])
         while due := self._due():
             self.processor.apply(due)
-        ids = [letter.id for letter in self.views.walk(EVERY) if letter.id > before]
+        ids = [letter.id for letter in self.views.walk(ALL_DEAD_LETTERS) if letter.id > before]
         assert len(ids) == len(commands)
         return ids
 
@@ -63,7 +63,7 @@ class World:
             self.batches.append(due)
             self.processor.apply(due)
 
-    def _due(self) -> list[Decoded]:
+    def _due(self) -> list[DecodedMessage]:
         make_due(self.database)
         return read_due(self.database)
 

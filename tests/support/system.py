@@ -15,7 +15,7 @@ from sqlalchemy import NullPool, create_engine, make_url, text
 from tests.sample.things import make_table
 from tests.support import interpreter
 from tests.support.command_line import output_of
-from tests.support.foreign import Sender, Sent, Subscriber, unattended
+from tests.support.foreign import Sender, SentCommand, Subscriber, parameters_without_heartbeat
 from tests.support.fork_server import ForkedProcess, can_fork
 from tests.support.postgresql import as_worker
 from tests.support.waiting import wait_for
@@ -181,7 +181,7 @@ class System:
 
     def full_queue(self) -> str:
         """Return the name of a queue that holds one message and refuses all others."""
-        connection = pika.BlockingConnection(unattended(self.amqp_url))
+        connection = pika.BlockingConnection(parameters_without_heartbeat(self.amqp_url))
         self._closing.enter_context(connection)
         limits = {"x-max-length": 1, "x-overflow": "reject-publish"}
         answer = connection.channel().queue_declare("", exclusive=True, arguments=limits)
@@ -213,7 +213,7 @@ class System:
             properties = connection._impl.server_properties  # pika has no other way to ask
             return tuple(int(number) for number in properties["version"].split(".")[:2])
 
-    def send_to(self, queue: str, command: Sent) -> None:
+    def send_to(self, queue: str, command: SentCommand) -> None:
         with closing(Sender(self.amqp_url, queue)) as sender:
             sender.send([command])
 

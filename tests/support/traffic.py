@@ -4,7 +4,7 @@ from collections.abc import Iterable, Sequence
 from uuid import uuid4
 
 from tests.support.checker import check
-from tests.support.foreign import Sent, create, update
+from tests.support.foreign import SentCommand, create, update
 from tests.support.health import get
 from tests.support.system import Process, System
 from tests.support.waiting import wait_for
@@ -19,15 +19,15 @@ class Traffic:
         self._sender = system.sender()
         self.subscriber = system.subscriber()
         self.things = [str(uuid4()) for _ in range(things)]
-        self.sent: list[Sent] = []
+        self.sent: list[SentCommand] = []
         self.send(map(create, self.things))
 
-    def send(self, commands: Iterable[Sent]) -> None:
+    def send(self, commands: Iterable[SentCommand]) -> None:
         commands = list(commands)
         self.sent += commands
         self._sender.send(commands)
 
-    def send_bad(self, command: Sent) -> None:
+    def send_bad(self, command: SentCommand) -> None:
         """Send a message that must become a dead letter."""
         self._sender.send([command])
 
@@ -40,7 +40,7 @@ class Traffic:
             for i in range(start, start + times)
         )
 
-    def settle(self, dead: Sequence[Sent] = (), seconds: float = 60) -> None:
+    def settle(self, dead: Sequence[SentCommand] = (), seconds: float = 60) -> None:
         """Wait until all work is done, and assert that every command was applied in order."""
         system, all_sent = self._system, len(self.sent) + len(dead)
         wait_for(lambda: self.subscriber.distinct() >= all_sent, "all events", seconds)

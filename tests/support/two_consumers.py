@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from tests.support.foreign import Sent, create
+from tests.support.foreign import SentCommand, create
 from tests.support.system import System
 from tests.support.waiting import wait_for
 
@@ -11,7 +11,7 @@ _OWN = "database = (SELECT oid FROM pg_database WHERE datname = current_database
 
 def let_two_take_one_retry(
     system: System, folder: Path, module: str, second: dict[str, str] | None = None, **settings: str
-) -> Sent:
+) -> SentCommand:
     """Have the second attempt of a `Create` taken by two, as the first one has lost its lock.
 
     `module`: what both run. Where `MAX_ATTEMPTS` is 1, the second attempt is that of a dead letter

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from tests.support.foreign import Sent
+from tests.support.foreign import SentCommand
 from tests.support.system import System
 from tests.support.waiting import wait_for
 from worker.testing import Wire
@@ -19,8 +19,8 @@ class WireWithServers(Wire):
         self._sender, self._subscriber = system.sender(), system.subscriber()
         self._system = system
 
-    def _heard(self, type: str, body: dict[str, Any], headers: dict[str, Any]) -> list[Published]:
-        command = Sent(type, body, {"headers": headers})
+    def _deliver(self, type: str, body: dict[str, Any], headers: dict[str, Any]) -> list[Published]:
+        command = SentCommand(type, body, {"headers": headers})
         self._sender.send([command])
         wait_for(lambda: self._of(command), f"the outcome of {type}")
         # The events of one command are committed together.
@@ -28,7 +28,7 @@ class WireWithServers(Wire):
         self._subscriber.all()
         return self._of(command)
 
-    def _of(self, command: Sent) -> list[Published]:
+    def _of(self, command: SentCommand) -> list[Published]:
         return [
             Published(heard.type, heard.body, heard.headers)
             for heard in list(self._subscriber.heard)

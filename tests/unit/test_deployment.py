@@ -13,10 +13,10 @@ import pytest
 import yaml
 
 from tests.support.project import ROOT
-from tests.support.secured import rights
+from tests.support.tls_servers import rights
 from tools import packages
-from worker.amqp.url import HEARTBEAT
-from worker.dev.docker_compose import passwords
+from worker.amqp.url import DEFAULT_HEARTBEAT_SECONDS
+from worker.dev.docker_compose import generate_compose_passwords
 
 KUBERNETES = ROOT / "deploy" / "kubernetes"
 SYSTEMD = ROOT / "deploy" / "systemd"
@@ -56,7 +56,7 @@ def compose() -> dict[str, Any]:
 def patience() -> int:
     """Return the seconds that a process may need to end, by the settings of Kubernetes' pods."""
     drain = resource("ConfigMap", "component")["data"]["DRAIN_TIMEOUT"]
-    return int(drain) + HEARTBEAT + THE_END
+    return int(drain) + DEFAULT_HEARTBEAT_SECONDS + THE_END
 
 
 def known_settings() -> set[str]:
@@ -310,7 +310,7 @@ def test_passwords_are_made_up_for_all_that_is_asked_for(tmp_path: Path) -> None
         subprocess.run(["sh", tmp_path / "deploy" / "passwords.sh"], check=True)
     assert file.stat().st_mode & 0o777 == 0o600
     made = dict(line.split("=") for line in file.read_text().splitlines())
-    assert made.keys() == passwords().keys()
+    assert made.keys() == generate_compose_passwords().keys()
     assert made.pop("CONSOLE_TOKEN") == "one-of-our-own-that-stays"
     assert all(re.fullmatch("[0-9a-f]{32}", password) for password in made.values())
     assert len(set(made.values())) == len(made) == 6

@@ -22,7 +22,7 @@ from persistence.engine.errors import MappingError
 from persistence.mapping import Mapping, table
 from schemas import fields
 from schemas.codec import Codec
-from schemas.contract import describe
+from schemas.contract import describe_messages
 from schemas.errors import CatalogueError
 from schemas.message import CommandSchema, EventSchema
 from tests.sample.thing_schemas import SCHEMAS
@@ -130,7 +130,7 @@ def test_the_aggregate_of_the_readme_is_whole(sqlite, monkeypatch):
 def test_what_follows_is_what_the_longer_form_says():
     short = Aggregate(name="thing", handler=THING.handler)
     long = replace(THING, schemas=SCHEMAS, snapshot=False)
-    assert describe(catalogue([short])) == describe(catalogue([long]))
+    assert describe_messages(catalogue([short])) == describe_messages(catalogue([long]))
     ours, longer = (
         [(c.name, repr(c.type), c.nullable, c.primary_key) for c in aggregate.mapping.table.c]
         for aggregate in (short, THING)

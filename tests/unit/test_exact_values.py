@@ -15,8 +15,8 @@ import pytest
 import sqlalchemy as sa
 
 from domain.messages import CommandRejected
-from persistence.engine.bulk import MANY
-from persistence.engine.errors import Refused
+from persistence.engine.bulk import MIN_ROWS_FOR_COPY
+from persistence.engine.errors import StatementRefused
 from persistence.tables import retries
 from schemas.base import EventSchema
 from tests.support.component import rows
@@ -100,7 +100,7 @@ WRITE_PATHS = {
     "sqlite": ("sqlite", 1, None),
     "sqlite-orm": ("sqlite", 1, lambda: sa.Column("count", sa.BigInteger, server_default="0")),
     "json": ("postgresql", 1, None),
-    "copy": ("postgresql", MANY, None),
+    "copy": ("postgresql", MIN_ROWS_FOR_COPY, None),
     "row-by-row": ("postgresql", 1, lambda: sa.Column("weight", sa.Double, nullable=False)),
     "orm": ("postgresql", 1, lambda: sa.Column("count", sa.BigInteger, server_default="0")),
 }
@@ -124,7 +124,7 @@ def write_path(request):
 def is_refused(records, bodies):
     try:
         records.put(*bodies)
-    except Refused:
+    except StatementRefused:
         return True
     return False
 
@@ -167,7 +167,9 @@ def test_a_value_that_comes_back_equal_is_stored(write_path, values):
 def test_the_reason_names_class_field_and_types_but_no_value(write_path):
     records, stored, bodies = write_path
     stored["day"] = NOON
-    with pytest.raises(Refused, match=r"RecordDTO\.day .*expected date, got datetime") as error:
+    with pytest.raises(
+        StatementRefused, match=r"RecordDTO\.day .*expected date, got datetime"
+    ) as error:
         records.put(*bodies)
     assert "2026" not in str(error.value)
 

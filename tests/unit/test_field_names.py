@@ -14,21 +14,21 @@ import pytest
 import sqlalchemy as sa
 from click.testing import CliRunner
 
-from persistence.engine.bulk import MANY
+from persistence.engine.bulk import MIN_ROWS_FOR_COPY
 from persistence.engine.errors import MappingError
 from schemas import fields
 from schemas.base import CommandSchema, EventSchema
-from schemas.catalogue import schemas_of
+from schemas.catalogue import complete_schemas
 from schemas.errors import CatalogueError
 from tests.support.component import settings
 from tests.support.project import ROOT
 from tests.support.records import PUT, Records, record_aggregate
 from worker.cli import cli
 from worker.composition import compose
-from worker.console.schema_forms import fields_of
-from worker.contract.document import document
-from worker.contract.page import page, snippets
-from worker.operations.drafts import draft
+from worker.console.schema_forms import form_fields_for_schema
+from worker.contract.document import build_asyncapi_document
+from worker.contract.page import render_catalogue_page, snippets
+from worker.operations.drafts import draft_command
 
 # The keywords of SQLite that PostgreSQL does not list as its own.
 SQLITE_KEYWORDS = """autoincrement exclusive fail glob ignore indexed pragma query regexp rowid
@@ -45,8 +45,10 @@ def test_a_field_may_be_named_like_any_keyword(database, postgresql, orm):
     columns = [sa.Column("returning", sa.BigInteger, server_default="0")] if orm else []
     aggregate = record_aggregate(dict.fromkeys(sorted(names), int), columns=columns)
     records = Records(database, aggregate)
-    bodies = [{"record_id": str(uuid4()), **dict.fromkeys(names, 1)} for _ in range(MANY + 1)]
-    records.put(*bodies[: 1 if orm else MANY])
+    bodies = [
+        {"record_id": str(uuid4()), **dict.fromkeys(names, 1)} for _ in range(MIN_ROWS_FOR_COPY + 1)
+    ]
+    records.put(*bodies[: 1 if orm else MIN_ROWS_FOR_COPY])
     records.put(bodies[-1], {**bodies[0], "returning": 2, "lateral": 3})
     assert {(view.returning, view.lateral) for view in records.views()} == {(1, 1), (2, 3)}
 
@@ -87,7 +89,7 @@ def test_a_collection_without_item_type_is_refused_with_class_and_field(bare):
     (command,) = record_aggregate({}).handler.commands()
     extended = dataclass(frozen=True)(type("Tag", (command,), {"__annotations__": {"tags": bare}}))
     with pytest.raises(CatalogueError, match=r"Tag\.tags .*name the type of its items"):
-        schemas_of([], {extended: "Tag"}, {})
+        complete_schemas([], {extended: "Tag"}, {})
 
 
 @pytest.fixture
@@ -110,11 +112,11 @@ def renamed():
 
 
 def test_the_catalogue_uses_the_wire_names_of_standard_fields(renamed):
-    catalogue = document(renamed, "1")
+    catalogue = build_asyncapi_document(renamed, "1")
     (example,) = catalogue["components"]["messages"]["record.Stored"]["examples"]
     assert example["headers"]["causation-id"] == example["payload"]["Cause"]
     assert example["headers"]["aggregate-id"] == example["payload"]["Record"]
-    assert "Request-Id" in page(catalogue)
+    assert "Request-Id" in render_catalogue_page(catalogue)
     programs = snippets(catalogue["components"]["messages"][PUT], "queue")
     assert '"Request-Id": str(uuid.uuid4())' in programs["Python"]
     assert 'message_id=body["Request-Id"]' in programs["Python"]
@@ -123,10 +125,12 @@ def test_the_catalogue_uses_the_wire_names_of_standard_fields(renamed):
 
 
 def test_a_command_is_drafted_with_the_wire_name_of_its_id(renamed):
-    command = draft(renamed.codec, PUT, {"record_id": str(uuid4()), "count": 1})
+    command = draft_command(renamed.codec, PUT, {"record_id": str(uuid4()), "count": 1})
     assert command.content["Request-Id"] == command.command_id
-    payload = document(renamed, "1")["components"]["messages"][PUT]["payload"]
-    assert "Request-Id" not in [field["name"] for field in fields_of(payload, "Request-Id")]
+    payload = build_asyncapi_document(renamed, "1")["components"]["messages"][PUT]["payload"]
+    assert "Request-Id" not in [
+        field["name"] for field in form_fields_for_schema(payload, "Request-Id")
+    ]
 
 
 @pytest.mark.parametrize("words", [["migrate"], ["new", "migration", "more", "--dry-run"]])

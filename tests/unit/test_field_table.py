@@ -16,12 +16,12 @@ from sqlalchemy import Column, Integer, MetaData, Table, select
 
 import persistence.columns
 import schemas.fields
-from domain.attributes import Meta, kind_of
+from domain.attributes import Meta, parse_annotation
 from persistence.columns.json_types import form_of
 from persistence.mapping import Mapping
 from schemas.fields.fast_schema import FastSchema
 from schemas.fields.parts import PartSchema, add_derived_fields, make_schema_class
-from schemas.json_body import compact
+from schemas.json_body import to_compact_json
 from tests.support.project import ROOT
 
 DOCS = (ROOT / "docs" / "fields.md").read_text()
@@ -88,7 +88,7 @@ def test_field_and_column_follow_from_the_python_type(row):
 
 @every_row
 def test_what_the_field_reads_is_of_the_python_type(row):
-    kind = kind_of(eval(row.python, PYTHON)).type
+    kind = parse_annotation(eval(row.python, PYTHON)).type
     value = value_of(row)
     origin = get_origin(kind) or kind
     assert type(value) is (str if origin is Literal else origin)
@@ -98,7 +98,7 @@ def test_what_the_field_reads_is_of_the_python_type(row):
 @every_row
 def test_what_the_field_writes_is_what_it_read(row):
     written = schema_of(row).write(SimpleNamespace(field=value_of(row)))
-    assert json.loads(compact(written)) == {"field": json.loads(row.wire)}
+    assert json.loads(to_compact_json(written)) == {"field": json.loads(row.wire)}
 
 
 @every_row

@@ -15,11 +15,11 @@ from schemas.errors import CatalogueError, Undecodable
 from tests.support.component import settings
 from tests.support.records import PUT, Records, record_aggregate
 from worker.composition import compose
-from worker.console.schema_forms import content_of, fields_of
+from worker.console.schema_forms import body_from_form, form_fields_for_schema
 from worker.contract.comparison import compare_documents
-from worker.contract.document import document
-from worker.contract.page import page
-from worker.operations.drafts import draft
+from worker.contract.document import build_asyncapi_document
+from worker.contract.page import render_catalogue_page
+from worker.operations.drafts import draft_command
 from worker.runtime.showing import json_text
 
 Money = Annotated[Decimal, Meta(digits=9, places=2)]
@@ -41,7 +41,7 @@ def component_with(**fields):
 
 
 def catalogue_with(**fields):
-    return document(component_with(**fields), "1")
+    return build_asyncapi_document(component_with(**fields), "1")
 
 
 @pytest.mark.parametrize(
@@ -113,14 +113,18 @@ def test_a_stored_text_that_the_literal_lacks_is_not_loaded(database):
 
 def test_the_page_shows_types_and_limits():
     weight = Annotated[float, Meta(min=0, max=1e30)]
-    html = page(catalogue_with(weight=weight, size=Literal["S", "M"], tags=set[str]))
+    html = render_catalogue_page(
+        catalogue_with(weight=weight, size=Literal["S", "M"], tags=set[str])
+    )
     assert [text for text in ("0.0 to 1e+30", "one of S, M", "set: text") if text not in html] == []
 
 
 @pytest.mark.parametrize("item", [str, int, float, UUID, Literal["S", "M", "L"]])
 def test_the_example_of_a_set_has_distinct_items(item):
     component = component_with(items=Annotated[set[item], Meta(min_items=3)])
-    (example, *_) = document(component, "1")["components"]["messages"][PUT]["examples"]
+    (example, *_) = build_asyncapi_document(component, "1")["components"]["messages"][PUT][
+        "examples"
+    ]
     assert len(component.codec.decode(PUT, example["payload"]).items) == 3
 
 
@@ -142,14 +146,14 @@ def test_the_catalogue_check_finds_a_breaking_change(before, after, rule):
 
 def test_the_send_form_makes_a_command_and_rounds_nothing():
     component = component_with(weight=float, size=Literal["7", "M"], tags=set[str])
-    schema = document(component, "1")["components"]["messages"][PUT]["payload"]
-    kinds = {field["name"]: field["kind"] for field in fields_of(schema)}
+    schema = build_asyncapi_document(component, "1")["components"]["messages"][PUT]["payload"]
+    kinds = {field["name"]: field["kind"] for field in form_fields_for_schema(schema)}
     assert (kinds["weight"], kinds["size"], kinds["tags"]) == ("text", "choice", "json")
 
     filled = {"field.record_id": str(uuid4()), "field.size": "7", "field.tags": '["a"]'}
-    content = content_of(schema, {**filled, "field.weight": "0.1"})
-    command = component.codec.decode(PUT, draft(component.codec, PUT, content).content)
+    content = body_from_form(schema, {**filled, "field.weight": "0.1"})
+    command = component.codec.decode(PUT, draft_command(component.codec, PUT, content).content)
     assert (command.weight, command.size, command.tags) == (0.1, "7", {"a"})
-    content = content_of(schema, {**filled, "field.weight": "0.12345678901234567890123"})
+    content = body_from_form(schema, {**filled, "field.weight": "0.12345678901234567890123"})
     with pytest.raises(Undecodable, match="weight"):
-        draft(component.codec, PUT, content)
+        draft_command(component.codec, PUT, content)

@@ -20,7 +20,7 @@ from schemas.catalogue import Catalogue
 from schemas.codec import Codec
 from schemas.fields import Decimal as DecimalField
 from schemas.fields import Uuid as UuidField
-from schemas.json_body import parse
+from schemas.json_body import parse_json_body
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -80,9 +80,9 @@ def bank(database: Database) -> Iterator[Database]:
 def pay(bank: Database, account_id: UUID, amount: str) -> str:
     """Apply one command in a transaction of its own, and return the event's balance."""
     body = {"command_id": str(uuid4()), "account_id": str(account_id), "amount": amount}
-    command = CODEC.decode("account.Pay", parse(json.dumps(body).encode()))
+    command = CODEC.decode("account.Pay", parse_json_body(json.dumps(body).encode()))
     with UnitOfWork(bank, "tests") as unit:
-        dtos = unit.dtos(AccountDTO, "account")
+        dtos = unit.identity_map(AccountDTO, "account")
         account = dtos.get(account_id) or AccountDTO(account_id)
         account.balance += command.amount
         event = Paid(command_id=command.command_id, account_id=account_id, balance=account.balance)

@@ -32,8 +32,8 @@ NAMES = {
     "persistence.entity.table": "entities MAPPING",
     "domain.messages": "Command Event",
     "domain.exceptions": "DomainError NotFound AlreadyExists",
-    "domain.handling": "AggregateRoot Change handles Listener QueryHandler Views Repository.get Repository.find"
-    " Repository.require_new Repository.save Repository.remove CommandHandler.saved"
+    "domain.handling": "AggregateRoot Change handles Listener QueryHandler Views Repository.get"
+    " Repository.find Repository.require_new Repository.save Repository.remove CommandHandler.saved"
     " CommandHandler.removed CommandHandler.register CommandHandler.unregister",
     "schemas.message": "CommandSchema EventSchema CommandSchema.upcast",
     "schemas.fields": "Boolean Date Decimal Enum Field Integer List Mapping Nested PartSchema Text"

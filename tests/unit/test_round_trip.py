@@ -17,9 +17,9 @@ import sqlalchemy as sa
 from jsonschema import Draft7Validator
 
 from domain.attributes import Meta
-from persistence.engine.bulk import MANY
+from persistence.engine.bulk import MIN_ROWS_FOR_COPY
 from tests.support.records import PUT, Records, record_aggregate
-from worker.contract.document import document
+from worker.contract.document import build_asyncapi_document
 
 SEEDS = range(12)
 TEXTS = ["", " ", "007", "1e3", "null", "\\N", "a'b\"c\\", "tab\tline\r\n", "žluť 😀", "%s :x"]
@@ -218,12 +218,12 @@ def put_and_compare(records: Records, types: dict[str, RandomType], ids: list[UU
         assert {name: event.body[name] for name in types} == sample.published
         assert {name: getattr(views[id], name) for name in types} == sample.value
 
-    messages = document(records.component, "1")["components"]["messages"]
+    messages = build_asyncapi_document(records.component, "1")["components"]["messages"]
     Draft7Validator(messages[PUT]["payload"]).validate({"command_id": str(uuid4()), **bodies[0]})
     Draft7Validator(messages["record.Stored"]["payload"]).validate(events[0].body)
 
     codec, (aggregate,) = records.component.codec, records.component.aggregates
-    snapshot = aggregate.state(command_id=uuid4(), **vars(views[ids[0]]))
+    snapshot = aggregate.snapshot_class(command_id=uuid4(), **vars(views[ids[0]]))
     body = json.loads(codec.encode(snapshot)[2])
     resent = {"command_id": str(uuid4()), "record_id": body["id"], **{n: body[n] for n in types}}
     command = codec.decode(PUT, resent)
@@ -236,7 +236,7 @@ def test_values_come_back_equal_and_values_beyond_their_limits_are_refused(datab
     types = {f"field_{number}": generator.any_type() for number in range(10)}
     # A column with a default sends the rows through the ORM, and a large batch goes by COPY.
     columns = [sa.Column("version", sa.Integer, server_default="0")] if seed % 4 == 1 else []
-    ids = [uuid4() for _ in range(MANY if seed % 4 == 0 else 8)]
+    ids = [uuid4() for _ in range(MIN_ROWS_FOR_COPY if seed % 4 == 0 else 8)]
     annotations = {name: one.annotation for name, one in types.items()}
     records = Records(database, record_aggregate(annotations, columns=columns, snapshot=True))
 

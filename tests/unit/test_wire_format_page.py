@@ -23,7 +23,7 @@ EVENTS = {schema.type: schema for schema in OURS.by_class.values()}
 @pytest.mark.parametrize("type", COMMANDS)
 def test_a_command_of_the_page_is_read(type: str) -> None:
     reader = Decoder(Codec(OURS), MAX_BYTES)
-    assert reader.decode(message(type, SHOWN[type].encode())).fault is None
+    assert reader.decode(message(type, SHOWN[type].encode())).error is None
 
 
 @pytest.mark.parametrize("type", [type for type in SHOWN if type not in COMMANDS])

@@ -5,7 +5,7 @@ from uuid import uuid4
 
 import pytest
 
-from tests.support.foreign import Sent
+from tests.support.foreign import SentCommand
 from worker.aggregates import AGGREGATES
 
 TABLE = "entities"
@@ -17,20 +17,20 @@ where_it_is_there = pytest.mark.skipif(
 )
 
 
-def create(entity_id: str | None = None, **properties: Any) -> Sent:
+def create(entity_id: str | None = None, **properties: Any) -> SentCommand:
     body = {"command_id": str(uuid4()), "entity_id": entity_id or str(uuid4())}
-    return Sent("entity.Create", body, properties)
+    return SentCommand("entity.Create", body, properties)
 
 
-def update(entity_id: str, value: str, **properties: Any) -> Sent:
+def update(entity_id: str, value: str, **properties: Any) -> SentCommand:
     body = {"command_id": str(uuid4()), "entity_id": entity_id, "value": value}
-    return Sent("entity.UpdateValue", body, properties)
+    return SentCommand("entity.UpdateValue", body, properties)
 
 
-def place(order_id: str) -> Sent:
+def place(order_id: str) -> SentCommand:
     """An order, not of the component's sample but of tests: the sample cannot be removed."""
-    return Sent("order.Place", {"command_id": str(uuid4()), "order_id": order_id})
+    return SentCommand("order.Place", {"command_id": str(uuid4()), "order_id": order_id})
 
 
-def close(order_id: str) -> Sent:
-    return Sent("order.Close", {"command_id": str(uuid4()), "order_id": order_id})
+def close(order_id: str) -> SentCommand:
+    return SentCommand("order.Close", {"command_id": str(uuid4()), "order_id": order_id})

@@ -23,7 +23,7 @@ from sqlalchemy import NullPool, create_engine
 
 from persistence.engine.database import Database
 from tests.sample import order_table
-from tests.support.foreign import Sent
+from tests.support.foreign import SentCommand
 from tests.support.postgresql import PostgreSQLServer
 from tests.support.retrying import make_due
 from tests.support.system import System
@@ -92,12 +92,12 @@ class Scene:
         blocked, dated = str(uuid4()), str(uuid4())
         self._work([create(blocked), create(dated)], "applied")
         failing = update(blocked, "bug until 2")
-        asked_again = Sent(failing.type, failing.body, {"reply_to": "nobody"})
+        asked_again = SentCommand(failing.type, failing.body, {"reply_to": "nobody"})
         behind = update(blocked, "behind")
         delayed = update(dated, "in an hour", headers={"x-delay": 3_600_000})
         self._work([failing, asked_again, behind, delayed], "retrying")
 
-    def _decide(self, replayed: Sent) -> None:
+    def _decide(self, replayed: SentCommand) -> None:
         """Do what people do: say something of a cause, replay one letter, cancel a command."""
         (letter,) = [
             letter["id"]
@@ -119,7 +119,7 @@ class Scene:
     def _call(self, *words: str) -> list[dict[str, object]]:
         return list(json.loads(self._system.call(*words, root=self._root)))
 
-    def _work(self, commands: list[Sent], ending: str, **settings: str) -> None:
+    def _work(self, commands: list[SentCommand], ending: str, **settings: str) -> None:
         """Let a consumer apply commands until they have ended so; nothing is published."""
         system = self._system
         done = system.count("inbox", f"status = '{ending}'")
@@ -131,7 +131,7 @@ class Scene:
         assert consumer.stop() == 0, consumer.log()
         wait_for(lambda: system.waiting() == 0, "an empty queue")
 
-    def _send(self, commands: list[Sent], ending: str) -> None:
+    def _send(self, commands: list[SentCommand], ending: str) -> None:
         self._system.sender().send(commands)
         self.expected.update({command.command_id: ending for command in commands})
 

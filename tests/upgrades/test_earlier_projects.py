@@ -11,7 +11,7 @@ from uuid import uuid4
 import pytest
 
 from tests.support import interpreter
-from tests.support.foreign import Sent
+from tests.support.foreign import SentCommand
 from tests.support.project import ROOT, environment
 from tests.support.system import System
 from tests.support.waiting import wait_for
@@ -58,7 +58,7 @@ class Project:
     def show(self, order_id: str) -> dict[str, Any]:
         return dict(json.loads(self.call("show", "order", order_id)))
 
-    def apply(self, *commands: Sent) -> list[dict[str, Any]]:
+    def apply(self, *commands: SentCommand) -> list[dict[str, Any]]:
         """Run a consumer and a relay until each command has an event; return the events."""
         system = self._system
         subscriber = system.subscriber()
@@ -82,8 +82,10 @@ class Project:
         return [events[sent.command_id] for sent in commands]
 
 
-def command(name: str, order_id: str, **fields: Any) -> Sent:
-    return Sent(f"order.{name}", {"command_id": str(uuid4()), "order_id": order_id, **fields})
+def command(name: str, order_id: str, **fields: Any) -> SentCommand:
+    return SentCommand(
+        f"order.{name}", {"command_id": str(uuid4()), "order_id": order_id, **fields}
+    )
 
 
 def state_in(content: dict[str, Any]) -> dict[str, Any]:

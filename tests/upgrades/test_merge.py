@@ -11,14 +11,14 @@ import pytest
 
 from persistence.schema.history import History
 from tests.support import interpreter
-from tests.support.foreign import Sent
+from tests.support.foreign import SentCommand
 from tests.support.project import PYTHON, ROOT, environment
 from tests.support.system import System
 from tests.support.waiting import wait_for
 from tests.upgrades.commands import where_it_is_there
 from tests.upgrades.release import Release
-from worker.scaffold.aggregate_list import Entries
-from worker.scaffold.programs import formatted
+from worker.scaffold.aggregate_list import AggregatesSource
+from worker.scaffold.programs import format_with_ruff
 
 CLONED = Release("dade5c8")
 MIGRATIONS = "persistence/migrations"
@@ -35,7 +35,7 @@ pytestmark = [
         not CLONED.is_in_history, reason=f"{CLONED.commit}, which is merged, is not in this clone"
     ),
     pytest.mark.skipif(
-        History().before() != ("0010",),
+        History().parents_of() != ("0010",),
         reason="this is a team's clone itself: its migrations would meet those of the test's",
     ),
 ]
@@ -63,20 +63,20 @@ def clones(tmp_path_factory: pytest.TempPathFactory) -> Clones:
     run(folder, "git", "clone", "--quiet", str(before), str(merged))
     run(merged, "git", "fetch", "--quiet", str(ours), "HEAD")
     listed = merged / LISTED
-    entry = Entries(listed.read_text(), LISTED).packages["order"]
+    entry = AggregatesSource(listed.read_text(), LISTED).entries_by_name["order"]
     lines = listed.read_text().splitlines()
     imports = "\n".join(line for line in lines if re.match(r"(from|import) .*\border\b", line))
     run(merged, "sh", "-c", "git merge --quiet --no-edit FETCH_HEAD || true")
     if "<<<<<<<" in listed.read_text():  # both have changed it
         run(merged, "git", "checkout", "--theirs", LISTED)
-        text = Entries(listed.read_text(), LISTED).with_entry(entry, imports)
-        listed.write_text(formatted(merged, {LISTED: text})[LISTED])
+        text = AggregatesSource(listed.read_text(), LISTED).with_entry(entry, imports)
+        listed.write_text(format_with_ruff(merged, {LISTED: text})[LISTED])
         commit(merged)
     return Clones(before, merged)
 
 
 def component_ends(clone: Path) -> tuple[str, ...]:
-    return History((clone / MIGRATIONS / "versions",)).before("c999")
+    return History((clone / MIGRATIONS / "versions",)).parents_of("c999")
 
 
 def run(folder: Path, *command: str) -> str:
@@ -109,7 +109,7 @@ def apply(system: System, root: Path, type: str, **content: str) -> None:
     worker = system.start("consume", root=root)
     worker.wait_for_log("consuming")
     before = system.count("inbox")
-    system.sender().send([Sent(type, {"command_id": str(uuid4()), **content})])
+    system.sender().send([SentCommand(type, {"command_id": str(uuid4()), **content})])
     wait_for(lambda: system.count("inbox") > before, type)
     assert system.count("inbox", "status <> 'applied'") == 0
     assert worker.stop() == 0, worker.log()

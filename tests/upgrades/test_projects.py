@@ -8,7 +8,7 @@ import pytest
 
 from persistence.schema.history import History
 from tests.support.checker import check
-from tests.support.foreign import Sent
+from tests.support.foreign import SentCommand
 from tests.support.shop import Shop, later_component
 from tests.support.system import System
 from tests.support.waiting import wait_for
@@ -16,16 +16,16 @@ from tests.support.waiting import wait_for
 LATER = f"""
 import sqlalchemy as sa
 from alembic import op
-revision, down_revision = "c999", {History().before("c999")[0]!r}
+revision, down_revision = "c999", {History().parents_of("c999")[0]!r}
 def upgrade():
     op.add_column("inbox", sa.Column("later", sa.Text(), server_default="x", nullable=False))
     op.create_table("later", sa.Column("id", sa.Integer(), primary_key=True))
 """
 
 
-def traffic(orders: list[str]) -> list[Sent]:
-    def sent(kind: str, order: str, **more: str) -> Sent:
-        return Sent(f"order.{kind}", {"command_id": str(uuid4()), "order_id": order, **more})
+def traffic(orders: list[str]) -> list[SentCommand]:
+    def sent(kind: str, order: str, **more: str) -> SentCommand:
+        return SentCommand(f"order.{kind}", {"command_id": str(uuid4()), "order_id": order, **more})
 
     updates = [sent("UpdateValue", order, value=f"{n}") for n in range(30) for order in orders]
     return [*(sent("Create", order) for order in orders), *updates]
@@ -41,7 +41,7 @@ def test_a_project_takes_a_later_component_and_goes_back_without_loss(
     system = System(amqp_url, postgresql_database, tmp_path, AGGREGATES="shop.component")
     small = {"PREFETCH_COUNT": "20", "BATCH_SIZE": "10", "LOG_LEVEL": "debug"}
     small["SINGLE_ACTIVE_CONSUMER"] = "false"  # both work at once
-    sent: list[Sent] = []
+    sent: list[SentCommand] = []
     consumers = []
 
     def send() -> None:

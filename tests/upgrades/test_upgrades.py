@@ -12,7 +12,7 @@ from sqlalchemy import NullPool, create_engine
 from persistence.engine.database import Database
 from tests.sample import order_table
 from tests.support.checker import check
-from tests.support.foreign import Sent
+from tests.support.foreign import SentCommand
 from tests.support.retrying import make_due
 from tests.support.system import System
 from tests.support.waiting import wait_for
@@ -82,7 +82,7 @@ def test_what_a_release_left_behind_is_worked_off(
     wait_for(lambda: system.count("outbox") == system.count("retries") == 0, "all published")
     newly = [i for i in known["expected"] if before.get(i) != known["expected"][i]]
     # A command that is sent again is known, and what comes now comes after all of its events.
-    again, last = Sent(**known["settled"]), create()
+    again, last = SentCommand(**known["settled"]), create()
     placed = [place(known["removed"])] if "removed" in known else []
     system.sender().send([again, *placed, last])
     wait_for(
@@ -222,7 +222,7 @@ def test_a_release_that_meets_newer_queues_is_given_its_own_without_loss(
     assert subscriber.heard[0].body["command_id"] == sent.command_id
 
 
-def traffic(number: int) -> list[Sent]:
+def traffic(number: int) -> list[SentCommand]:
     entities = [str(uuid4()) for _ in range(10)]
     updates = [update(entities[n % 10], f"value {n}") for n in range(number)]
     return [*map(create, entities), *updates]

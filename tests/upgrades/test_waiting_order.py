@@ -6,7 +6,7 @@ from uuid import uuid4
 
 import pytest
 
-from tests.support.foreign import Sent
+from tests.support.foreign import SentCommand
 from tests.support.system import ROOT, Process, System
 from tests.support.waiting import wait_for
 from tests.upgrades.commands import create, update, where_it_is_there
@@ -34,7 +34,7 @@ class Writer:
         self._sender = system.sender()
         self.blocked, self.dated, self.replayed = (str(uuid4()) for _ in range(3))
 
-    def write(self) -> dict[str, list[Sent]]:
+    def write(self) -> dict[str, list[SentCommand]]:
         """Return the waiting commands of each aggregate, in the order in which they must run."""
         joining_replay = update(self.blocked, "bug, replayed")
         replays = [update(self.replayed, f"bug, replay {number}") for number in range(3)]
@@ -54,13 +54,13 @@ class Writer:
             self._replay(command)
         return {self.blocked: [*wait_list, far_date], self.dated: dates, self.replayed: replays}
 
-    def _make_dead_letters(self, commands: list[Sent]) -> None:
+    def _make_dead_letters(self, commands: list[SentCommand]) -> None:
         consumer = self._start_consumer(MAX_ATTEMPTS="1")
         self._sender.send([*map(create, (self.blocked, self.dated, self.replayed)), *commands])
         wait_for(lambda: self._system.count("dead_letters") == len(commands), "dead letters", 60)
         assert consumer.stop() == 0, consumer.log()
 
-    def _make_wait_list(self, dead_command: Sent) -> list[Sent]:
+    def _make_wait_list(self, dead_command: SentCommand) -> list[SentCommand]:
         first = [update(self.blocked, value) for value in ("bug", "second", "third")]
         self._sender.send(first)
         self._wait_for_list_length(3)
@@ -78,7 +78,7 @@ class Writer:
         in_list = f"line = '{self.blocked}'"
         wait_for(lambda: self._system.count("retries", in_list) == length, f"{length} rows", 60)
 
-    def _replay(self, command: Sent) -> None:
+    def _replay(self, command: SentCommand) -> None:
         query = "SELECT id FROM dead_letters WHERE command_id = :id"
         ((letter_id,),) = self._system.query(query, id=command.command_id)
         self._system.call("dead", "replay", str(letter_id), root=self._root)

@@ -15,7 +15,7 @@ from sqlalchemy import URL, make_url
 
 from tools.workers import ROOT, only
 from worker.dev.errors import ServerFailed
-from worker.dev.processes import ServerProcess, start, tail
+from worker.dev.processes import ServerProcess, read_log_tail, start_worker_process
 
 
 @dataclass
@@ -47,11 +47,11 @@ class Stage:
     def check_worker(self) -> None:
         """Raise `ServerFailed` with the end of its log if the worker has ended."""
         if self.process is None or not self.process.running:
-            raise ServerFailed(f"The worker ended. The end of its log:\n{tail(self._log)}")
+            raise ServerFailed(f"The worker ended. The end of its log:\n{read_log_tail(self._log)}")
 
     @contextmanager
     def running_worker(self) -> Iterator[None]:
-        self.process = start("run", self.environment, self._log)
+        self.process = start_worker_process("run", self.environment, self._log)
         try:
             yield
         finally:

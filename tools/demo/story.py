@@ -9,7 +9,7 @@ from uuid import uuid4
 
 from tools.demo.client import Client, Received
 from tools.demo.stage import Stage
-from worker.dev.processes import worker
+from worker.dev.processes import run_worker_command
 
 PATIENCE = 30.0  # seconds for each thing that has to happen
 
@@ -87,7 +87,7 @@ def watch(story: Story, client: Client, stage: Stage) -> None:
         return len(story.events) >= 4 and len(story.replies) >= 1
 
     def is_dead() -> bool:
-        for line in worker(stage.environment, "dead", "list").splitlines():
+        for line in run_worker_command(stage.environment, "dead", "list").splitlines():
             story.dead_letter = json.loads(line)
             if story.dead_letter["body"].encode() == story.sent[-1].body:
                 return True
@@ -95,7 +95,7 @@ def watch(story: Story, client: Client, stage: Stage) -> None:
 
     wait_until(all_came, stage, "the events and the reply to come")
     wait_until(is_dead, stage, "the malformed message to be a dead letter")
-    story.entity = json.loads(worker(stage.environment, "show", story.entity_id))
+    story.entity = json.loads(run_worker_command(stage.environment, "show", story.entity_id))
     all_came()  # or more than all, which `verify` would notice
 
 

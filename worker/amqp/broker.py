@@ -12,7 +12,11 @@ from pika.exceptions import NoFreeChannels
 
 from worker.amqp.connection import Connection
 from worker.amqp.connection_errors import translate_pika_error
-from worker.amqp.url import CONNECT_TIMEOUT_SECONDS, build_connection_parameters, reachable
+from worker.amqp.url import (
+    CONNECT_TIMEOUT_SECONDS,
+    build_connection_parameters,
+    choose_reachable_node,
+)
 from worker.runtime.exceptions import BrokerUnavailable
 
 # Short, because the work of the primary connection waits meanwhile.
@@ -35,8 +39,8 @@ class Broker(AbstractContextManager["Broker"]):
         name: str,
         heartbeat: int,
         *,
-        beside: "Broker | None" = None,
-        alive: Callable[[], None] = lambda: None,
+        primary: "Broker | None" = None,
+        while_waiting: Callable[[], None] = lambda: None,
     ) -> None:
         """Connect to the broker.
 
@@ -50,38 +54,38 @@ class Broker(AbstractContextManager["Broker"]):
                 wait. Interactive commands need none, because a signal terminates them.
         """
         self.lost: BrokerUnavailable | None = None
-        self._while_waiting: Callable[[], None] = alive
+        self._while_waiting: Callable[[], None] = while_waiting
         self._reply_timeout_seconds = 2 * CONNECT_TIMEOUT_SECONDS
         # All connections on this I/O loop. Each is removed when it closes.
         self._loop_connections: list[Connection] = []
-        self._is_secondary = beside is not None
-        if beside is not None:
-            self._while_waiting = beside._while_waiting
+        self._is_secondary = primary is not None
+        if primary is not None:
+            self._while_waiting = primary._while_waiting
             self._reply_timeout_seconds = SECONDARY_REPLY_TIMEOUT_SECONDS
-            self._loop_connections = beside._loop_connections
+            self._loop_connections = primary._loop_connections
         try:
-            self.node = reachable(url)
+            self.node_url = choose_reachable_node(url)
             self._connection = Connection(
-                build_connection_parameters(self.node, name, heartbeat),
+                build_connection_parameters(self.node_url, name, heartbeat),
                 on_open_error_callback=self._on_connection_closed,
                 on_close_callback=self._on_connection_closed,
-                custom_ioloop=beside and beside._loop,
+                custom_ioloop=primary and primary._loop,
             )
         except (ValueError, OSError) as error:
             # The URL's file is invalid, or the I/O loop has no file descriptor or loopback device.
             raise BrokerUnavailable(str(error)) from error
         self._loop: IOLoop = self._connection.ioloop
         self._loop_connections.append(self._connection)
-        if beside is None:
+        if primary is None:
             self._loop.activate_poller()
-            with self.unless_ready():
+            with self.close_on_error():
                 self._poll_until(lambda: self.is_open, "the connection")
 
     def __exit__(self, *error: object) -> None:
         self.close()
 
     @contextmanager
-    def unless_ready(self) -> Iterator[None]:
+    def close_on_error(self) -> Iterator[None]:
         """Close the connection if the block raises an exception."""
         try:
             yield
@@ -110,11 +114,11 @@ class Broker(AbstractContextManager["Broker"]):
         return any(connection.blocked for connection in list(self._loop_connections))
 
     @property
-    def heard(self) -> float:
+    def last_received_at(self) -> float:
         """The monotonic time at which data last arrived from the broker."""
         return self._connection.last_received_at
 
-    def unread(self, consumer_tag: str) -> int:
+    def count_unread_deliveries(self, consumer_tag: str) -> int:
         """Count the deliveries that wait in the socket's buffer. Thread-safe; always 0 with TLS."""
         transport: Any = self._connection._transport
         with suppress(AttributeError, OSError, ValueError):  # It is closed, empty or encrypted.
@@ -154,7 +158,7 @@ class Broker(AbstractContextManager["Broker"]):
     def channel(self, on_close: Callable[[BrokerUnavailable], None] | None = None) -> Channel:
         """Open a channel and wait for it. Without `on_close`, its closing fails the connection."""
         opened: list[Channel] = []
-        channel = self.open_channel(opened.append, on_close or self.lose)
+        channel = self.open_channel(opened.append, on_close or self.mark_failed)
         self._poll_until(lambda: opened, "a channel")
         return channel
 
@@ -177,7 +181,7 @@ class Broker(AbstractContextManager["Broker"]):
         self._poll_until(lambda: replies, method.__name__)
         return replies[0].method
 
-    def attempt(
+    def call_on_temporary_channel(
         self, method: str, *, before: Callable[[Channel], None] | None = None, **arguments: Any
     ) -> Any:
         """Call the named method on a temporary channel, and return the broker's reply.
@@ -197,7 +201,7 @@ class Broker(AbstractContextManager["Broker"]):
         channel.close()
         return replies[0].method
 
-    def lose(self, error: BrokerUnavailable) -> None:
+    def mark_failed(self, error: BrokerUnavailable) -> None:
         """Mark the connection as failed. Every later poll raises the first such error."""
         self.lost = self.lost or error
 
@@ -225,7 +229,7 @@ class Broker(AbstractContextManager["Broker"]):
             self._loop.deactivate_poller()
             self._loop.close()
 
-    def break_off(self) -> None:
+    def drop_connection(self) -> None:
         """Send buffered frames, and drop the connection without the closing handshake.
 
         RabbitMQ then requeues the unacknowledged messages before it activates the next consumer.
@@ -249,4 +253,4 @@ class Broker(AbstractContextManager["Broker"]):
     def _on_connection_closed(self, connection: Connection, reason: object) -> None:
         if connection in self._loop_connections:
             self._loop_connections.remove(connection)
-        self.lose(translate_pika_error(reason))
+        self.mark_failed(translate_pika_error(reason))

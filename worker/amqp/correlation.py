@@ -16,7 +16,7 @@ _RESERVED_HEADER_NAME = re.compile(
 )
 
 
-def header_names(text: str) -> tuple[str, ...]:
+def parse_correlation_header_names(text: str) -> tuple[str, ...]:
     """Parse the comma-separated setting `CORRELATION_HEADERS`. Raises `ValueError` if invalid."""
     if not text.strip():
         return ()
@@ -31,7 +31,7 @@ def header_names(text: str) -> tuple[str, ...]:
     return names
 
 
-def carried(headers: dict[str, Any], names: Sequence[str]) -> dict[str, Any]:
+def select_correlation_headers(headers: dict[str, Any], names: Sequence[str]) -> dict[str, Any]:
     """Return those of the named headers whose values are text or integers."""
     return {
         name: to_storable_scalar(value)

@@ -38,7 +38,7 @@ class Declaration(NamedTuple):
     kind: str  # `queue` or `exchange`
     name: str
     arguments: dict[str, Any]
-    earlier: Sequence[dict[str, Any]] = ()
+    legacy_arguments: Sequence[dict[str, Any]] = ()
 
     def __str__(self) -> str:
         return f"{self.kind} {self.name!r}"
@@ -89,7 +89,7 @@ def declarations(settings: BrokerSettings) -> list[Declaration]:
     ]
 
 
-def protecting_policy(queue: str, amqp_url: str) -> str:
+def legacy_queue_policy_command(queue: str, amqp_url: str) -> str:
     """Return the `rabbitmqctl` command that keeps an old release's queue from losing messages."""
     pattern = "^" + queue.replace(".", r"\.") + "$"
     definition = f'{{"overflow":"reject-publish","delivery-limit":{NO_DELIVERY_LIMIT}}}'
@@ -99,7 +99,7 @@ def protecting_policy(queue: str, amqp_url: str) -> str:
     )
 
 
-def definitions(wanted: Sequence[Declaration], vhost: str) -> str:
+def render_definitions_json(wanted: Sequence[Declaration], vhost: str) -> str:
     """Render the queues and the exchange as JSON for `rabbitmqctl import_definitions`."""
     result: dict[str, Any] = {"queues": [], "exchanges": []}
     for declaration in wanted:
@@ -110,7 +110,7 @@ def definitions(wanted: Sequence[Declaration], vhost: str) -> str:
     return json.dumps(result, indent=2) + "\n"
 
 
-def topology_operator(wanted: Sequence[Declaration], vhost: str) -> str:
+def render_topology_operator_yaml(wanted: Sequence[Declaration], vhost: str) -> str:
     """Render the queues and the exchange as YAML for RabbitMQ's Kubernetes Topology Operator."""
     documents = []
     for declaration in wanted:

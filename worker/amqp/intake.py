@@ -10,10 +10,10 @@ from pika import BasicProperties
 from pika.channel import Channel
 
 from worker.amqp.broker import Broker
-from worker.amqp.wire import Message, received
+from worker.amqp.wire import Message, message_from_pika
 from worker.runtime.exceptions import BrokerUnavailable
 
-BATCH_BYTES = 8 * 2**20  # A larger batch might miss its deadlines.
+MAX_BATCH_BYTES = 8 * 2**20  # A larger batch might miss its deadlines.
 # A message that was requeued this often may be crashing its consumers. The queue's limit is 20.
 SUSPECTED_POISON_REDELIVERIES = 2
 
@@ -51,7 +51,7 @@ class Intake:
             priority_headers: The headers to keep first, if a message has too many.
         """
         self.queue = queue
-        self.bytes = 0
+        self.unacknowledged_bytes = 0
         self._broker = broker
         self._priority_headers = priority_headers
         self._is_stopped = False
@@ -59,7 +59,7 @@ class Intake:
         self._not_yet_taken: deque[Delivery] = deque()
         self._channel: Channel = broker.channel()
         cancelled = BrokerUnavailable(f"the broker cancelled our consumer of {queue}")
-        self._channel.add_on_cancel_callback(lambda _: broker.lose(cancelled))
+        self._channel.add_on_cancel_callback(lambda _: broker.mark_failed(cancelled))
         broker.call(self._channel.basic_qos, prefetch_count=prefetch)
         # Wait for the reply, because the broker may refuse the subscription.
         reply = broker.call(
@@ -77,7 +77,7 @@ class Intake:
         consumer_tag = self._consumer_tag  # Read once: the main thread may set it to None.
         count = len(self._unacknowledged)
         if consumer_tag:
-            count += self._broker.unread(consumer_tag)
+            count += self._broker.count_unread_deliveries(consumer_tag)
         return count
 
     @property
@@ -92,7 +92,7 @@ class Intake:
         The first delivery is returned even if it alone exceeds the size limit.
         """
         taken: list[Delivery] = []
-        remaining_bytes = BATCH_BYTES
+        remaining_bytes = MAX_BATCH_BYTES
         while self._not_yet_taken and len(taken) < max_count:
             remaining_bytes -= self._not_yet_taken[0].message.size
             if taken and remaining_bytes < 0:
@@ -104,7 +104,7 @@ class Intake:
         """Acknowledge deliveries. Those older than every remaining one share a single frame."""
         tags = sorted(tags)
         for tag in tags:
-            self.bytes -= self._unacknowledged.pop(tag).message.size
+            self.unacknowledged_bytes -= self._unacknowledged.pop(tag).message.size
         oldest_remaining_tag = next(iter(self._unacknowledged), tags[-1] + 1)
         older_count = bisect_left(tags, oldest_remaining_tag)
         if older_count:
@@ -114,7 +114,7 @@ class Intake:
 
     def wait(self, seconds: float) -> None:
         """Wait for deliveries. If a full batch is in memory already, read only once and sleep."""
-        if self.bytes < BATCH_BYTES:
+        if self.unacknowledged_bytes < MAX_BATCH_BYTES:
             self._broker.step(seconds)
         else:
             self._broker.step()
@@ -131,7 +131,7 @@ class Intake:
             self._broker.call(self._channel.basic_cancel, consumer_tag=self._consumer_tag)
             self._consumer_tag = None
 
-    def finish(self) -> None:
+    def flush_acknowledgements(self) -> None:
         """Wait until the queue has received all acknowledgements."""
         # A quorum queue may lose the last ones if the channel closes right after them, as in
         # RabbitMQ 3.10. The queue answers this request only after it has received them.
@@ -142,7 +142,7 @@ class Intake:
     ) -> None:
         if self._is_stopped:
             return
-        message = received(properties, body, self._priority_headers)
+        message = message_from_pika(properties, body, self._priority_headers)
         maybe_poison = False
         if method.redelivered:
             # A quorum queue counts redeliveries in `x-delivery-count`. Versions that also send
@@ -151,7 +151,7 @@ class Intake:
             default_count = 0 if "x-acquired-count" in message.headers else None
             count = message.headers.get("x-delivery-count", default_count)
             maybe_poison = not isinstance(count, int) or count >= SUSPECTED_POISON_REDELIVERIES
-        self.bytes += message.size
+        self.unacknowledged_bytes += message.size
         delivery = Delivery(method.delivery_tag, maybe_poison, message, monotonic())
         self._unacknowledged[delivery.tag] = delivery
         self._not_yet_taken.append(delivery)

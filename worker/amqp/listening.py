@@ -6,10 +6,12 @@ from pika import BasicProperties
 from pika.channel import Channel
 
 from worker.amqp.broker import Broker
-from worker.amqp.wire import Message, received
+from worker.amqp.wire import Message, message_from_pika
 
 
-def tail(broker: Broker, exchange: str, on_message: Callable[[Message], None]) -> None:
+def listen_to_exchange(
+    broker: Broker, exchange: str, on_message: Callable[[Message], None]
+) -> None:
     """Bind a temporary queue to the exchange, and call back for each message during polls."""
     channel = broker.channel()
     queue = broker.call(channel.queue_declare, queue="", exclusive=True).queue
@@ -25,6 +27,6 @@ def consume_without_acks(
     def on_delivery(
         _channel: Channel, _method: object, properties: BasicProperties, body: bytes
     ) -> None:
-        on_message(received(properties, body))
+        on_message(message_from_pika(properties, body))
 
     channel.basic_consume(queue, on_delivery, auto_ack=True)

@@ -12,14 +12,14 @@ from urllib.parse import quote
 from urllib.request import HTTPSHandler, OpenerDirector, ProxyHandler, Request, build_opener
 
 from worker.amqp.declarations import BrokerSettings
-from worker.amqp.url import Node, first_node, parameters_of
-from worker.runtime.exceptions import NotAnswered
+from worker.amqp.url import Node, first_node, pika_parameters_from_url
+from worker.runtime.exceptions import ManagementApiError
 
 REQUEST_TIMEOUT_SECONDS = 2.0
 _HTTP_SCHEME_AND_PORT_BY_AMQP_SCHEME = {"amqp": ("http", 15672), "amqps": ("https", 15671)}
 
 
-class Management:
+class ManagementClient:
     """Reads from the management API of one RabbitMQ node.
 
     Attributes:
@@ -40,7 +40,7 @@ class Management:
         self._basic_auth_token = b64encode(f"{login.user}:{login.password}".encode()).decode()
         self.address = re.sub("//.*@", "//", url).rstrip("/")
 
-    def ours(self, kind: str, name: str, *subpath: str) -> Any:
+    def get_in_vhost(self, kind: str, name: str, *subpath: str) -> Any:
         """Fetch a `queue` or an `exchange` of the component's virtual host, or a path below it."""
         return self.get(f"{kind}s", self._node.vhost, name, *subpath)
 
@@ -54,14 +54,14 @@ class Management:
             with self._url_opener.open(request, timeout=REQUEST_TIMEOUT_SECONDS) as response:
                 return json.load(response)
         except HTTPError as error:
-            raise NotAnswered(f"it says {error.code} {error.reason}", error.code) from error
+            raise ManagementApiError(f"it says {error.code} {error.reason}", error.code) from error
         except (OSError, HTTPException, ValueError) as error:
-            raise NotAnswered(str(getattr(error, "reason", None) or error)) from error
+            raise ManagementApiError(str(getattr(error, "reason", None) or error)) from error
 
     @cached_property
     def _url_opener(self) -> OpenerDirector:
         """An HTTP client that trusts the broker's CA, and the system's CAs for a reverse proxy."""
-        tls_options = parameters_of(self._node.url).ssl_options
+        tls_options = pika_parameters_from_url(self._node.url).ssl_options
         context = tls_options.context if tls_options else create_default_context()
         context.load_default_certs()
         # Ignore the environment's proxy settings, so that no proxy gets the password.

@@ -11,7 +11,7 @@ from typing import Any
 
 from pika import BasicProperties, data
 
-from worker.amqp.wire import UNREADABLE
+from worker.amqp.wire import UNREADABLE_HEADER_MARKER
 
 # From pika 1.5 on, the recursive decoders are private, and take the depth as a further argument.
 _DECODER_NAME_PREFIX = "_" if hasattr(data, "_decode_value") else ""
@@ -44,7 +44,7 @@ def _tolerant_decode_properties(
     try:
         _original_decode_properties(self, encoded, offset)
     except Exception:  # The flags or the lengths do not match the data.
-        vars(self).update(vars(BasicProperties(headers={UNREADABLE: True})))
+        vars(self).update(vars(BasicProperties(headers={UNREADABLE_HEADER_MARKER: True})))
     self.wire_bytes = len(encoded)  # type: ignore[attr-defined]  # not an attribute of pika's
     return self
 
@@ -55,7 +55,7 @@ def _tolerant_decode_table(encoded: bytes, offset: int, *depth: int) -> tuple[di
         return _original_decode_table(encoded, offset, *depth)  # type: ignore[no-any-return]
     except Exception:  # The end of a bad value is unknown, so the whole table is skipped.
         (size,) = struct.unpack_from(">I", encoded, offset)
-        return {UNREADABLE: True}, offset + 4 + size
+        return {UNREADABLE_HEADER_MARKER: True}, offset + 4 + size
 
 
 def _tolerant_decode_value(encoded: bytes, offset: int, *depth: int) -> tuple[Any, int]:
@@ -66,7 +66,7 @@ def _tolerant_decode_value(encoded: bytes, offset: int, *depth: int) -> tuple[An
         (number,) = float_format.unpack_from(encoded, value_start)
         value_end = value_start + float_format.size
         if not isfinite(number):
-            return UNREADABLE, value_end
+            return UNREADABLE_HEADER_MARKER, value_end
         if number.is_integer():
             return int(number), value_end
         return number, value_end
@@ -81,4 +81,4 @@ def _tolerant_decode_value(encoded: bytes, offset: int, *depth: int) -> tuple[An
     if type_code not in _ARRAY_AND_TABLE_TYPE_CODES:
         raise ValueError(type_code)
     (size,) = struct.unpack_from(">I", encoded, value_start)
-    return UNREADABLE, value_start + 4 + size
+    return UNREADABLE_HEADER_MARKER, value_start + 4 + size

@@ -12,13 +12,13 @@ from pika.spec import Basic
 
 from worker.amqp.broker import Broker
 from worker.amqp.listening import consume_without_acks
-from worker.amqp.wire import DIRECT_REPLY, Message
+from worker.amqp.wire import DIRECT_REPLY_QUEUE, Message
 from worker.runtime.exceptions import BrokerUnavailable, Unsendable
 
 CONFIRM_TIMEOUT_SECONDS = 60.0  # without any answer; does not run while the connection is blocked
 
 
-class Sending:
+class PublishStatus:
     """The broker's answer to one published message. All flags are false until it arrives.
 
     Attributes:
@@ -28,10 +28,10 @@ class Sending:
         returned: The message was routed to no queue. The broker confirms it nevertheless.
     """
 
-    __slots__ = ("confirmed", "nacked", "place", "returned")
+    __slots__ = ("confirmed", "nacked", "return_key", "returned")
 
     def __init__(self, exchange: str, routing_key: str, message_id: object) -> None:
-        self.place = (exchange, routing_key, message_id)
+        self.return_key = (exchange, routing_key, message_id)
         self.confirmed = False
         self.nacked = False
         self.returned = False
@@ -53,7 +53,7 @@ class Publisher:
         self.error: BrokerUnavailable | None = None
         self._broker = broker
         self._last_sequence_number = 0
-        self._unconfirmed: dict[int, Sending] = {}  # by sequence number, in publishing order
+        self._unconfirmed: dict[int, PublishStatus] = {}  # by sequence number, in publishing order
         self._last_seen_progress: object = None
         self._confirm_deadline = 0.0
         self._channel: Channel = broker.open_channel(self._on_open, self._on_close)
@@ -65,13 +65,13 @@ class Publisher:
 
     def publish(
         self, exchange: str, routing_key: str, body: bytes, properties: BasicProperties
-    ) -> Sending:
+    ) -> PublishStatus:
         """Publish a message, and return an object that will receive the broker's answer.
 
         Raises `Unsendable`, with nothing sent, if the message cannot be encoded.
         """
         # RabbitMQ before 4.2 returns a mandatory direct reply even if it has delivered it.
-        mandatory = not routing_key.startswith(f"{DIRECT_REPLY}.")
+        mandatory = not routing_key.startswith(f"{DIRECT_REPLY_QUEUE}.")
         try:
             self._channel.basic_publish(exchange, routing_key, body, properties, mandatory)
         except (ChannelWrongStateError, ConnectionWrongStateError) as error:
@@ -81,13 +81,13 @@ class Publisher:
         except Exception as error:  # pika's encoder has no common exception class.
             raise Unsendable(f"{type(error).__name__}: {error}") from error
         self._last_sequence_number += 1
-        status = Sending(exchange, routing_key, properties.message_id)
+        status = PublishStatus(exchange, routing_key, properties.message_id)
         self._unconfirmed[self._last_sequence_number] = status
         return status
 
-    def hear_replies(self, on_reply: Callable[[Message], None]) -> None:
+    def consume_direct_replies(self, on_reply: Callable[[Message], None]) -> None:
         """Pass the replies that arrive by RabbitMQ's direct reply-to to a callback."""
-        consume_without_acks(self._channel, DIRECT_REPLY, on_reply)
+        consume_without_acks(self._channel, DIRECT_REPLY_QUEUE, on_reply)
 
     def is_overdue(self) -> bool:
         """Return whether the confirm timeout has expired. Progress since the last call restarts it.
@@ -137,5 +137,5 @@ class Publisher:
         # broker returns messages in the order in which they were published.
         key = (method.exchange, method.routing_key, properties.message_id)
         candidates = (status for status in self._unconfirmed.values() if not status.returned)
-        oldest_match = next(status for status in candidates if status.place == key)
+        oldest_match = next(status for status in candidates if status.return_key == key)
         oldest_match.returned = True

@@ -11,7 +11,7 @@ NOT_ALLOWED = 530  # For example, there are too many connections.
 INTERNAL_ERROR = 541
 
 # Failures that are not caused by any single message. None stands for a lost connection.
-OUTAGES = {
+OUTAGE_REPLY_CODES = {
     None,
     CONNECTION_FORCED,
     INVALID_PATH,

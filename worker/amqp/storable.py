@@ -1,7 +1,7 @@
 """Converts arbitrary values to ones that JSON, PostgreSQL and SQLite can all store."""
 
 
-def printable(value: object, max_bytes: int = 1024) -> str:
+def to_storable_text(value: object, max_bytes: int = 1024) -> str:
     """Convert any value to valid UTF-8 text without NUL characters, truncated to `max_bytes`.
 
     Bytes are decoded with escapes. pika returns bytes for a string that is not valid UTF-8.
@@ -20,4 +20,4 @@ def to_storable_scalar(value: object) -> object:
     """Return None, booleans and 64-bit integers unchanged, and any other value as storable text."""
     if value is None or (isinstance(value, int) and -(2**63) <= value < 2**63):
         return value
-    return printable(value)
+    return to_storable_text(value)

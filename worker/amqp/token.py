@@ -14,7 +14,7 @@ from worker.runtime.logger import log
 _TOKEN_QUEUE_ARGUMENTS = {"x-queue-type": "classic", "x-max-length": 0}  # It stores no messages.
 
 
-class Token(Enum):
+class TokenClaimResult(Enum):
     """The result of trying to declare the exclusive queue that marks the active consumer."""
 
     OURS = auto()
@@ -22,26 +22,26 @@ class Token(Enum):
     REFUSED = auto()  # for a missing permission, or a limit on the number of queues
 
 
-def claim_token(broker: Broker, queue: str) -> Token:
+def claim_token(broker: Broker, queue: str) -> TokenClaimResult:
     """Try to declare the exclusive queue that marks the active consumer.
 
     Raises `BrokerUnavailable` if the connection is lost.
     """
     if is_too_long(queue):
         _log_token_refusal(queue, "the name is too long")
-        return Token.REFUSED
+        return TokenClaimResult.REFUSED
     try:
-        broker.attempt(
+        broker.call_on_temporary_channel(
             "queue_declare", queue=queue, exclusive=True, arguments=_TOKEN_QUEUE_ARGUMENTS
         )
     except BrokerUnavailable as error:
         if error.code == RESOURCE_LOCKED:
-            return Token.TAKEN
+            return TokenClaimResult.TAKEN
         if error.code not in (ACCESS_REFUSED, NOT_FOUND, PRECONDITION_FAILED):
             raise
         _log_token_refusal(queue, str(error))
-        return Token.REFUSED
-    return Token.OURS
+        return TokenClaimResult.REFUSED
+    return TokenClaimResult.OURS
 
 
 def _log_token_refusal(queue: str, reason: str) -> None:

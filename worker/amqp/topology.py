@@ -9,11 +9,16 @@ from pika.exchange_type import ExchangeType
 
 from persistence.config.project import program
 from worker.amqp.broker import Broker
-from worker.amqp.declarations import BrokerSettings, Declaration, declarations, protecting_policy
+from worker.amqp.declarations import (
+    BrokerSettings,
+    Declaration,
+    declarations,
+    legacy_queue_policy_command,
+)
 from worker.amqp.reply_codes import ACCESS_REFUSED, NOT_FOUND, PRECONDITION_FAILED, RESOURCE_LOCKED
 from worker.runtime.exceptions import BrokerUnavailable, TopologyMismatch
 from worker.runtime.logger import log
-from worker.runtime.outage import Reasons
+from worker.runtime.outage import LoggedErrors
 
 QUEUE_TYPE_ARGUMENT = "x-queue-type"
 DEFAULT_EXCHANGE = "amq.default"  # its name in permissions; on the wire, the name is empty
@@ -31,7 +36,7 @@ _MISMATCH_REMEDY_BY_KIND = {
 }
 
 
-class Seen(NamedTuple):
+class DeclarationStatus(NamedTuple):
     """Whether a queue or an exchange exists on the broker, with its message and consumer counts."""
 
     declaration: Declaration
@@ -40,15 +45,15 @@ class Seen(NamedTuple):
     consumers: int = 0
 
 
-class Comparison(NamedTuple):
+class ArgumentComparison(NamedTuple):
     """How an existing queue's or exchange's arguments compare with the expected ones."""
 
     # False: as this release declares it. True: as an earlier release did. None: as no release did.
-    is_earlier: bool | None
+    has_legacy_arguments: bool | None
     difference: str = ""  # the broker's error message
 
 
-class Topology:
+class TopologyDeclarer:
     """Declares the queues and the exchange each time a process connects.
 
     The first time it declares everything, and a mismatch is fatal. On a reconnect it declares only
@@ -60,7 +65,7 @@ class Topology:
         self._settings = settings
         self._used_kind = used_kind
         self._has_declared_once = False
-        self._logged_errors = Reasons()
+        self._logged_errors = LoggedErrors()
 
     def declare(self, broker: Broker) -> None:
         """Declare the objects. Raises `BrokerUnavailable`, or at startup `TopologyMismatch`."""
@@ -70,7 +75,7 @@ class Topology:
         except TopologyMismatch as error:
             if not self._has_declared_once:
                 raise
-            if self._logged_errors.is_new(str(error)):
+            if self._logged_errors.add_if_new(str(error)):
                 log.error(
                     "a queue or exchange was changed on the broker; waiting", error=str(error)
                 )
@@ -98,15 +103,15 @@ def declare(broker: Broker, settings: BrokerSettings, kind: str | None = None) -
             _require_existing(broker, declaration, "DECLARE is false")
             continue
         try:
-            comparison = compare(broker, declaration)
+            comparison = declare_and_compare(broker, declaration)
         except BrokerUnavailable as error:
             if error.code != ACCESS_REFUSED:
                 raise
             _require_existing(broker, declaration, str(error))
             continue
-        if comparison.is_earlier:
+        if comparison.has_legacy_arguments:
             _warn_about_legacy_queue(declaration.name, settings.amqp_url)
-        elif comparison.is_earlier is None:
+        elif comparison.has_legacy_arguments is None:
             remedy = _MISMATCH_REMEDY_BY_KIND[declaration.kind]
             raise TopologyMismatch(
                 f"The {declaration} was declared otherwise: {comparison.difference}. {remedy}"
@@ -115,7 +120,7 @@ def declare(broker: Broker, settings: BrokerSettings, kind: str | None = None) -
 
 def _require_existing(broker: Broker, declaration: Declaration, why_not_declared: str) -> None:
     """Raise `BrokerUnavailable` if a queue or exchange that cannot be declared is missing."""
-    exists = see(broker, declaration).exists
+    exists = inspect_declaration(broker, declaration).exists
     if exists is False:
         raise BrokerUnavailable(
             f"the {declaration} is missing, and the worker cannot declare it: {why_not_declared}."
@@ -136,21 +141,21 @@ def _warn_about_legacy_queue(queue: str, amqp_url: str) -> None:
         " from it: at a limit that a policy sets, from RabbitMQ 4 on after 20 deliveries. This"
         " policy prevents it; or stop the workers and delete the queue while it is empty",
         queue=queue,
-        policy=protecting_policy(queue, amqp_url),
+        policy=legacy_queue_policy_command(queue, amqp_url),
     )
 
 
-def see(broker: Broker, declaration: Declaration) -> Seen:
+def inspect_declaration(broker: Broker, declaration: Declaration) -> DeclarationStatus:
     """Check with a passive declare whether a queue or exchange exists, and read its counts."""
     try:
         reply = _send_declare(broker, declaration, arguments=None)
     except BrokerUnavailable as error:
         if error.code == NOT_FOUND:
-            return Seen(declaration, exists=False)
+            return DeclarationStatus(declaration, exists=False)
         if error.code == ACCESS_REFUSED:
-            return Seen(declaration, exists=None)
+            return DeclarationStatus(declaration, exists=None)
         raise
-    return Seen(
+    return DeclarationStatus(
         declaration,
         exists=True,
         messages=getattr(reply, "message_count", 0),
@@ -158,7 +163,7 @@ def see(broker: Broker, declaration: Declaration) -> Seen:
     )
 
 
-def compare(broker: Broker, declaration: Declaration) -> Comparison:
+def declare_and_compare(broker: Broker, declaration: Declaration) -> ArgumentComparison:
     """Declare a queue or exchange, and report whether its arguments are current, old or unknown.
 
     An existing object is not changed. Raises `BrokerUnavailable` if the permission to declare is
@@ -166,11 +171,11 @@ def compare(broker: Broker, declaration: Declaration) -> Comparison:
     """
     mismatch = _find_argument_mismatch(broker, declaration, declaration.arguments)
     if mismatch is None:
-        return Comparison(False)
-    for legacy_arguments in declaration.earlier:
+        return ArgumentComparison(False)
+    for legacy_arguments in declaration.legacy_arguments:
         if _find_argument_mismatch(broker, declaration, legacy_arguments) is None:
-            return Comparison(True)
-    if see(broker, declaration).exists is False:
+            return ArgumentComparison(True)
+    if inspect_declaration(broker, declaration).exists is False:
         # The refusal had another cause, such as a limit on the number of queues.
         raise BrokerUnavailable(mismatch, PRECONDITION_FAILED)
     # The broker reports only one difference. Prefer the queue type, which explains the most.
@@ -179,8 +184,8 @@ def compare(broker: Broker, declaration: Declaration) -> Comparison:
     }
     type_mismatch = _find_argument_mismatch(broker, declaration, type_only)
     if type_mismatch and QUEUE_TYPE_ARGUMENT in type_mismatch:
-        return Comparison(None, type_mismatch)
-    return Comparison(None, mismatch)
+        return ArgumentComparison(None, type_mismatch)
+    return ArgumentComparison(None, mismatch)
 
 
 def _find_argument_mismatch(
@@ -204,7 +209,7 @@ def _send_declare(
     if declaration.kind == "exchange":
         options["exchange_type"] = ExchangeType.fanout
     method = f"{declaration.kind}_declare"
-    return broker.attempt(method, durable=True, arguments=arguments, **options)
+    return broker.call_on_temporary_channel(method, durable=True, arguments=arguments, **options)
 
 
 def may_configure(broker: Broker, declaration: Declaration) -> bool:
@@ -217,7 +222,7 @@ def may_read(broker: Broker, queue: str) -> bool:
     """Test the read permission, by subscribing with an invalid priority. No message is taken."""
 
     def subscribe() -> None:
-        broker.attempt(
+        broker.call_on_temporary_channel(
             "basic_consume",
             queue=queue,
             arguments={"x-priority": "no number"},
@@ -234,7 +239,7 @@ def may_write(broker: Broker, exchange: str) -> bool:
         channel.tx_select()
         channel.basic_publish("" if exchange == DEFAULT_EXCHANGE else exchange, "", b"")
 
-    return _is_permitted(lambda: broker.attempt("tx_rollback", before=publish))
+    return _is_permitted(lambda: broker.call_on_temporary_channel("tx_rollback", before=publish))
 
 
 def _is_permitted(request: Callable[[], object]) -> bool:

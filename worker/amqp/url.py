@@ -10,13 +10,13 @@ from urllib.parse import parse_qs, unquote, urlencode, urlsplit, urlunsplit
 
 import pika
 
-from persistence.config.reloadable_url import ReloadableUrl, latest
+from persistence.config.reloadable_url import ReloadableUrl, current_url
 from worker.amqp.pika_patches import tolerate_bad_headers
 from worker.runtime.exceptions import BrokerUnavailable
 
 CONNECT_TIMEOUT_SECONDS = 10.0  # for the TCP connection, and again for the AMQP handshake
 NODE_PROBE_TIMEOUT_SECONDS = 2.0  # before the next node of the cluster is tried
-HEARTBEAT = 30  # unless the URL has `?heartbeat=`
+DEFAULT_HEARTBEAT_SECONDS = 30  # unless the URL has `?heartbeat=`
 MIN_HEARTBEAT_SECONDS = 2
 MAX_HEARTBEAT_SECONDS = 600
 RABBITMQ_MAX_MESSAGE_BYTES = 512 * 2**20
@@ -52,28 +52,28 @@ class Node:
         parts = urlsplit(url)
         self.url = url
         self.scheme = parts.scheme
-        self.place = parts.netloc.rpartition("@")[2]  # exactly as written in the URL
+        self.host_and_port = parts.netloc.rpartition("@")[2]  # exactly as written in the URL
         self.host = parts.hostname or ""
         self.port = parts.port or _DEFAULT_PORT_BY_SCHEME.get(parts.scheme, 0)
         self.user = unquote(parts.username or "guest")
         self.password = unquote(parts.password or "guest")
         self.vhost = unquote(parts.path[1:]) or "/"
-        self.heartbeat = int(parse_qs(parts.query).get("heartbeat", [HEARTBEAT])[0])
+        self.heartbeat = int(parse_qs(parts.query).get("heartbeat", [DEFAULT_HEARTBEAT_SECONDS])[0])
 
 
-def nodes(urls: str) -> list[str]:
+def split_node_urls(urls: str) -> list[str]:
     """Split a comma-separated list of AMQP URLs."""
     return re.split(r",\s*(?=amqps?://)", urls)
 
 
 def first_node(urls: str) -> Node:
     """Parse the first URL of a comma-separated list of AMQP URLs."""
-    return Node(nodes(urls)[0])
+    return Node(split_node_urls(urls)[0])
 
 
-def check_nodes(urls: str) -> None:
+def validate_amqp_urls(urls: str) -> None:
     """Raise `ValueError` if any AMQP URL in the list is invalid. The message omits the URL."""
-    for url in nodes(urls):
+    for url in split_node_urls(urls):
         try:
             is_valid = _check_node_url(url)
         except ParameterError:
@@ -99,7 +99,7 @@ def _check_node_url(url: str) -> bool:
     query_may_hold_password = "@" in parts.query and "@" not in parts.netloc
     if is_well_formed and not query_may_hold_password:
         _check_query_parameters(parts.query)
-    parameters_of(url)
+    pika_parameters_from_url(url)
     if is_well_formed and not MIN_HEARTBEAT_SECONDS <= Node(url).heartbeat <= MAX_HEARTBEAT_SECONDS:
         raise ParameterError(
             f"Its heartbeat must be {MIN_HEARTBEAT_SECONDS} to {MAX_HEARTBEAT_SECONDS} seconds."
@@ -123,13 +123,13 @@ def _check_query_parameters(query: str) -> None:
             raise ParameterError(f"Its parameter {name!r} cannot be used.") from error
 
 
-def reachable(urls: str) -> str:
+def choose_reachable_node(urls: str) -> str:
     """Return the URL of a random node that accepts TCP connections, or of any node if none does.
 
     If the URLs come from a file, it is read again now, and for each later connection to this node.
     Raises `ValueError` if the file cannot be used.
     """
-    candidates = [Node(url) for url in nodes(latest(urls))]
+    candidates = [Node(url) for url in split_node_urls(current_url(urls))]
     shuffle(candidates)
     chosen = candidates[0]
     if len(candidates) > 1:
@@ -141,18 +141,18 @@ def reachable(urls: str) -> str:
 
     def reload_node_url() -> str:
         """Return the chosen node's current URL, or the first URL if that node was removed."""
-        current_urls = nodes(latest(urls))
-        same_node = (url for url in current_urls if Node(url).place == chosen.place)
+        current_urls = split_node_urls(current_url(urls))
+        same_node = (url for url in current_urls if Node(url).host_and_port == chosen.host_and_port)
         return next(same_node, current_urls[0])
 
-    return ReloadableUrl.read_by(reload_node_url)
+    return ReloadableUrl.from_loader(reload_node_url)
 
 
 def build_connection_parameters(url: str, name: str, heartbeat: int) -> pika.URLParameters:
     """Build pika's parameters for a named connection of the worker, and patch pika's decoder."""
     tolerate_bad_headers()
     try:
-        parameters = parameters_of(url)
+        parameters = pika_parameters_from_url(url)
     except ParameterError as error:  # A certificate may be missing only while it is renewed.
         raise BrokerUnavailable(str(error).rstrip(".")) from error
     parameters.heartbeat = heartbeat
@@ -166,7 +166,7 @@ def build_connection_parameters(url: str, name: str, heartbeat: int) -> pika.URL
     return parameters
 
 
-def parameters_of(url: str) -> pika.URLParameters:
+def pika_parameters_from_url(url: str) -> pika.URLParameters:
     """Convert one node's URL to pika's parameters. Raises `ValueError` for an unusable TLS file.
 
     The broker's certificate is always verified, against the system's authorities or those in

@@ -12,19 +12,21 @@ from pika import BasicProperties, DeliveryMode
 
 from persistence.messages.models import OutgoingMessage, StoredCommand
 from persistence.messages.outbox import ORIGIN_HEADER
-from worker.amqp.storable import printable, to_storable_scalar
+from worker.amqp.storable import to_storable_scalar, to_storable_text
 
 ATTEMPT_HEADER = "retry-attempt"  # the number of this attempt: 2 for the first retry
-FIRST_HEADER = "retry-first"  # the attempt that `MAX_ATTEMPTS` counts from: 1, more after a replay
-HISTORY_HEADER = "retry-history"  # the times of the earlier attempts, separated by spaces
-VERSION_HEADER = "schema-version"
+FIRST_ATTEMPT_HEADER = (
+    "retry-first"  # the attempt that `MAX_ATTEMPTS` counts from: 1, more after a replay
+)
+RETRY_HISTORY_HEADER = "retry-history"  # the times of the earlier attempts, separated by spaces
+SCHEMA_VERSION_HEADER = "schema-version"
 CAUSATION_HEADER = "causation-id"  # the id of the command that caused an event
-EXPECTED_HEADER = "expected-version"  # the aggregate version that a command requires
-NEW_HEADER = "new-version"  # in an outcome: the aggregate version after the command
+EXPECTED_VERSION_HEADER = "expected-version"  # the aggregate version that a command requires
+NEW_VERSION_HEADER = "new-version"  # in an outcome: the aggregate version after the command
 # Replaces a header value that cannot be decoded. If no header can, it is the only header's name.
-UNREADABLE = "unreadable-headers"
+UNREADABLE_HEADER_MARKER = "unreadable-headers"
 # RabbitMQ's pseudo-queue for direct replies. The sender must consume it on the publishing channel.
-DIRECT_REPLY = "amq.rabbitmq.reply-to"
+DIRECT_REPLY_QUEUE = "amq.rabbitmq.reply-to"
 
 MAX_HEADERS = 50  # kept of a sender's headers, in addition to those that the worker uses
 MAX_UNTRIMMED_PROPERTIES_BYTES = 1024  # Headers of larger properties are trimmed on arrival.
@@ -36,12 +38,12 @@ MAX_FIELDS_PER_TABLE = 10
 
 _ALWAYS_KEPT_HEADERS = (
     ATTEMPT_HEADER,
-    FIRST_HEADER,
-    HISTORY_HEADER,
+    FIRST_ATTEMPT_HEADER,
+    RETRY_HISTORY_HEADER,
     ORIGIN_HEADER,
-    VERSION_HEADER,
+    SCHEMA_VERSION_HEADER,
     CAUSATION_HEADER,
-    EXPECTED_HEADER,
+    EXPECTED_VERSION_HEADER,
     "deliver-at",
     "x-delay",
     "traceparent",
@@ -88,7 +90,7 @@ class Message(NamedTuple):
     timestamp: int | None = None  # seconds since 1970
     is_stored: bool = False  # read from the database; only then are `retry-*` headers trusted
 
-    def stored(self, **extra_headers: object) -> StoredCommand:
+    def to_stored_command(self, **extra_headers: object) -> StoredCommand:
         """Convert the command to the form in which the database keeps it for a later attempt."""
         properties = {
             name: value
@@ -104,7 +106,7 @@ class Message(NamedTuple):
         return StoredCommand(self.body, {**properties, "headers": {**headers, **extra_headers}})
 
 
-def received(
+def message_from_pika(
     properties: BasicProperties,
     body: bytes,
     priority_headers: Sequence[str] = (),
@@ -117,17 +119,17 @@ def received(
     """
     raw = vars(properties)
     texts = {
-        name: None if raw[name] is None else printable(raw[name], MAX_PROPERTY_BYTES)
+        name: None if raw[name] is None else to_storable_text(raw[name], MAX_PROPERTY_BYTES)
         for name in _TEXT_PROPERTY_NAMES
     }
     headers = properties.headers or {}
     if texts["type"] in _PLACEHOLDER_TYPES:
         type_header = headers.get("type")
         if isinstance(type_header, str) and type_header:
-            texts["type"] = printable(type_header, MAX_PROPERTY_BYTES)
+            texts["type"] = to_storable_text(type_header, MAX_PROPERTY_BYTES)
     reply_to = texts["reply_to"]
     if reply_to and (prefix := _QUEUE_ADDRESS_PREFIX.match(reply_to)):
-        texts["reply_to"] = printable(unquote(reply_to[prefix.end() :]), MAX_PROPERTY_BYTES)
+        texts["reply_to"] = to_storable_text(unquote(reply_to[prefix.end() :]), MAX_PROPERTY_BYTES)
     properties_bytes = raw.get("wire_bytes", 0)  # Set only if they came from the broker.
     if properties_bytes > MAX_UNTRIMMED_PROPERTIES_BYTES or len(headers) > MAX_HEADERS:
         preferred = {name: headers[name] for name in priority_headers if name in headers}
@@ -137,14 +139,16 @@ def received(
     return Message._make((body, *texts.values(), headers, size, properties.timestamp, is_stored))
 
 
-def from_store(command: StoredCommand) -> Message:
+def message_from_stored_command(command: StoredCommand) -> Message:
     """Rebuild a `Message` from a command in the database, ignoring malformed properties."""
     properties = command.properties if isinstance(command.properties, dict) else {}
     headers = properties.get("headers")
     if not isinstance(headers, dict):
         headers = {}
     texts = {name: properties.get(name) for name in _TEXT_PROPERTY_NAMES}
-    return received(BasicProperties(headers=headers, **texts), command.body, is_stored=True)
+    return message_from_pika(
+        BasicProperties(headers=headers, **texts), command.body, is_stored=True
+    )
 
 
 def _limit_header_count(headers: dict[str, Any]) -> dict[str, Any]:
@@ -152,7 +156,8 @@ def _limit_header_count(headers: dict[str, Any]) -> dict[str, Any]:
     first = dict(islice(headers.items(), MAX_HEADERS))
     required = {name: headers[name] for name in _ALWAYS_KEPT_HEADERS if name in headers}
     return {
-        printable(name, MAX_HEADER_NAME_BYTES): value for name, value in (first | required).items()
+        to_storable_text(name, MAX_HEADER_NAME_BYTES): value
+        for name, value in (first | required).items()
     }
 
 
@@ -162,7 +167,7 @@ def _limit_header_value(value: object) -> object:
         return to_storable_scalar(value)
     return [
         {
-            printable(name, MAX_HEADER_NAME_BYTES): to_storable_scalar(field)
+            to_storable_text(name, MAX_HEADER_NAME_BYTES): to_storable_scalar(field)
             for name, field in islice(table.items(), MAX_FIELDS_PER_TABLE)
         }
         for table in value[:MAX_TABLES_PER_HEADER]
@@ -187,10 +192,10 @@ def properties_of_new_command(
     """Build the AMQP properties for sending a command. `user_id` must be the broker login."""
     sender: dict[str, Any] = {"reply_to": reply_to, "user_id": user_id}
     return _persistent_json_properties(
-        type=type, message_id=command_id, headers={VERSION_HEADER: version}, **sender
+        type=type, message_id=command_id, headers={SCHEMA_VERSION_HEADER: version}, **sender
     )
 
 
-def now_text() -> str:
+def utc_now_iso() -> str:
     """Return the current UTC time in ISO 8601, with milliseconds."""
     return datetime.now(UTC).isoformat(timespec="milliseconds")

@@ -19,18 +19,18 @@ def main() -> None:
     def set_up_process() -> None:
         """Set up the output streams and the signal handlers, just before a command runs."""
         # Imported here, because `--help` needs neither.
-        from worker.runtime.output import take_over  # noqa: PLC0415
+        from worker.runtime.output import make_output_nonblocking  # noqa: PLC0415
         from worker.runtime.stack_dumps import show_stacks_on_signals  # noqa: PLC0415
 
         # A service drops output rather than block on a slow reader. Other commands must not.
-        take_over(output=is_service)
+        make_output_nonblocking(include_stdout=is_service)
         show_stacks_on_signals()
 
     try:
         cli(prog_name=program(), obj=set_up_process)
     except Exception as error:
-        from worker.cli.errors import exit_with_error, sentence  # noqa: PLC0415
+        from worker.cli.errors import exit_with_error, expected_error_message  # noqa: PLC0415
 
-        if is_service and sentence(error) is None:
+        if is_service and expected_error_message(error) is None:
             raise  # a bug: its traceback belongs in the service's log
         exit_with_error(error)

@@ -4,9 +4,9 @@ import sys
 
 import click
 
-from persistence.operations.audit import READ, user
+from persistence.operations.audit import READ_ACTION, os_user_name
 from worker.cli.shared_options import shared_option
-from worker.operations.actions import record_if_reachable
+from worker.operations.actions import audit_if_database_reachable
 from worker.settings import read_settings
 
 # The operating system user in the Docker image and in the systemd units.
@@ -20,7 +20,7 @@ def actor_name() -> str:
         if not given_name.strip():
             raise click.UsageError("--as must not be empty. Give your name.")
         return given_name.strip()
-    account = user()
+    account = os_user_name()
     # The hint is for people. A script has no terminal.
     if sys.stderr.isatty() and _is_shared_account(account):
         click.echo(
@@ -46,4 +46,4 @@ def record_read_access(**shown_items: object) -> None:
     program_name = context.find_root().command_path
     command_name = context.command_path.removeprefix(program_name).strip()
     parameters = {"page": command_name, **shown_items}
-    record_if_reachable(read_settings(), READ, parameters, actor_name())
+    audit_if_database_reachable(read_settings(), READ_ACTION, parameters, actor_name())

@@ -5,11 +5,11 @@ from datetime import datetime, timedelta
 
 import click
 
-from persistence.operations.audit import AuditEntries
-from worker.cli import common
+from persistence.operations.audit import AuditLogReader
+from worker.cli import printing
 from worker.cli.resources import open_read_only_database
 from worker.runtime.showing import json_text
-from worker.runtime.time_options import time_before
+from worker.runtime.time_options import resolve_past_time
 
 _LIST_COLUMNS = ("id", "at", "actor", "os_user", "action", "parameters")
 
@@ -23,15 +23,15 @@ def list_audit_entries(
 ) -> None:
     """Print one page of the audit entries that match the filters, newest first."""
     with open_read_only_database() as (database, component_name):
-        start = time_before(database.now(), since) if since else None
-        audit_log = AuditEntries(database, component_name, by=by, action=action, since=start)
+        start = None if since is None else resolve_past_time(database.now(), since)
+        audit_log = AuditLogReader(database, component_name, by=by, action=action, since=start)
         entries = audit_log.newest(limit, before)
     items = [asdict(entry) for entry in entries]
-    common.print_list(items, _LIST_COLUMNS, "No audit entries.")
+    printing.print_list(items, _LIST_COLUMNS, "No audit entries.")
 
 
 def export_audit_entries() -> None:
     """Print all audit entries as JSON lines, oldest first."""
     with open_read_only_database() as (database, component_name):
-        for entry in AuditEntries(database, component_name).all():
+        for entry in AuditLogReader(database, component_name).all():
             click.echo(json_text(asdict(entry)))

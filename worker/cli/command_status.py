@@ -3,12 +3,12 @@
 from typing import Any
 
 from persistence.config.project import program
-from worker.cli import common
+from worker.cli import printing
 from worker.cli.actor import record_read_access
-from worker.cli.resources import open_read_only_database, prepare
+from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.composition import compose
 from worker.operations import history
-from worker.operations.history import OF_LETTERS
+from worker.operations.history import LISTED_DEAD_LETTER_FIELDS
 
 _COMMAND_COLUMNS = ("id", "state", "at", "attempt")
 _DETAIL_FIELDS = (
@@ -28,22 +28,24 @@ _DETAIL_FIELDS = (
 
 def show_command_status(id_or_text: str) -> None:
     """Print the status of the command with this id, or else list the commands that match it."""
-    component = compose(prepare())
+    component = compose(load_settings_and_logging())
     with open_read_only_database(component.settings) as (database, _):
-        status = history.what_became(component, database, id_or_text)
+        status = history.command_report(component, database, id_or_text)
     shown_ids = [command["id"] for command in (status, *status["commands"]) if command["at"]]
     if shown_ids:
         record_read_access(commands=shown_ids)
-    common.print_item(status, _terminal_fields(status))
-    if not common.is_human_output():
+    printing.print_item(status, _terminal_fields(status))
+    if not printing.is_human_output():
         return
 
-    _print_section("Dead letters", status["dead_letters"], OF_LETTERS)
+    _print_section("Dead letters", status["dead_letters"], LISTED_DEAD_LETTER_FIELDS)
     _print_section("Commands", status["commands"], _COMMAND_COLUMNS)
     if status["dead_letters"]:
-        common.console.print(f"Details: {program()} dead show ID", style="dim")
+        printing.console.print(f"Details: {program()} dead show ID", style="dim")
     if not (status["at"] or status["commands"] or status["dead_letters"]):
-        common.console.print(f"\n{history.why_unknown(component.settings)}", highlight=False)
+        printing.console.print(
+            f"\n{history.unknown_command_message(component.settings)}", highlight=False
+        )
 
 
 def _terminal_fields(status: dict[str, Any]) -> dict[str, Any]:
@@ -61,5 +63,5 @@ def _terminal_fields(status: dict[str, Any]) -> dict[str, Any]:
 def _print_section(heading: str, items: list[dict[str, Any]], columns: tuple[str, ...]) -> None:
     """Print a table under a heading, unless there are no items."""
     if items:
-        common.console.print(f"\n{heading}", style="bold")
-        common.print_list(items, columns, "")
+        printing.console.print(f"\n{heading}", style="bold")
+        printing.print_list(items, columns, "")

@@ -9,18 +9,18 @@ import click
 from rich.text import Text
 
 from persistence.config.project import program
-from persistence.operations.letters import DeadLetterViews
-from persistence.operations.selection import Selection
-from worker.cli import common
+from persistence.operations.letters import DeadLetterReader
+from persistence.operations.selection import DeadLetterSelection
+from worker.cli import printing
 from worker.cli.actor import record_read_access
 from worker.cli.commands.dead import DEFAULT_PURGE_AGE_DAYS
 from worker.cli.resources import open_actions, open_read_only_database
-from worker.cli.shared_options import require_yes
+from worker.cli.shared_options import require_confirmation
 from worker.operations import letters
-from worker.operations.actions import Actions, chosen
-from worker.operations.history import OF_LETTERS
-from worker.runtime.showing import pretty
-from worker.runtime.units import counted
+from worker.operations.actions import OperatorActions, selection_from_options
+from worker.operations.history import LISTED_DEAD_LETTER_FIELDS
+from worker.runtime.showing import pretty_json
+from worker.runtime.units import format_count
 
 PURGE_PROGRESS_INTERVAL_SECONDS = 5.0
 # `dead show` prints each of these fields as a section with its own heading.
@@ -30,28 +30,28 @@ _MULTILINE_FIELDS = ("errors", "attempts", "traceback", "properties", "body")
 def list_dead_letters(limit: int, before: int | None, **filters: Any) -> None:
     """Print one page of the dead letters that match the filters, newest first."""
     with open_read_only_database() as (database, component_name):
-        selection = chosen(database, **filters)
-        page = DeadLetterViews(database, component_name).newest(selection, limit, before)
+        selection = selection_from_options(database, **filters)
+        page = DeadLetterReader(database, component_name).newest(selection, limit, before)
     if page:
         record_read_access(letters=[letter.id for letter in page])
-    items = [letters.content(letter) for letter in page]
-    common.print_list(items, OF_LETTERS, "No dead letters.")
-    if page and common.is_human_output():
+    items = [letters.describe_dead_letter(letter) for letter in page]
+    printing.print_list(items, LISTED_DEAD_LETTER_FIELDS, "No dead letters.")
+    if page and printing.is_human_output():
         hint = f"Details: {program()} dead show ID."
         if len(page) == limit:
             hint += f" Next page: --before {page[-1].id}."
-        common.console.print(hint, style="dim")
+        printing.console.print(hint, style="dim")
 
 
 def show_dead_letter(letter_id: int) -> None:
     """Print all fields of one dead letter."""
     with open_read_only_database() as (database, component_name):
-        letter = letters.find_letter(DeadLetterViews(database, component_name), letter_id)
+        letter = letters.find_letter(DeadLetterReader(database, component_name), letter_id)
     record_read_access(letters=[letter.id])
-    item = letters.content(letter)
+    item = letters.describe_dead_letter(letter)
     short_fields = {name: value for name, value in item.items() if name not in _MULTILINE_FIELDS}
-    common.print_item(item, short_fields)
-    if not common.is_human_output():
+    printing.print_item(item, short_fields)
+    if not printing.is_human_output():
         return
     for name in _MULTILINE_FIELDS:
         if not item[name]:
@@ -59,8 +59,8 @@ def show_dead_letter(letter_id: int) -> None:
         heading = name.capitalize()
         if name == "body" and not letter.is_whole:
             heading += f", the first {len(letter.body)} bytes"
-        common.console.print(f"\n{heading}", style="bold")
-        common.console.print(Text(pretty(item[name]).rstrip()), soft_wrap=True)
+        printing.console.print(f"\n{heading}", style="bold")
+        printing.console.print(Text(pretty_json(item[name]).rstrip()), soft_wrap=True)
 
 
 def purge_dead_letters(
@@ -73,7 +73,7 @@ def purge_dead_letters(
         older_than_days = DEFAULT_PURGE_AGE_DAYS
     with open_actions() as actions:
         database = actions.component.database
-        selection = chosen(database, ids, **filters)
+        selection = selection_from_options(database, ids, **filters)
         # Exclude dead letters that are stored while the user reads the question.
         selection = replace(selection, up_to=actions.letters.last())
         if older_than_days is not None:
@@ -81,11 +81,13 @@ def purge_dead_letters(
             selection = replace(selection, until=min(cutoff, selection.until or cutoff))
         total = actions.letters.count(selection)
         if total:
-            require_yes(f"Delete {counted(total, 'dead letter')}?")
+            require_confirmation(f"Delete {format_count(total, 'dead letter')}?")
         _purge_with_progress(actions, selection, total)
 
 
-def _purge_with_progress(actions: Actions, selection: Selection, total: int) -> None:
+def _purge_with_progress(
+    actions: OperatorActions, selection: DeadLetterSelection, total: int
+) -> None:
     """Delete dead letters, and print how many were deleted, even if the purge fails midway."""
     purged_count = 0
     reported_at = monotonic()

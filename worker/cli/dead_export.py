@@ -9,14 +9,14 @@ from typing import IO, Any
 import click
 
 from persistence.messages.dead_letters import DeadLetterView
-from worker.cli import common
+from worker.cli import printing
 from worker.cli.input_lines import READ_CHUNK_BYTES, numbered_lines
 from worker.cli.resources import open_actions
 from worker.operations import json_lines
-from worker.operations.actions import chosen
-from worker.runtime.exceptions import Unusable
-from worker.runtime.showing import harmless
-from worker.runtime.units import counted
+from worker.operations.actions import selection_from_options
+from worker.runtime.exceptions import InvalidInput
+from worker.runtime.showing import escape_line
+from worker.runtime.units import format_count
 
 # One byte of a body takes at most six bytes in an exported line, as in "\u0000".
 MAX_JSON_BYTES_PER_BODY_BYTE = 6
@@ -32,7 +32,7 @@ def export_dead_letters(output: IO[str], **filters: Any) -> None:
         **filters: The options that select dead letters.
     """
     with open_actions() as actions:
-        lines = actions.export(chosen(actions.reader, **filters))
+        lines = actions.export(selection_from_options(actions.reader, **filters))
         _restrict_to_owner(output.name)
         output.writelines(lines)
 
@@ -55,15 +55,15 @@ def import_dead_letters(source: IO[bytes]) -> None:
         max_body_bytes = actions.component.settings.max_message_bytes
         max_line_bytes = MAX_JSON_BYTES_PER_BODY_BYTE * max_body_bytes + MAX_METADATA_BYTES
         dead_letters = _parse_dead_letters(source, max_line_bytes, problems)
-        stored_count, valid_count = actions.bring_back(dead_letters, source.name)
+        stored_count, valid_count = actions.import_letters(dead_letters, source.name)
     click.echo(
-        f"Imported {counted(stored_count, 'dead letter')};"
+        f"Imported {format_count(stored_count, 'dead letter')};"
         f" {valid_count - stored_count} of {valid_count} already existed."
     )
-    for problem in problems[: common.MAX_LISTED_PROBLEMS]:
-        click.echo(harmless(problem), err=True)
+    for problem in problems[: printing.MAX_LISTED_PROBLEMS]:
+        click.echo(escape_line(problem), err=True)
     if problems:
-        raise click.ClickException(f"Skipped {counted(len(problems), 'invalid line')}.")
+        raise click.ClickException(f"Skipped {format_count(len(problems), 'invalid line')}.")
 
 
 def _parse_dead_letters(
@@ -74,7 +74,9 @@ def _parse_dead_letters(
     for line_number, line in numbered_lines(chunks, max_line_bytes):
         try:
             if len(line) > max_line_bytes:
-                raise Unusable(f"it has more than {max_line_bytes} bytes (see MAX_MESSAGE_BYTES)")
-            yield json_lines.from_line(line.decode())
-        except (Unusable, UnicodeDecodeError) as error:
+                raise InvalidInput(
+                    f"it has more than {max_line_bytes} bytes (see MAX_MESSAGE_BYTES)"
+                )
+            yield json_lines.from_json_line(line.decode())
+        except (InvalidInput, UnicodeDecodeError) as error:
             problems.append(f"Line {line_number} is not a valid dead letter: {error}.")

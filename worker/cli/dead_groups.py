@@ -5,13 +5,13 @@ from typing import Any
 
 import click
 
-from persistence.operations.groups import Group
-from persistence.operations.selection import Selection
-from worker.cli import common
+from persistence.operations.groups import DeadLetterGroup
+from persistence.operations.selection import DeadLetterSelection
+from worker.cli import printing
 from worker.cli.resources import open_actions
 from worker.cli.shared_options import is_json_requested
 from worker.operations import letters
-from worker.operations.actions import chosen
+from worker.operations.actions import selection_from_options
 
 # The affected aggregates and senders of a cause are counted in its newest dead letters only.
 MAX_SAMPLED_DEAD_LETTERS = 100
@@ -40,13 +40,13 @@ _SPARKLINE_BARS = "▁▂▃▄▅▆▇█"
 def list_causes(limit: int, **filters: Any) -> None:
     """Print the causes of the dead letters that match the filters, most frequent first."""
     with open_actions(is_audited=False) as actions:
-        selection = chosen(actions.component.database, **filters)
+        selection = selection_from_options(actions.component.database, **filters)
         groups = actions.groups.largest(limit, selection)
-    if common.is_human_output():
+    if printing.is_human_output():
         items = [_terminal_fields(group) for group in groups]
     else:
         items = [asdict(group) for group in groups]
-    common.print_list(items, _LIST_COLUMNS, "No dead letters.")
+    printing.print_list(items, _LIST_COLUMNS, "No dead letters.")
 
 
 def annotate_and_show_cause(group_id: str, **annotations: Any) -> None:
@@ -54,26 +54,28 @@ def annotate_and_show_cause(group_id: str, **annotations: Any) -> None:
     changes = {name: value for name, value in annotations.items() if value is not None}
     with open_actions(is_audited=bool(changes)) as actions:
         if changes:
-            actions.say_of_group(group_id, changes)
+            actions.annotate_group(group_id, changes)
         group = actions.groups.find(group_id)
         if not group:
             raise click.ClickException(
                 f"There is no group {group_id}. Run `dead groups` to list the groups."
             )
-        sample = actions.letters.newest(Selection(group=group_id), MAX_SAMPLED_DEAD_LETTERS)
-        affected = letters.hit_by(actions.component, sample)
+        sample = actions.letters.newest(
+            DeadLetterSelection(group=group_id), MAX_SAMPLED_DEAD_LETTERS
+        )
+        affected = letters.measure_impact(actions.component, sample)
 
     impact = affected._asdict()
     impact["most_hit"] = {str(aggregate_id): count for _, aggregate_id, count in affected.most_hit}
     impact["senders"] = dict(affected.senders)
     values = _terminal_fields(group) | impact
-    fields = {name: common.format_value(values[name]) for name in _DETAIL_FIELDS if values[name]}
+    fields = {name: printing.format_value(values[name]) for name in _DETAIL_FIELDS if values[name]}
     item = asdict(group) | impact
     # With --json, the output is an array, like that of `dead groups`.
-    common.print_item([item] if is_json_requested() else item, fields)
+    printing.print_item([item] if is_json_requested() else item, fields)
 
 
-def _terminal_fields(group: Group) -> dict[str, Any]:
+def _terminal_fields(group: DeadLetterGroup) -> dict[str, Any]:
     """Return the fields of a cause, with the summaries that only a terminal shows."""
     trend = group.trend
     halved_trend = [sum(trend[start : start + 2]) for start in range(0, len(trend), 2)]

@@ -7,20 +7,20 @@ from uuid import UUID
 import click
 
 from persistence.config.project import program
-from persistence.config.text_files import whole_as_utf8
+from persistence.config.text_files import to_utf8
 from persistence.messages.dead_letters import DeadLetterView
 from persistence.operations import states
-from persistence.operations.selection import Selection
-from worker.cli import common
+from persistence.operations.selection import DeadLetterSelection
+from worker.cli import printing
 from worker.cli.operations import operation_progress, summarize_operation
 from worker.cli.resources import open_actions
-from worker.cli.shared_options import require_yes
+from worker.cli.shared_options import require_confirmation
 from worker.component import Component
 from worker.operations import correcting, letters
-from worker.operations.actions import Actions, chosen
+from worker.operations.actions import OperatorActions, selection_from_options
 from worker.runtime.exceptions import NotReplayable
-from worker.runtime.showing import harmless, pretty
-from worker.runtime.units import counted
+from worker.runtime.showing import escape_line, pretty_json
+from worker.runtime.units import format_count
 
 
 def replay_dead_letters(
@@ -41,17 +41,17 @@ def replay_dead_letters(
             _replay_corrected(actions, ids[0], body)
             return
 
-        selection = chosen(actions.component.database, ids, **filters)
-        has_criteria = selection != Selection()
+        selection = selection_from_options(actions.component.database, ids, **filters)
+        has_criteria = selection != DeadLetterSelection()
         if has_criteria == select_all:
             raise click.UsageError("Select dead letters either by IDs and filters, or with --all.")
-        is_single_id = len(ids) == 1 and selection == Selection(ids=ids)
+        is_single_id = len(ids) == 1 and selection == DeadLetterSelection(ids=ids)
         if is_single_id and not dry_run:
             command_id = actions.replay_letter(ids[0])
             _print_submitted(f"dead letter {ids[0]} again", command_id)
             return
 
-        selection, existing_ids = actions.replayable(selection)
+        selection, existing_ids = actions.select_for_replay(selection)
         # Unknown ids are included, so that they are reported instead of being ignored.
         unknown_ids = sorted(set(ids) - set(existing_ids))
         letter_ids = [*unknown_ids, *existing_ids][:first]
@@ -63,26 +63,28 @@ def replay_dead_letters(
             click.echo("No dead letters to replay.")
 
 
-def _replay_corrected(actions: Actions, letter_id: int, body_file: IO[bytes] | None) -> None:
+def _replay_corrected(
+    actions: OperatorActions, letter_id: int, body_file: IO[bytes] | None
+) -> None:
     """Replace a dead letter by a new command, with the body from a file or else from an editor."""
     letter = letters.find_letter(actions.letters, letter_id)
     if body_file:
-        corrected_body = whole_as_utf8(body_file.read())
+        corrected_body = to_utf8(body_file.read())
     else:
         corrected_body = _edit_body(actions.component, letter)
-    command_id = actions.correct(letter, corrected_body)
+    command_id = actions.replay_corrected(letter, corrected_body)
     _print_submitted("the corrected body as a new command", command_id)
 
 
 def _edit_body(component: Component, letter: DeadLetterView) -> bytes:
     """Open a dead letter's body in an editor until it is valid, keeping the edits each time."""
-    body = pretty(letter.body.decode(errors="backslashreplace")).encode()
+    body = pretty_json(letter.body.decode(errors="backslashreplace")).encode()
     while saved_body := click.edit(body, extension=".json"):
-        body = whole_as_utf8(saved_body)
+        body = to_utf8(saved_body)
         try:
-            correcting.corrected(component, letter, body)
+            correcting.with_corrected_body(component, letter, body)
         except NotReplayable as error:
-            click.confirm(f"{harmless(str(error))} Edit it again?", default=True, abort=True)
+            click.confirm(f"{escape_line(str(error))} Edit it again?", default=True, abort=True)
         else:
             return body
     raise click.ClickException("The body was not changed, so nothing was sent.")
@@ -95,21 +97,24 @@ def _print_submitted(description: str, command_id: UUID | None) -> None:
     click.echo(f"{program()} {arguments}")  # on a line of its own, so that it is easy to copy
 
 
-def _print_preview(actions: Actions, letter_ids: list[int]) -> None:
+def _print_preview(actions: OperatorActions, letter_ids: list[int]) -> None:
     """Print how many dead letters a replay would send, and the reasons for skipping the others."""
-    preview = letters.preview(actions.component, actions.letters, letter_ids)
-    sendable = counted(preview.readable, "dead letter")
+    preview = letters.preview_replay(actions.component, actions.letters, letter_ids)
+    sendable = format_count(preview.readable, "dead letter")
     click.echo(f"{sendable} can be read and would be sent; {len(preview.left)} would be skipped.")
-    for reason, count in preview.reasons[: common.MAX_LISTED_PROBLEMS]:
-        click.echo(f"{count:8}  {harmless(reason)}")
+    for reason, count in preview.reasons[: printing.MAX_LISTED_PROBLEMS]:
+        click.echo(f"{count:8}  {escape_line(reason)}")
 
 
 def _replay_in_batches(
-    actions: Actions, selection: Selection, letter_ids: list[int], rate: float | None
+    actions: OperatorActions,
+    selection: DeadLetterSelection,
+    letter_ids: list[int],
+    rate: float | None,
 ) -> None:
     """Run a replay to its end. Exit with status 1 unless each command is applied or rejected."""
     if len(letter_ids) > 1:
-        require_yes(f"Replay {counted(len(letter_ids), 'dead letter')}?")
+        require_confirmation(f"Replay {format_count(len(letter_ids), 'dead letter')}?")
     with operation_progress() as report_progress:
         _, replay = actions.replay(selection, letter_ids, report_progress, rate)
         operation = replay.finish()
@@ -117,9 +122,9 @@ def _replay_in_batches(
         actions.record("dead replay stop", operation=operation.id)
 
     skipped = list(replay.left.items())
-    for letter_id, reason in skipped[: common.MAX_LISTED_PROBLEMS]:
-        click.echo(f"Dead letter {letter_id} was skipped: {harmless(reason)}", err=True)
-    unlisted_count = len(skipped) - common.MAX_LISTED_PROBLEMS
+    for letter_id, reason in skipped[: printing.MAX_LISTED_PROBLEMS]:
+        click.echo(f"Dead letter {letter_id} was skipped: {escape_line(reason)}", err=True)
+    unlisted_count = len(skipped) - printing.MAX_LISTED_PROBLEMS
     if unlisted_count > 0:
         click.echo(f"Skipped {unlisted_count} more. Use --dry-run to see the reasons.", err=True)
     click.echo(summarize_operation(operation))

@@ -4,16 +4,16 @@ import click
 
 from worker.amqp import topology
 from worker.cli.actor import actor_name
-from worker.cli.resources import prepare
-from worker.operations.actions import record_if_reachable
+from worker.cli.resources import load_settings_and_logging
+from worker.operations.actions import audit_if_database_reachable
 
 
 def declare_topology() -> None:
     """Declare the queues and the exchange or, if DECLARE is false, check that they exist."""
-    settings = prepare()
+    settings = load_settings_and_logging()
     actor = actor_name()
     if settings.declare:
-        record_if_reachable(settings, "declare", {}, actor)
+        audit_if_database_reachable(settings, "declare", {}, actor)
     with settings.open_broker("declare") as broker:
         topology.declare(broker, settings)
     names = f"{settings.command_queue} and {settings.event_exchange}"

@@ -9,17 +9,22 @@ import click
 from rich.table import Column, Table
 from rich.text import Text
 
-from worker.amqp.declarations import Declaration, declarations, definitions, topology_operator
+from worker.amqp.declarations import (
+    Declaration,
+    declarations,
+    render_definitions_json,
+    render_topology_operator_yaml,
+)
 from worker.amqp.url import first_node
-from worker.cli import common
-from worker.cli.resources import prepare
+from worker.cli import printing
+from worker.cli.resources import load_settings_and_logging
 from worker.cli.shared_options import is_json_requested
 from worker.doctor import examine
-from worker.doctor.configuration import unreadable
+from worker.doctor.configuration import explain_settings_error
 from worker.doctor.findings import OK, SETTINGS, UNKNOWN, WARNING, WRONG, Finding
 from worker.doctor.report import Report
 from worker.runtime.exceptions import SettingsError
-from worker.runtime.showing import json_text, shown
+from worker.runtime.showing import format_masked, json_text
 from worker.settings import Settings
 
 _STYLE_BY_STATE = {OK: "green", WARNING: "yellow", WRONG: "bold red", UNKNOWN: "magenta"}
@@ -29,18 +34,18 @@ def doctor(declarations_format: str | None) -> None:
     """Run the checks and exit with their status, or print the broker declarations in a format."""
     missing_by_format: dict[str, str] = {}
     try:
-        settings = prepare()
+        settings = load_settings_and_logging()
     except SettingsError as error:
         report = Report()
-        report.take(SETTINGS, [unreadable(error)])
+        report.add_findings(SETTINGS, [explain_settings_error(error)])
     else:
         if declarations_format:
             text_by_format = _render_declarations(declarations(settings), settings)
             click.echo(text_by_format[declarations_format], nl=False)
             return
         report = examine(settings)
-        if report.missing and not settings.declare:
-            missing_by_format = _render_declarations(report.missing, settings)
+        if report.missing_declarations and not settings.declare:
+            missing_by_format = _render_declarations(report.missing_declarations, settings)
     if is_json_requested():
         _print_json_report(report, missing_by_format)
     else:
@@ -52,15 +57,15 @@ def _render_declarations(required: Sequence[Declaration], settings: Settings) ->
     """Render queue and exchange declarations in each supported format, keyed by its name."""
     vhost = first_node(settings.amqp_url).vhost
     return {
-        "definitions": definitions(required, vhost),
-        "topology-operator": topology_operator(required, vhost),
+        "definitions": render_definitions_json(required, vhost),
+        "topology-operator": render_topology_operator_yaml(required, vhost),
     }
 
 
 def _print_json_report(report: Report, missing_by_format: dict[str, str]) -> None:
     findings = []
     for finding in report.findings:
-        findings.append({name: shown(value) for name, value in finding.told().items()})
+        findings.append({name: format_masked(value) for name, value in finding.to_dict().items()})
     missing: dict[str, Any] = dict(missing_by_format)
     if "definitions" in missing:
         missing["definitions"] = json.loads(missing["definitions"])  # the other format is YAML
@@ -68,7 +73,7 @@ def _print_json_report(report: Report, missing_by_format: dict[str, str]) -> Non
 
 
 def _print_text_report(report: Report, missing_by_format: dict[str, str]) -> None:
-    if common.console.is_terminal:
+    if printing.console.is_terminal:
         _print_findings_table(report.findings)
     else:
         _print_findings_lines(report.findings)
@@ -80,7 +85,7 @@ def _print_text_report(report: Report, missing_by_format: dict[str, str]) -> Non
 def _print_findings_lines(findings: Sequence[Finding]) -> None:
     """Print one line of plain text for each finding."""
     for finding in findings:
-        text = f"{shown(finding.sentence)} {shown(finding.way_out)}"
+        text = f"{format_masked(finding.sentence)} {format_masked(finding.remedy)}"
         click.echo(f"{finding.state:8} {finding.subject:10} {text}".rstrip())
 
 
@@ -93,9 +98,11 @@ def _print_findings_table(findings: Sequence[Finding]) -> None:
             passed_subjects.append(finding.subject)
             continue
         state = Text(finding.state, _STYLE_BY_STATE[finding.state])
-        text = Text.assemble(shown(finding.sentence), " ", (shown(finding.way_out), "dim"))
+        text = Text.assemble(
+            format_masked(finding.sentence), " ", (format_masked(finding.remedy), "dim")
+        )
         table.add_row(state, finding.subject, text)
-    common.console.print(table)
+    printing.console.print(table)
     distinct_subjects = ", ".join(dict.fromkeys(passed_subjects))
     summary = f"{len(passed_subjects)} ok: {distinct_subjects}"
-    common.console.print(summary, style=_STYLE_BY_STATE[OK])
+    printing.console.print(summary, style=_STYLE_BY_STATE[OK])

@@ -8,20 +8,20 @@ import click
 import structlog
 
 from domain.definition_error import DefinitionError
-from persistence.config.masking import without_secrets
+from persistence.config.masking import mask_secrets
 from persistence.engine import errors
 from schemas.errors import CatalogueError, Undecodable
 from worker.runtime.exceptions import BrokerUnavailable, UserError
 from worker.runtime.logger import log
 from worker.runtime.logs import configure_logs
-from worker.runtime.output import leave
-from worker.runtime.showing import harmless_lines
+from worker.runtime.output import exit_immediately
+from worker.runtime.showing import escape_multiline
 
 # The first matching class is used, so a subclass must come before its base class.
 _MESSAGE_TEMPLATES: dict[type[Exception], str] = {
     SyntaxError: "There is a syntax error in {0.filename}, line {0.lineno}: {0.msg}.",
     UserError: "{}",
-    errors.Unsuitable: "{}",
+    errors.UnsuitableDatabase: "{}",
     BrokerUnavailable: (
         "The broker cannot be used: {}. Check that AMQP_URL is correct and RabbitMQ is running."
     ),
@@ -29,7 +29,7 @@ _MESSAGE_TEMPLATES: dict[type[Exception], str] = {
     CatalogueError: "The message definitions are inconsistent: {}.",
     Undecodable: "{}",
     errors.MappingError: "{}.",
-    errors.Refused: "The database refused the statement: {}.",
+    errors.StatementRefused: "The database refused the statement: {}.",
     errors.PersistenceError: (
         "The database cannot be used: {}."
         " Check that DATABASE_URL is correct and the database is running."
@@ -37,7 +37,7 @@ _MESSAGE_TEMPLATES: dict[type[Exception], str] = {
 }
 
 
-def sentence(error: Exception) -> str | None:
+def expected_error_message(error: Exception) -> str | None:
     """Return the message for an error that the user can correct, or None for any other error."""
     for error_class, template in _MESSAGE_TEMPLATES.items():
         if isinstance(error, error_class):
@@ -47,13 +47,15 @@ def sentence(error: Exception) -> str | None:
 
 def exit_with_error(error: Exception) -> None:
     """Print the error without a traceback and with secrets masked, and exit with status 1."""
-    message = sentence(error)
+    message = expected_error_message(error)
     if message is None:
         _log_traceback(error)
         message = _describe_unexpected_error(error)
-    click.echo(f"Error: {harmless_lines(without_secrets(message))}", err=True)
+    click.echo(f"Error: {escape_multiline(mask_secrets(message))}", err=True)
     if isinstance(error, OSError):
-        leave(1)  # a normal exit would flush the output again, which may be a broken pipe
+        exit_immediately(
+            1
+        )  # a normal exit would flush the output again, which may be a broken pipe
     sys.exit(1)
 
 

@@ -6,7 +6,15 @@ from contextlib import contextmanager
 import click
 
 # The third-party packages that only an extra installs.
-EXTRAS = ("apispec", "h11", "jinja2", "sse_starlette", "starlette", "uvicorn", "watchfiles")
+OPTIONAL_PACKAGES = (
+    "apispec",
+    "h11",
+    "jinja2",
+    "sse_starlette",
+    "starlette",
+    "uvicorn",
+    "watchfiles",
+)
 
 
 @contextmanager
@@ -19,7 +27,7 @@ def require_extra(extra: str) -> Iterator[None]:
     try:
         yield
     except ModuleNotFoundError as error:
-        if error.name not in EXTRAS:
+        if error.name not in OPTIONAL_PACKAGES:
             raise
         feature = "catalogue" if extra == "catalog" else extra
         raise click.ClickException(

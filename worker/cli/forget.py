@@ -4,10 +4,10 @@ from collections import Counter
 
 import click
 
-from persistence.operations.erasure import Traces
-from worker.cli import common
+from persistence.operations.erasure import PersonalData
+from worker.cli import printing
 from worker.cli.resources import open_actions
-from worker.cli.shared_options import is_json_requested, require_yes
+from worker.cli.shared_options import is_json_requested, require_confirmation
 from worker.runtime.showing import json_text
 
 MIN_SEARCH_CHARACTERS = 3  # a shorter text would match the data of almost every person
@@ -34,15 +34,15 @@ def erase_personal_data(text: str, dry_run: bool, wait_seconds: float) -> None:
         raise click.UsageError(f"ID|TEXT must have at least {MIN_SEARCH_CHARACTERS} characters.")
     unsent_count = None  # stays None if no erasure is attempted
     with open_actions(is_audited=not dry_run) as actions:
-        traces = Traces(*actions.scope, actions.reader, search_text)
-        with common.console.status("Searching"):  # takes minutes for millions of rows
+        traces = PersonalData(*actions.scope, actions.reader, search_text)
+        with printing.console.status("Searching"):  # takes minutes for millions of rows
             erasable_counts = traces.count()
-            aggregate_counts = traces.count_of_aggregates()
+            aggregate_counts = traces.count_in_aggregate_tables()
         if not is_json_requested():
             _print_matches(erasable_counts, aggregate_counts)
         if erasable_counts and not dry_run:
-            require_yes("Erase this data?")
-            with common.console.status("Erasing"):
+            require_confirmation("Erase this data?")
+            with printing.console.status("Erasing"):
                 unsent_count = actions.forget(traces, erasable_counts, seconds=wait_seconds)
 
     is_erased = unsent_count == 0

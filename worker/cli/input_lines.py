@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Iterator
 from itertools import chain
 from select import select
 
-from persistence.config.text_files import as_utf8
+from persistence.config.text_files import stream_to_utf8
 
 READ_CHUNK_BYTES = 65536
 
@@ -42,7 +42,7 @@ def numbered_lines(chunks: Iterable[bytes], max_line_bytes: int) -> Iterator[tup
     pieces: list[bytes] = []
     kept_bytes = 0
     # The added newline ends a last line that has none.
-    for chunk in chain(as_utf8(chunks), [b"\n"]):
+    for chunk in chain(stream_to_utf8(chunks), [b"\n"]):
         for index, piece in enumerate(chunk.split(b"\n")):
             follows_newline = index > 0
             if follows_newline:

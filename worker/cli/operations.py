@@ -9,11 +9,11 @@ from typing import Any, NoReturn
 import click
 
 from persistence.operations import replays
-from worker.cli import common
+from worker.cli import printing
 from worker.cli.resources import open_actions
-from worker.operations.replaying import Watch
-from worker.runtime.exceptions import Stopped
-from worker.runtime.units import counted
+from worker.operations.replaying import ProgressCallback
+from worker.runtime.exceptions import StopRequested
+from worker.runtime.units import format_count
 
 STALL_WARNING_SECONDS = 10.0
 
@@ -24,13 +24,13 @@ _HIDDEN_SELECTION_KEYS = ("up_to", "correlation_id", "headers")
 def list_operations(limit: int, before: int | None) -> None:
     """Print one page of replays and snapshots, newest first."""
     with open_actions(is_audited=False) as actions:
-        replays.settle_all(*actions.scope)
-        operations = replays.Operations(*actions.scope).latest(limit, before)
-    if common.is_human_output():
+        replays.update_replay_counts(*actions.scope)
+        operations = replays.OperationStore(*actions.scope).latest(limit, before)
+    if printing.is_human_output():
         items = [_terminal_fields(operation) for operation in operations]
     else:
         items = [asdict(operation) for operation in operations]
-    common.print_list(items, _LIST_COLUMNS, "No replays or snapshots.")
+    printing.print_list(items, _LIST_COLUMNS, "No replays or snapshots.")
 
 
 def _terminal_fields(operation: replays.Operation) -> dict[str, Any]:
@@ -57,7 +57,7 @@ def _describe_result(operation: replays.Operation) -> str:
     """Return the counts of a replay or snapshot, such as `3 of 4 applied, 1 rejected`."""
     is_snapshot = "queue" in operation.selection
     if is_snapshot:
-        return f"{counted(operation.sent, 'aggregate')} sent to {operation.selection['queue']}"
+        return f"{format_count(operation.sent, 'aggregate')} sent to {operation.selection['queue']}"
     other_counts = {
         "rejected": operation.rejected,
         "failed again": operation.failed_again,
@@ -71,9 +71,9 @@ def _describe_result(operation: replays.Operation) -> str:
 
 
 @contextmanager
-def operation_progress() -> Iterator[Watch]:
+def operation_progress() -> Iterator[ProgressCallback]:
     """Yield a callback that shows the progress of a replay or snapshot, and handle Ctrl-C."""
-    with common.progress_bar(common.console) as update_bar:
+    with printing.progress_bar(printing.console) as update_bar:
         reporter = _ProgressReporter(update_bar)
         previous_handler = signal.signal(signal.SIGINT, reporter.interrupt)
         try:
@@ -85,9 +85,9 @@ def operation_progress() -> Iterator[Watch]:
 class _ProgressReporter:
     """Shows an operation's progress as a bar on a terminal, or else as one line for each batch."""
 
-    def __init__(self, update_bar: common.UpdateProgress) -> None:
+    def __init__(self, update_bar: printing.UpdateProgress) -> None:
         self._update_bar = update_bar
-        self._has_bar = common.console.is_terminal
+        self._has_bar = printing.console.is_terminal
         self._is_interrupted = False
         self._last_sent_count: int | None = None
         self._was_stalled = False
@@ -105,7 +105,7 @@ class _ProgressReporter:
             Stopped: The user has pressed Ctrl-C.
         """
         if self._is_interrupted:
-            raise Stopped
+            raise StopRequested
         summary = summarize_operation(operation)
         finished_count = operation.sent - operation.waiting + operation.skipped
         self._update_bar(finished_count, operation.asked, summary)
@@ -121,12 +121,12 @@ class _ProgressReporter:
     def _warn_about_stall(self, operation: replays.Operation) -> None:
         warning = f"No progress for {STALL_WARNING_SECONDS:.0f} seconds"
         if operation.waiting:
-            warning += f", with {counted(operation.waiting, 'command')} pending"
+            warning += f", with {format_count(operation.waiting, 'command')} pending"
         self._print(f"{warning}. Check that a relay and a consumer are running.")
         self._print("Ctrl-C stops the operation, but does not recall messages that were sent.")
 
     def _print(self, line: str) -> None:
         if self._has_bar:
-            common.console.print(line, markup=False)
+            printing.console.print(line, markup=False)
         else:
             click.echo(line, err=True)

@@ -11,27 +11,27 @@ from typing import Any
 import click
 
 from persistence.engine.database import Database
-from persistence.engine.errors import StorageUnavailable
+from persistence.engine.errors import DatabaseUnavailable
 from persistence.operations.processes import CONSUMER, RELAY
 from persistence.schema.number_check import check_number_columns, guard_number_columns
 from worker.amqp import topology
 from worker.cli.extras import require_extra
 from worker.cli.migrate import migrate_database
-from worker.cli.resources import open_read_only_database, prepare
+from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.composition import compose
 from worker.consumer.consumer import Consumer
 from worker.relay.relay import Relay
-from worker.runtime.backlog_metrics import BACKLOG_DEADLINE, BacklogMetrics
+from worker.runtime.backlog_metrics import BACKLOG_QUERY_TIMEOUT_SECONDS, BacklogMetrics
 from worker.runtime.exceptions import BrokerUnavailable, SettingsError
 from worker.runtime.health import Health
-from worker.runtime.health_server import listen, serve
+from worker.runtime.health_server import open_listening_socket, start_health_server
 from worker.runtime.metrics import Metrics
-from worker.runtime.presence import DEADLINE, Presence
+from worker.runtime.presence import STATUS_WRITE_TIMEOUT_SECONDS, StatusReporter
 from worker.runtime.schema_check import require_schema
-from worker.runtime.stop import StopFlag, leave_threads
-from worker.runtime.supervisor import Child, kill_all, supervise
-from worker.runtime.tracing import tracing_of
-from worker.runtime.watchdog import LEEWAY, Watchdog, patience
+from worker.runtime.stop import StopFlag, exit_if_threads_remain
+from worker.runtime.supervisor import ChildProcess, kill_all, supervise
+from worker.runtime.tracing import configure_tracing
+from worker.runtime.watchdog import FALLBACK_KILL_DELAY_SECONDS, Watchdog, hang_timeout_seconds
 from worker.settings import Settings
 
 MAX_PORT_NUMBER = 65535
@@ -42,21 +42,21 @@ GC_THRESHOLD_ALLOCATIONS = 200_000
 
 def run_supervisor(consumer_count: int) -> None:
     """Run consumers and a relay as child processes, and restart each one that exits."""
-    settings = prepare("run")
+    settings = load_settings_and_logging("run")
     child_names = [f"consume-{number}" for number in range(1, consumer_count + 1)]
     child_names.append("relay")
     health_ports = _assign_health_ports(settings, child_names)
     _check_configuration(settings)
 
-    hang_seconds = patience(settings.heartbeat) + LEEWAY
+    hang_seconds = hang_timeout_seconds(settings.heartbeat) + FALLBACK_KILL_DELAY_SECONDS
     children = []
     for name in child_names:
         command = name.partition("-")[0]
         arguments = [command, "--supervised-by", str(os.getpid())]
         environment = {"HTTP_PORT": str(health_ports[name])} if health_ports else {}
-        children.append(Child(name, arguments, environment, hang_seconds))
+        children.append(ChildProcess(name, arguments, environment, hang_seconds))
     stop = StopFlag(settings.drain_timeout)
-    stop.install(at_once=lambda: kill_all(children))
+    stop.install_signal_handlers(before_forced_exit=lambda: kill_all(children))
     sys.exit(supervise(children, stop, settings.drain_timeout))
 
 
@@ -78,7 +78,7 @@ def _assign_health_ports(settings: Settings, child_names: Sequence[str]) -> dict
         )
     for port in ports.values():
         with _explain_bind_error("HTTP", settings.http_host, port):
-            listen(settings.http_host, port).close()
+            open_listening_socket(settings.http_host, port).close()
     return ports
 
 
@@ -88,8 +88,8 @@ def _check_configuration(settings: Settings) -> None:
     An unreachable database or broker is not an error: the child processes wait for it.
     """
     compose(settings)
-    tracing_of(settings.component_name).finish()
-    ignore_outage = suppress(StorageUnavailable, BrokerUnavailable)
+    configure_tracing(settings.component_name).finish()
+    ignore_outage = suppress(DatabaseUnavailable, BrokerUnavailable)
     with settings.open_database() as database, ignore_outage:
         require_schema(database)
     with ignore_outage, settings.open_broker("run") as broker:
@@ -125,34 +125,40 @@ def _run_monitored(
         pulse_descriptor: The pipe on which this process shows the supervisor that it is alive.
         process_name: The name that the supervisor has assigned, such as `consume-1`.
     """
-    settings = prepare(process_name or command_name)
+    settings = load_settings_and_logging(process_name or command_name)
     component_name = settings.component_name
     stop = StopFlag(settings.drain_timeout, supervisor_pid)
-    stop.install()
+    stop.install_signal_handlers()
     component = compose(settings)
     if not component.database.is_postgresql:
         guard_number_columns(component.database)
-    component.tracing = tracing_of(component_name)
+    component.tracing = configure_tracing(component_name)
     gc.freeze()  # the objects created so far are permanent, so the collector can skip them
     gc.set_threshold(GC_THRESHOLD_ALLOCATIONS)
 
     readiness_timeout = min(READINESS_QUERY_TIMEOUT_SECONDS, settings.database_deadline)
     with (
         Database(settings.database_url, readiness_timeout) as health_database,
-        Database(settings.database_url, BACKLOG_DEADLINE, read_only=True) as backlog_database,
-        Database(settings.database_url, DEADLINE, connections=1) as presence_database,
+        Database(
+            settings.database_url, BACKLOG_QUERY_TIMEOUT_SECONDS, read_only=True
+        ) as backlog_database,
+        Database(
+            settings.database_url, STATUS_WRITE_TIMEOUT_SECONDS, connections=1
+        ) as presence_database,
         component.database,
     ):
         metrics = Metrics(component_name, component.codec.command_types())
         health = Health(health_database, settings.heartbeat, metrics)
-        metrics.add(BacklogMetrics(backlog_database, component_name, health.database_trouble))
-        metrics.ask_counter(
+        metrics.add_collector(
+            BacklogMetrics(backlog_database, component_name, health.find_database_problem)
+        )
+        metrics.add_callback_counter(
             "database_errors", "Errors of the database.", lambda: component.database.errors, "kind"
         )
         if settings.http_port:
             with _explain_bind_error("HTTP", settings.http_host, settings.http_port):
-                serve(health, settings.http_host, settings.http_port)
-        presence = Presence(
+                start_health_server(health, settings.http_host, settings.http_port)
+        presence = StatusReporter(
             presence_database,
             component_name,
             role,
@@ -160,20 +166,22 @@ def _run_monitored(
             health.activity,
             health.states,
         )
-        Watchdog(health, stop, presence, patience(settings.heartbeat), pulse_descriptor).start()
+        Watchdog(
+            health, stop, presence, hang_timeout_seconds(settings.heartbeat), pulse_descriptor
+        ).start()
         presence.start()
         try:
             process_class(component, stop, health).run()
         finally:
-            presence.leave()
-            metrics.summary.tell()
+            presence.stop()
+            metrics.summary.log_and_reset()
             component.tracing.finish()
-    leave_threads()
+    exit_if_threads_remain()
 
 
 def run_console() -> None:
     """Serve the web console until it is stopped."""
-    settings = prepare("console")
+    settings = load_settings_and_logging("console")
     with require_extra("console"):
         from worker.console.server import serve as serve_console  # noqa: PLC0415
         from worker.console.settings import read_console_settings  # noqa: PLC0415
@@ -189,7 +197,9 @@ def run_console() -> None:
 def run_development(trial: bool) -> None:
     """Run `dev`. With `--trial`, only check the saved code and migrate the database."""
     if trial:
-        compose(prepare())  # first, so that invalid code cannot migrate the database
+        compose(
+            load_settings_and_logging()
+        )  # first, so that invalid code cannot migrate the database
         migrate_database()
         return
     with require_extra("console"):

@@ -4,16 +4,16 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 from persistence.engine.database import Database
-from persistence.messages.dead_letters import fill_in
+from persistence.messages.dead_letters import fill_missing_fingerprints
 from persistence.schema.migrating import check_schema
 from worker.cli.actor import actor_name
 from worker.composition import compose
-from worker.operations.actions import Actions
+from worker.operations.actions import OperatorActions
 from worker.runtime.logs import configure_logs
 from worker.settings import Settings, read_settings
 
 
-def prepare(process_name: str | None = None) -> Settings:
+def load_settings_and_logging(process_name: str | None = None) -> Settings:
     """Read the settings from the environment, and configure logging with them.
 
     Args:
@@ -31,14 +31,14 @@ def open_read_only_database(settings: Settings | None = None) -> Iterator[tuple[
     Yields:
         The database, and the component name that identifies this component's rows in it.
     """
-    settings = settings or prepare()
+    settings = settings or load_settings_and_logging()
     with settings.open_database(read_only=True) as database:
         check_schema(database)
         yield database, settings.component_name
 
 
 @contextmanager
-def open_actions(*, is_audited: bool = True) -> Iterator[Actions]:
+def open_actions(*, is_audited: bool = True) -> Iterator[OperatorActions]:
     """Open the database, and yield the operator actions, such as replay and purge.
 
     Dead letters that have no cause yet are assigned one first.
@@ -47,10 +47,10 @@ def open_actions(*, is_audited: bool = True) -> Iterator[Actions]:
         is_audited: Whether the command writes to the audit log, and so needs the user's name.
     """
     actor = actor_name() if is_audited else None
-    component = compose(prepare())
+    component = compose(load_settings_and_logging())
     with (
         component.database as database,
         open_read_only_database(component.settings) as (read_only_database, component_name),
     ):
-        fill_in(database, component_name)
-        yield Actions(component, actor, read_only_database)
+        fill_missing_fingerprints(database, component_name)
+        yield OperatorActions(component, actor, read_only_database)

@@ -6,16 +6,16 @@ from pathlib import Path
 import click
 
 from persistence.config.project import program
-from persistence.schema.writing import Differences
-from worker.cli.resources import prepare
-from worker.cli.shared_options import require_yes
+from persistence.schema.writing import SchemaDifferences
+from worker.cli.resources import load_settings_and_logging
+from worker.cli.shared_options import require_confirmation
 from worker.composition import check_classes
 from worker.scaffold.changes import apply_changes, print_changes
 from worker.scaffold.creation import generate_aggregate
 from worker.scaffold.layout import editable_root
 from worker.scaffold.names import check_not_reserved, parse_name
 from worker.scaffold.new_project import check_project_name, generate_project
-from worker.scaffold.programs import formatted
+from worker.scaffold.programs import format_with_ruff
 from worker.scaffold.removal import plan_removal
 from worker.scaffold.requirement import (
     DISTRIBUTION_NAME,
@@ -73,10 +73,10 @@ def _ask_for_repository() -> str | None:
 def new_migration(text: str, dry_run: bool) -> None:
     """Write a migration that makes the tables match the classes. `text` is its description."""
     root = editable_root()
-    settings = prepare()
+    settings = load_settings_and_logging()
     check_classes(settings)
     with settings.open_database() as database:
-        differences = Differences(database)
+        differences = SchemaDifferences(database)
     if not differences.steps:
         click.echo("No migration is needed: the existing migrations match the classes.")
         return
@@ -103,7 +103,7 @@ def new_aggregate(name: str, dry_run: bool) -> None:
 
 def _format_and_write(root: Path, texts: dict[str, str], next_steps: str, dry_run: bool) -> None:
     """Format the generated files and list them. Unless this is a dry run, write them."""
-    changes = formatted(root, texts)
+    changes = format_with_ruff(root, texts)
     print_changes(root, changes)
     if dry_run:
         click.echo("Nothing was written.")
@@ -116,7 +116,7 @@ def remove_aggregate(name: str, dry_run: bool) -> None:
     """Delete an aggregate's files and entry, after the user has confirmed it."""
     aggregate_name = parse_name(name)
     root = editable_root()
-    settings = prepare()
+    settings = load_settings_and_logging()
     with settings.open_database(read_only=True) as database:
         plan = plan_removal(aggregate_name, database)
     print_changes(root, plan.changes)
@@ -128,7 +128,7 @@ def remove_aggregate(name: str, dry_run: bool) -> None:
 
     if not plan.is_under_git:
         click.echo("This folder is not in a git repository, so deleted files cannot be restored.")
-    require_yes(f"Remove {aggregate_name.package}?")
+    require_confirmation(f"Remove {aggregate_name.package}?")
     apply_changes(root, plan.changes)
     click.echo(
         f"Any further commands for {aggregate_name.package} will become dead letters."

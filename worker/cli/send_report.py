@@ -11,13 +11,13 @@ from rich.text import Text
 from persistence.config.project import program
 from schemas.errors import Undecodable
 from worker.amqp.wire import Message
-from worker.cli.watch import show_event
-from worker.operations.drafts import Draft
-from worker.operations.events import content_of
-from worker.operations.sending import FULL, is_refusal
+from worker.cli.watch import print_event
+from worker.operations.drafts import CommandDraft
+from worker.operations.events import describe_message
+from worker.operations.sending import QUEUE_FULL_MESSAGE, is_rejection_or_failure
 from worker.runtime.exceptions import BrokerUnavailable
-from worker.runtime.showing import harmless, json_text
-from worker.runtime.units import counted
+from worker.runtime.showing import escape_line, json_text
+from worker.runtime.units import format_count
 
 error_console = Console(stderr=True)
 
@@ -52,7 +52,7 @@ class SendReport:
         self._counts_by_result["invalid"] += 1
         self._add_line_failure(line_number, str(error))
 
-    def add_confirm(self, command: Draft, is_accepted: bool) -> None:
+    def add_confirm(self, command: CommandDraft, is_accepted: bool) -> None:
         """Report that the broker has accepted or refused a command.
 
         Raises:
@@ -65,13 +65,13 @@ class SendReport:
             return
         self._counts_by_result["refused by the broker"] += 1
         if not self.reads_stdin:
-            raise BrokerUnavailable(FULL)
-        self._add_line_failure(command.line, FULL)
+            raise BrokerUnavailable(QUEUE_FULL_MESSAGE)
+        self._add_line_failure(command.line, QUEUE_FULL_MESSAGE)
 
-    def add_outcome(self, command: Draft, outcome: Message) -> None:
+    def add_outcome(self, command: CommandDraft, outcome: Message) -> None:
         """Report the outcome message that has arrived for a command."""
         self._counts_by_result[outcome.type or "?"] += 1
-        if is_refusal(outcome):
+        if is_rejection_or_failure(outcome):
             self.failure_count += 1
         self._print_result(command, outcome)
 
@@ -79,7 +79,7 @@ class SendReport:
         """Report the commands that had no outcome within the timeout."""
         self.failure_count += command_count
         _print_error(
-            f"No outcome within {timeout_seconds:g} s for {counted(command_count, 'command')}."
+            f"No outcome within {timeout_seconds:g} s for {format_count(command_count, 'command')}."
             " A command that was sent may still be applied."
         )
         _print_error(f"Run `{program()} waiting groups` to see which commands wait, and why.")
@@ -88,24 +88,24 @@ class SendReport:
         """Print the counts by result to standard error, apart from the output for programs."""
         _print_error(f"{self}.")
 
-    def _print_result(self, command: Draft, outcome: Message | None = None) -> None:
+    def _print_result(self, command: CommandDraft, outcome: Message | None = None) -> None:
         if self.as_json:
             item = {
                 "line": command.line,
                 "type": command.type,
                 "command_id": command.command_id,
                 "body": command.content,
-                "outcome": content_of(outcome) if outcome else None,
+                "outcome": describe_message(outcome) if outcome else None,
             }
             click.echo(json_text(item))
         elif self.reads_stdin:
-            if outcome and is_refusal(outcome):
+            if outcome and is_rejection_or_failure(outcome):
                 body = json.loads(outcome.body)
                 _print_error(
                     f"line {command.line}: {outcome.type} {body['code']}: {body['reason']}"
                 )
         elif outcome:
-            show_event(outcome)
+            print_event(outcome)
         else:
             click.echo(json_text(command.content))
 
@@ -116,4 +116,4 @@ class SendReport:
 
 def _print_error(text: str) -> None:
     """Print one line to standard error, with control characters escaped."""
-    error_console.print(Text(harmless(text)), soft_wrap=True)
+    error_console.print(Text(escape_line(text)), soft_wrap=True)

@@ -10,23 +10,23 @@ from typing import IO, Any
 
 import click
 
-from persistence.config.text_files import whole_as_utf8
+from persistence.config.text_files import to_utf8
 from schemas.codec import Codec
 from schemas.errors import Undecodable
-from schemas.fields.json_numbers import read_float
-from schemas.json_body import parse
-from worker.cli import common
+from schemas.fields.json_numbers import parse_json_float
+from schemas.json_body import parse_json_body
+from worker.cli import printing
 from worker.cli.actor import actor_name
 from worker.cli.input_lines import numbered_lines, read_chunks
 from worker.cli.json_lines import require_json_lines
-from worker.cli.resources import prepare
+from worker.cli.resources import load_settings_and_logging
 from worker.cli.send_report import SendReport, error_console
 from worker.cli.shared_options import is_json_requested
 from worker.composition import compose
-from worker.operations.actions import record_if_reachable
-from worker.operations.drafts import Draft, draft
-from worker.operations.sending import Sender
-from worker.runtime.showing import harmless
+from worker.operations.actions import audit_if_database_reachable
+from worker.operations.drafts import CommandDraft, draft_command
+from worker.operations.sending import CommandSender
+from worker.runtime.showing import escape_line
 
 STDIN = 0  # the file descriptor
 BROKER_POLL_SECONDS = 0.05
@@ -41,23 +41,23 @@ def send_commands(
     timeout_seconds: float,
 ) -> None:
     """Validate and publish commands, and exit with status 1 if any of them did not succeed."""
-    settings = prepare()
+    settings = load_settings_and_logging()
     actor = actor_name()
     codec = compose(settings).codec
     has_dash = fields == ("-",) or (type == "-" and not fields)  # `send TYPE -` or `send -`
     reads_stdin = has_dash and not file
     command = None
     if not reads_stdin:
-        command = _draft_or_sentence(codec, type, fields, file, version)
+        command = _command_from_arguments(codec, type, fields, file, version)
     command_id = command.command_id if command else None
-    record_if_reachable(settings, "send", {"type": type, "command_id": command_id}, actor)
+    audit_if_database_reachable(settings, "send", {"type": type, "command_id": command_id}, actor)
 
     report = SendReport(
         reads_stdin=reads_stdin, waits_for_outcomes=wait, as_json=is_json_requested()
     )
     with settings.open_broker("send") as broker:
         on_outcome = report.add_outcome if wait else None
-        sender = Sender(broker, settings.command_queue, report.add_confirm, on_outcome)
+        sender = CommandSender(broker, settings.command_queue, report.add_confirm, on_outcome)
         if command:
             sender.send(command)
             _wait_for_results(sender, report, timeout_seconds, after_poll=lambda: None)
@@ -71,7 +71,7 @@ def send_commands(
 
 
 def _send_stdin(
-    sender: Sender,
+    sender: CommandSender,
     report: SendReport,
     codec: Codec,
     type: str,
@@ -86,7 +86,7 @@ def _send_stdin(
     # The connection is served while the input is idle, so that confirms and heartbeats go on.
     chunks = read_chunks(STDIN, while_idle=lambda: sender.step(BROKER_POLL_SECONDS))
     lines = numbered_lines(chunks, max_line_bytes)
-    with common.progress_bar(error_console) as update_bar:
+    with printing.progress_bar(error_console) as update_bar:
 
         def show_progress() -> None:
             update_bar(done_bytes, total_bytes, report)
@@ -105,37 +105,40 @@ def _send_stdin(
 
 def _command_from_line(
     codec: Codec, type: str, version: int, line: bytes, max_line_bytes: int
-) -> Draft:
+) -> CommandDraft:
     """Build a command from a line of JSON. If `type` is `-`, the line must contain the type."""
     if len(line) > max_line_bytes:
         reason = f"The line has more than {max_line_bytes} bytes (MAX_MESSAGE_BYTES)."
         raise Undecodable("too-large", reason)
-    content = parse(line)
+    content = parse_json_body(line)
     if type == "-":
         type = str(content.pop("type", ""))
-    return draft(codec, type, content, version)
+    return draft_command(codec, type, content, version)
 
 
 def _wait_for_results(
-    sender: Sender, report: SendReport, timeout_seconds: float, after_poll: Callable[[], None]
+    sender: CommandSender,
+    report: SendReport,
+    timeout_seconds: float,
+    after_poll: Callable[[], None],
 ) -> None:
     """Wait for all confirms and requested outcomes. Each outcome restarts the timeout."""
     sender.finish()
-    pending_count = len(sender.open)
+    pending_count = len(sender.pending_commands)
     deadline = monotonic() + timeout_seconds
-    while sender.open and monotonic() < deadline:
+    while sender.pending_commands and monotonic() < deadline:
         sender.step(BROKER_POLL_SECONDS)
-        if len(sender.open) < pending_count:
-            pending_count = len(sender.open)
+        if len(sender.pending_commands) < pending_count:
+            pending_count = len(sender.pending_commands)
             deadline = monotonic() + timeout_seconds
         after_poll()
-    if sender.open:
-        report.add_timeout(len(sender.open), timeout_seconds)
+    if sender.pending_commands:
+        report.add_timeout(len(sender.pending_commands), timeout_seconds)
 
 
-def _draft_or_sentence(
+def _command_from_arguments(
     codec: Codec, type: str, fields: tuple[str, ...], file: IO[bytes] | None, version: int
-) -> Draft:
+) -> CommandDraft:
     """Build one command from `FIELD=VALUE` arguments or from a JSON file.
 
     Raises:
@@ -145,16 +148,16 @@ def _draft_or_sentence(
         raise click.UsageError("FIELD=VALUE arguments and --file cannot be used together.")
     try:
         if file:
-            content = parse(whole_as_utf8(file.read()))
-            return draft(codec, type, content, version)
+            content = parse_json_body(to_utf8(file.read()))
+            return draft_command(codec, type, content, version)
         content = dict(_parse_field_argument(argument) for argument in fields)
         # Only values given with "=" are converted to the schema's type. A name given with ":="
         # still ends with its colon here, so it matches no key of the content.
         names_as_written = {argument.partition("=")[0] for argument in fields}
         names_to_convert = names_as_written & content.keys()
-        return draft(codec, type, content, version, names_to_convert)
+        return draft_command(codec, type, content, version, names_to_convert)
     except Undecodable as error:
-        raise click.ClickException(harmless(str(error))) from error
+        raise click.ClickException(escape_line(str(error))) from error
 
 
 def _parse_field_argument(argument: str) -> tuple[str, Any]:
@@ -165,7 +168,7 @@ def _parse_field_argument(argument: str) -> tuple[str, Any]:
     if not name.endswith(":"):
         return name, value
     try:
-        return name.removesuffix(":"), json.loads(value, parse_float=read_float)
+        return name.removesuffix(":"), json.loads(value, parse_float=parse_json_float)
     except ValueError as error:
         raise click.UsageError(
             f"{value!r} is not JSON. To send a string, use = instead of :=."

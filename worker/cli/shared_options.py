@@ -18,7 +18,7 @@ def is_json_requested() -> bool:
     return bool(shared_option("as_json"))
 
 
-def require_yes(question: str) -> None:
+def require_confirmation(question: str) -> None:
     """Ask the user for confirmation, unless `--yes` was given.
 
     Raises:

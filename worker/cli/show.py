@@ -8,15 +8,15 @@ import click
 
 from domain.exceptions import NotFound
 from persistence.schema.migrating import check_schema
-from worker.cli import common
+from worker.cli import printing
 from worker.cli.actor import record_read_access
-from worker.cli.resources import prepare
+from worker.cli.resources import load_settings_and_logging
 from worker.composition import compose
 
 
 def show_aggregate(type_words: tuple[str, ...], aggregate_id: UUID) -> None:
     """Print the query handler's view of the aggregate with this id."""
-    component = compose(prepare())
+    component = compose(load_settings_and_logging())
     aggregates_by_type = {aggregate.name: aggregate for aggregate in component.aggregates}
     aggregate_type = _resolve_aggregate_type(type_words, aggregates_by_type)
     with component.read_database() as database:
@@ -33,7 +33,7 @@ def show_aggregate(type_words: tuple[str, ...], aggregate_id: UUID) -> None:
     for field in fields(view):
         if field.name != "id":
             content[field.name] = getattr(view, field.name)
-    common.print_item(content, content)
+    printing.print_item(content, content)
 
 
 def _resolve_aggregate_type(type_words: tuple[str, ...], known_types: Collection[str]) -> str:

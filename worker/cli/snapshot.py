@@ -8,16 +8,16 @@ import click
 from persistence.operations import replays, states
 from worker.cli.operations import operation_progress, summarize_operation
 from worker.cli.resources import open_actions
-from worker.operations.actions import LOOK_AGAIN
-from worker.runtime.exceptions import Stopped
+from worker.operations.actions import RELAY_POLL_INTERVAL_SECONDS
+from worker.runtime.exceptions import StopRequested
 
 
 def send_snapshot(queue: str, aggregates: tuple[str, ...]) -> None:
     """Request a snapshot, and show its progress until it ends or the user presses Ctrl-C."""
     with open_actions() as actions:
         operation_id = actions.snapshot(queue, aggregates)
-        operations = replays.Operations(*actions.scope)
-        with suppress(Stopped):
+        operations = replays.OperationStore(*actions.scope)
+        with suppress(StopRequested):
             _wait_for_snapshot(operations, operation_id)
         operations.stop(operation_id)  # has an effect only if the user interrupted the wait
         operation = operations.find(operation_id)
@@ -30,7 +30,7 @@ def send_snapshot(queue: str, aggregates: tuple[str, ...]) -> None:
         )
 
 
-def _wait_for_snapshot(operations: replays.Operations, operation_id: int) -> None:
+def _wait_for_snapshot(operations: replays.OperationStore, operation_id: int) -> None:
     """Poll a snapshot and show its progress for as long as it is running."""
     sent_count = 0
     last_progress_at = monotonic()
@@ -41,5 +41,5 @@ def _wait_for_snapshot(operations: replays.Operations, operation_id: int) -> Non
                 sent_count = operation.sent
                 last_progress_at = monotonic()
             report_progress(operation, monotonic() - last_progress_at)
-            sleep(LOOK_AGAIN)
+            sleep(RELAY_POLL_INTERVAL_SECONDS)
             operation = operations.find(operation_id)

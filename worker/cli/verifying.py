@@ -10,19 +10,19 @@ from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.schema.number_check import check_number_columns
 from worker.aggregate_entry import Aggregate
-from worker.cli import common
-from worker.cli.resources import open_read_only_database, prepare
+from worker.cli import printing
+from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.cli.shared_options import is_json_requested
-from worker.composition import aggregates_of_environment, compose
+from worker.composition import compose, load_aggregates
 from worker.runtime.logger import log
-from worker.runtime.showing import harmless, json_text
-from worker.runtime.units import counted
-from worker.verification import check_all, check_sample, describe
+from worker.runtime.showing import escape_line, json_text
+from worker.runtime.units import format_count
+from worker.verification import check_all_stored, check_sample, describe_problem
 
 
 def verify_stored_aggregates(names: tuple[str, ...]) -> None:
     """Load the stored aggregates, print each problem, and exit with status 1 if there is any."""
-    settings = prepare()
+    settings = load_settings_and_logging()
     aggregates = _select_aggregates(compose(settings).aggregates, names)
     checked_count = 0
     faulty_count = 0
@@ -30,13 +30,13 @@ def verify_stored_aggregates(names: tuple[str, ...]) -> None:
     with open_read_only_database(settings) as (database, _):
         check_number_columns(database)
         for aggregate in aggregates:
-            for page in check_all(aggregate, database):
+            for page in check_all_stored(aggregate, database):
                 checked_count += page.aggregate_count
                 faulty_count += len({problem.aggregate_id for problem in page.problems})
                 for problem in page.problems:
-                    printer.add(describe(aggregate, problem))
+                    printer.add(describe_problem(aggregate, problem))
     printer.finish()
-    summary = f"Checked {counted(checked_count, 'aggregate')}"
+    summary = f"Checked {format_count(checked_count, 'aggregate')}"
     if not faulty_count:
         click.echo(f"{summary}: no problems.", err=True)
         return
@@ -47,7 +47,7 @@ def verify_stored_aggregates(names: tuple[str, ...]) -> None:
 def warn_about_stored_aggregates(database: Database) -> None:
     """Check stored aggregates for a few seconds, and log a warning for each kind of problem."""
     try:
-        warnings = check_sample(aggregates_of_environment(), database)
+        warnings = check_sample(load_aggregates(), database)
     except PersistenceError as error:
         log.warning("stored aggregates could not be checked", error=str(error))
         return
@@ -75,13 +75,13 @@ class _ProblemPrinter:
 
     def __init__(self) -> None:
         self._is_json_array = is_json_requested()
-        self._is_human_output = common.is_human_output()
+        self._is_human_output = printing.is_human_output()
         self._is_empty = True
 
     def add(self, problem: dict[str, Any]) -> None:
         if self._is_human_output:
             column = ".".join(filter(None, (problem["table"], problem["field"])))
-            click.echo(harmless(f"{problem['id']}  {column}  {problem['reason']}"))
+            click.echo(escape_line(f"{problem['id']}  {column}  {problem['reason']}"))
         elif self._is_json_array:
             separator = "[" if self._is_empty else ","
             click.echo(f"{separator}\n  {json_text(problem)}", nl=False)

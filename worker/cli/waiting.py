@@ -8,15 +8,15 @@ from uuid import UUID
 
 import click
 
-from persistence.operations.waiting import Waiting
-from worker.cli import common
+from persistence.operations.waiting import WaitingCommands
+from worker.cli import printing
 from worker.cli.actor import record_read_access
-from worker.cli.resources import open_actions, open_read_only_database, prepare
-from worker.cli.shared_options import require_yes
+from worker.cli.resources import load_settings_and_logging, open_actions, open_read_only_database
+from worker.cli.shared_options import require_confirmation
 from worker.composition import compose
 from worker.operations import waiting
-from worker.operations.actions import Actions
-from worker.runtime.units import counted
+from worker.operations.actions import OperatorActions
+from worker.runtime.units import format_count
 
 _COMMAND_COLUMNS = ("id", "due_at", "error", "reason", "type", "attempt")
 _CAUSE_COLUMNS = ("id", "commands", "since", "reason", "error", "type")
@@ -24,25 +24,25 @@ _CAUSE_COLUMNS = ("id", "commands", "since", "reason", "error", "type")
 
 def list_waiting_commands(type: str | None, since: timedelta | None, limit: int) -> None:
     """Print the waiting commands that match the filters, in the order of their due times."""
-    component = compose(prepare())
+    component = compose(load_settings_and_logging())
     with open_read_only_database(component.settings) as (database, component_name):
-        rows = Waiting(database, component_name, type, since).soonest(limit)
+        rows = WaitingCommands(database, component_name, type, since).due_next(limit)
     # Only an error text can quote a message, so the other commands need no audit entry.
     ids_with_error = [row.id for row in rows if row.error]
     if ids_with_error:
         record_read_access(commands=ids_with_error)
-    items = [waiting.described(component, row) for row in rows]
-    if common.is_human_output():
+    items = [waiting.describe_waiting_command(component, row) for row in rows]
+    if printing.is_human_output():
         items = [{**item, "due_at": item["due_at"] or "its turn"} for item in items]
-    common.print_list(items, _COMMAND_COLUMNS, "No waiting commands.")
+    printing.print_list(items, _COMMAND_COLUMNS, "No waiting commands.")
 
 
 def list_waiting_causes(type: str | None, since: timedelta | None, limit: int) -> None:
     """Print the causes for which commands wait, most frequent first."""
     with open_read_only_database() as (database, component_name):
-        causes = Waiting(database, component_name, type, since).causes()
+        causes = WaitingCommands(database, component_name, type, since).causes()
     items = [cause._asdict() for cause in causes[:limit]]
-    common.print_list(items, _CAUSE_COLUMNS, "No waiting commands.")
+    printing.print_list(items, _CAUSE_COLUMNS, "No waiting commands.")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -71,11 +71,11 @@ class _CommandSelection:
         """The filter options, under the names that the audit log records."""
         return {"cause": self.cause, "type": self.type, "since": self.since}
 
-    def find_ids(self, actions: Actions) -> list[UUID]:
+    def find_ids(self, actions: OperatorActions) -> list[UUID]:
         """Return the given ids without duplicates, or the ids that match the filters."""
         if self.ids:
             return list(dict.fromkeys(self.ids))
-        return Waiting(*actions.scope, self.type, self.since).ids(self.cause)
+        return WaitingCommands(*actions.scope, self.type, self.since).ids(self.cause)
 
 
 def make_commands_due_now(**options: Any) -> None:
@@ -98,8 +98,8 @@ def _change_due_time(
     with open_actions() as actions:
         ids = selection.find_ids(actions)
         if len(ids) > 1:
-            require_yes(question_template.format(counted(len(ids), "command")))
-        unchanged_ids = actions.hurry(ids, due, **selection.filters)
+            require_confirmation(question_template.format(format_count(len(ids), "command")))
+        unchanged_ids = actions.reschedule(ids, due, **selection.filters)
         problems = _explain_unchanged_commands(actions, selection, unchanged_ids)
     _print_result(result_template, len(ids) - len(unchanged_ids), problems)
 
@@ -110,15 +110,15 @@ def cancel_commands(**options: Any) -> None:
     with open_actions() as actions:
         ids = selection.find_ids(actions)
         if ids:  # ask even for one command, because a cancelled command does not wait again
-            require_yes(f"Cancel {counted(len(ids), 'command')}?")
-        with common.console.status("Cancelling"):
+            require_confirmation(f"Cancel {format_count(len(ids), 'command')}?")
+        with printing.console.status("Cancelling"):
             unchanged_ids = actions.cancel(ids, **selection.filters)
         problems = _explain_unchanged_commands(actions, selection, unchanged_ids)
     _print_result("Cancelled {}.", len(ids) - len(unchanged_ids), problems)
 
 
 def _explain_unchanged_commands(
-    actions: Actions, selection: _CommandSelection, unchanged_ids: Sequence[UUID]
+    actions: OperatorActions, selection: _CommandSelection, unchanged_ids: Sequence[UUID]
 ) -> list[str]:
     """Return a message for each command that was selected by its id but could not be changed."""
     if not selection.ids:
@@ -126,13 +126,13 @@ def _explain_unchanged_commands(
         return []
     problems = []
     for command_id in unchanged_ids:
-        reason = waiting.why_left(actions.waiting.find(command_id))
+        reason = waiting.explain_unchanged_command(actions.waiting.find(command_id))
         problems.append(f"{command_id} {reason}.")
     return problems
 
 
 def _print_result(template: str, changed_count: int, problems: Sequence[str]) -> None:
     """Print how many commands were changed, and then fail if there are problems."""
-    click.echo(template.format(counted(changed_count, "command")))
+    click.echo(template.format(format_count(changed_count, "command")))
     if problems:
         raise click.ClickException(" ".join(problems))

@@ -13,15 +13,15 @@ from starlette.routing import Mount, Route
 from starlette.staticfiles import StaticFiles
 
 from domain.exceptions import NotFound
-from persistence.config.masking import without_secrets
-from persistence.engine.errors import PersistenceError, StorageUnavailable, TooSlow
+from persistence.config.masking import mask_secrets
+from persistence.engine.errors import DatabaseUnavailable, PersistenceError, StatementTimeout
 from schemas.errors import Undecodable
 from worker.console.errors import RequestError
 from worker.console.guard import SecurityMiddleware
 from worker.console.request import JSON_MEDIA_TYPE, ConsoleRequest
 from worker.console.roles import BODIES
-from worker.console.routes import PAGES, ConsoleRoute
-from worker.console.state import AppState
+from worker.console.routes import ROUTES, ConsoleRoute
+from worker.console.state import ConsoleState
 from worker.runtime import exceptions
 from worker.runtime.showing import json_text
 
@@ -31,8 +31,8 @@ HTTP_STATUS_BY_EXCEPTION: dict[type[Exception], int] = {
     NotFound: 404,
     Undecodable: 422,
     exceptions.NotReplayable: 409,
-    exceptions.Missing: 404,
-    exceptions.Unusable: 422,
+    exceptions.ItemNotFound: 404,
+    exceptions.InvalidInput: 422,
     exceptions.QueueMissing: 503,
     exceptions.BrokerUnavailable: 503,
     exceptions.Unsendable: 422,
@@ -40,7 +40,7 @@ HTTP_STATUS_BY_EXCEPTION: dict[type[Exception], int] = {
 }
 
 
-def make_app(state: AppState) -> Starlette:
+def make_app(state: ConsoleState) -> Starlette:
     """Build the ASGI application. It starts the sampler, and closes the state on shutdown."""
 
     @asynccontextmanager
@@ -52,9 +52,9 @@ def make_app(state: AppState) -> Starlette:
     static_files = Mount("/static", StaticFiles(packages=[("worker.console", "static")]))
     routes = [
         Route(route.path, partial(_handle_request, route), methods=[route.method])
-        for route in PAGES
+        for route in ROUTES
     ]
-    public_paths = {route.path for route in PAGES if not route.roles}
+    public_paths = {route.path for route in ROUTES if not route.roles}
     expected_errors = (RequestError, *HTTP_STATUS_BY_EXCEPTION)
     app = Starlette(
         routes=[static_files, *routes],
@@ -85,7 +85,7 @@ async def _handle_request(route: ConsoleRoute, starlette_request: Request) -> Re
     return await run_in_threadpool(route.handler, request)
 
 
-async def run_slow_handler(state: AppState, handler: Callable[[], Response]) -> Response:
+async def run_slow_handler(state: ConsoleState, handler: Callable[[], Response]) -> Response:
     """Run a slow handler once a search slot is free. A waiting request occupies no thread."""
     if state.pending_searches >= MAX_PENDING_SEARCHES:
         raise RequestError(503, "Too many searches go on: try again soon.")
@@ -104,23 +104,23 @@ def _respond_with_error(starlette_request: Request, exception: Exception) -> Res
     data: dict[str, object] = {"error": str(error)}
     if request.wants_html:
         data["fields"] = list(error.field_errors)
-        is_slow_query = isinstance(exception, TooSlow)
-        data["is_away"] = isinstance(exception, StorageUnavailable) and not is_slow_query
+        is_slow_query = isinstance(exception, StatementTimeout)
+        data["is_away"] = isinstance(exception, DatabaseUnavailable) and not is_slow_query
         return request.render("error.html", data, error.status)
     if error.field_errors:
         data["errors"] = error.field_errors
     return Response(json_text(data), error.status, media_type=JSON_MEDIA_TYPE)
 
 
-def _as_request_error(exception: Exception, state: AppState) -> RequestError:
+def _as_request_error(exception: Exception, state: ConsoleState) -> RequestError:
     """Choose the HTTP status and the user's message for an expected exception."""
     if isinstance(exception, RequestError):
         return exception
-    if isinstance(exception, TooSlow):
+    if isinstance(exception, StatementTimeout):
         message = "The database takes too long for this: choose less, by kind or time."
         return RequestError(503, message)
-    message = without_secrets(str(exception))
-    if isinstance(exception, StorageUnavailable):
+    message = mask_secrets(str(exception))
+    if isinstance(exception, DatabaseUnavailable):
         down_since = state.sampler.database_down_since
         outage = f"has been away since {down_since:%H:%M} UTC" if down_since else "is away"
         return RequestError(503, f"The database {outage}: {message}")

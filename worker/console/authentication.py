@@ -12,7 +12,7 @@ from typing import NamedTuple
 from worker.console.roles import ALL_ROLES
 from worker.console.settings import ConsoleSettings
 from worker.console.tokens import Token, read_tokens_file
-from worker.consumer.log_lines import IN_DEV
+from worker.consumer.log_lines import IS_STARTED_BY_DEV
 from worker.runtime.exceptions import SettingsError
 from worker.runtime.logger import log
 
@@ -71,7 +71,7 @@ class Authenticator:
         """
         if self._settings.has_no_tokens:
             return Token(None, ALL_ROLES)
-        if IN_DEV:
+        if IS_STARTED_BY_DEV:
             return self._user_for_dev_session(session_id)
         session = self._sessions.get(session_id)
         if session is None or monotonic() >= session.expires_at:
@@ -89,7 +89,7 @@ class Authenticator:
         if len(self._sessions) >= MAX_SESSIONS:
             oldest_id = next(iter(self._sessions))
             del self._sessions[oldest_id]
-        new_id = _dev_session_id(secret) if IN_DEV else token_urlsafe(32)
+        new_id = _dev_session_id(secret) if IS_STARTED_BY_DEV else token_urlsafe(32)
         self._sessions[new_id] = LoginSession(now + SESSION_LIFETIME_SECONDS, secret)
         return new_id
 

@@ -2,7 +2,7 @@
 
 from urllib.parse import parse_qsl
 
-from schemas.json_body import parse
+from schemas.json_body import parse_json_body
 from worker.console.errors import RequestError
 from worker.runtime.showing import json_text
 
@@ -18,7 +18,7 @@ def parse_form_fields(body: bytes, max_fields: int) -> list[tuple[str, str]]:
 def parse_json_fields(body: bytes, max_fields: int) -> list[tuple[str, str]]:
     """Parse a JSON object into the fields of an equivalent form. A list repeats its field."""
     fields: list[tuple[str, str]] = []
-    for name, value in parse(body).items():
+    for name, value in parse_json_body(body).items():
         items = value if isinstance(value, list) else [value]
         for item in items:
             if len(fields) == max_fields:

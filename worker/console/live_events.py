@@ -5,9 +5,9 @@ from dataclasses import dataclass, field
 from threading import Event, Lock, Thread
 from uuid import UUID
 
-from persistence.config.masking import without_secrets
-from persistence.operations.waiting import SMALL
-from worker.amqp.listening import tail
+from persistence.config.masking import mask_secrets
+from persistence.operations.waiting import MAX_LISTED_BODY_BYTES
+from worker.amqp.listening import listen_to_exchange
 from worker.operations import events as events_module
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.settings import Settings
@@ -20,7 +20,7 @@ THREAD_JOIN_TIMEOUT_SECONDS = 5.0
 
 
 @dataclass(eq=False)
-class Listener:
+class EventListener:
     """The filter and the event buffer of one open page of live events.
 
     Attributes:
@@ -35,25 +35,27 @@ class Listener:
     types: tuple[str, ...] = ()
     aggregate: UUID | None = None
     correlation: str | None = None
-    events: deque[events_module.Event] = field(
+    events: deque[events_module.ReceivedOrStoredEvent] = field(
         default_factory=lambda: deque(maxlen=MAX_BUFFERED_EVENTS)
     )
     dropped_count: int = 0
-    trouble: str | None = None
+    broker_error: str | None = None
 
-    def buffer_if_matching(self, event: events_module.Event) -> None:
+    def buffer_if_matching(self, event: events_module.ReceivedOrStoredEvent) -> None:
         """Buffer an event if it matches the filter. A large body is replaced by `null`."""
-        if not events_module.is_of_interest(event, self.types, self.aggregate, self.correlation):
+        if not events_module.event_matches_filters(
+            event, self.types, self.aggregate, self.correlation
+        ):
             return
         if len(self.events) == MAX_BUFFERED_EVENTS:
             self.dropped_count += 1
-        if len(event.body) > SMALL:
+        if len(event.body) > MAX_LISTED_BODY_BYTES:
             # The JSON parser accepts text as well as bytes.
             event = event._replace(body="null")  # type: ignore[arg-type]
         self.events.append(event)
 
 
-class Live:
+class LiveEventFeed:
     """Consumes the event exchange in a thread, and passes each event to all listeners.
 
     The thread and its broker connection exist only while there is a listener.
@@ -62,12 +64,12 @@ class Live:
     def __init__(self, settings: Settings) -> None:
         self._settings = settings
         # The set is replaced, never changed, so that the thread can iterate without the lock.
-        self._listeners: set[Listener] = set()
+        self._listeners: set[EventListener] = set()
         self._lock = Lock()
         self.closed = Event()
         self.thread: Thread | None = None
 
-    def join(self, listener: Listener) -> bool:
+    def add_listener(self, listener: EventListener) -> bool:
         """Add a listener. Return False if there are too many listeners, or the feed is closed."""
         with self._lock:
             if len(self._listeners) >= MAX_LISTENERS or self.closed.is_set():
@@ -78,7 +80,7 @@ class Live:
                 self.thread.start()
         return True
 
-    def remove_listener(self, listener: Listener) -> None:
+    def remove_listener(self, listener: EventListener) -> None:
         """Stop passing events to a listener."""
         with self._lock:
             self._listeners = self._listeners - {listener}
@@ -100,22 +102,22 @@ class Live:
             try:
                 self._consume_while_needed()
             except BrokerUnavailable as error:
-                reason = without_secrets(str(error))
+                reason = mask_secrets(str(error))
                 self._set_broker_error(f"The broker is away, and asked again: {reason}")
                 self.closed.wait(RECONNECT_DELAY_SECONDS)
 
     def _consume_while_needed(self) -> None:
         """Connect to the broker, and consume events until the last listener has left."""
         with self._settings.open_broker("console") as broker:
-            tail(broker, self._settings.event_exchange, self._dispatch_to_listeners)
+            listen_to_exchange(broker, self._settings.event_exchange, self._dispatch_to_listeners)
             self._set_broker_error(None)
             while self._listeners and not self.closed.is_set():
                 broker.step(BROKER_POLL_SECONDS)
 
     def _set_broker_error(self, message: str | None) -> None:
         for listener in self._listeners:
-            listener.trouble = message
+            listener.broker_error = message
 
-    def _dispatch_to_listeners(self, event: events_module.Event) -> None:
+    def _dispatch_to_listeners(self, event: events_module.ReceivedOrStoredEvent) -> None:
         for listener in self._listeners:
             listener.buffer_if_matching(event)

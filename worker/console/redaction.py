@@ -7,11 +7,11 @@ import re
 from dataclasses import dataclass, replace
 from typing import Any
 
-from persistence.config.masking import without_secrets
+from persistence.config.masking import mask_secrets
 from persistence.messages.dead_letters import DeadLetterView
-from persistence.operations.groups import Group
+from persistence.operations.groups import DeadLetterGroup
 from worker.doctor.findings import Finding
-from worker.operations.letters import content
+from worker.operations.letters import describe_dead_letter
 
 # The parts of dead letters and events that every user may see.
 UNRESTRICTED_DEAD_LETTER_FIELDS = frozenset(
@@ -37,13 +37,13 @@ class Redactor:
                 an exception, does the reason begin with a class name. Other reasons become empty.
         """
         if self.may_see_bodies:
-            return without_secrets(reason or "")
+            return mask_secrets(reason or "")
         if kind != "failed":
             return ""
         exception_class = re.match(r"([A-Za-z_]\w*): ", reason or "")
         return exception_class[1] if exception_class else ""
 
-    def redact_group(self, group: Group) -> Group:
+    def redact_group(self, group: DeadLetterGroup) -> DeadLetterGroup:
         """Return a copy of a dead-letter group with its failure reason redacted for the user."""
         return replace(group, reason=self.redact_reason(group.reason, group.kind))
 
@@ -57,7 +57,7 @@ class Redactor:
         """Return a doctor's finding as a dictionary, redacted for the user and without secrets."""
         if not self.may_see_bodies:
             finding = finding.redacted()
-        return {name: without_secrets(text) for name, text in finding.told().items()}
+        return {name: mask_secrets(text) for name, text in finding.to_dict().items()}
 
     def redact_parameters(self, parameters: dict[str, object]) -> dict[str, object]:
         """Return the parameters of an audit entry or an operation that the user may see."""
@@ -66,7 +66,7 @@ class Redactor:
 
     def redact_dead_letter(self, letter: DeadLetterView) -> dict[str, Any]:
         """Return a dead letter as a dictionary, with None for values that the user may not see."""
-        values = content(letter)
+        values = describe_dead_letter(letter)
         if not self.may_see_bodies:
             values = {
                 name: value if name in UNRESTRICTED_DEAD_LETTER_FIELDS else None

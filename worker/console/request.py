@@ -17,10 +17,10 @@ from worker.console.errors import RequestError, invalid_field_error
 from worker.console.fields import parse_form_fields, parse_json_fields
 from worker.console.redaction import Redactor
 from worker.console.roles import ALL_ROLES, BODIES
-from worker.console.state import AppState
+from worker.console.state import ConsoleState
 from worker.console.templating import TEMPLATES, prefix_links
 from worker.console.tokens import Token
-from worker.operations.actions import Actions, record_if_reachable
+from worker.operations.actions import OperatorActions, audit_if_database_reachable
 from worker.runtime.logger import log
 from worker.runtime.showing import json_text
 
@@ -48,7 +48,7 @@ class ConsoleRequest(Request):
 
     def __init__(self, scope: Scope, receive: Receive = empty_receive) -> None:
         super().__init__(scope, receive)
-        self.app_state: AppState = self.app.state.console
+        self.app_state: ConsoleState = self.app.state.console
         self.client_address = self.client.host if self.client else ""
         self.wants_json = JSON_MEDIA_TYPE in self.headers.get("accept", "")
         self.wants_html = "text/html" in self.headers.get("accept", "")
@@ -64,7 +64,7 @@ class ConsoleRequest(Request):
     @property
     def actor_name(self) -> str:
         """The name for the audit log: the token's name, or else the operating system user's."""
-        return self.user.name or audit.user()
+        return self.user.name or audit.os_user_name()
 
     @property
     def session_id(self) -> str:
@@ -188,9 +188,11 @@ class ConsoleRequest(Request):
 
     # The audit log
 
-    def audited_actions(self) -> Actions:
+    def audited_actions(self) -> OperatorActions:
         """Return the operator actions, which write the user's name to the audit log."""
-        return Actions(self.app_state.component, self.actor_name, self.app_state.read_database)
+        return OperatorActions(
+            self.app_state.component, self.actor_name, self.app_state.read_database
+        )
 
     def audit_body_access(self, **viewed: object) -> None:
         """Record in the audit and in the log that the user is viewing message bodies.
@@ -210,7 +212,9 @@ class ConsoleRequest(Request):
             return
         self.log_body_access(**viewed)
         parameters = {"page": self.url.path, **viewed}
-        record_if_reachable(self.app_state.settings, audit.READ, parameters, self.actor_name)
+        audit_if_database_reachable(
+            self.app_state.settings, audit.READ_ACTION, parameters, self.actor_name
+        )
 
     def log_body_access(self, **viewed: object) -> None:
         """Log that the user is viewing message bodies, without an audit entry."""

@@ -46,7 +46,7 @@ LETTER_SEARCH_FIELDS = ("text", "aggregate")
 
 # Add a new page to the menu in templates/macros.html, to docs/console.md, and to
 # tests/integration/test_console_page.py as well.
-PAGES = (
+ROUTES = (
     ConsoleRoute("GET", "/login", (), login.log_in),
     ConsoleRoute("POST", "/login", (), login.log_in),
     ConsoleRoute("POST", "/logout", (), login.log_out),

@@ -8,17 +8,21 @@ from datetime import UTC, datetime, timedelta
 from threading import Event, Thread
 from time import monotonic
 
-from persistence.config.masking import without_secrets
+from persistence.config.masking import mask_secrets
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
-from persistence.operations.activity import DIED, ENDED, past
-from persistence.operations.groups import Groups
-from persistence.operations.waiting import Waiting
-from persistence.operations.work_status import Work, look_at_work
+from persistence.operations.activity import (
+    COMMANDS_BY_STATUS,
+    DEAD_LETTERS_BY_KIND,
+    count_per_interval,
+)
+from persistence.operations.groups import DeadLetterGroups
+from persistence.operations.waiting import WaitingCommands
+from persistence.operations.work_status import WorkStatus, read_work_status
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import declarations
-from worker.amqp.management import Management
-from worker.amqp.topology import Seen, see
+from worker.amqp.management import ManagementClient
+from worker.amqp.topology import DeclarationStatus, inspect_declaration
 from worker.doctor.broker import explain_broker_error
 from worker.doctor.database import check_schema_version, explain_database_error
 from worker.doctor.findings import BROKER, DATABASE, PROCESSES, TOPOLOGY, WORK, Finding
@@ -27,7 +31,7 @@ from worker.doctor.queues import examine_existence_and_usage
 from worker.doctor.readiness import examine_readiness
 from worker.doctor.report import Report
 from worker.doctor.work import examine_work
-from worker.runtime.exceptions import BrokerUnavailable, NotAnswered
+from worker.runtime.exceptions import BrokerUnavailable, ManagementApiError
 from worker.settings import Settings
 
 SAMPLE_INTERVAL_SECONDS = 5.0
@@ -62,7 +66,7 @@ class Sample:
 
     at: datetime
     rates: dict[str, float] = field(default_factory=dict)
-    work: Work | None = None
+    work: WorkStatus | None = None
     dead: int | None = None
     oldest_waiting: float | None = None
     relay: bool | None = None
@@ -91,7 +95,7 @@ class Sampler(Thread):
         self._settings = settings
         self._database = Database(settings.database_url, QUERY_TIMEOUT_SECONDS, read_only=True)
         self._broker: Broker | None = None
-        self._management = Management(settings)
+        self._management = ManagementClient(settings)
         self._retry_management_at = 0.0
         self._closed = Event()
         self._wake_up = Event()
@@ -145,7 +149,7 @@ class Sampler(Thread):
         sample = Sample(datetime.now(UTC))
         self._measure_broker(report, sample)
         self._measure_database(report, sample)
-        report.take(PROCESSES, examine_readiness(self._settings))
+        report.add_findings(PROCESSES, examine_readiness(self._settings))
         self.first_seen_at = {
             finding.problem_key: self.first_seen_at.get(finding.problem_key, sample.at)
             for finding in report.findings
@@ -175,8 +179,12 @@ class Sampler(Thread):
         """Fill a plot's history for the time before the console started, from the database."""
         now = datetime.now(UTC)
         name = self._settings.component_name
-        results_by_step = past(self._database, name, ENDED, step_seconds, POINTS_PER_PLOT)
-        dead_letters_by_step = past(self._database, name, DIED, step_seconds, POINTS_PER_PLOT)
+        results_by_step = count_per_interval(
+            self._database, name, COMMANDS_BY_STATUS, step_seconds, POINTS_PER_PLOT
+        )
+        dead_letters_by_step = count_per_interval(
+            self._database, name, DEAD_LETTERS_BY_KIND, step_seconds, POINTS_PER_PLOT
+        )
         dead_letter_count = current_dead_letters
         for steps_ago in range(1, max(results_by_step, default=0) + 1):
             dead_letter_count -= dead_letters_by_step[steps_ago - 1].total()
@@ -188,28 +196,32 @@ class Sampler(Thread):
     def _measure_database(self, report: Report, sample: Sample) -> None:
         """Add the database's measurements to the sample, and its findings to the report."""
         name = self._settings.component_name
-        groups = Groups(self._database, name)
+        groups = DeadLetterGroups(self._database, name)
         interval = SAMPLE_INTERVAL_SECONDS
         try:
-            result_counts = past(self._database, name, ENDED, interval, 1)[0]
-            report.take(DATABASE, [check_schema_version(self._database)])
-            work = look_at_work(self._database, name)
-            report.take(WORK, examine_work(work, report.queue_status, groups, self._settings))
+            result_counts = count_per_interval(
+                self._database, name, COMMANDS_BY_STATUS, interval, 1
+            )[0]
+            report.add_findings(DATABASE, [check_schema_version(self._database)])
+            work = read_work_status(self._database, name)
+            report.add_findings(
+                WORK, examine_work(work, report.queue_status, groups, self._settings)
+            )
             dead_letter_count = sum(work.dead_letters.values())
             if not self.last_hour:
                 day_step = interval * SAMPLES_PER_DAY_PLOT_POINT
                 with suppress(PersistenceError):  # The next query reports an outage.
                     self._backfill_history(self.last_hour, interval, dead_letter_count)
                     self._backfill_history(self.last_day, day_step, dead_letter_count)
-            sample.oldest_waiting = Waiting(self._database, name).oldest()
+            sample.oldest_waiting = WaitingCommands(self._database, name).longest_wait_seconds()
             sample.rates = {result: count / interval for result, count in result_counts.items()}
             sample.work = work
             sample.dead = dead_letter_count
             sample.relay = work.relay_works
         except PersistenceError as error:
             finding = explain_database_error(self._database, error, report.queue_status)
-            report.take(DATABASE, [finding])
-            sample.database_error = without_secrets(str(error))
+            report.add_findings(DATABASE, [finding])
+            sample.database_error = mask_secrets(str(error))
 
     def _measure_broker(self, report: Report, sample: Sample) -> None:
         """Add the broker's measurements to the sample, and its findings to the report."""
@@ -218,16 +230,16 @@ class Sampler(Thread):
             self._broker = self._broker or settings.open_broker("console")
             self._broker.step()
             states = {
-                declaration.name: see(self._broker, declaration)
+                declaration.name: inspect_declaration(self._broker, declaration)
                 for declaration in declarations(settings)
             }
         except BrokerUnavailable as error:
             self._disconnect_from_broker()
-            report.take(BROKER, [explain_broker_error(settings, error)])
-            sample.broker_error = without_secrets(str(error))
+            report.add_findings(BROKER, [explain_broker_error(settings, error)])
+            sample.broker_error = mask_secrets(str(error))
             return
         for state in states.values():
-            report.take(TOPOLOGY, examine_existence_and_usage(state, settings))
+            report.add_findings(TOPOLOGY, examine_existence_and_usage(state, settings))
         status = self._read_queue_status(states[settings.command_queue])
         report.queue_status = status
         if status:
@@ -235,12 +247,12 @@ class Sampler(Thread):
             sample.consumers = status.consumers
             sample.held = status.unacknowledged
 
-    def _read_queue_status(self, queue: Seen) -> QueueStatus | None:
+    def _read_queue_status(self, queue: DeclarationStatus) -> QueueStatus | None:
         """Read the queue's counts. After the management API fails, do without it for a while."""
         if monotonic() >= self._retry_management_at:
             try:
                 return read_queue_status(queue, self._management)
-            except NotAnswered:
+            except ManagementApiError:
                 self._retry_management_at = monotonic() + MANAGEMENT_API_RETRY_SECONDS
         return read_queue_status(queue, None)
 

@@ -4,8 +4,8 @@ import json
 from typing import Any
 
 from worker.contract.page import types_of
-from worker.operations.drafts import json_or_text
-from worker.runtime.showing import pretty
+from worker.operations.drafts import parse_json_or_keep_text
+from worker.runtime.showing import pretty_json
 
 Schema = dict[str, Any]
 
@@ -13,7 +13,7 @@ Schema = dict[str, Any]
 FORM_FIELD_PREFIX = "field."
 
 
-def fields_of(schema: Schema, id_name: str = "command_id") -> list[dict[str, Any]]:
+def form_fields_for_schema(schema: Schema, id_name: str = "command_id") -> list[dict[str, Any]]:
     """Describe a form field for each property of a command's JSON Schema.
 
     The command id, whose property is named `id_name`, gets no field, because it is generated.
@@ -42,7 +42,7 @@ def _describe_form_field(name: str, schema: Schema, *, is_required: bool) -> dic
         "is_required": is_required,
         "kind": kind,
         "about": schema.get("description", ""),
-        "example": example if isinstance(example, str) else pretty(example),
+        "example": example if isinstance(example, str) else pretty_json(example),
         "choices": choices,
     }
 
@@ -58,7 +58,7 @@ def _choices_as_text(schema: Schema) -> list[str]:
     return [json.dumps(value) for value in values]
 
 
-def content_of(schema: Schema, form: dict[str, str]) -> dict[str, Any]:
+def body_from_form(schema: Schema, form: dict[str, str]) -> dict[str, Any]:
     """Build a command's body from a submitted form.
 
     Empty fields are left out. A field is parsed as JSON unless its schema asks for a string.
@@ -69,7 +69,7 @@ def content_of(schema: Schema, form: dict[str, str]) -> dict[str, Any]:
         if not text:
             continue
         is_string = _non_null_types(property_schema) == {"string"}
-        body[name] = text if is_string else json_or_text(text)
+        body[name] = text if is_string else parse_json_or_keep_text(text)
     return body
 
 

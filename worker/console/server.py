@@ -11,7 +11,7 @@ import uvicorn
 from worker.console import application
 from worker.console.protocol import SlowClientProtocol
 from worker.console.settings import ConsoleSettings
-from worker.console.state import AppState
+from worker.console.state import ConsoleState
 from worker.runtime.logger import log
 from worker.settings import Settings
 
@@ -32,7 +32,7 @@ def serve(
     family = socket.AF_INET6 if ":" in console_settings.host else socket.AF_INET
     address = (console_settings.host, console_settings.port)
     with socket.create_server(address, family=family) as listening_socket:
-        server = uvicorn.Server(config_of(AppState(settings, console_settings)))
+        server = uvicorn.Server(build_uvicorn_config(ConsoleState(settings, console_settings)))
         # uvicorn raises the signal again after its shutdown. These handlers make that harmless.
         for signal_number in (signal.SIGINT, signal.SIGTERM):
             signal.signal(signal_number, server.handle_exit)
@@ -41,7 +41,7 @@ def serve(
         server.run([listening_socket])
 
 
-def config_of(state: AppState) -> uvicorn.Config:
+def build_uvicorn_config(state: ConsoleState) -> uvicorn.Config:
     """Build the uvicorn configuration for the console."""
     return uvicorn.Config(
         application.make_app(state),

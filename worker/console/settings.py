@@ -9,7 +9,7 @@ from environs import validate
 
 from worker.console.roles import ALL_ROLES
 from worker.console.tokens import SECRET_PATTERN, SECRET_REQUIREMENTS, Token, read_tokens_file
-from worker.environment import Environment, naming_variables
+from worker.environment import Environment, raise_as_settings_error
 from worker.runtime.exceptions import SettingsError
 
 _PUBLIC_URL_PATTERN = re.compile(r"(https?://[\w.-]+(:\d+)?(/[\w.~-]+)*/?)?\Z", re.ASCII)
@@ -57,7 +57,7 @@ class ConsoleSettings:
         return f"http://{host}:{self.port}"
 
 
-@naming_variables()
+@raise_as_settings_error()
 def read_console_settings() -> ConsoleSettings:
     """Read the console's settings from the environment.
 

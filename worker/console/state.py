@@ -9,17 +9,17 @@ from typing import Any, NamedTuple
 
 from persistence.config.project import package, release
 from persistence.engine.database import Database
-from persistence.operations.groups import Groups
-from persistence.operations.letters import DeadLetterViews
-from persistence.operations.replays import Operations
-from persistence.operations.waiting import Waiting
+from persistence.operations.groups import DeadLetterGroups
+from persistence.operations.letters import DeadLetterReader
+from persistence.operations.replays import OperationStore
+from persistence.operations.waiting import WaitingCommands
 from worker.component import Aggregate
 from worker.composition import compose
 from worker.console import live_events
 from worker.console.authentication import Authenticator
 from worker.console.sampling import Sampler
 from worker.console.settings import ConsoleSettings
-from worker.contract.document import document
+from worker.contract.document import build_asyncapi_document
 from worker.runtime.showing import json_text
 from worker.settings import Settings
 
@@ -39,7 +39,7 @@ class BackgroundReplay(NamedTuple):
     stop_requested: Event
 
 
-class AppState:
+class ConsoleState:
     """The component, database connections and background threads that all requests share.
 
     Pages read through a connection pool of their own, so that they never delay a write.
@@ -70,15 +70,15 @@ class AppState:
         self.read_database = Database(
             settings.database_url, query_timeout, read_only=True, connections=READ_POOL_CONNECTIONS
         )
-        self.dead_letters = DeadLetterViews(self.read_database, self.component_name)
-        self.dead_letter_groups = Groups(self.read_database, self.component_name)
-        self.waiting_commands = Waiting(self.read_database, self.component_name)
-        self.operations = Operations(self.read_database, self.component_name)
+        self.dead_letters = DeadLetterReader(self.read_database, self.component_name)
+        self.dead_letter_groups = DeadLetterGroups(self.read_database, self.component_name)
+        self.waiting_commands = WaitingCommands(self.read_database, self.component_name)
+        self.operations = OperationStore(self.read_database, self.component_name)
         self.search_slots = Semaphore(MAX_CONCURRENT_SEARCHES)
         self.pending_searches = 0
         self.replays: dict[int, BackgroundReplay] = {}
         self.sampler = Sampler(settings)
-        self.event_feed = live_events.Live(settings)
+        self.event_feed = live_events.LiveEventFeed(settings)
         self._last_viewed_at: dict[tuple[str, str], float] = {}  # By user name and URL.
 
     def was_viewed_recently(self, user_name: str, url: str) -> bool:
@@ -101,7 +101,7 @@ class AppState:
     @cached_property
     def catalogue(self) -> dict[str, Any]:
         """The AsyncAPI document that describes every message, as `worker catalog` prints it."""
-        return document(self.component, release(package() or "ddd-component"))
+        return build_asyncapi_document(self.component, release(package() or "ddd-component"))
 
     @cached_property
     def catalogue_json(self) -> str:

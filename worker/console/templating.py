@@ -3,14 +3,14 @@
 import re
 from datetime import UTC, datetime
 
-from persistence.config.masking import without_secrets
+from persistence.config.masking import mask_secrets
 from persistence.config.project import program
-from persistence.messages.causes import own_frame
-from worker.contract.page import templates_of
+from persistence.messages.causes import innermost_project_frame
+from worker.contract.page import create_template_environment
 from worker.doctor.locks import describe_lock_holders
 from worker.doctor.processes import describe_consumer_states
-from worker.runtime.showing import harmless_lines, json_text, pretty, shown
-from worker.runtime.units import counted, length
+from worker.runtime.showing import escape_multiline, format_masked, json_text, pretty_json
+from worker.runtime.units import format_count, format_duration
 
 SECONDS_PER_DAY = 86400
 
@@ -28,11 +28,11 @@ def split_at_project_frame(traceback: str) -> list[str]:
     Return the text before the frame, the frame, and the text after it, all without secrets.
     """
     parts = (traceback, "", "")
-    frame_match = own_frame(traceback)
+    frame_match = innermost_project_frame(traceback)
     if frame_match:
         location_and_source = traceback[frame_match.start() :].split("\n", 2)[:2]
         parts = traceback.rpartition("\n".join(location_and_source))
-    return [harmless_lines(without_secrets(part)) for part in parts]
+    return [escape_multiline(mask_secrets(part)) for part in parts]
 
 
 def format_utc_time(time: datetime) -> str:
@@ -43,7 +43,7 @@ def format_utc_time(time: datetime) -> str:
 def format_time_ago(time: datetime) -> str:
     """Format a past time relative to now, as in `5 min ago`."""
     seconds = (datetime.now(UTC) - time).total_seconds()
-    return f"{length(max(0.0, seconds))} ago"
+    return f"{format_duration(max(0.0, seconds))} ago"
 
 
 def format_time_until(time: datetime) -> str:
@@ -52,22 +52,22 @@ def format_time_until(time: datetime) -> str:
     if seconds < 1:
         return "now"
     if seconds > SECONDS_PER_DAY:
-        return f"in {length(seconds)}, on {time.astimezone(UTC):%Y-%m-%d}"
-    return f"in {length(seconds)}"
+        return f"in {format_duration(seconds)}, on {time.astimezone(UTC):%Y-%m-%d}"
+    return f"in {format_duration(seconds)}"
 
 
-TEMPLATES = templates_of("worker.console")
+TEMPLATES = create_template_environment("worker.console")
 TEMPLATES.globals["program"] = program
 # The names are spelled out, so that renaming a function cannot break a template.
 TEMPLATES.filters.update(
     {
         "consumer_states": describe_consumer_states,
-        "count_of": counted,
-        "duration": length,
+        "count_of": format_count,
+        "duration": format_duration,
         "json_text": json_text,
         "lock_holders": describe_lock_holders,
-        "pretty_json": pretty,
-        "printable": shown,
+        "pretty_json": pretty_json,
+        "printable": format_masked,
         "split_at_project_frame": split_at_project_frame,
         "time_ago": format_time_ago,
         "time_until": format_time_until,

@@ -5,8 +5,8 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from pathlib import Path
 
-from persistence.config.masking import hide
-from persistence.config.text_files import text_of
+from persistence.config.masking import register_secret
+from persistence.config.text_files import read_text_file
 from worker.console.roles import ALL_ROLES, CATALOGUE, READ
 from worker.runtime.exceptions import SettingsError
 
@@ -49,7 +49,7 @@ def read_tokens_file(path: str) -> tuple[Token, ...]:
     """
     location = f"CONSOLE_TOKENS_FILE: {path}"
     try:
-        lines = text_of(Path(path), "surrogateescape").splitlines()
+        lines = read_text_file(Path(path), "surrogateescape").splitlines()
     except OSError as error:
         raise SettingsError(f"{location}: {error.strerror}.") from error
     except ValueError as error:  # Its message does not quote the file's content.
@@ -65,7 +65,7 @@ def read_tokens_file(path: str) -> tuple[Token, ...]:
     if not tokens:
         raise SettingsError(f"{location}: it names nobody; a line is NAME ROLE,ROLE TOKEN.")
     for token in tokens:
-        hide(token.secret)
+        register_secret(token.secret)
     return tuple(tokens)
 
 

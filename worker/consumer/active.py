@@ -6,10 +6,10 @@ from time import monotonic
 
 from persistence.engine.errors import PersistenceError
 from persistence.engine.locks import LockSession
-from persistence.engine.sessions import SILENCE
+from persistence.engine.sessions import IDLE_SESSION_TIMEOUT_SECONDS
 from persistence.messages.retries import notification_channel
 from worker.runtime.logger import log
-from worker.runtime.pause import Pause
+from worker.runtime.pause import MainLoopWaiter
 from worker.settings import Settings
 
 LOCK_POLL_SECONDS = 0.2
@@ -29,7 +29,7 @@ class ActiveLock:
     chooses the one consumer of the component that also takes the waiting commands.
     """
 
-    def __init__(self, settings: Settings, pause: Pause) -> None:
+    def __init__(self, settings: Settings, pause: MainLoopWaiter) -> None:
         self._settings = settings
         self._pause = pause
         # The pool that the batches use may close its sessions at any time, and a lock with them.
@@ -65,12 +65,12 @@ class ActiveLock:
                 if not self._has_queue_lock:
                     return False
             elif self._session:
-                self._session.touch()
+                self._session.keep_alive()
         except PersistenceError:
             self.release()
             if keeps_order:  # Otherwise only the waiting commands pass to another consumer.
                 raise
-        timeout_seconds = min(self._settings.heartbeat, SILENCE)
+        timeout_seconds = min(self._settings.heartbeat, IDLE_SESSION_TIMEOUT_SECONDS)
         self._next_check_at = monotonic() + timeout_seconds / CHECKS_PER_TIMEOUT
         return True
 

@@ -6,7 +6,13 @@ from random import uniform
 from typing import NamedTuple
 
 from persistence.messages.inbox import InboxEntry
-from worker.amqp.wire import ATTEMPT_HEADER, FIRST_HEADER, HISTORY_HEADER, Message, now_text
+from worker.amqp.wire import (
+    ATTEMPT_HEADER,
+    FIRST_ATTEMPT_HEADER,
+    RETRY_HISTORY_HEADER,
+    Message,
+    utc_now_iso,
+)
 
 # The size of headers is limited, so only the times of the first and the latest attempts are kept.
 FIRST_TIMES_KEPT = 3
@@ -28,7 +34,7 @@ class Attempt(NamedTuple):
     history: list[str]
 
     @property
-    def tries(self) -> int:
+    def counted_attempts(self) -> int:
         """The number of attempts that count, including this one."""
         return self.number - self.first + 1
 
@@ -36,20 +42,24 @@ class Attempt(NamedTuple):
     def headers(self) -> dict[str, object]:
         """The headers that are stored with a command that waits for this attempt."""
         history = " ".join(self.history)
-        return {ATTEMPT_HEADER: self.number, FIRST_HEADER: self.first, HISTORY_HEADER: history}
+        return {
+            ATTEMPT_HEADER: self.number,
+            FIRST_ATTEMPT_HEADER: self.first,
+            RETRY_HISTORY_HEADER: history,
+        }
 
-    def following(self) -> "Attempt":
+    def next_attempt(self) -> "Attempt":
         return self._replace(number=self.number + 1)
 
 
 def current_attempt(message: Message, entry: InboxEntry | None) -> Attempt:
     """Return the attempt that is being made now."""
     if entry is None:  # Then the headers do not count: a sender may have set them.
-        return Attempt(1, 1, [now_text()])
-    first = message.headers.get(FIRST_HEADER)
+        return Attempt(1, 1, [utc_now_iso()])
+    first = message.headers.get(FIRST_ATTEMPT_HEADER)
     if not (isinstance(first, int) and first <= entry.attempt):
         first = 1
-    times = [*str(message.headers.get(HISTORY_HEADER) or "").split(), now_text()]
+    times = [*str(message.headers.get(RETRY_HISTORY_HEADER) or "").split(), utc_now_iso()]
     latest = times[FIRST_TIMES_KEPT:][-LATEST_TIMES_KEPT:]
     return Attempt(entry.attempt, first, [*times[:FIRST_TIMES_KEPT], *latest])
 
@@ -63,7 +73,7 @@ def postponed_attempt(message: Message, entry: InboxEntry | None) -> Attempt:
     return Attempt(number + 1, first + 1, history[:-1])
 
 
-def delay_after(tries: int, retry_delays: Sequence[float]) -> timedelta:
+def retry_delay_after(tries: int, retry_delays: Sequence[float]) -> timedelta:
     """Return the time until the next attempt. The last of the delays is repeated."""
     seconds = retry_delays[min(tries, len(retry_delays)) - 1]
     return timedelta(seconds=seconds * uniform(1, MAX_JITTER_FACTOR))  # noqa: S311 - no secret

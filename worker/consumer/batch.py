@@ -10,29 +10,29 @@ from time import monotonic
 from typing import NamedTuple
 from uuid import UUID
 
-from persistence.engine.errors import NotUndone, PersistenceError
+from persistence.engine.errors import PersistenceError, SavepointsRequired
 from persistence.messages.crash_counts import delay_after_crash
 from persistence.messages.inbox import InboxEntry
-from persistence.messages.results import RETRYING, Ending
+from persistence.messages.results import RETRYING, CommandResult
 from persistence.unit_of_work import UnitOfWork
-from worker.aggregate_entry import Named
+from worker.aggregate_entry import KindAndId
 from worker.component import Component
 from worker.consumer import decisions
-from worker.consumer.attempts import delay_after
-from worker.consumer.decisions import Context, Decision, FailAttempt, Run, Wait, WaitListState
-from worker.consumer.decoding import Batch, Decoded
+from worker.consumer.attempts import retry_delay_after
+from worker.consumer.decisions import BatchContext, Decision, FailAttempt, Run, Wait, WaitListState
+from worker.consumer.decoding import Batch, DecodedMessage
 from worker.consumer.locks import WAIT_FOR_LOCKS, LockPolicy
-from worker.consumer.log_lines import Failures, line_about
+from worker.consumer.log_lines import FailureLog, command_log_line
 from worker.consumer.settlement import Settlement
 from worker.consumer.wait_lists import WaitLists, wait_list_key
-from worker.dispatch import Handlers, Heartbeat, no_heartbeat
+from worker.dispatch import CommandDispatcher, Heartbeat, no_heartbeat
 from worker.runtime.activity import Activity
 from worker.runtime.logger import log
 
 SHORT_LOCK_TIMEOUT_SECONDS = 0.1  # for the locks that cannot be skipped, such as a table's
 BYTES_BETWEEN_COLLECTIONS = 64 * 2**20
 
-Decide = Callable[[Decoded, InboxEntry | None, WaitListState, Context], Decision]
+Decide = Callable[[DecodedMessage, InboxEntry | None, WaitListState, BatchContext], Decision]
 
 
 class BatchResult(Counter[str]):
@@ -49,7 +49,7 @@ class BatchResult(Counter[str]):
         met_long_lock: A command has been waiting for the same lock for long.
     """
 
-    def __init__(self, settled: Sequence[tuple[Decoded, Ending]] = ()) -> None:
+    def __init__(self, settled: Sequence[tuple[DecodedMessage, CommandResult]] = ()) -> None:
         super().__init__([command_result for _, command_result in settled])
         self.settled = settled
         self.unfinished: Batch = ()
@@ -60,11 +60,11 @@ class BatchResult(Counter[str]):
         self.met_long_lock = False
 
 
-class _Written(NamedTuple):
+class _WrittenBatch(NamedTuple):
     """A batch whose changes are written, but not yet committed."""
 
     result: BatchResult
-    failures: Failures
+    failures: FailureLog
     deleted_row_ids: set[int]
 
 
@@ -98,19 +98,28 @@ class BatchProcessor:
 
     def apply(self, batch: Batch, lock_policy: LockPolicy = WAIT_FOR_LOCKS) -> BatchResult:
         """Apply commands. One that fails is settled too, and does not affect the others."""
-        with self._counting_crashes(batch), self._written(batch, lock_policy) as (unit, written):
+        with (
+            self._counting_crashes(batch),
+            self._run_and_write(batch, lock_policy) as (unit, written),
+        ):
             return self._commit(unit, written)
 
     def dry_run(self, batch: Batch) -> BatchResult:
         """Apply commands and roll back, to learn whether the database would take them."""
-        with self._counting_crashes(batch), self._written(batch, WAIT_FOR_LOCKS) as (_, written):
+        with (
+            self._counting_crashes(batch),
+            self._run_and_write(batch, WAIT_FOR_LOCKS) as (_, written),
+        ):
             return written.result
 
     def defer(self, batch: Batch, wait: Wait) -> BatchResult:
         """Store commands in the wait lists of their aggregates, without running any."""
 
         def decide(
-            item: Decoded, entry: InboxEntry | None, wait_list: WaitListState, context: Context
+            item: DecodedMessage,
+            entry: InboxEntry | None,
+            wait_list: WaitListState,
+            context: BatchContext,
         ) -> Decision:
             return decisions.decide_deferred(item, entry, wait_list, context, wait)
 
@@ -120,7 +129,10 @@ class BatchProcessor:
         """Count a failed attempt for commands whose changes the database has refused."""
 
         def decide(
-            item: Decoded, entry: InboxEntry | None, wait_list: WaitListState, context: Context
+            item: DecodedMessage,
+            entry: InboxEntry | None,
+            wait_list: WaitListState,
+            context: BatchContext,
         ) -> Decision:
             decision = decisions.decide(item, entry, wait_list, context)
             return FailAttempt(error) if isinstance(decision, Run) else decision
@@ -131,14 +143,14 @@ class BatchProcessor:
         """Make dead letters of commands from the broker's dead-letter queue."""
 
         def decide(
-            item: Decoded, entry: InboxEntry | None, _: WaitListState, context: Context
+            item: DecodedMessage, entry: InboxEntry | None, _: WaitListState, context: BatchContext
         ) -> Decision:
             return decisions.decide_dead_lettered(
                 item, entry, context, self._settings.command_queue
             )
 
         with self._unit_of_work(batch) as unit:
-            unit.wait_for_locks(SHORT_LOCK_TIMEOUT_SECONDS)  # Commands would wait meanwhile.
+            unit.set_lock_timeout(SHORT_LOCK_TIMEOUT_SECONDS)  # Commands would wait meanwhile.
             return self._settle_and_commit(unit, batch, decide)
 
     def lower_crash_counts(self) -> None:
@@ -148,20 +160,20 @@ class BatchProcessor:
     # Transactions
 
     @contextmanager
-    def _written(
+    def _run_and_write(
         self, batch: Batch, lock_policy: LockPolicy
-    ) -> Iterator[tuple[UnitOfWork, _Written]]:
+    ) -> Iterator[tuple[UnitOfWork, _WrittenBatch]]:
         """Run the handlers and write their changes; the block may commit them.
 
         A failed command is undone in memory. Where that is not enough, the batch starts again with
         a savepoint for each command.
         """
         headers = (item.message.headers for item in batch)
-        with self._component.tracing.batch(self._settings.command_queue, headers):
+        with self._component.tracing.batch_span(self._settings.command_queue, headers):
             with self._unit_of_work(batch) as unit:
                 try:
                     written = self._lock_and_settle(unit, batch, lock_policy)
-                except NotUndone as error:
+                except SavepointsRequired as error:
                     log.debug("again, with savepoints", commands=len(batch), because=str(error))
                 else:
                     yield unit, written
@@ -170,7 +182,9 @@ class BatchProcessor:
                 unit.use_savepoints()
                 yield unit, self._lock_and_settle(unit, batch, lock_policy)
 
-    def _lock_and_settle(self, unit: UnitOfWork, batch: Batch, lock_policy: LockPolicy) -> _Written:
+    def _lock_and_settle(
+        self, unit: UnitOfWork, batch: Batch, lock_policy: LockPolicy
+    ) -> _WrittenBatch:
         handlers = self._component.handlers(unit, self._heartbeat)
         locked_by_others = self._lock_aggregates(unit, handlers, batch, lock_policy)
         return self._settle(unit, handlers, batch, decisions.decide, locked_by_others)
@@ -187,25 +201,25 @@ class BatchProcessor:
     def _settle(
         self,
         unit: UnitOfWork,
-        handlers: Handlers,
+        handlers: CommandDispatcher,
         batch: Batch,
         decide: Decide,
-        locked_by_others: Set[Named],
-    ) -> _Written:
+        locked_by_others: Set[KindAndId],
+    ) -> _WrittenBatch:
         """Do the steps that all operations share, from the locks of the rows to the write."""
         batch, locked_rows = self._lock_rows(unit, batch)
         # Read only after all locks, to see what their previous holders have committed.
         now = unit.now()
         wait_lists = self._read_inbox_and_wait_lists(unit, batch, locked_by_others, now)
         batch, blocked_duplicates = self._lock_rows_of_duplicates(unit, batch)
-        hung_ids = self._activity.hanging
+        hung_ids = self._activity.previously_hung_commands
         settlement = Settlement(unit, self._component, handlers, wait_lists, now, hung_ids)
         settings = self._settings
-        context = Context(
+        context = BatchContext(
             now, settings.max_attempts, settings.keeps_order, self._component.why_not_allowed
         )
 
-        def decide_and_act(item: Decoded) -> Ending:
+        def decide_and_act(item: DecodedMessage) -> CommandResult:
             entry = unit.inbox.get(item.command_id)
             decision = decide(item, entry, wait_lists.state_of(item), context)
             return settlement.carry_out(item, entry, decision)
@@ -221,16 +235,16 @@ class BatchProcessor:
         result.next_due_at = unit.retries.next_due_at
         result.met_long_lock = settlement.met_long_lock
         row_ids = {item.row.id for item, _ in settled if item.row}
-        return _Written(result, settlement.failures, row_ids - settlement.kept_row_ids)
+        return _WrittenBatch(result, settlement.failures, row_ids - settlement.kept_row_ids)
 
     # Steps
 
     def _lock_aggregates(
-        self, unit: UnitOfWork, handlers: Handlers, batch: Batch, policy: LockPolicy
-    ) -> set[Named]:
+        self, unit: UnitOfWork, handlers: CommandDispatcher, batch: Batch, policy: LockPolicy
+    ) -> set[KindAndId]:
         """Lock and load the aggregates in the order of their ids; return the skipped ones."""
         if not policy.waits:
-            unit.wait_for_locks(SHORT_LOCK_TIMEOUT_SECONDS)
+            unit.set_lock_timeout(SHORT_LOCK_TIMEOUT_SECONDS)
         max_attempts = self._settings.max_attempts
         commands = [
             item.command
@@ -254,9 +268,13 @@ class BatchProcessor:
         for item in batch:
             if item.row is None:
                 to_settle.append(item)
-            elif item.row.id in locks.askers:  # We have locked it, and read its reply addresses.
-                item.row.askers[:] = locks.askers[item.row.id]
-                locks.askers[item.row.id] = item.row.askers  # One list: a duplicate may extend it.
+            elif (
+                item.row.id in locks.reply_addresses
+            ):  # We have locked it, and read its reply addresses.
+                item.row.askers[:] = locks.reply_addresses[item.row.id]
+                locks.reply_addresses[item.row.id] = (
+                    item.row.askers
+                )  # One list: a duplicate may extend it.
                 to_settle.append(item)
             elif item.row.id in locks.held_by_others:
                 skipped.append(item)
@@ -277,7 +295,7 @@ class BatchProcessor:
         return to_settle, [item for item in batch if item.command_id in held_ids]
 
     def _read_inbox_and_wait_lists(
-        self, unit: UnitOfWork, batch: Batch, locked_by_others: Set[Named], now: datetime
+        self, unit: UnitOfWork, batch: Batch, locked_by_others: Set[KindAndId], now: datetime
     ) -> WaitLists:
         """Read the inbox and, with a second statement only if there are any, the wait lists."""
         command_ids = {item.command_id for item in batch if item.command_id}
@@ -290,10 +308,10 @@ class BatchProcessor:
         return WaitLists(self._component, heads, locked_by_others, now)
 
     def _for_each_command(
-        self, batch: Batch, settle: Callable[[Decoded], Ending]
-    ) -> list[tuple[Decoded, Ending]]:
+        self, batch: Batch, settle: Callable[[DecodedMessage], CommandResult]
+    ) -> list[tuple[DecodedMessage, CommandResult]]:
         """Settle one command after the other, until the time of the batch is over."""
-        settled: list[tuple[Decoded, Ending]] = []
+        settled: list[tuple[DecodedMessage, CommandResult]] = []
         deadline = monotonic() + self._max_seconds
         tracing = self._component.tracing
         is_logged = log.is_enabled_for(DEBUG)
@@ -301,16 +319,16 @@ class BatchProcessor:
             for item in batch:
                 self._heartbeat()
                 self._activity.command = item.command_id
-                if tracing.is_on:
+                if tracing.is_enabled:
                     queue = self._settings.command_queue
-                    with tracing.command(queue, item.message.headers, item.message.message_id):
+                    with tracing.command_span(queue, item.message.headers, item.message.message_id):
                         command_result = settle(item)
                 else:  # Even an empty span takes time.
                     command_result = settle(item)
                 settled.append((item, command_result))
                 if is_logged:
                     log.debug(
-                        **line_about(
+                        **command_log_line(
                             self._component, item, "command settled", ending=command_result
                         )
                     )
@@ -320,11 +338,11 @@ class BatchProcessor:
             self._activity.command = None
         return settled
 
-    def _commit(self, unit: UnitOfWork, written: _Written) -> BatchResult:
+    def _commit(self, unit: UnitOfWork, written: _WrittenBatch) -> BatchResult:
         """Commit, and then write the log lines that a rollback would have made untrue."""
         unit.commit()
         self._activity.crash_counts.forget(written.deleted_row_ids)
-        written.failures.report()
+        written.failures.write()
         for lost in unit.lost_parts():
             log.warning("a changed value lost parts that its class does not know", **lost._asdict())
         return written.result
@@ -338,7 +356,7 @@ class BatchProcessor:
         try:
             for row in rows:
                 if row.starts:  # The delay grows slowly, since a restart takes time, too.
-                    delay = delay_after(max(1, row.starts // 2), self._settings.retry_delays)
+                    delay = retry_delay_after(max(1, row.starts // 2), self._settings.retry_delays)
                     delay_after_crash(database, row.id, database.now() + delay)
             if rows:
                 self._activity.crash_counts.raise_counts(database, [row.id for row in rows])

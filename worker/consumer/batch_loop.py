@@ -8,13 +8,18 @@ from time import monotonic
 from typing import NoReturn
 from uuid import UUID
 
-from persistence.engine.errors import Locked, PersistenceError, StorageUnavailable, TooSlow
-from persistence.write_probe import require_write
+from persistence.engine.errors import (
+    DatabaseUnavailable,
+    LockTimeout,
+    PersistenceError,
+    StatementTimeout,
+)
+from persistence.write_probe import check_database_writable
 from worker.component import Component
 from worker.consumer import decisions, recovery
 from worker.consumer.batch import BatchProcessor, BatchResult
 from worker.consumer.batch_size import BatchSizer
-from worker.consumer.decoding import Batch, Decoded
+from worker.consumer.decoding import Batch, DecodedMessage
 from worker.consumer.deliveries import Deliveries
 from worker.consumer.headers import schema_version
 from worker.consumer.locks import KnownLocks, LockPolicy
@@ -68,7 +73,7 @@ class BatchLoop:
         self._blocked_duplicates = BlockedDuplicates()
         self._failed_source: PendingCommands | None = None
         self._waiting_lead_seconds = 0.0  # how much more time they have had than the queue
-        self._tried = recovery.Tried()
+        self._tried = recovery.RecoveryState()
         self.batch_for_dry_run: Batch = ()
 
     @property
@@ -107,8 +112,8 @@ class BatchLoop:
         Raises:
             PersistenceError: There is an outage. All commands are kept for the next step.
         """
-        if self._tried.database is DatabaseState.AWAY:
-            require_write(self._component.database)
+        if self._tried.database is DatabaseState.UNAVAILABLE:
+            check_database_writable(self._component.database)
             self._tried = recovery.after_test_write(self._tried)
         self._scheduler.begin()
         self._from_queue.extend(self._blocked_duplicates.take_due())
@@ -153,7 +158,7 @@ class BatchLoop:
             return True
         return any(not self._is_held_back(item, policy) for item in self._from_queue)
 
-    def _is_held_back(self, item: Decoded, policy: LockPolicy) -> bool:
+    def _is_held_back(self, item: DecodedMessage, policy: LockPolicy) -> bool:
         """Tell whether the table of a new command's own aggregate is locked.
 
         Such a command stays unacknowledged, so that the backlog stays in the queue.
@@ -162,7 +167,7 @@ class BatchLoop:
             return False
         # By the type: a message of which its class made no command must keep its place, too.
         version = schema_version(item.message.headers) or 1
-        owner = self._component.owner_of_type(item.message.type or "", version)
+        owner = self._component.aggregate_for_type(item.message.type or "", version)
         return owner is not None and owner.name in policy.locked_kinds
 
     def _take_new(self, policy: LockPolicy) -> Batch:
@@ -243,7 +248,9 @@ class BatchLoop:
         )
         decision, self._tried = recovery.recover(failed, self._tried)
         self._failed_source = source
-        if isinstance(error, Locked):  # No batch waits for locks while this one keeps being met.
+        if isinstance(
+            error, LockTimeout
+        ):  # No batch waits for locks while this one keeps being met.
             self._locks.note_long_lock()
         match decision:
             case recovery.Defer():
@@ -277,12 +284,14 @@ class BatchLoop:
         database = self._component.database
         try:
             if self._tried.database is not DatabaseState.WRITABLE:
-                require_write(database)  # If no command can be written, this one is not to blame.
+                check_database_writable(
+                    database
+                )  # If no command can be written, this one is not to blame.
             wait = decisions.wait_after_error(f"{type(error).__name__}: {error}", database.now())
             result = self._processor.defer(batch, wait)
         except PersistenceError as second_error:
             source.put_back(batch)
-            self._raise_outage(StorageUnavailable(str(second_error)), batch)
+            self._raise_outage(DatabaseUnavailable(str(second_error)), batch)
         self._finish(source, result)
         self._tried = recovery.after_deferral(
             self._tried, has_pending_commands=self._has_pending_commands
@@ -292,14 +301,14 @@ class BatchLoop:
     def _fail_command(
         self, source: PendingCommands, batch: Batch, error: PersistenceError
     ) -> BatchResult:
-        if isinstance(error, TooSlow):
+        if isinstance(error, StatementTimeout):
             source.note_slow_command(batch[0])
         try:
             result = self._processor.fail_attempt(batch, error)
         except PersistenceError as second_error:
             source.put_back(batch)  # Not even the failure can be stored, so the message is kept.
             reason = f"a refused command cannot be stored: {second_error}"
-            self._raise_outage(StorageUnavailable(reason), batch)
+            self._raise_outage(DatabaseUnavailable(reason), batch)
         self._finish(source, result)
         self._tried = recovery.after_commit(
             self._tried, has_pending_commands=self._has_pending_commands

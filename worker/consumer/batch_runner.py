@@ -6,12 +6,12 @@ from persistence.engine.errors import PersistenceError
 from worker.consumer.active import ActiveLock, NotActive
 from worker.consumer.batch import BatchResult
 from worker.consumer.batch_loop import BatchLoop
-from worker.consumer.counting import Counting, Senders
+from worker.consumer.counting import ConsumerMetrics, SenderCounter
 from worker.consumer.database_outage import DatabaseOutage
 from worker.consumer.dead_letter_queue import DeadLetterQueue
 from worker.runtime.activity import Activity
 from worker.runtime.logger import log
-from worker.runtime.pause import Pause
+from worker.runtime.pause import MainLoopWaiter
 
 # After this long an outage, deliveries go back to the queue. Otherwise the broker's own timeout
 # would close the channel of a consumer that acknowledges nothing.
@@ -25,10 +25,10 @@ class BatchRunner:
         self,
         lock: ActiveLock,
         outage: DatabaseOutage,
-        counting: Counting,
-        senders: Senders,
+        counting: ConsumerMetrics,
+        senders: SenderCounter,
         activity: Activity,
-        pause: Pause,
+        pause: MainLoopWaiter,
     ) -> None:
         self._lock = lock
         self._outage = outage
@@ -72,6 +72,6 @@ class BatchRunner:
 
     def _count(self, result: BatchResult, seconds: float, cpu_seconds: float) -> None:
         self._activity.note_batch(seconds, cpu_seconds)
-        self._counting.settled(result, seconds)
+        self._counting.count_settled(result, seconds)
         self._senders.count(command for command, _ in result.settled)
         log.debug("batch", commands=result.total(), seconds=round(seconds, 4), **result)

@@ -11,12 +11,12 @@ from persistence.messages.results import RETRYING
 from persistence.operations import replays
 from persistence.unit_of_work import UnitOfWork
 from schemas.errors import Undecodable
-from worker.amqp.wire import HISTORY_HEADER, Message
+from worker.amqp.wire import RETRY_HISTORY_HEADER, Message
 from worker.component import Component
-from worker.consumer.dead_letters import letter
-from worker.consumer.decoding import Decoded, Decoder
-from worker.consumer.recorder import Recorder
-from worker.permissions import NOT_ALLOWED
+from worker.consumer.dead_letters import build_dead_letter
+from worker.consumer.decoding import DecodedMessage, Decoder
+from worker.consumer.recorder import ResultRecorder
+from worker.permissions import NOT_ALLOWED_CODE
 
 BuiltinCommand = CancelCommand | SendSnapshot
 
@@ -30,7 +30,7 @@ class NotWaiting(DomainError):
 class BuiltinHandlers:
     """Handles the built-in commands in one unit of work."""
 
-    def __init__(self, unit: UnitOfWork, component: Component, recorder: Recorder) -> None:
+    def __init__(self, unit: UnitOfWork, component: Component, recorder: ResultRecorder) -> None:
         self._unit = unit
         self._component = component
         self._recorder = recorder
@@ -57,12 +57,12 @@ class BuiltinHandlers:
     def _handle_cancel(self, command: CancelCommand, message: Message) -> OutgoingMessage:
         target = self._find_waiting(command.cancels)
         if refusal := self._why_not_cancelled(target, message.user_id):
-            raise Undecodable(NOT_ALLOWED, refusal)
+            raise Undecodable(NOT_ALLOWED_CODE, refusal)
         self._fail_as_cancelled(target)
         event = CommandCancelled(command_id=command.command_id, cancelled=command.cancels)
-        return self._recorder.outcomes.of_ending(event, message)
+        return self._recorder.outcomes.encode_outcome(event, message)
 
-    def _find_waiting(self, command_id: UUID) -> Decoded:
+    def _find_waiting(self, command_id: UUID) -> DecodedMessage:
         """Return a waiting command, and lock its row.
 
         If another transaction settles the command before ours commits, ours raises a `Collision`.
@@ -79,23 +79,23 @@ class BuiltinHandlers:
             raise NotWaiting(f"The command {command_id} does not wait.")
         return self._decoder.decode_row(*stored)
 
-    def _fail_as_cancelled(self, target: Decoded) -> None:
+    def _fail_as_cancelled(self, target: DecodedMessage) -> None:
         assert target.row is not None
         reason = f"Cancelled while it waited for attempt {target.row.attempt}."
         if target.row.error:
             reason += f" Before that: {target.row.error}"
-        history = str(target.message.headers.get(HISTORY_HEADER) or "").split()
-        dead_letter = letter(target, CANCELLED, reason, attempts=history)
-        self._recorder.failed(target, dead_letter, "It was cancelled before it was applied.")
+        history = str(target.message.headers.get(RETRY_HISTORY_HEADER) or "").split()
+        dead_letter = build_dead_letter(target, CANCELLED, reason, attempts=history)
+        self._recorder.record_failed(target, dead_letter, "It was cancelled before it was applied.")
 
-    def _why_not_cancelled(self, target: Decoded, user: str | None) -> str | None:
+    def _why_not_cancelled(self, target: DecodedMessage, user: str | None) -> str | None:
         """Return why this user may not cancel a command; None if they may send it."""
         for type_ in sorted(self._types_needed_to_cancel(target, user)):
             if refusal := self._component.why_not_allowed(type_, user):
                 return refusal
         return None
 
-    def _types_needed_to_cancel(self, target: Decoded, user: str | None) -> set[str]:
+    def _types_needed_to_cancel(self, target: DecodedMessage, user: str | None) -> set[str]:
         """Return the types that a user must be allowed to send in order to cancel a command.
 
         For another user's `CancelCommand`, that is the type which it cancels, or else every type.
@@ -107,18 +107,20 @@ class BuiltinHandlers:
             inner_target = self._find_waiting(target.command.cancels)
             if not isinstance(inner_target.command, CancelCommand):
                 return {inner_target.message.type or ""}
-        return {*self._component.ruled} - {SendSnapshot.__name__}
+        return {*self._component.restrictable_command_types} - {SendSnapshot.__name__}
 
     def _handle_snapshot(self, command: SendSnapshot, message: Message) -> OutgoingMessage:
         """Store the operation by which the relay sends the snapshot."""
-        kinds = self._component.kinds_in_snapshots(command.aggregates)
+        kinds = self._component.resolve_snapshot_aggregates(command.aggregates)
         outcomes = self._recorder.outcomes
-        if not message.reply_to or outcomes.is_ours(message.reply_to):
+        if not message.reply_to or outcomes.is_own_queue(message.reply_to):
             raise Undecodable("invalid", "reply_to: Name your queue, which gets the snapshot.")
         event = SnapshotBegun(command_id=command.command_id, aggregates=kinds)
-        outcome = outcomes.of_ending(event, message)
-        request = replays.Request(message.reply_to, outcome.correlation_id, outcome.headers)
+        outcome = outcomes.encode_outcome(event, message)
+        request = replays.SnapshotRequest(message.reply_to, outcome.correlation_id, outcome.headers)
         component_name = self._component.settings.component_name
-        row = request.row(component_name, message.user_id or "unknown", command.command_id, kinds)
-        replays.begin(self._unit.session, self._unit.now(), row)
+        row = request.to_operation_row(
+            component_name, message.user_id or "unknown", command.command_id, kinds
+        )
+        replays.insert_operation(self._unit.session, self._unit.now(), row)
         return outcome

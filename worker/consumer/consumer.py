@@ -10,17 +10,17 @@ from functools import partial
 from random import uniform
 
 from persistence.engine.errors import PersistenceError
-from persistence.operations.processes import end_term, hung_commands
+from persistence.operations.processes import mark_consumers_inactive, read_hung_commands
 from worker.amqp.broker import Broker
-from worker.amqp.intake import BATCH_BYTES, Intake
-from worker.amqp.topology import Topology
+from worker.amqp.intake import MAX_BATCH_BYTES, Intake
+from worker.amqp.topology import TopologyDeclarer
 from worker.component import Component
 from worker.consumer.active import ActiveLock, NotActive
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.batch_loop import BatchLoop
 from worker.consumer.batch_runner import BatchRunner
 from worker.consumer.batch_size import BatchSizer
-from worker.consumer.counting import Counting, Senders
+from worker.consumer.counting import ConsumerMetrics, SenderCounter
 from worker.consumer.database_outage import DatabaseOutage
 from worker.consumer.dead_letter_queue import DeadLetterQueue
 from worker.consumer.decoding import Decoder
@@ -29,18 +29,18 @@ from worker.consumer.locks import KnownLocks
 from worker.consumer.notifications import DueNotifications
 from worker.consumer.scheduler import Scheduler
 from worker.consumer.takeover import Takeover
-from worker.runtime.backoff import Patience
-from worker.runtime.exceptions import BrokerUnavailable, Stopped
+from worker.runtime.backoff import OutageRetrier
+from worker.runtime.exceptions import BrokerUnavailable, StopRequested
 from worker.runtime.health import Health
 from worker.runtime.logger import log
-from worker.runtime.pause import Pause
+from worker.runtime.pause import MainLoopWaiter
 from worker.runtime.stop import StopFlag
 
-THROTTLED_READ_SECONDS = 0.1  # between two reads while `BATCH_BYTES` of messages are held
+THROTTLED_READ_SECONDS = 0.1  # between two reads while `MAX_BATCH_BYTES` of messages are held
 DRAIN_POLL_SECONDS = 0.05
 RECONNECT_SECONDS = (0.1, 0.5)  # a random time in this range, so that consumers do not act in step
 
-_ALL_BLOCKED = "every command waits for a lock, or for what the database refuses"
+_ALL_COMMANDS_BLOCKED = "every command waits for a lock, or for what the database refuses"
 
 
 class Consumer:
@@ -57,21 +57,21 @@ class Consumer:
     def __init__(self, component: Component, stop: StopFlag, health: Health) -> None:
         settings = component.settings
         database = component.database
-        pause = Pause(stop, health)
+        pause = MainLoopWaiter(stop, health)
         self._component = component
         self._settings = settings
         self._stop = stop
         self._health = health
         self._pause = pause
 
-        self._topology = Topology(settings, "queue")
-        self._retry_broker = Patience(health.broker_outage, BrokerUnavailable, pause)
+        self._topology = TopologyDeclarer(settings, "queue")
+        self._retry_broker = OutageRetrier(health.broker_outage, BrokerUnavailable, pause)
         self._is_after_broker_outage = False
         self._lock = ActiveLock(settings, pause)
         self._takeover = Takeover(settings, database, self._lock, health, pause)
 
         self._decoder = Decoder(component.codec, settings.max_message_bytes)
-        self._processor = BatchProcessor(component, health.activity, pause.between)
+        self._processor = BatchProcessor(component, health.activity, pause.keep_alive_if_due)
         self._sizer = BatchSizer(settings.batch_size, settings.batch_seconds)
         self._known_locks = KnownLocks()
         connect_for_dead_letters = partial(self._connect, "backstop")  # the connection's name
@@ -79,8 +79,8 @@ class Consumer:
             settings, self._processor, connect_for_dead_letters, self._deliveries_of
         )
         self._database_outage = DatabaseOutage(database, self._processor, health, pause, self._lock)
-        self._senders = Senders(database, settings.component_name, health.metrics)
-        counting = Counting(database, health)
+        self._senders = SenderCounter(database, settings.component_name, health.metrics)
+        counting = ConsumerMetrics(database, health)
         self._runner = BatchRunner(
             self._lock, self._database_outage, counting, self._senders, health.activity, pause
         )
@@ -91,7 +91,7 @@ class Consumer:
         Raises:
             Unsuitable: At the start, if the component cannot work with this database.
         """
-        with suppress(Stopped):  # raised by a wait that a stop has ended
+        with suppress(StopRequested):  # raised by a wait that a stop has ended
             self._database_outage.wait_until_usable()
             while not self._stop:
                 broker = self._retry_broker(self._connect_and_declare)
@@ -102,26 +102,26 @@ class Consumer:
 
     def _serve(self, broker: Broker) -> None:
         """Use one connection until the process stops, or the connection or the lock is lost."""
-        self._health.connected(broker)
+        self._health.record_connection(broker)
         try:
             with broker:
                 self._become_active(broker)
                 with self._subscription(broker) as intake:
                     self._consume_and_drain(broker, intake)
         except BrokerUnavailable as error:
-            self._retry_broker.lost(error)
+            self._retry_broker.record_failure(error)
         except NotActive as reason:
             log.warning("gave back what was delivered", reason=str(reason))
         finally:
-            self._health.working(False)
+            self._health.set_serving(False)
             self._lock.release()  # Another consumer may still reach the broker.
 
     # Standing by and taking over
 
     def _become_active(self, broker: Broker) -> None:
         """Wait for the lock, and then until the previous consumer's messages are requeued."""
-        self._health.standing_by(connected=True)
-        with self._pause.serving(broker.step, holds=False):
+        self._health.set_standby(connected=True)
+        with self._pause.polling_connection(broker.step, holds_messages=False):
             self._database_outage.wait_until_active()
             self._takeover.wait_for_queue(broker, after_outage=self._is_after_broker_outage)
             self._take_over_process_records()
@@ -132,8 +132,8 @@ class Consumer:
         name = self._settings.component_name
         try:
             if self._settings.keeps_order:
-                end_term(database, name)
-            self._health.activity.hanging = hung_commands(database, name)
+                mark_consumers_inactive(database, name)
+            self._health.activity.previously_hung_commands = read_hung_commands(database, name)
         except PersistenceError as error:  # Commands can be applied all the same.
             log.warning("the table of processes cannot be used", error=str(error))
 
@@ -146,7 +146,7 @@ class Consumer:
             with closing(DueNotifications(broker, self._lock, scheduler.wake_up)) as notifications:
                 self._consume(broker, intake, commands, notifications)
             self._drain(intake, commands)
-        except Stopped:
+        except StopRequested:
             if commands.unsettled or self._dead_letter_queue.unsettled:
                 log.info("what was not settled goes back to the queue")
             raise
@@ -155,7 +155,7 @@ class Consumer:
         self, broker: Broker, intake: Intake, commands: BatchLoop, notifications: DueNotifications
     ) -> None:
         """Run the main loop until the stop flag is set."""
-        self._health.working(True)
+        self._health.set_serving(True)
         log.info("consuming", queue=self._settings.command_queue)
         while not self._stop:
             notifications.read()
@@ -163,7 +163,7 @@ class Consumer:
             self._runner.run_next(commands)
             self._runner.run_next(self._dead_letter_queue)
             self._report_locked_tables(commands)
-        self._health.working(False)
+        self._health.set_serving(False)
 
     def _wait_for_work(self, broker: Broker, intake: Intake, commands: BatchLoop) -> None:
         """Wait for a message or a due command, then read all messages that have arrived.
@@ -172,17 +172,22 @@ class Consumer:
         """
         message_count = len(intake)
         seconds = min(commands.seconds_until_work, self._dead_letter_queue.seconds_until_work)
-        if intake.bytes >= BATCH_BYTES:
+        if intake.unacknowledged_bytes >= MAX_BATCH_BYTES:
             # The held commands may be blocked for long. Keep reading, slowly, so that others pass.
             seconds = min(seconds, THROTTLED_READ_SECONDS)
-        self._pause.moment(seconds)
-        while message_count < len(intake) < self._sizer.size and intake.bytes < BATCH_BYTES:
+        self._pause.wait_for_data(seconds)
+        while (
+            message_count < len(intake) < self._sizer.size
+            and intake.unacknowledged_bytes < MAX_BATCH_BYTES
+        ):
             message_count = len(intake)
             broker.step(0)
 
     def _report_locked_tables(self, commands: BatchLoop) -> None:
         if not self._database_outage.seconds:  # An outage reports its own reason.
-            self._health.trouble = _ALL_BLOCKED if commands.is_blocked_by_locked_tables else None
+            self._health.not_ready_reason = (
+                _ALL_COMMANDS_BLOCKED if commands.is_blocked_by_locked_tables else None
+            )
 
     def _drain(self, intake: Intake, commands: BatchLoop) -> None:
         """Settle the commands that were delivered, and take no more."""
@@ -191,18 +196,20 @@ class Consumer:
         commands.stop()
         intake.stop(cancel=not self._settings.keeps_order)
         while commands.unsettled or self._dead_letter_queue.unsettled:
-            self._stop.check()
+            self._stop.raise_if_drain_is_over()
             settled_commands = self._runner.run_next(commands)
             settled_dead_letter = self._runner.run_next(self._dead_letter_queue)
-            self._pause.moment(0 if settled_commands or settled_dead_letter else DRAIN_POLL_SECONDS)
+            self._pause.wait_for_data(
+                0 if settled_commands or settled_dead_letter else DRAIN_POLL_SECONDS
+            )
         self._senders.write()
-        intake.finish()
+        intake.flush_acknowledgements()
 
     # Connections, and the objects that last as long as one subscription
 
     def _connect_and_declare(self) -> Broker:
         broker = self._connect("consumer")
-        with broker.unless_ready():
+        with broker.close_on_error():
             self._topology.declare(broker)
         self._is_after_broker_outage = self._retry_broker.seconds > 0
         return broker
@@ -210,8 +217,14 @@ class Consumer:
     def _connect(self, role: str, beside: Broker | None = None) -> Broker:
         settings = self._settings
         name = f"{settings.component_name} {role}"
-        url = beside.node if beside else settings.amqp_url
-        return Broker(url, name, settings.heartbeat, beside=beside, alive=self._pause.look)
+        url = beside.node_url if beside else settings.amqp_url
+        return Broker(
+            url,
+            name,
+            settings.heartbeat,
+            primary=beside,
+            while_waiting=self._pause.report_alive_and_check_stop,
+        )
 
     @contextmanager
     def _subscription(self, broker: Broker) -> Iterator[Intake]:
@@ -235,12 +248,12 @@ class Consumer:
 
             with (
                 self._health.activity.subscribed(intake),
-                self._pause.serving(serve_connections),
+                self._pause.polling_connection(serve_connections),
                 closing(self._dead_letter_queue),
             ):
                 yield intake
         finally:
-            broker.break_off()
+            broker.drop_connection()
 
     def _new_scheduler(self) -> Scheduler:
         database = self._component.database
@@ -254,4 +267,6 @@ class Consumer:
         )
 
     def _deliveries_of(self, intake: Intake) -> Deliveries:
-        return Deliveries(intake, self._decoder, self._health.activity, self._pause.between)
+        return Deliveries(
+            intake, self._decoder, self._health.activity, self._pause.keep_alive_if_due
+        )

@@ -6,37 +6,43 @@ from worker.amqp import wire
 from worker.amqp.wire import Message
 
 # Content types that client libraries set for JSON. Only parsing shows whether the body is JSON.
-_JSON = re.compile(
+_JSON_CONTENT_TYPE = re.compile(
     r"(application/json|text/json|[\w.-]+/[\w.+-]+\+json|text/plain|application/octet-stream)",
     re.ASCII | re.IGNORECASE,
 )
-_PARAMETER = re.compile(r';\s*([^=;\s]+)\s*=\s*("[^"]*"|[^;]*)')
-_PLAIN = ("identity", "utf8", "usascii", "ascii")
-_USUAL = (None, "", "application/json")
+_CONTENT_TYPE_PARAMETER = re.compile(r';\s*([^=;\s]+)\s*=\s*("[^"]*"|[^;]*)')
+_PLAIN_ENCODINGS = ("identity", "utf8", "usascii", "ascii")
+_USUAL_CONTENT_TYPES = (None, "", "application/json")
 
 
-def wrong_format(message: Message) -> str | None:
+def describe_wrong_format(message: Message) -> str | None:
     """Return advice for the sender if the properties announce anything but JSON in UTF-8."""
-    if wire.UNREADABLE in message.headers:
+    if wire.UNREADABLE_HEADER_MARKER in message.headers:
         return "The headers cannot be decoded."
-    if message.content_encoding and _normal(message.content_encoding) not in _PLAIN:
+    if (
+        message.content_encoding
+        and _normalize_encoding(message.content_encoding) not in _PLAIN_ENCODINGS
+    ):
         return (
             f"The content encoding is {message.content_encoding!r}: send the body plain,"
             " in UTF-8, with this property absent or 'utf-8'."
         )
-    if message.content_type in _USUAL:
+    if message.content_type in _USUAL_CONTENT_TYPES:
         return None
     content_type = message.content_type or ""
-    if not _JSON.fullmatch(content_type.partition(";")[0].strip()):
+    if not _JSON_CONTENT_TYPE.fullmatch(content_type.partition(";")[0].strip()):
         return (
             f"The content type is {content_type!r}: send JSON, with this property absent or"
             " 'application/json'."
         )
-    for name, value in _PARAMETER.findall(content_type):
-        if name.lower() == "charset" and _normal(value.strip().strip("\"'")) not in _PLAIN[1:]:
+    for name, value in _CONTENT_TYPE_PARAMETER.findall(content_type):
+        if (
+            name.lower() == "charset"
+            and _normalize_encoding(value.strip().strip("\"'")) not in _PLAIN_ENCODINGS[1:]
+        ):
             return f"The content type is {content_type!r}: send JSON in UTF-8."
     return None
 
 
-def _normal(name: str) -> str:
+def _normalize_encoding(name: str) -> str:
     return re.sub(r"[\s_-]", "", name).lower()

@@ -7,35 +7,35 @@ from time import monotonic
 
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
-from persistence.messages.outbox import RETRY
+from persistence.messages.outbox import RETRY_KIND
 from persistence.messages.results import APPLIED, FAILED, REJECTED
-from persistence.operations.senders import Sender, add_senders
-from worker.amqp.storable import printable
+from persistence.operations.senders import SenderKey, add_sender_counts
+from worker.amqp.storable import to_storable_text
 from worker.consumer.batch import BatchResult
-from worker.consumer.decoding import Decoded
+from worker.consumer.decoding import DecodedMessage
 from worker.consumer.headers import schema_version
 from worker.consumer.older_releases import is_retry
 from worker.runtime.health import Health
 from worker.runtime.logger import log
 from worker.runtime.metrics import Metrics
-from worker.runtime.outage import Reasons
-from worker.runtime.showing import shown
+from worker.runtime.outage import LoggedErrors
+from worker.runtime.showing import format_masked
 
-_ENDED = {APPLIED, REJECTED, FAILED}  # so the command has an outcome
+_FINAL_RESULTS = {APPLIED, REJECTED, FAILED}  # so the command has an outcome
 # Seconds by which a command's timestamp may be ahead of our clock, or behind. Others are ignored:
 # they have another unit, or were never set.
 MAX_SECONDS_AHEAD = 3600.0
 MAX_AGE_SECONDS = 365 * 86_400.0
 SENDERS_WRITE_INTERVAL_SECONDS = 5.0
 MAX_SENDERS = 200  # counted one by one; senders can choose any number of names
-OTHERS = "(others)"
-NAMELESS = "(says no name)"
+OTHER_SENDERS = "(others)"
+UNNAMED_SENDER = "(says no name)"
 MAX_NAME_BYTES = 100
 
-_Key = tuple[str | None, int | None, str | None, str | None]
+_SenderKey = tuple[str | None, int | None, str | None, str | None]
 
 
-class Counting:
+class ConsumerMetrics:
     """Keeps the consumer's metrics."""
 
     def __init__(self, database: Database, health: Health) -> None:
@@ -43,27 +43,31 @@ class Counting:
         self._metrics = health.metrics
         self._activity = health.activity
         about = "1 while the broker has this consumer."
-        self._metrics.ask_gauge("consumer_attached", about, lambda: health.has_broker)
+        self._metrics.add_callback_gauge("consumer_attached", about, lambda: health.is_active)
         about = "Time since the oldest command was published that this consumer has not settled."
-        self._metrics.ask_gauge("oldest_waiting_command_seconds", about, self._oldest)
+        self._metrics.add_callback_gauge("oldest_waiting_command_seconds", about, self._oldest)
 
-    def settled(self, result: BatchResult, seconds: float) -> None:
+    def count_settled(self, result: BatchResult, seconds: float) -> None:
         """Count the commands of a committed batch that took `seconds`."""
-        self._metrics.batches.observe(seconds)
+        self._metrics.batch_seconds.observe(seconds)
         self._metrics.batch_commands.observe(result.total())
         settled = [(item.message, command_result) for item, command_result in result.settled]
         types = Counter([(message.type, command_result) for message, command_result in settled])
         for (type_, command_result), count in types.items():
-            self._metrics.settled(type_, command_result, count)
+            self._metrics.count_commands(type_, command_result, count)
         times = Counter(
-            [message.timestamp for message, command_result in settled if command_result in _ENDED]
+            [
+                message.timestamp
+                for message, command_result in settled
+                if command_result in _FINAL_RESULTS
+            ]
         )
         for published, count in times.items():
             if (age := self._age(published)) is not None:
-                self._metrics.ages.observe(age, count)
+                self._metrics.command_ages.observe(age, count)
         self._metrics.summary.add(result, seconds)
         retries = sum(item.row is not None for item, _ in result.settled)
-        self._metrics.published.labels(RETRY).inc(retries)
+        self._metrics.published.labels(RETRY_KIND).inc(retries)
 
     def _oldest(self) -> float | None:
         intake = self._activity.intake  # read once: this is another thread, and it may become None
@@ -80,20 +84,20 @@ class Counting:
         return max(0.0, age) if -MAX_SECONDS_AHEAD < age < MAX_AGE_SECONDS else None
 
 
-class Senders:
+class SenderCounter:
     """Counts commands by type, version and sender: `app_id`, or `user_id` if there is none."""
 
     def __init__(self, database: Database, component_name: str, metrics: Metrics) -> None:
         self._database = database
         self._component_name = component_name
         self._metrics = metrics
-        self._new_counts: Counter[_Key] = Counter()
-        self._unwritten: Counter[Sender] = Counter()
-        self._known: set[Sender] = set()
+        self._new_counts: Counter[_SenderKey] = Counter()
+        self._unwritten: Counter[SenderKey] = Counter()
+        self._known: set[SenderKey] = set()
         self._due = monotonic() + SENDERS_WRITE_INTERVAL_SECONDS
-        self._logged = Reasons()
+        self._logged = LoggedErrors()
 
-    def count(self, commands: Iterable[Decoded]) -> None:
+    def count(self, commands: Iterable[DecodedMessage]) -> None:
         """Count settled commands; retries are left out, because they were counted before."""
         messages = [each.message for each in commands if each.command is not None]
         self._new_counts.update(
@@ -114,19 +118,23 @@ class Senders:
         for (type, number, app_id, user_id), commands in counts.items():
             assert type is not None  # The decoder has found a command, so both are valid.
             assert number is not None
-            name = printable(app_id or user_id or NAMELESS, max_bytes=MAX_NAME_BYTES)
-            sender = Sender(type, number, name)
+            name = to_storable_text(app_id or user_id or UNNAMED_SENDER, max_bytes=MAX_NAME_BYTES)
+            sender = SenderKey(type, number, name)
             if sender not in self._known and len(self._known) >= MAX_SENDERS:
-                sender = Sender(type, number, OTHERS)
+                sender = SenderKey(type, number, OTHER_SENDERS)
             self._known.add(sender)
             self._unwritten[sender] += commands
-            self._metrics.senders.labels(type, number, shown(sender.sender)).inc(commands)
+            self._metrics.commands_by_sender.labels(type, number, format_masked(sender.sender)).inc(
+                commands
+            )
         if not self._unwritten:
             return
         try:
-            add_senders(self._database, self._component_name, self._unwritten, datetime.now(UTC))
+            add_sender_counts(
+                self._database, self._component_name, self._unwritten, datetime.now(UTC)
+            )
         except PersistenceError as error:
-            if self._logged.is_new(str(error)):
+            if self._logged.add_if_new(str(error)):
                 log.warning("senders were not written yet", reason=str(error))
             return
         self._logged.clear()

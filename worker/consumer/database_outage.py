@@ -5,20 +5,20 @@ from contextlib import suppress
 
 from persistence.engine import errors
 from persistence.engine.database import Database
-from persistence.write_probe import require_write
+from persistence.write_probe import check_database_writable
 from worker.consumer.active import LOCK_POLL_SECONDS, ActiveLock
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.decoding import Batch
-from worker.runtime.backoff import Patience
+from worker.runtime.backoff import OutageRetrier
 from worker.runtime.health import Health
-from worker.runtime.outage import Outage
-from worker.runtime.pause import Pause
+from worker.runtime.outage import OutageTracker
+from worker.runtime.pause import MainLoopWaiter
 from worker.runtime.schema_check import require_schema
 
 MAX_BATCHES_FOR_DRY_RUNS = 16
 
 
-class DatabaseOutage(Patience):
+class DatabaseOutage(OutageRetrier):
     """Waits, with a backoff, until the database takes the consumer's work.
 
     An outage is over when the operation that failed works again, not when a test query does.
@@ -29,11 +29,16 @@ class DatabaseOutage(Patience):
         database: Database,
         processor: BatchProcessor,
         health: Health,
-        pause: Pause,
+        pause: MainLoopWaiter,
         active: ActiveLock,
     ) -> None:
-        handled = (errors.StorageUnavailable, errors.Conflict, errors.Collision, errors.Refused)
-        super().__init__(Outage("the database"), handled, pause)
+        handled = (
+            errors.DatabaseUnavailable,
+            errors.TransactionConflict,
+            errors.ConcurrentWrite,
+            errors.StatementRefused,
+        )
+        super().__init__(OutageTracker("the database"), handled, pause)
         self._database = database
         self._processor = processor
         self._health = health
@@ -59,44 +64,44 @@ class DatabaseOutage(Patience):
         self._failing_loops.add(loop)
         if dry_run and dry_run not in self._batches_for_dry_runs:
             self._batches_for_dry_runs.append(dry_run)
-        self.lost(error)
-        return self.next_pause()
+        self.record_failure(error)
+        return self.next_delay()
 
     def note_success(self, loop: object) -> None:
         """Note that a loop could do its work, or has none left."""
         self._failing_loops.discard(loop)
         if not self._failing_loops:
-            self.back()
+            self.record_recovery()
 
-    def lost(self, error: Exception) -> None:
-        self._health.trouble = f"the database does not take our work: {error}"
-        super().lost(error)
+    def record_failure(self, error: Exception) -> None:
+        self._health.not_ready_reason = f"the database does not take our work: {error}"
+        super().record_failure(error)
 
-    def back(self) -> None:
+    def record_recovery(self) -> None:
         self._failing_loops.clear()
         self._batches_for_dry_runs.clear()
-        self._health.trouble = None
-        super().back()
+        self._health.not_ready_reason = None
+        super().record_recovery()
 
     def _require_usable(self) -> None:
         require_schema(self._database)
-        require_write(self._database)
+        check_database_writable(self._database)
 
     def _become_active(self) -> None:
         try:
             while not self._active.acquire():
-                self.back()
-                self._wait(LOCK_POLL_SECONDS)
-            require_write(self._database)
+                self.record_recovery()
+                self._sleep(LOCK_POLL_SECONDS)
+            check_database_writable(self._database)
             self._dry_run_next_batch()
-        except errors.Unsuitable as error:
+        except errors.UnsuitableDatabase as error:
             # Only at the start does an unsuitable database end the process.
-            raise errors.StorageUnavailable(str(error)) from error
+            raise errors.DatabaseUnavailable(str(error)) from error
 
     def _dry_run_next_batch(self) -> None:
         """Run one of the batches that failed, another each time, and roll it back."""
         if self._batches_for_dry_runs:
             self._batches_for_dry_runs.rotate(-1)
             # With these errors the database refuses only this batch: a test write has succeeded.
-            with suppress(errors.Refused, errors.Collision, errors.TooSlow):
+            with suppress(errors.StatementRefused, errors.ConcurrentWrite, errors.StatementTimeout):
                 self._processor.dry_run(self._batches_for_dry_runs[-1])

@@ -15,18 +15,18 @@ from worker.consumer.deliveries import Deliveries
 from worker.runtime.backoff import Backoff
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.runtime.logger import log
-from worker.runtime.outage import Reasons
+from worker.runtime.outage import LoggedErrors
 from worker.settings import Settings
 
 MAX_RECONNECT_SECONDS = 60.0
 MAX_STORE_RETRY_SECONDS = 5.0
 # After these errors commands may still be applied, so they are no reason for an outage.
-_OF_ONE_MESSAGE = (
-    errors.Refused,
-    errors.Collision,
-    errors.Conflict,
-    errors.Doubtful,
-    errors.TooSlow,
+_ERRORS_OF_ONE_MESSAGE = (
+    errors.StatementRefused,
+    errors.ConcurrentWrite,
+    errors.TransactionConflict,
+    errors.AmbiguousDatabaseError,
+    errors.StatementTimeout,
 )
 
 
@@ -64,8 +64,8 @@ class DeadLetterQueue:
         self._reconnect_backoff = Backoff(1.0, MAX_RECONNECT_SECONDS)
         self._store_at = 0.0
         self._store_backoff = Backoff(0.05, MAX_STORE_RETRY_SECONDS)
-        self._logged_losses = Reasons()
-        self._logged_refusals = Reasons()
+        self._logged_losses = LoggedErrors()
+        self._logged_refusals = LoggedErrors()
         self._stopped = False
 
     @property
@@ -81,7 +81,7 @@ class DeadLetterQueue:
 
     def serve(self, main: Broker) -> None:
         """Open the connection when it is time to, then consume; `main` keeps it alive."""
-        with self._losses():
+        with self._handling_connection_loss():
             if self._broker is None:
                 if not self._stopped and monotonic() > self._open_at:
                     self._broker = self._connect(main)
@@ -95,7 +95,7 @@ class DeadLetterQueue:
         """Make a dead letter of the next message. Raises a `PersistenceError` in an outage."""
         if self._intake is None or not self.unsettled:
             return BatchResult()
-        with self._losses():
+        with self._handling_connection_loss():
             return self._settle_next(self._intake)
         return BatchResult()
 
@@ -107,7 +107,7 @@ class DeadLetterQueue:
         self._taken = batch
         result = self._store(batch)
         if not result:
-            self._store_at = monotonic() + self._store_backoff.next_pause()
+            self._store_at = monotonic() + self._store_backoff.next_delay()
             return result
         self._store_backoff.reset()
         self._logged_refusals.clear()
@@ -120,14 +120,14 @@ class DeadLetterQueue:
         """Store the dead letter. The result is empty if that must be tried again."""
         try:
             return self._processor.fail(batch)
-        except _OF_ONE_MESSAGE as error:
-            if self._logged_refusals.is_new(str(error)):
+        except _ERRORS_OF_ONE_MESSAGE as error:
+            if self._logged_refusals.add_if_new(str(error)):
                 log.error("cannot store a dead letter", queue=self._queue, error=str(error))
             return BatchResult()
 
     def stop(self) -> None:
         """Stop consuming; commands that were delivered may still be settled."""
-        with self._losses():
+        with self._handling_connection_loss():
             if self._intake:
                 self._intake.stop()
         self._stopped = True
@@ -142,7 +142,7 @@ class DeadLetterQueue:
             broker.close()
 
     @contextmanager
-    def _losses(self) -> Iterator[None]:
+    def _handling_connection_loss(self) -> Iterator[None]:
         """Close a lost connection, log each new reason once, and wait longer each time."""
         try:
             yield
@@ -152,6 +152,6 @@ class DeadLetterQueue:
             if monotonic() > self._open_at + MAX_RECONNECT_SECONDS:  # it was open for long
                 self._reconnect_backoff.reset()
                 self._logged_losses.clear()
-            if self._logged_losses.is_new(reason):
+            if self._logged_losses.add_if_new(reason):
                 log.error("cannot take from the backstop queue", queue=self._queue, error=reason)
-            self._open_at = monotonic() + self._reconnect_backoff.next_pause()
+            self._open_at = monotonic() + self._reconnect_backoff.next_delay()

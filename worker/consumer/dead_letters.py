@@ -4,12 +4,12 @@ from collections.abc import Mapping, Sequence
 
 from persistence.messages.models import DeadLetter
 from schemas.errors import Undecodable
-from worker.consumer.decoding import TOO_LARGE, Decoded
-from worker.consumer.error_texts import traceback_of
+from worker.consumer.decoding import TOO_LARGE, DecodedMessage
+from worker.consumer.error_texts import masked_traceback
 
 
-def letter(
-    item: Decoded,
+def build_dead_letter(
+    item: DecodedMessage,
     kind: str,
     reason: str,
     *,
@@ -30,15 +30,15 @@ def letter(
     return DeadLetter(
         kind=kind,
         reason=reason,
-        command=item.message.stored(),
+        command=item.message.to_stored_command(),
         command_id=item.command_id,
         type=item.message.type,
         errors=dict(errors or {}),
         attempts=list(attempts),
-        traceback=traceback_of(error) if error else None,
-        is_too_large=getattr(item.fault, "kind", None) == TOO_LARGE,
+        traceback=masked_traceback(error) if error else None,
+        is_too_large=getattr(item.error, "kind", None) == TOO_LARGE,
     )
 
 
-def letter_of_fault(item: Decoded, fault: Undecodable) -> DeadLetter:
-    return letter(item, fault.kind, fault.reason, errors=fault.errors, error=fault.bug)
+def build_undecodable_dead_letter(item: DecodedMessage, fault: Undecodable) -> DeadLetter:
+    return build_dead_letter(item, fault.kind, fault.reason, errors=fault.errors, error=fault.bug)

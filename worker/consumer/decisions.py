@@ -41,13 +41,18 @@ from typing import NamedTuple
 from domain.exceptions import DomainError
 from persistence.messages.inbox import InboxEntry
 from persistence.messages.results import FAILED, RETRYING
-from persistence.messages.retries import ATTEMPT, DATE, LOCK, TURN
-from persistence.tables import NEVER
+from persistence.messages.retries import (
+    WAITS_FOR_ATTEMPT,
+    WAITS_FOR_DATE,
+    WAITS_FOR_LOCK,
+    WAITS_FOR_TURN,
+)
+from persistence.tables import NEVER_DUE
 from schemas.errors import Undecodable
 from worker.consumer import older_releases
-from worker.consumer.decoding import CRASH, UNKNOWN_TYPE, Decoded
-from worker.consumer.headers import date_of, expected_version
-from worker.permissions import NOT_ALLOWED
+from worker.consumer.decoding import CRASH, UNKNOWN_TYPE, DecodedMessage
+from worker.consumer.headers import expected_version, future_date_in
+from worker.permissions import NOT_ALLOWED_CODE
 
 LOCK_RETRY_DELAY = timedelta(seconds=2)
 
@@ -82,11 +87,11 @@ class Reject:
 
 @dataclass(frozen=True, slots=True)
 class Fail:
-    """Make a dead letter of the given kind. `fault` has the details of an invalid message."""
+    """Make a dead letter of the given kind. `decoding_error` describes an invalid message."""
 
     kind: str
     reason: str
-    fault: Undecodable | None = None
+    decoding_error: Undecodable | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -118,7 +123,7 @@ class WaitListState(NamedTuple):
     is_locked: bool = False
 
 
-class Context(NamedTuple):
+class BatchContext(NamedTuple):
     """The facts that are the same for all commands of a batch.
 
     Attributes:
@@ -135,11 +140,11 @@ class Context(NamedTuple):
 
 
 _RUN = Run()
-_WAIT_FOR_TURN = Wait(TURN, NEVER)
+_WAIT_FOR_TURN = Wait(WAITS_FOR_TURN, NEVER_DUE)
 
 
 def decide(
-    item: Decoded, entry: InboxEntry | None, wait_list: WaitListState, context: Context
+    item: DecodedMessage, entry: InboxEntry | None, wait_list: WaitListState, context: BatchContext
 ) -> Decision:
     """Decide what happens to a command, given its inbox entry and its wait list."""
     decision = _decide_from_inbox(item, entry, context)
@@ -151,12 +156,16 @@ def decide(
     if wait_list.has_earlier_commands and not _may_overtake(item, wait_list, context):
         return _WAIT_FOR_TURN
     if wait_list.is_locked:
-        return Wait(LOCK, context.now + LOCK_RETRY_DELAY)
+        return Wait(WAITS_FOR_LOCK, context.now + LOCK_RETRY_DELAY)
     return _decide_attempt(item, context)
 
 
 def decide_deferred(
-    item: Decoded, entry: InboxEntry | None, wait_list: WaitListState, context: Context, wait: Wait
+    item: DecodedMessage,
+    entry: InboxEntry | None,
+    wait_list: WaitListState,
+    context: BatchContext,
+    wait: Wait,
 ) -> Decision:
     """Decide as `decide` does, except that no command runs: it waits as `wait` says instead."""
     decision = _decide_from_inbox(item, entry, context)
@@ -164,11 +173,11 @@ def decide_deferred(
         decision = _decide_from_message(item, entry, context)
     if decision is not None:
         return decision
-    return Wait(TURN, NEVER, wait.error) if wait_list.has_earlier_commands else wait
+    return Wait(WAITS_FOR_TURN, NEVER_DUE, wait.error) if wait_list.has_earlier_commands else wait
 
 
 def decide_dead_lettered(
-    item: Decoded, entry: InboxEntry | None, context: Context, command_queue: str
+    item: DecodedMessage, entry: InboxEntry | None, context: BatchContext, command_queue: str
 ) -> Decision:
     """Decide about a message that the broker has moved to the dead-letter queue. It never runs."""
     if decision := _decide_from_inbox(item, entry, context):
@@ -187,29 +196,29 @@ def wait_after_error(error: str, now: datetime) -> Wait:
 
     The reason `lock` covers deadlocks and missing privileges, too; the error tells them apart.
     """
-    return Wait(LOCK, now + LOCK_RETRY_DELAY, error)
+    return Wait(WAITS_FOR_LOCK, now + LOCK_RETRY_DELAY, error)
 
 
 def wait_after_crashes(now: datetime) -> Wait:
     """Return how a suspected poison message waits: it runs at once, but from its row."""
-    return Wait(ATTEMPT, now, "processes ended while they had this command")
+    return Wait(WAITS_FOR_ATTEMPT, now, "processes ended while they had this command")
 
 
-def is_awaited_attempt(item: Decoded, entry: InboxEntry | None) -> bool:
+def is_awaited_attempt(item: DecodedMessage, entry: InboxEntry | None) -> bool:
     """Tell whether this is the row for which the inbox entry waits, and not a copy."""
     if entry is None or entry.status != RETRYING or item.row is None:
         return False
     return item.row.attempt == entry.attempt
 
 
-def has_crashed_too_often(item: Decoded, max_attempts: int) -> bool:
+def has_crashed_too_often(item: DecodedMessage, max_attempts: int) -> bool:
     """Tell whether a command must fail without running, and without loading its aggregates."""
     # Require two crashes: another command in the batch may have caused the first.
     return item.row is not None and item.crash_count >= max(2, max_attempts)
 
 
 def _decide_from_inbox(
-    item: Decoded, entry: InboxEntry | None, context: Context
+    item: DecodedMessage, entry: InboxEntry | None, context: BatchContext
 ) -> Decision | None:
     """Decide cases 1 and 2."""
     if item.is_event:
@@ -219,52 +228,52 @@ def _decide_from_inbox(
     was_checked = entry is not None and (message.is_stored or older_releases.is_retry(message))
     refusal = None if was_checked else context.why_not_allowed(message.type or "", message.user_id)
     if refusal:
-        return Fail(NOT_ALLOWED, refusal)
+        return Fail(NOT_ALLOWED_CODE, refusal)
     if entry is None or is_awaited_attempt(item, entry):
         return None
     is_same_content = older_releases.has_digest(item, entry.digest)
-    if isinstance(item.fault, Undecodable) and not (is_same_content and entry.status == FAILED):
-        return failure_of(item.fault)
+    if isinstance(item.error, Undecodable) and not (is_same_content and entry.status == FAILED):
+        return fail_as_invalid(item.error)
     if not is_same_content:
         return Fail("command-id-reused", "Another command had this command_id before.")
     return Duplicate()
 
 
 def _decide_from_message(
-    item: Decoded, entry: InboxEntry | None, context: Context
+    item: DecodedMessage, entry: InboxEntry | None, context: BatchContext
 ) -> Decision | None:
     """Decide cases 3 and 4."""
-    if isinstance(item.fault, Undecodable) and not _may_be_of_a_newer_release(item, item.fault):
-        return failure_of(item.fault)
-    if isinstance(item.fault, DomainError):
-        return Reject(item.fault)
+    if isinstance(item.error, Undecodable) and not _may_be_of_a_newer_release(item, item.error):
+        return fail_as_invalid(item.error)
+    if isinstance(item.error, DomainError):
+        return Reject(item.error)
     headers = item.message.headers
     try:
         expected_version(headers)
-        date = date_of(headers, context.now) if entry is None else None
+        date = future_date_in(headers, context.now) if entry is None else None
     except Undecodable as fault:
-        return failure_of(fault)
-    return Wait(DATE, date) if date else None
+        return fail_as_invalid(fault)
+    return Wait(WAITS_FOR_DATE, date) if date else None
 
 
-def _decide_attempt(item: Decoded, context: Context) -> Decision:
+def _decide_attempt(item: DecodedMessage, context: BatchContext) -> Decision:
     """Decide cases 7 to 9."""
     if has_crashed_too_often(item, context.max_attempts):
         reason = f"Every process that applied this command ended; there were {item.crash_count}."
         return Fail(CRASH, reason)
-    if item.fault is not None:
-        return FailAttempt(item.fault)
+    if item.error is not None:
+        return FailAttempt(item.error)
     version = expected_version(item.message.headers)
     return _RUN if version is None else Run(version)
 
 
-def _may_be_of_a_newer_release(item: Decoded, fault: Undecodable) -> bool:
+def _may_be_of_a_newer_release(item: DecodedMessage, fault: Undecodable) -> bool:
     """Tell whether the next consumer of a rolling update may know the type of a stored command."""
     is_stored_command = item.row is not None and item.command_id is not None
     return is_stored_command and fault.kind == UNKNOWN_TYPE and bool(item.message.type)
 
 
-def _may_overtake(item: Decoded, wait_list: WaitListState, context: Context) -> bool:
+def _may_overtake(item: DecodedMessage, wait_list: WaitListState, context: BatchContext) -> bool:
     """Tell whether a new command may pass a list that only waits for the scheduler.
 
     Parallel consumers promise no order, and together they would fill a list faster than the one
@@ -273,6 +282,6 @@ def _may_overtake(item: Decoded, wait_list: WaitListState, context: Context) -> 
     return not context.keeps_order and wait_list.is_ready and item.row is None
 
 
-def failure_of(fault: Undecodable) -> Fail:
+def fail_as_invalid(fault: Undecodable) -> Fail:
     """Return the decision for a message that is invalid."""
     return Fail(fault.kind, fault.reason, fault)

@@ -8,14 +8,14 @@ from typing import Any, NamedTuple
 
 from domain.messages import Command, CommandID
 from persistence.messages.models import StoredCommand
-from persistence.messages.retries import RetryRow
+from persistence.messages.retries import WaitingRow
 from schemas.codec import Codec, uuid_or_none
-from schemas.digests import digest
+from schemas.digests import command_digest
 from schemas.errors import Undecodable
-from schemas.json_body import parse
+from schemas.json_body import parse_json_body
 from worker.amqp import wire
-from worker.amqp.wire import Message, from_store
-from worker.consumer.content_types import wrong_format
+from worker.amqp.wire import Message, message_from_stored_command
+from worker.consumer.content_types import describe_wrong_format
 from worker.consumer.headers import schema_version
 from worker.runtime.exceptions import Quit
 
@@ -28,10 +28,12 @@ CRASH = "crash"  # the code and the kind of dead letter of a command that ends i
 
 # The beginning of an event that a component has published. It shows that a body is an event if the
 # body is too large to be parsed.
-_EVENT = re.compile(rb'\{\s*"event_id":\s*"[\w-]{36}",\s*"command_id":\s*(null|"[\w-]{36}")')
+_EVENT_BODY_START = re.compile(
+    rb'\{\s*"event_id":\s*"[\w-]{36}",\s*"command_id":\s*(null|"[\w-]{36}")'
+)
 
 
-class Decoded(NamedTuple):
+class DecodedMessage(NamedTuple):
     """A message after decoding. It has a command or a fault; with neither, it is a stray event.
 
     Attributes:
@@ -39,8 +41,8 @@ class Decoded(NamedTuple):
         command_id: Its id, if one could be found.
         digest: The hash of its content, by which a repeat is told from a reused id.
         command: The command, if the message is valid.
-        fault: An `Undecodable` if it is not, or an exception that the project's classes raised.
-        tag: The delivery tag, if it came from a queue.
+        error: An `Undecodable` if it is not, or an exception that the project's classes raised.
+        delivery_tag: The delivery tag, if it came from a queue.
         is_suspected_poison: It has returned to the queue twice, so it may crash its consumer.
         row: Its row, if it came from the table of waiting commands.
     """
@@ -49,22 +51,22 @@ class Decoded(NamedTuple):
     command_id: CommandID | None
     digest: str
     command: Command | None = None
-    fault: Exception | None = None
-    tag: int = 0
+    error: Exception | None = None
+    delivery_tag: int = 0
     is_suspected_poison: bool = False
-    row: RetryRow | None = None
+    row: WaitingRow | None = None
 
     @property
     def is_event(self) -> bool:
         """Whether it is an event, which came because some `reply_to` named this queue."""
-        return self.command is None and self.fault is None
+        return self.command is None and self.error is None
 
     @property
     def crash_count(self) -> int:
         return self.row.starts if self.row else 0
 
 
-Batch = Sequence[Decoded]
+Batch = Sequence[DecodedMessage]
 
 
 class Decoder:
@@ -74,52 +76,62 @@ class Decoder:
         self._codec = codec
         self._max_bytes = max_message_bytes
 
-    def decode(self, message: Message, tag: int = 0, is_suspected_poison: bool = False) -> Decoded:
+    def decode(
+        self, message: Message, delivery_tag: int = 0, is_suspected_poison: bool = False
+    ) -> DecodedMessage:
         """Return the command or the fault of a message."""
         content: dict[str, Any] = {}
         content_digest = ""
         try:
             content = self._content(message)
-            content_digest = digest(message.type or "", content)
+            content_digest = command_digest(message.type or "", content)
             command = self._command(message, content)
         except BaseException as error:  # A project's schemas and classes can raise anything.
             fault = error if isinstance(error, Exception) else Quit(error)
-            faulty = _faulty(message, content, content_digest, fault, self._id_name(message))
-            return faulty._replace(tag=tag, is_suspected_poison=is_suspected_poison)
+            faulty = _without_command(
+                message, content, content_digest, fault, self._id_name(message)
+            )
+            return faulty._replace(
+                delivery_tag=delivery_tag, is_suspected_poison=is_suspected_poison
+            )
         command_id = command.command_id
-        return Decoded(message, command_id, content_digest, command, None, tag, is_suspected_poison)
+        return DecodedMessage(
+            message, command_id, content_digest, command, None, delivery_tag, is_suspected_poison
+        )
 
-    def decode_row(self, row: RetryRow, command: StoredCommand) -> Decoded:
+    def decode_row(self, row: WaitingRow, command: StoredCommand) -> DecodedMessage:
         """Return a waiting command. Its id comes from the row, as the message may be damaged."""
-        item = self.decode(from_store(command))
+        item = self.decode(message_from_stored_command(command))
         command_id = CommandID(row.command_id) if row.command_id else item.command_id
-        return Decoded(item.message, command_id, item.digest, item.command, item.fault, row=row)
+        return DecodedMessage(
+            item.message, command_id, item.digest, item.command, item.error, row=row
+        )
 
-    def refuse(self, message: Message, tag: int = 0) -> Decoded:
+    def describe_crashing_message(self, message: Message, delivery_tag: int = 0) -> DecodedMessage:
         """Return the fault of a message that must not be decoded, because that ends the process."""
         content: dict[str, Any] = {}
         with suppress(Undecodable):
             content = self._content(message)
-        content_digest = digest(message.type or "", content) if content else ""
+        content_digest = command_digest(message.type or "", content) if content else ""
         fault = Undecodable(CRASH, "The process that reads this message ends.")
-        return _faulty(message, content, content_digest, fault, self._id_name(message))._replace(
-            tag=tag
-        )
+        return _without_command(
+            message, content, content_digest, fault, self._id_name(message)
+        )._replace(delivery_tag=delivery_tag)
 
     def _content(self, message: Message) -> dict[str, Any]:
         if len(message.body) > _PARSED_MULTIPLE_OF_LIMIT * self._max_bytes:
             raise self._too_large(message)
         try:
-            return parse(message.body)
+            return parse_json_body(message.body)
         except Undecodable:
-            if reason := wrong_format(message):  # which says more
+            if reason := describe_wrong_format(message):  # which says more
                 raise Undecodable("malformed", reason) from None
             raise
 
     def _command(self, message: Message, content: dict[str, Any]) -> Command:
         if len(message.body) > self._max_bytes:
             raise self._too_large(message)
-        if reason := wrong_format(message):
+        if reason := describe_wrong_format(message):
             raise Undecodable("malformed", reason)
         if not message.type:  # some senders put it into the body
             where = " A field 'type' in the body names none." if "type" in content else ""
@@ -142,24 +154,24 @@ class Decoder:
         return Undecodable(TOO_LARGE, f"The body has {size} bytes, more than {self._max_bytes}.")
 
 
-def _faulty(
+def _without_command(
     message: Message, content: dict[str, Any], content_digest: str, error: Exception, id_name: str
-) -> Decoded:
+) -> DecodedMessage:
     """Return a message without a command, with all that is known about it."""
     content_digest = content_digest or sha256(message.body).hexdigest()
     if isinstance(error, Undecodable):
         # The traceback refers to the frames of the parser, and so to the whole message: the
         # reference cycle would keep it in memory.
         error.__cause__ = error.__context__ = error.__traceback__ = None
-        beginning = None if content else _EVENT.match(message.body)
-        ids = parse(beginning[0] + b"}") if beginning else content
+        beginning = None if content else _EVENT_BODY_START.match(message.body)
+        ids = parse_json_body(beginning[0] + b"}") if beginning else content
         # It has the form of a component's event, which no command has.
         has_id = message.message_id is not None and ids.get("event_id") == message.message_id
         has_cause = ids.get("command_id") == message.headers.get(wire.CAUSATION_HEADER)
         if has_id and has_cause and message.app_id is not None:
-            return Decoded(message, None, content_digest)
+            return DecodedMessage(message, None, content_digest)
     message_id = (message.message_id or "").removeprefix("urn:uuid:")  # from AMQP 1.0
     command_id = uuid_or_none(content.get(id_name)) or uuid_or_none(message_id)
     if command_id is None and not isinstance(error, Undecodable):  # without an id, no other attempt
         error = Undecodable("invalid", "The program could make no command of it.", bug=error)
-    return Decoded(message, command_id, content_digest, fault=error)
+    return DecodedMessage(message, command_id, content_digest, error=error)

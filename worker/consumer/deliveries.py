@@ -2,7 +2,7 @@
 
 from worker.amqp.intake import Intake
 from worker.consumer.crash_probe import find_crashing_messages
-from worker.consumer.decoding import Batch, Decoded, Decoder
+from worker.consumer.decoding import Batch, DecodedMessage, Decoder
 from worker.dispatch import Heartbeat
 from worker.runtime.activity import Activity
 
@@ -22,7 +22,7 @@ class Deliveries:
         """Return the number of messages that have arrived and are not taken yet."""
         return len(self._intake)
 
-    def take(self, limit: int) -> list[Decoded]:
+    def take(self, limit: int) -> list[DecodedMessage]:
         """Take and decode the next messages, in their order.
 
         A message that has returned to the queue twice is first decoded in a child process, because
@@ -34,20 +34,20 @@ class Deliveries:
         crashing = find_crashing_messages(messages, self._decoder.decode, self._heartbeat)
         crashing_tags = {suspects[index].tag for index in crashing}
         items = [
-            self._decoder.refuse(delivery.message, delivery.tag)
+            self._decoder.describe_crashing_message(delivery.message, delivery.tag)
             if delivery.tag in crashing_tags
             else self._decoder.decode(delivery.message, delivery.tag, delivery.maybe_poison)
             for delivery in deliveries
         ]
-        if self._activity.hanging:
+        if self._activity.previously_hung_commands:
             items = [self._suspected_if_it_hung(item) for item in items]
         return items
 
     def acknowledge(self, items: Batch) -> None:
         """Acknowledge messages whose transaction has been committed."""
         if items:
-            self._intake.acknowledge([item.tag for item in items])
+            self._intake.acknowledge([item.delivery_tag for item in items])
 
-    def _suspected_if_it_hung(self, item: Decoded) -> Decoded:
-        has_hung = item.command_id in self._activity.hanging
+    def _suspected_if_it_hung(self, item: DecodedMessage) -> DecodedMessage:
+        has_hung = item.command_id in self._activity.previously_hung_commands
         return item._replace(is_suspected_poison=True) if has_hung else item

@@ -4,15 +4,15 @@ import sys
 import traceback
 
 from persistence.aggregates.load_errors import AggregateLoadError
-from persistence.config.masking import without_secrets
-from worker.amqp.storable import printable
+from persistence.config.masking import mask_secrets
+from worker.amqp.storable import to_storable_text
 
-MAX_TRACEBACK = 8192  # the part of a traceback that a dead letter keeps
-_MOST_CAUSES = 10
-_MASKED = 2 * MAX_TRACEBACK  # Secrets are masked before a text is cut to its size.
+MAX_TRACEBACK_BYTES = 8192  # the part of a traceback that a dead letter keeps
+_MAX_CHAINED_EXCEPTIONS = 10
+_MAX_BYTES_TO_MASK = 2 * MAX_TRACEBACK_BYTES  # Secrets are masked before a text is cut to its size.
 
 
-def summary_of(error: Exception) -> str:
+def error_summary(error: Exception) -> str:
     """Describe an error for the log, without its message, which could quote a sender's data."""
     name = type(error).__name__
     if isinstance(error, AggregateLoadError):
@@ -20,30 +20,30 @@ def summary_of(error: Exception) -> str:
     return name
 
 
-def reason_of(error: Exception) -> str:
+def error_reason(error: Exception) -> str:
     """Return the class of the error and the beginning of its message, without secrets."""
     message = (
         getattr(error, "server_message", None) or error
     )  # the database's own message has more detail
-    text = without_secrets(printable(message, _MASKED))
-    return f"{type(error).__name__}: {printable(text)}"
+    text = mask_secrets(to_storable_text(message, _MAX_BYTES_TO_MASK))
+    return f"{type(error).__name__}: {to_storable_text(text)}"
 
 
-def traceback_of(error: Exception) -> str:
+def masked_traceback(error: Exception) -> str:
     """Return the end of the traceback, where the error was raised, without secrets."""
-    text = printable("".join(traceback.format_exception(error)), max_bytes=sys.maxsize)
-    return _end(without_secrets(_end(text, _MASKED)), MAX_TRACEBACK)
+    text = to_storable_text("".join(traceback.format_exception(error)), max_bytes=sys.maxsize)
+    return _last_bytes(mask_secrets(_last_bytes(text, _MAX_BYTES_TO_MASK)), MAX_TRACEBACK_BYTES)
 
 
-def frames_of(error: BaseException | None) -> str:
+def traceback_without_messages(error: BaseException | None) -> str:
     """Return the traceback without the messages of exceptions, which may contain sender's data."""
     parts: list[str] = []
-    while error and len(parts) < _MOST_CAUSES:
+    while error and len(parts) < _MAX_CHAINED_EXCEPTIONS:
         frames = "".join(traceback.format_tb(error.__traceback__))
         parts.insert(0, f"{frames}{type(error).__name__}")
         error = error.__cause__ or (None if error.__suppress_context__ else error.__context__)
-    return "\n\n".join(parts)[-MAX_TRACEBACK:]
+    return "\n\n".join(parts)[-MAX_TRACEBACK_BYTES:]
 
 
-def _end(text: str, size: int) -> str:
+def _last_bytes(text: str, size: int) -> str:
     return text.encode()[-size:].decode(errors="ignore")

@@ -7,22 +7,24 @@ from typing import Any
 
 from persistence.outbox_rows import OutboxRow
 from worker.amqp import wire
-from worker.amqp.correlation import carried
+from worker.amqp.correlation import select_correlation_headers
 from worker.component import Component
-from worker.consumer.decoding import Decoded
+from worker.consumer.decoding import DecodedMessage
 from worker.consumer.error_texts import (
-    frames_of,
-    traceback_of,
+    masked_traceback,
+    traceback_without_messages,
 )
-from worker.consumer.trace_headers import _trace
+from worker.consumer.trace_headers import valid_trace_headers
 from worker.runtime.logger import log
 
-IN_DEV = "STARTED_BY_DEV" in os.environ  # Developers read this log, so it may show more.
+IS_STARTED_BY_DEV = "STARTED_BY_DEV" in os.environ  # Developers read this log, so it may show more.
 
-Line = dict[str, Any]  # the fields of one structured log line
+LogLine = dict[str, Any]  # the fields of one structured log line
 
 
-def line_about(component: Component, item: Decoded, event: str, **more: object) -> Line:
+def command_log_line(
+    component: Component, item: DecodedMessage, event: str, **more: object
+) -> LogLine:
     """Return a log line about a command, with the ids that people search for."""
     message = item.message
     ids = {
@@ -31,10 +33,10 @@ def line_about(component: Component, item: Decoded, event: str, **more: object) 
         "aggregate_id": component.aggregate_id(item.command),
         "correlation_id": message.correlation_id or item.command_id,
     }
-    return _line(component, message.headers, event, ids) | more
+    return _log_line(component, message.headers, event, ids) | more
 
 
-def line_about_outgoing(component: Component, row: OutboxRow, event: str, **more: object) -> Line:
+def outgoing_log_line(component: Component, row: OutboxRow, event: str, **more: object) -> LogLine:
     ids = {
         "type": row.message.type,
         "message_id": row.message.message_id,
@@ -43,38 +45,42 @@ def line_about_outgoing(component: Component, row: OutboxRow, event: str, **more
         "aggregate_version": row.headers.get("aggregate-version"),
         "correlation_id": row.message.correlation_id,
     }
-    return _line(component, row.headers, event, ids) | more
+    return _log_line(component, row.headers, event, ids) | more
 
 
-def _line(
+def _log_line(
     component: Component, headers: dict[str, Any], event: str, ids: Mapping[str, object]
-) -> Line:
+) -> LogLine:
     """Return a log line with the known ids. A sender's header replaces no other field."""
-    parent = _trace(headers).get("traceparent")
+    parent = valid_trace_headers(headers).get("traceparent")
     all_ids = {**ids, "trace_id": parent.split("-")[1] if parent else None}
     known_ids = {name: value for name, value in all_ids.items() if value is not None}
-    copied = carried(headers, component.settings.correlation_headers)
+    copied = select_correlation_headers(headers, component.settings.correlation_headers)
     return {**copied, "event": event, **known_ids}
 
 
-class Failures:
+class FailureLog:
     """Collects the log lines of a batch that are written only if it is committed."""
 
     def __init__(self, component: Component) -> None:
         self._component = component
-        self._lines: list[tuple[int, Line]] = []  # with their levels
+        self._lines: list[tuple[int, LogLine]] = []  # with their levels
 
-    def add(self, event: str, item: Decoded, attempt: int, error: str, **more: object) -> None:
-        line = line_about(self._component, item, event, attempt=attempt, error=error, **more)
+    def add(
+        self, event: str, item: DecodedMessage, attempt: int, error: str, **more: object
+    ) -> None:
+        line = command_log_line(self._component, item, event, attempt=attempt, error=error, **more)
         self._lines.append((WARNING, line))
 
-    def add_traceback(self, item: Decoded, error: Exception) -> None:
+    def add_traceback(self, item: DecodedMessage, error: Exception) -> None:
         """Add a traceback: complete under `dev`; else without messages, at the level debug."""
-        if IN_DEV or log.is_enabled_for(DEBUG):
-            text = traceback_of(error) if IN_DEV else frames_of(error)
-            line = line_about(self._component, item, "traceback", traceback=text)
-            self._lines.append((WARNING if IN_DEV else DEBUG, line))
+        if IS_STARTED_BY_DEV or log.is_enabled_for(DEBUG):
+            text = (
+                masked_traceback(error) if IS_STARTED_BY_DEV else traceback_without_messages(error)
+            )
+            line = command_log_line(self._component, item, "traceback", traceback=text)
+            self._lines.append((WARNING if IS_STARTED_BY_DEV else DEBUG, line))
 
-    def report(self) -> None:
+    def write(self) -> None:
         for level, line in self._lines:
             log.log(level, **line)

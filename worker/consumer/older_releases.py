@@ -8,10 +8,10 @@ from uuid import UUID
 
 from persistence.messages.inbox import InboxEntry
 from persistence.unit_of_work import UnitOfWork
-from schemas.digests import digest, digests_of_equals
-from schemas.json_body import parse
+from schemas.digests import command_digest, digests_of_number_variants
+from schemas.json_body import parse_json_body
 from worker.amqp.wire import ATTEMPT_HEADER, Message
-from worker.consumer.decoding import Decoded
+from worker.consumer.decoding import DecodedMessage
 
 
 def is_retry(message: Message) -> bool:
@@ -22,7 +22,7 @@ def is_retry(message: Message) -> bool:
 
 
 def restore_row(
-    unit: UnitOfWork, item: Decoded, entry: InboxEntry, list_key: UUID | None, now: datetime
+    unit: UnitOfWork, item: DecodedMessage, entry: InboxEntry, list_key: UUID | None, now: datetime
 ) -> bool:
     """Store a copy of a waiting command at the end of its list if its row is missing; tell if so.
 
@@ -30,12 +30,14 @@ def restore_row(
     """
     if unit.retries.find(entry.command_id, entry.attempt, lock=False) is not None:
         return False
-    command = item.message._replace(is_stored=True).stored(**{ATTEMPT_HEADER: entry.attempt})
+    command = item.message._replace(is_stored=True).to_stored_command(
+        **{ATTEMPT_HEADER: entry.attempt}
+    )
     unit.retries.add(command, now, entry.command_id, entry.attempt, joins=list_key)
     return True
 
 
-def has_digest(item: Decoded, stored_digest: str) -> bool:
+def has_digest(item: DecodedMessage, stored_digest: str) -> bool:
     """Tell whether a digest in the inbox was made of the same content as this message.
 
     The first release computed it differently, and a sender may write 7.0 for 7 in a repeat.
@@ -43,7 +45,7 @@ def has_digest(item: Decoded, stored_digest: str) -> bool:
     if stored_digest == item.digest or item.command is None:
         return stored_digest == item.digest
     type_ = item.message.type or ""
-    content = parse(item.message.body)
-    if stored_digest == digest(type_, content, as_written=True):
+    content = parse_json_body(item.message.body)
+    if stored_digest == command_digest(type_, content, skip_normalization=True):
         return True
-    return stored_digest in digests_of_equals(type_, content)
+    return stored_digest in digests_of_number_variants(type_, content)

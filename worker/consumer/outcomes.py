@@ -9,16 +9,16 @@ from persistence.messages.models import OutgoingMessage
 from persistence.messages.outbox import Outbox
 from schemas.codec import EncodedEvent
 from worker.amqp import wire
-from worker.amqp.correlation import carried
+from worker.amqp.correlation import select_correlation_headers
 from worker.amqp.declarations import dead_letter_queue
 from worker.amqp.wire import Message
 from worker.component import Component
-from worker.consumer.decoding import Decoded
-from worker.consumer.trace_headers import _trace
+from worker.consumer.decoding import DecodedMessage
+from worker.consumer.trace_headers import valid_trace_headers
 from worker.runtime.logger import log
 
 
-class Outcomes:
+class OutcomeWriter:
     """Turns events into messages, and adds outcomes to the outbox of one unit of work."""
 
     def __init__(self, component: Component, outbox: Outbox) -> None:
@@ -26,7 +26,7 @@ class Outcomes:
         self._settings = component.settings
         self._outbox = outbox
 
-    def of_change(self, saved: SavedEvent, cause: Message) -> list[OutgoingMessage]:
+    def encode_aggregate_event(self, saved: SavedEvent, cause: Message) -> list[OutgoingMessage]:
         """Return the messages of an aggregate's event, one for each version, the oldest first.
 
         An old subscriber reads the first message. It ignores the others as repeats, because they
@@ -39,10 +39,11 @@ class Outcomes:
         }
         versions = self._component.codec.encode_versions(saved.event)
         return [
-            self._message(encoded, saved.event, cause, aggregate_headers) for encoded in versions
+            self._build_message(encoded, saved.event, cause, aggregate_headers)
+            for encoded in versions
         ]
 
-    def of_ending(
+    def encode_outcome(
         self, event: Event, cause: Message, version: int | None = None
     ) -> OutgoingMessage:
         """Return the message of an outcome that no aggregate produced, such as a rejection.
@@ -52,10 +53,10 @@ class Outcomes:
             cause: The message of the command.
             version: The version of the command's aggregate, if it is known.
         """
-        headers = {} if version is None else {wire.NEW_HEADER: version}
-        return self._message(self._component.codec.encode(event), event, cause, headers)
+        headers = {} if version is None else {wire.NEW_VERSION_HEADER: version}
+        return self._build_message(self._component.codec.encode(event), event, cause, headers)
 
-    def _message(
+    def _build_message(
         self, encoded: EncodedEvent, event: Event, cause: Message, own_headers: dict[str, Any]
     ) -> OutgoingMessage:
         """Add the ids and headers to an encoded event. Snapshots get theirs in the relay.
@@ -70,20 +71,26 @@ class Outcomes:
         event_id = str(event.event_id)
         command_id = str(event.command_id) if event.command_id else None
         correlation_id = cause.correlation_id or command_id or cause.message_id or event_id
-        headers = carried(cause.headers, self._settings.correlation_headers)
+        headers = select_correlation_headers(cause.headers, self._settings.correlation_headers)
         if command_id:
             headers[wire.CAUSATION_HEADER] = command_id
-        headers |= {wire.VERSION_HEADER: schema_version, **own_headers, **_trace(cause.headers)}
+        headers |= {
+            wire.SCHEMA_VERSION_HEADER: schema_version,
+            **own_headers,
+            **valid_trace_headers(cause.headers),
+        }
         tracing = self._component.tracing
-        if tracing.is_on:
-            headers |= tracing.created(self._settings.event_exchange, type_, event_id)
+        if tracing.is_enabled:
+            headers |= tracing.trace_outgoing_message(
+                self._settings.event_exchange, type_, event_id
+            )
         return OutgoingMessage(type_, body, event_id, correlation_id, timestamp, headers)
 
-    def is_ours(self, queue: str) -> bool:
+    def is_own_queue(self, queue: str) -> bool:
         """Tell whether this component consumes the queue, so that no reply may go there."""
         return queue in (self._settings.command_queue, dead_letter_queue(self._settings))
 
-    def reply(self, item: Decoded, outcome: OutgoingMessage) -> None:
+    def reply(self, item: DecodedMessage, outcome: OutgoingMessage) -> None:
         """Send the outcome to each reply address of a command, each with its own correlation id."""
         if not (item.message.reply_to or item.row):
             return
@@ -91,7 +98,7 @@ class Outcomes:
         if item.row:
             addresses += item.row.askers
         for reply_to, correlation_id in addresses:
-            if reply_to and self.is_ours(reply_to):
+            if reply_to and self.is_own_queue(reply_to):
                 _warn_of_own_queue(reply_to)
             elif reply_to:
                 reply = outcome._replace(correlation_id=correlation_id or outcome.correlation_id)

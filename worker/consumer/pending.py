@@ -7,7 +7,7 @@ from time import monotonic
 from uuid import UUID
 
 from worker.consumer.batch_size import BatchSizer
-from worker.consumer.decoding import Batch, Decoded
+from worker.consumer.decoding import Batch, DecodedMessage
 
 MAX_REMEMBERED_SLOW_COMMANDS = 1000
 BLOCKED_DUPLICATE_RETRY_SECONDS = 1.0
@@ -24,12 +24,12 @@ class PendingCommands:
     def __init__(self, sizer: BatchSizer, slow_command_ids: set[UUID | None]) -> None:
         self.sizer = sizer
         self._slow_command_ids = slow_command_ids
-        self._items: deque[Decoded] = deque()
+        self._items: deque[DecodedMessage] = deque()
 
     def __len__(self) -> int:
         return len(self._items)
 
-    def __iter__(self) -> Iterator[Decoded]:
+    def __iter__(self) -> Iterator[DecodedMessage]:
         return iter(self._items)
 
     def extend(self, items: Batch) -> None:
@@ -42,18 +42,20 @@ class PendingCommands:
     def clear(self) -> None:
         self._items.clear()
 
-    def note_slow_command(self, item: Decoded) -> None:
+    def note_slow_command(self, item: DecodedMessage) -> None:
         if len(self._slow_command_ids) > MAX_REMEMBERED_SLOW_COMMANDS:
             self._slow_command_ids.clear()  # One that is still slow is found again.
         self._slow_command_ids.add(item.command_id)
 
-    def next_batch(self, is_held_back: Callable[[Decoded], bool] | None = None) -> list[Decoded]:
+    def next_batch(
+        self, is_held_back: Callable[[DecodedMessage], bool] | None = None
+    ) -> list[DecodedMessage]:
         """Take the next commands that may share a transaction, passing over those held back.
 
         Either all commands of a batch are suspected poison, or none is.
         """
-        batch: list[Decoded] = []
-        passed_over: list[Decoded] = []
+        batch: list[DecodedMessage] = []
+        passed_over: list[DecodedMessage] = []
         size = self.sizer.size
         while self._items and len(batch) < size:
             if batch and not self._may_share_batch(batch[0], self._items[0]):
@@ -66,7 +68,7 @@ class PendingCommands:
         self.put_back(passed_over)
         return batch
 
-    def _may_share_batch(self, first: Decoded, other: Decoded) -> bool:
+    def _may_share_batch(self, first: DecodedMessage, other: DecodedMessage) -> bool:
         if first.is_suspected_poison or other.is_suspected_poison:
             return first.is_suspected_poison == other.is_suspected_poison
         if first.row and (first.row.starts or other.crash_count):
@@ -83,7 +85,7 @@ class BlockedDuplicates:
     """
 
     def __init__(self) -> None:
-        self._items: list[Decoded] = []
+        self._items: list[DecodedMessage] = []
         self._retry_at = 0.0
 
     def __len__(self) -> int:

@@ -9,19 +9,19 @@ from domain.messages import CommandFailed, CommandRejected
 from persistence.messages import results
 from persistence.messages.inbox import InboxEntry
 from persistence.messages.models import DeadLetter, OutgoingMessage
-from persistence.messages.results import Ending
+from persistence.messages.results import CommandResult
 from persistence.unit_of_work import UnitOfWork
-from worker.amqp.storable import printable
+from worker.amqp.storable import to_storable_text
 from worker.component import Component
 from worker.consumer import older_releases
 from worker.consumer.attempts import Attempt
 from worker.consumer.decisions import is_awaited_attempt
-from worker.consumer.decoding import Decoded
-from worker.consumer.outcomes import Outcomes
-from worker.permissions import NOT_ALLOWED
+from worker.consumer.decoding import DecodedMessage
+from worker.consumer.outcomes import OutcomeWriter
+from worker.permissions import NOT_ALLOWED_CODE
 
 
-class NewRow(NamedTuple):
+class NewWaitingRow(NamedTuple):
     """When, why and where a command waits. `RetryRow` explains the columns."""
 
     due_at: datetime
@@ -33,33 +33,35 @@ class NewRow(NamedTuple):
     starts: int = 0
 
 
-class Recorder:
+class ResultRecorder:
     """Has one method for each way in which a command can leave a batch."""
 
     def __init__(self, unit: UnitOfWork, component: Component) -> None:
         self._unit = unit
         self._component = component
-        self.outcomes = Outcomes(component, unit.outbox)
+        self.outcomes = OutcomeWriter(component, unit.outbox)
 
-    def applied(self, item: Decoded, outcome: OutgoingMessage) -> Ending:
+    def record_applied(self, item: DecodedMessage, outcome: OutgoingMessage) -> CommandResult:
         """Record a command whose events, including its `outcome`, are in the outbox."""
         self.outcomes.reply(item, outcome)
         return self._record(item, results.APPLIED, outcome)
 
-    def rejected(self, item: Decoded, rejection: DomainError, version: int | None) -> Ending:
+    def record_rejected(
+        self, item: DecodedMessage, rejection: DomainError, version: int | None
+    ) -> CommandResult:
         assert item.command_id is not None
         event = CommandRejected(
             command_id=item.command_id,
             command_type=item.message.type or "",
             code=rejection.code,
-            reason=printable(rejection),
+            reason=to_storable_text(rejection),
         )
-        outcome = self.outcomes.of_ending(event, item.message, version)
-        return self._announce(item, results.REJECTED, outcome)
+        outcome = self.outcomes.encode_outcome(event, item.message, version)
+        return self._publish_and_record(item, results.REJECTED, outcome)
 
-    def failed(
-        self, item: Decoded, dead_letter: DeadLetter, public_reason: str | None = None
-    ) -> Ending:
+    def record_failed(
+        self, item: DecodedMessage, dead_letter: DeadLetter, public_reason: str | None = None
+    ) -> CommandResult:
         """Record a dead letter. `public_reason` replaces its reason in the published outcome.
 
         Only `reply_to` is told if the message has no `command_id`, or one that another command has
@@ -72,19 +74,21 @@ class Recorder:
             code=dead_letter.kind,
             reason=public_reason or dead_letter.reason,
         )
-        outcome = self.outcomes.of_ending(event, item.message)
+        outcome = self.outcomes.encode_outcome(event, item.message)
         entry = self._unit.inbox.get(item.command_id)
-        owns_id = is_awaited_attempt(item, entry) if entry else dead_letter.kind != NOT_ALLOWED
+        owns_id = is_awaited_attempt(item, entry) if entry else dead_letter.kind != NOT_ALLOWED_CODE
         if item.command_id and owns_id:
-            return self._announce(item, results.FAILED, outcome)
+            return self._publish_and_record(item, results.FAILED, outcome)
         self.outcomes.reply(item, outcome)
         return results.DEAD
 
-    def waiting(self, item: Decoded, attempt: Attempt, row: NewRow) -> Ending:
+    def record_waiting(
+        self, item: DecodedMessage, attempt: Attempt, row: NewWaitingRow
+    ) -> CommandResult:
         """Store a command for an attempt. A row that it already has is replaced."""
         self._record(item, results.RETRYING, attempt_number=attempt.number)
         self._unit.retries.add(
-            item.message.stored(**attempt.headers),
+            item.message.to_stored_command(**attempt.headers),
             command_id=item.command_id,
             attempt=attempt.number,
             askers=item.row.askers if item.row else None,
@@ -92,37 +96,39 @@ class Recorder:
         )
         return results.RETRYING
 
-    def duplicate(self, item: Decoded, entry: InboxEntry) -> Ending:
+    def record_duplicate(self, item: DecodedMessage, entry: InboxEntry) -> CommandResult:
         """Answer a copy of a known command: now if that has ended, else when it does."""
         message = item.message
         reply_to = None if older_releases.is_retry(message) else message.reply_to
         if entry.status == results.RETRYING:
             if reply_to:
                 asker = [reply_to, message.correlation_id]
-                self._unit.retries.add_asker(entry.command_id, entry.attempt, asker)
+                self._unit.retries.add_reply_address(entry.command_id, entry.attempt, asker)
         elif reply_to and (outcome := self._unit.inbox.outcome(entry)):
             self.outcomes.reply(item, outcome)
         return results.DUPLICATE
 
-    def _announce(self, item: Decoded, status: results.Status, outcome: OutgoingMessage) -> Ending:
+    def _publish_and_record(
+        self, item: DecodedMessage, status: results.InboxStatus, outcome: OutgoingMessage
+    ) -> CommandResult:
         self._unit.outbox.add(outcome)
         self.outcomes.reply(item, outcome)
         return self._record(item, status, outcome)
 
     def _record(
         self,
-        item: Decoded,
-        status: results.Status,
+        item: DecodedMessage,
+        status: results.InboxStatus,
         outcome: OutgoingMessage | None = None,
         *,
         attempt_number: int | None = None,
-    ) -> Ending:
+    ) -> CommandResult:
         """Write the inbox entry, and delete the row for which the command has waited."""
         command_id = item.command_id
         assert command_id is not None
         entry = self._unit.inbox.get(command_id)
         if entry and entry.status == results.RETRYING:
-            self._unit.retries.settled(command_id)
+            self._unit.retries.delete_rows_of_command(command_id)
         number = attempt_number or (entry.attempt if entry else 1)
         digest = entry.digest if entry and item.row else item.digest
         # The outcome of an applied command names its aggregate in a header.

@@ -104,12 +104,12 @@ Recovery = Repeat | Split | Defer | FailCommand | Outage
 
 class DatabaseState(Enum):
     WORKING = auto()
-    AWAY = auto()  # A test write must succeed before the next batch.
+    UNAVAILABLE = auto()  # A test write must succeed before the next batch.
     WRITABLE = auto()  # It has, but the commands that met the outage are not all settled yet.
 
 
 @dataclass(frozen=True)
-class Tried:
+class RecoveryState:
     """The state of the recovery since the last batch that was committed.
 
     Attributes:
@@ -143,66 +143,75 @@ class FailedBatch(NamedTuple):
     ended_before_deadline: bool = False
 
 
-_CAUSED_BY_OTHERS = (errors.Collision, errors.Conflict, errors.Stale)
-_DEFERRING = (errors.Conflict, errors.Stale, errors.Locked, errors.Doubtful)
-_FAILING = (errors.Collision, errors.Refused, errors.TooSlow)
-_TIMEOUTS = (errors.TooSlow, errors.Silent)
+_ERRORS_CAUSED_BY_OTHERS = (errors.ConcurrentWrite, errors.TransactionConflict, errors.StaleSession)
+_ERRORS_THAT_DEFER = (
+    errors.TransactionConflict,
+    errors.StaleSession,
+    errors.LockTimeout,
+    errors.AmbiguousDatabaseError,
+)
+_ERRORS_THAT_FAIL = (errors.ConcurrentWrite, errors.StatementRefused, errors.StatementTimeout)
+_TIMEOUTS = (errors.StatementTimeout, errors.DatabaseTimeout)
 
 
-def recover(batch: FailedBatch, tried: Tried) -> tuple[Recovery, Tried]:
+def recover(batch: FailedBatch, tried: RecoveryState) -> tuple[Recovery, RecoveryState]:
     """Return the decision about a failed batch, and the new state of the recovery."""
-    error = _reinterpreted(batch.error, tried.database)
+    error = _reclassify_error(batch.error, tried.database)
     # `kind` is set if the lock was met while aggregates were being locked. If the batch skipped
     # locked rows and timed out there all the same, their whole table is locked.
-    if isinstance(error, errors.Locked) and (batch.waited_for_locks or error.kind):
-        locked_kind = None if batch.waited_for_locks else error.kind
+    if isinstance(error, errors.LockTimeout) and (batch.waited_for_locks or error.aggregate_type):
+        locked_kind = None if batch.waited_for_locks else error.aggregate_type
         return RepeatWithoutWaiting(locked_kind), replace(tried, was_repeated=True)
-    if type(error) in _CAUSED_BY_OTHERS and not tried.was_repeated:
+    if type(error) in _ERRORS_CAUSED_BY_OTHERS and not tried.was_repeated:
         return Repeat(), replace(tried, was_repeated=True)
 
     tried = replace(tried, was_repeated=False)
     is_alone = batch.size == 1
-    was_cancelled = is_alone and type(error) is errors.TooSlow and batch.ended_before_deadline
-    if type(error) in _DEFERRING or was_cancelled:
+    was_cancelled = (
+        is_alone and type(error) is errors.StatementTimeout and batch.ended_before_deadline
+    )
+    if type(error) in _ERRORS_THAT_DEFER or was_cancelled:
         return _recover_from_conflict(batch, error, tried)
-    if type(error) in _FAILING and is_alone:
+    if type(error) in _ERRORS_THAT_FAIL and is_alone:
         return FailCommand(error), tried
-    if type(error) in (*_FAILING, errors.Silent) and not is_alone:
+    if type(error) in (*_ERRORS_THAT_FAIL, errors.DatabaseTimeout) and not is_alone:
         return Split(was_too_slow=type(error) in _TIMEOUTS), tried
     # No dry run: the batch may have a command that never passes, and would block the queue.
     return Outage(error), after_outage(tried)
 
 
-def after_outage(tried: Tried) -> Tried:
-    return replace(tried, database=DatabaseState.AWAY)
+def after_outage(tried: RecoveryState) -> RecoveryState:
+    return replace(tried, database=DatabaseState.UNAVAILABLE)
 
 
-def after_test_write(tried: Tried) -> Tried:
+def after_test_write(tried: RecoveryState) -> RecoveryState:
     return replace(tried, database=DatabaseState.WRITABLE)
 
 
-def after_commit(tried: Tried, *, has_pending_commands: bool) -> Tried:
+def after_commit(tried: RecoveryState, *, has_pending_commands: bool) -> RecoveryState:
     """Reset the state, but keep that of the database: a pending command may have been the cause."""
-    return Tried(database=tried.database if has_pending_commands else DatabaseState.WORKING)
+    return RecoveryState(database=tried.database if has_pending_commands else DatabaseState.WORKING)
 
 
-def after_deferral(tried: Tried, *, has_pending_commands: bool) -> Tried:
+def after_deferral(tried: RecoveryState, *, has_pending_commands: bool) -> RecoveryState:
     """Keep counting conflicts, and ask for a new test write: the database may be away by now."""
     was_away = has_pending_commands and tried.database is not DatabaseState.WORKING
-    database = DatabaseState.AWAY if was_away else DatabaseState.WORKING
+    database = DatabaseState.UNAVAILABLE if was_away else DatabaseState.WORKING
     return replace(tried, was_repeated=False, database=database)
 
 
-def _reinterpreted(error: PersistenceError, database: DatabaseState) -> PersistenceError:
-    seems_away = isinstance(error, errors.StorageUnavailable) and type(error) is not errors.TooSlow
+def _reclassify_error(error: PersistenceError, database: DatabaseState) -> PersistenceError:
+    seems_away = (
+        isinstance(error, errors.DatabaseUnavailable) and type(error) is not errors.StatementTimeout
+    )
     if seems_away and database is DatabaseState.WRITABLE:
-        return errors.Doubtful(str(error))
+        return errors.AmbiguousDatabaseError(str(error))
     return error
 
 
 def _recover_from_conflict(
-    batch: FailedBatch, error: PersistenceError, tried: Tried
-) -> tuple[Recovery, Tried]:
+    batch: FailedBatch, error: PersistenceError, tried: RecoveryState
+) -> tuple[Recovery, RecoveryState]:
     # Waiting commands do not count: one may fail again and again, with no other batch between.
     if not batch.has_waiting_commands:
         if tried.conflicts == 0:

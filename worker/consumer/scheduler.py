@@ -1,6 +1,6 @@
 """Chooses the waiting commands that go into the next batch.
 
-The scheduler keeps only the first row of each wait list due: if dated rows (see `RetryRow`) become
+The scheduler keeps only the first row of each wait list due: if dated rows (`WaitingRow`) become
 due in a list that has other rows, it gives them places at its end. It takes the lists in the order
 of their due times, a few rows from each. When a list has had its turn, its next row is due from
 that moment, so the list goes to the back: all lists that are ready take turns.
@@ -18,12 +18,12 @@ from time import monotonic
 from uuid import UUID
 
 from persistence.engine.database import Database
-from persistence.engine.queries import PAGE_BYTES
+from persistence.engine.queries import MAX_PAGE_BYTES
 from persistence.messages.due_commands import Candidate, DueCommands
 from persistence.messages.results import RETRYING
-from persistence.messages.retries import ATTEMPT, LOCK, RetryRow
+from persistence.messages.retries import WAITS_FOR_ATTEMPT, WAITS_FOR_LOCK, WaitingRow
 from worker.consumer.batch import BatchResult
-from worker.consumer.decoding import Decoded, Decoder
+from worker.consumer.decoding import DecodedMessage, Decoder
 from worker.runtime.logger import log
 
 ROWS_OWED_PER_JOIN = 2
@@ -88,7 +88,7 @@ class Scheduler:
     def stop(self) -> None:
         self._is_stopped = True
 
-    def take_due(self, limit: int) -> list[Decoded]:
+    def take_due(self, limit: int) -> list[DecodedMessage]:
         """Return up to `limit` commands from the lists whose turn it is, each list's in order."""
         if not self._is_in_charge():
             self._look_at = monotonic() + POLL_INTERVAL_SECONDS
@@ -115,7 +115,7 @@ class Scheduler:
         lines = self._commands.first_in_lines(first_keys, rows_per_list, now) if keys else {}
         return self._load(choose_rows(due, lines, now), limit)
 
-    def take_owed(self, limit: int) -> list[Decoded]:
+    def take_owed(self, limit: int) -> list[DecodedMessage]:
         """Return the next commands of the lists that new commands have joined."""
         if not self._is_in_charge():
             self._rows_owed.clear()
@@ -180,12 +180,12 @@ class Scheduler:
     def _is_skipped(self, key: UUID) -> bool:
         return self._skipped_until.get(key, 0.0) > monotonic()
 
-    def _load(self, chosen: Sequence[Candidate], limit: int) -> list[Decoded]:
-        """Read and decode the first of these rows: up to `limit`, and about `PAGE_BYTES`."""
-        rows: list[RetryRow] = []
+    def _load(self, chosen: Sequence[Candidate], limit: int) -> list[DecodedMessage]:
+        """Read and decode the first of these rows: up to `limit`, and about `MAX_PAGE_BYTES`."""
+        rows: list[WaitingRow] = []
         total_bytes = 0
         for candidate in chosen[:limit]:
-            if total_bytes >= PAGE_BYTES:
+            if total_bytes >= MAX_PAGE_BYTES:
                 break
             rows.append(candidate.row)
             total_bytes += candidate.body_bytes
@@ -215,5 +215,5 @@ def rows_of_turn(line: Sequence[Candidate], now: datetime) -> Iterator[Candidate
         if not candidate.row.is_ready(now):
             return
         yield candidate
-        if candidate.row.reason in (ATTEMPT, LOCK):
+        if candidate.row.reason in (WAITS_FOR_ATTEMPT, WAITS_FOR_LOCK):
             return  # It may well have to wait again, and the rows behind it with it.

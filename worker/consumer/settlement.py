@@ -11,12 +11,19 @@ from persistence.engine.errors import PersistenceError
 from persistence.messages import results
 from persistence.messages.inbox import InboxEntry
 from persistence.messages.models import OutgoingMessage
-from persistence.messages.results import Ending
-from persistence.messages.retries import ATTEMPT, DATE, LOCK, TURN, RetryRow, in_microseconds
+from persistence.messages.results import CommandResult
+from persistence.messages.retries import (
+    WAITS_FOR_ATTEMPT,
+    WAITS_FOR_DATE,
+    WAITS_FOR_LOCK,
+    WAITS_FOR_TURN,
+    WaitingRow,
+    in_microseconds,
+)
 from persistence.unit_of_work import UnitOfWork
 from schemas.errors import Undecodable
-from worker.amqp.storable import printable
-from worker.amqp.wire import NEW_HEADER, Message
+from worker.amqp.storable import to_storable_text
+from worker.amqp.wire import NEW_VERSION_HEADER, Message
 from worker.component import Component
 from worker.consumer import attempts, dead_letters, error_texts, log_lines, older_releases
 from worker.consumer.builtin import BuiltinCommand, BuiltinHandlers
@@ -29,14 +36,14 @@ from worker.consumer.decisions import (
     Reject,
     Run,
     Wait,
-    failure_of,
+    fail_as_invalid,
     is_awaited_attempt,
 )
-from worker.consumer.decoding import CRASH, Decoded
-from worker.consumer.recorder import NewRow, Recorder
+from worker.consumer.decoding import CRASH, DecodedMessage
+from worker.consumer.recorder import NewWaitingRow, ResultRecorder
 from worker.consumer.wait_lists import WaitLists
-from worker.dispatch import Handlers
-from worker.runtime.showing import harmless
+from worker.dispatch import CommandDispatcher
+from worker.runtime.showing import escape_line
 
 # No batch of another consumer holds a lock for so long.
 LONG_LOCK_MICROSECONDS = 10_000_000
@@ -55,7 +62,7 @@ class Settlement:
         self,
         unit: UnitOfWork,
         component: Component,
-        handlers: Handlers,
+        handlers: CommandDispatcher,
         wait_lists: WaitLists,
         now: datetime,
         hung_command_ids: Set[UUID],
@@ -67,18 +74,20 @@ class Settlement:
         self._wait_lists = wait_lists
         self._now = now
         self._hung_command_ids = hung_command_ids
-        self._recorder = Recorder(unit, component)
+        self._recorder = ResultRecorder(unit, component)
         self._builtin = BuiltinHandlers(unit, component, self._recorder)
-        self.failures = log_lines.Failures(component)
+        self.failures = log_lines.FailureLog(component)
         self.kept_row_ids: set[int] = set()
         self.met_long_lock = False
 
     def carry_out(  # noqa: PLR0911 - one return for each decision
-        self, item: Decoded, entry: InboxEntry | None, decision: Decision
-    ) -> Ending:
+        self, item: DecodedMessage, entry: InboxEntry | None, decision: Decision
+    ) -> CommandResult:
         """Carry out a decision, and return the command's result. `entry` is its inbox entry."""
         if item.row is not None and not is_awaited_attempt(item, entry):
-            self._unit.retries.remove([item.row.id])  # A stray copy, which no other step deletes.
+            self._unit.retries.delete_by_ids(
+                [item.row.id]
+            )  # A stray copy, which no other step deletes.
             item = item._replace(row=None)
         match decision:
             case Run():
@@ -97,7 +106,7 @@ class Settlement:
             case Ignore():
                 return results.IGNORED
 
-    def _run(self, item: Decoded, expected_version: int | None) -> Ending:
+    def _run(self, item: DecodedMessage, expected_version: int | None) -> CommandResult:
         """Call the handler. Its result is one of applied, rejected and a failed attempt."""
         command = item.command
         assert command is not None
@@ -107,14 +116,14 @@ class Settlement:
             else:
                 outcome = self._handle(command, item.message, expected_version)
         except Undecodable as fault:  # from a built-in handler
-            return self._fail(item, None, failure_of(fault))
+            return self._fail(item, None, fail_as_invalid(fault))
         except DomainError as rejection:
             return self._reject(item, rejection)
         except PersistenceError:
             raise  # The batch has failed, not this command.
         except Exception as error:  # A bug in a handler can raise anything.
             return self._fail_attempt(item, error)
-        return self._recorder.applied(item, outcome)
+        return self._recorder.record_applied(item, outcome)
 
     def _handle(
         self, command: Command, message: Message, expected_version: int | None
@@ -129,121 +138,134 @@ class Settlement:
             new_version = self._handlers.version(command)
             saved_events = self._unit.saved_events()
             # An event has one message for each version of its schema, the oldest first.
-            encoded = [self._recorder.outcomes.of_change(saved, message) for saved in saved_events]
+            encoded = [
+                self._recorder.outcomes.encode_aggregate_event(saved, message)
+                for saved in saved_events
+            ]
             outcome_index = [saved.event for saved in saved_events].index(outcome_event)
         for outgoing in encoded[outcome_index]:
-            outgoing.headers[NEW_HEADER] = new_version
+            outgoing.headers[NEW_VERSION_HEADER] = new_version
         for saved, versions in zip(saved_events, encoded, strict=True):
             for outgoing in versions:
                 self._unit.outbox.add(outgoing, aggregate_id=saved.aggregate_id)
         return encoded[outcome_index][0]  # A reply has the oldest version, which all can read.
 
-    def _duplicate(self, item: Decoded, entry: InboxEntry) -> Ending:
+    def _duplicate(self, item: DecodedMessage, entry: InboxEntry) -> CommandResult:
         """Answer a copy. If the command waits but has lost its row, the copy becomes that row."""
         if entry.status == results.RETRYING:
             key = self._wait_lists.key_of(item)
             if older_releases.restore_row(self._unit, item, entry, key, self._now) and key:
                 self._wait_lists.note_dated_row(key)
                 self._wait_lists.block(key)
-        return self._recorder.duplicate(item, entry)
+        return self._recorder.record_duplicate(item, entry)
 
-    def _reject(self, item: Decoded, rejection: DomainError) -> Ending:
+    def _reject(self, item: DecodedMessage, rejection: DomainError) -> CommandResult:
         try:
             version = self._handlers.version(item.command)
         except AggregateLoadError as error:  # The handler has rejected without loading it.
             return self._fail_attempt(item, error)
-        return self._recorder.rejected(item, rejection, version)
+        return self._recorder.record_rejected(item, rejection, version)
 
-    def _fail(self, item: Decoded, entry: InboxEntry | None, decision: Fail) -> Ending:
-        if decision.fault:
-            return self._recorder.failed(item, dead_letters.letter_of_fault(item, decision.fault))
+    def _fail(
+        self, item: DecodedMessage, entry: InboxEntry | None, decision: Fail
+    ) -> CommandResult:
+        if decision.decoding_error:
+            return self._recorder.record_failed(
+                item, dead_letters.build_undecodable_dead_letter(item, decision.decoding_error)
+            )
         reason = decision.reason
         if decision.kind in (CRASH, "expired"):
             self.failures.add("command given up", item, entry.attempt if entry else 1, reason)
-        owner = self._component.owner(item.command)
+        owner = self._component.aggregate_for(item.command)
         if decision.kind == CRASH and item.crash_count and owner:
             aggregate_id = self._component.aggregate_id(item.command)
             table = owner.mapping.table.name
             reason += (
                 f" The cause is its handler, or loading aggregate {aggregate_id} from {table}."
             )
-        dead_letter = dead_letters.letter(item, decision.kind, reason)
-        return self._recorder.failed(item, dead_letter, decision.reason)
+        dead_letter = dead_letters.build_dead_letter(item, decision.kind, reason)
+        return self._recorder.record_failed(item, dead_letter, decision.reason)
 
-    def _fail_attempt(self, item: Decoded, error: Exception) -> Ending:
+    def _fail_attempt(self, item: DecodedMessage, error: Exception) -> CommandResult:
         """Store the command for its next attempt, or fail it after `MAX_ATTEMPTS`."""
         attempt = attempts.current_attempt(item.message, self._unit.inbox.get(item.command_id))
         self.failures.add_traceback(item, error)
-        if attempt.tries >= self._settings.max_attempts:
+        if attempt.counted_attempts >= self._settings.max_attempts:
             return self._fail_last_attempt(item, attempt, error)
-        due_at = self._unit.now() + attempts.delay_after(attempt.tries, self._settings.retry_delays)
-        summary = error_texts.summary_of(error)
+        due_at = self._unit.now() + attempts.retry_delay_after(
+            attempt.counted_attempts, self._settings.retry_delays
+        )
+        summary = error_texts.error_summary(error)
         self.failures.add(
             "attempt failed", item, attempt.number, summary, next_at=due_at.isoformat()
         )
-        row = NewRow(due_at, ATTEMPT, error=printable(harmless(error_texts.reason_of(error))))
+        row = NewWaitingRow(
+            due_at,
+            WAITS_FOR_ATTEMPT,
+            error=to_storable_text(escape_line(error_texts.error_reason(error))),
+        )
         if self._settings.ordered_retries:
             row = self._as_first_in_list(item, row)
         else:
             row = row._replace(joins=self._wait_lists.key_of(item))
-        return self._recorder.waiting(item, attempt.following(), row)
+        return self._recorder.record_waiting(item, attempt.next_attempt(), row)
 
     def _fail_last_attempt(
-        self, item: Decoded, attempt: attempts.Attempt, error: Exception
-    ) -> Ending:
-        summary = error_texts.summary_of(error)
+        self, item: DecodedMessage, attempt: attempts.Attempt, error: Exception
+    ) -> CommandResult:
+        summary = error_texts.error_summary(error)
         self.failures.add("attempt failed, command given up", item, attempt.number, summary)
         if isinstance(error, Undecodable):  # a stored command of a type that is still unknown
-            dead_letter = dead_letters.letter(
+            dead_letter = dead_letters.build_dead_letter(
                 item, error.kind, error.reason, attempts=attempt.history
             )
-            return self._recorder.failed(item, dead_letter)
-        reason = error_texts.reason_of(error)
-        dead_letter = dead_letters.letter(
+            return self._recorder.record_failed(item, dead_letter)
+        reason = error_texts.error_reason(error)
+        dead_letter = dead_letters.build_dead_letter(
             item, "failed", reason, attempts=attempt.history, error=error
         )
-        public_reason = f"It could not be applied; attempts: {attempt.tries}."
-        return self._recorder.failed(item, dead_letter, public_reason)
+        public_reason = f"It could not be applied; attempts: {attempt.counted_attempts}."
+        return self._recorder.record_failed(item, dead_letter, public_reason)
 
-    def _wait(self, item: Decoded, entry: InboxEntry | None, wait: Wait) -> Ending:
+    def _wait(self, item: DecodedMessage, entry: InboxEntry | None, wait: Wait) -> CommandResult:
         """Store a command that has not run, or let it keep the row that it has."""
         row = item.row
-        # A row with a place in a list keeps it. A dated row has none yet (see `RetryRow`): it stays
-        # as it is behind others, but needs a place if later commands are to wait for it.
-        if row and (row.line or (row.joins and wait.reason == TURN)):
+        # A row with a place in a list keeps it. A dated row has none yet (see `WaitingRow`): it
+        # stays as it is behind others, but needs a place if later commands are to wait for it.
+        if row and (row.line or (row.joins and wait.reason == WAITS_FOR_TURN)):
             return self._keep_row(item, row, wait)
         attempt = attempts.postponed_attempt(item.message, entry)
         # If its handler has hung before, it runs alone, like a command that has crashed a process.
         has_hung = item.is_suspected_poison and item.command_id in self._hung_command_ids
-        new_row = NewRow(wait.due_at, wait.reason, wait.error, starts=int(has_hung))
-        if wait.reason == DATE:
+        new_row = NewWaitingRow(wait.due_at, wait.reason, wait.error, starts=int(has_hung))
+        if wait.reason == WAITS_FOR_DATE:
             key = self._wait_lists.key_of(item)
             new_row = new_row._replace(joins=key, place=in_microseconds(wait.due_at))
-        elif wait.reason == TURN:
+        elif wait.reason == WAITS_FOR_TURN:
             new_row = self._as_last_in_list(item, new_row)
         else:
             new_row = self._as_first_in_list(item, new_row)
-        if wait.reason == LOCK:  # One log line is enough for the whole list.
+        if wait.reason == WAITS_FOR_LOCK:  # One log line is enough for the whole list.
             why = wait.error or "another transaction has its aggregate"
             self.failures.add("a command waits for a lock", item, attempt.number, why)
-        return self._recorder.waiting(item, attempt, new_row)
+        return self._recorder.record_waiting(item, attempt, new_row)
 
-    def _keep_row(self, item: Decoded, row: RetryRow, wait: Wait) -> Ending:
+    def _keep_row(self, item: DecodedMessage, row: WaitingRow, wait: Wait) -> CommandResult:
         """Leave a row in its list. Its attempt and its inbox entry stay as they are."""
         self.kept_row_ids.add(row.id)
         if row.joins:  # The scheduler gives it a place, in order with the other dated rows.
             self._wait_lists.note_dated_row(row.joins)
         elif row.starts or (row.due_at, row.reason) != (wait.due_at, wait.reason):
             self._unit.retries.postpone(row.id, wait.due_at, wait.reason, wait.error)
-        if wait.error and wait.reason == LOCK and row.reason != LOCK:
+        if wait.error and wait.reason == WAITS_FOR_LOCK and row.reason != WAITS_FOR_LOCK:
             self.failures.add("a command waits for a lock", item, row.attempt or 1, wait.error)
-        if row.line and wait.reason != TURN:
+        if row.line and wait.reason != WAITS_FOR_TURN:
             self._wait_lists.block(row.line)
-        if wait.reason == row.reason == LOCK:
+        if wait.reason == row.reason == WAITS_FOR_LOCK:
             self.met_long_lock |= in_microseconds(self._now) - row.place > LONG_LOCK_MICROSECONDS
         return results.RETRYING
 
-    def _as_first_in_list(self, item: Decoded, new_row: NewRow) -> NewRow:
+    def _as_first_in_list(self, item: DecodedMessage, new_row: NewWaitingRow) -> NewWaitingRow:
         """Place a row so that all later commands of its aggregate wait behind it."""
         key = self._wait_lists.key_of(item)
         if key is None:
@@ -252,7 +274,7 @@ class Settlement:
         place = item.row.place if item.row and item.row.line else None
         return new_row._replace(line=key, place=place)
 
-    def _as_last_in_list(self, item: Decoded, new_row: NewRow) -> NewRow:
+    def _as_last_in_list(self, item: DecodedMessage, new_row: NewWaitingRow) -> NewWaitingRow:
         """Place a row behind all commands that wait for its aggregate."""
         key = self._wait_lists.key_of(item)
         assert key is not None

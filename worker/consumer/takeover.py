@@ -7,7 +7,7 @@ commands overtake them. The queue's count of consumers alone does not tell when 
 - While the queue has no leader that answers, the broker reports no consumers and no messages.
 
 So the active consumer also holds a token: an exclusive queue, which RabbitMQ deletes when the
-connection ends. `judge` is the rule, and `Takeover` applies it.
+connection ends. `judge_queue` is the rule, and `Takeover` applies it.
 
 RabbitMQ 4.3 keeps the token of a node that is down, and requeues that node's deliveries after a
 minute. The next consumer waits that out, takes a spare token, and records its name in the database.
@@ -24,13 +24,13 @@ from persistence.engine.errors import PersistenceError
 from persistence.operations import processes
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import Declaration, token_queues
-from worker.amqp.token import Token, claim_token
-from worker.amqp.topology import see
+from worker.amqp.token import TokenClaimResult, claim_token
+from worker.amqp.topology import inspect_declaration
 from worker.consumer.active import ActiveLock
 from worker.runtime.health import Health
 from worker.runtime.logger import log
-from worker.runtime.outage import Reasons
-from worker.runtime.pause import Pause
+from worker.runtime.outage import LoggedErrors
+from worker.runtime.pause import MainLoopWaiter
 from worker.settings import Settings
 
 POLL_INTERVAL_SECONDS = 0.2
@@ -50,7 +50,7 @@ class Predecessors(Enum):
     SOME_WITHOUT_TOKEN = auto()  # or the database does not say
 
 
-class Verdict(Enum):
+class QueueVerdict(Enum):
     """Whether the queue is free of other consumers. The value is the reason, for the log."""
 
     FREE = "the queue has no other consumer"
@@ -60,29 +60,32 @@ class Verdict(Enum):
 
 
 @dataclass(frozen=True, kw_only=True)
-class Observation:
+class QueueObservation:
     """The state at one moment. `consumers` is None if the broker does not show the queue."""
 
-    token: Token
+    token: TokenClaimResult
     consumers: int | None
     ready_messages: int
     predecessors: Predecessors
 
 
-def judge(seen: Observation) -> Verdict:
+def judge_queue(seen: QueueObservation) -> QueueVerdict:
     """Tell whether the queue is free. `PROBABLY_FREE` must last for `REQUEUE_SECONDS`."""
-    if seen.token is Token.TAKEN:
-        return Verdict.TOKEN_IS_TAKEN
+    if seen.token is TokenClaimResult.TAKEN:
+        return QueueVerdict.TOKEN_IS_TAKEN
     if seen.consumers is None:
-        return Verdict.PROBABLY_FREE
+        return QueueVerdict.PROBABLY_FREE
     if seen.consumers == 0:
         # Only a leader reports messages. Two zeros may also mean that there is no leader.
         if seen.ready_messages or seen.predecessors is Predecessors.NONE:
-            return Verdict.FREE
-        return Verdict.PROBABLY_FREE
-    if seen.token is Token.OURS and seen.predecessors is not Predecessors.SOME_WITHOUT_TOKEN:
-        return Verdict.PROBABLY_FREE  # The connection of the counted consumer has ended.
-    return Verdict.HAS_CONSUMER
+            return QueueVerdict.FREE
+        return QueueVerdict.PROBABLY_FREE
+    if (
+        seen.token is TokenClaimResult.OURS
+        and seen.predecessors is not Predecessors.SOME_WITHOUT_TOKEN
+    ):
+        return QueueVerdict.PROBABLY_FREE  # The connection of the counted consumer has ended.
+    return QueueVerdict.HAS_CONSUMER
 
 
 class Takeover:
@@ -97,7 +100,12 @@ class Takeover:
     """
 
     def __init__(
-        self, settings: Settings, database: Database, lock: ActiveLock, health: Health, pause: Pause
+        self,
+        settings: Settings,
+        database: Database,
+        lock: ActiveLock,
+        health: Health,
+        pause: MainLoopWaiter,
     ) -> None:
         self._settings = settings
         self._database = database
@@ -108,7 +116,7 @@ class Takeover:
         self._token_names = token_queues(settings)
         self._drop_seconds = HEARTBEATS_UNTIL_DROPPED * settings.heartbeat
         self._has_subscribed = False
-        self._logged = Reasons()
+        self._logged = LoggedErrors()
         health.activity.uses_token = settings.keeps_order  # until the broker refuses it
 
     def wait_for_queue(self, broker: Broker, *, after_outage: bool) -> None:
@@ -128,26 +136,28 @@ class Takeover:
         try:
             token_name = self._last_token_name()
             token = self._wait_until_free(broker, token_name)
-            if token is Token.TAKEN:
+            if token is TokenClaimResult.TAKEN:
                 token_name, token = self._claim_any_token(broker)
-            self._health.activity.uses_token = token is Token.OURS and self._record(token_name)
+            self._health.activity.uses_token = token is TokenClaimResult.OURS and self._record(
+                token_name
+            )
         finally:
-            self._health.trouble = None
+            self._health.not_ready_reason = None
             self._logged.clear()
         self._has_subscribed = True
 
-    def _wait_until_free(self, broker: Broker, token_name: str) -> Token:
+    def _wait_until_free(self, broker: Broker, token_name: str) -> TokenClaimResult:
         """Poll until the queue is free or the wait is too long; return the state of the token."""
         started_at = occupied_at = monotonic()
-        token = Token.TAKEN
+        token = TokenClaimResult.TAKEN
         while True:
-            if token is Token.TAKEN:
+            if token is TokenClaimResult.TAKEN:
                 token = claim_token(broker, token_name)
                 occupied_at = monotonic()
-            verdict = judge(self._observe(broker, token))
-            if verdict is Verdict.FREE:
+            verdict = judge_queue(self._observe(broker, token))
+            if verdict is QueueVerdict.FREE:
                 return token
-            if verdict is not Verdict.PROBABLY_FREE:
+            if verdict is not QueueVerdict.PROBABLY_FREE:
                 occupied_at = monotonic()
             if monotonic() - occupied_at >= REQUEUE_SECONDS:
                 return token
@@ -160,27 +170,27 @@ class Takeover:
             self._lock.ensure_held()
             self._pause(POLL_INTERVAL_SECONDS)
 
-    def _longest_wait_seconds(self, verdict: Verdict) -> float:
+    def _longest_wait_seconds(self, verdict: QueueVerdict) -> float:
         """Limit the wait: a foreign program, or the token of a lost node, may stay for ever."""
         match verdict:
-            case Verdict.HAS_CONSUMER:
+            case QueueVerdict.HAS_CONSUMER:
                 return self._drop_seconds
-            case Verdict.TOKEN_IS_TAKEN:
+            case QueueVerdict.TOKEN_IS_TAKEN:
                 return max(self._drop_seconds, NODE_TIMEOUT_SECONDS)
             case _:
                 return inf
 
-    def _claim_any_token(self, broker: Broker) -> tuple[str, Token]:
+    def _claim_any_token(self, broker: Broker) -> tuple[str, TokenClaimResult]:
         for name in self._token_names:
             token = claim_token(broker, name)
-            if token is not Token.TAKEN:
+            if token is not TokenClaimResult.TAKEN:
                 break
         return name, token
 
-    def _observe(self, broker: Broker, token: Token) -> Observation:
+    def _observe(self, broker: Broker, token: TokenClaimResult) -> QueueObservation:
         predecessors = self._predecessors()
-        queue = see(broker, self._queue)
-        return Observation(
+        queue = inspect_declaration(broker, self._queue)
+        return QueueObservation(
             token=token,
             consumers=None if queue.exists is None else queue.consumers,
             ready_messages=queue.messages,
@@ -191,7 +201,7 @@ class Takeover:
         activity = self._health.activity
         recent_seconds = self._drop_seconds + NODE_TIMEOUT_SECONDS
         try:
-            known = processes.processes(
+            known = processes.list_processes(
                 self._database, self._settings.component_name, recent_seconds
             )
         except PersistenceError as error:
@@ -227,11 +237,11 @@ class Takeover:
 
     def _log_database_error(self, error: PersistenceError) -> None:
         """Log each error once. Commands can be applied without the table of processes."""
-        if self._logged.is_new(str(error)):
+        if self._logged.add_if_new(str(error)):
             log.warning("the table of processes cannot be used", error=str(error))
 
-    def _report(self, verdict: Verdict) -> None:
-        self._health.trouble = f"{processes.WAITING_TO_TAKE_OVER}: {verdict.value}"
-        if self._logged.is_new(verdict.value):
+    def _report(self, verdict: QueueVerdict) -> None:
+        self._health.not_ready_reason = f"{processes.WAITING_TO_TAKE_OVER}: {verdict.value}"
+        if self._logged.add_if_new(verdict.value):
             queue = self._settings.command_queue
             log.warning(processes.WAITING_TO_TAKE_OVER, queue=queue, reason=verdict.value)

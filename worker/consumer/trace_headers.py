@@ -9,7 +9,7 @@ _TRACEPARENT = re.compile(
 _TRACESTATE = re.compile(r"[ -~\t]{1,512}")
 
 
-def _trace(headers: dict[str, Any]) -> dict[str, str]:
+def valid_trace_headers(headers: dict[str, Any]) -> dict[str, str]:
     """Return `traceparent` and `tracestate` from these headers, as far as they are valid."""
     if not headers:
         return {}

@@ -7,17 +7,17 @@ from uuid import UUID
 
 from persistence.messages.list_heads import ListHead
 from schemas.errors import Undecodable
-from schemas.json_body import parse
-from worker.aggregate_entry import Named
+from schemas.json_body import parse_json_body
+from worker.aggregate_entry import KindAndId
 from worker.component import Component
 from worker.consumer.decisions import WaitListState
-from worker.consumer.decoding import Decoded
+from worker.consumer.decoding import DecodedMessage
 from worker.consumer.headers import schema_version
 
 _NOTHING_IN_THE_WAY = WaitListState()
 
 
-def wait_list_key(component: Component, item: Decoded) -> UUID | None:
+def wait_list_key(component: Component, item: DecodedMessage) -> UUID | None:
     """Return the key of the list in which a command waits; None if it has no aggregate.
 
     The key is the aggregate's id. If the project's classes could not make a command of the message,
@@ -29,13 +29,13 @@ def wait_list_key(component: Component, item: Decoded) -> UUID | None:
         return component.aggregate_id(item.command)
     message = item.message
     version = schema_version(message.headers)
-    if item.is_event or isinstance(item.fault, Undecodable) or version is None:
+    if item.is_event or isinstance(item.error, Undecodable) or version is None:
         return None
     try:
-        content = parse(message.body)
+        content = parse_json_body(message.body)
     except Undecodable:  # The exception came before the body was parsed.
         return None
-    return component.aggregate_id_in(message.type or "", version, content)
+    return component.aggregate_id_in_message(message.type or "", version, content)
 
 
 class WaitLists:
@@ -49,7 +49,7 @@ class WaitLists:
         self,
         component: Component,
         heads: Mapping[UUID, ListHead],
-        locked_by_others: Set[Named],
+        locked_by_others: Set[KindAndId],
         now: datetime,
     ) -> None:
         """`heads`: the first rows of the lists, without the rows that are in the batch."""
@@ -61,10 +61,10 @@ class WaitLists:
         self._with_dated_rows = {key for key, head in heads.items() if head.has_dated_rows}
         self.joined_ready_lists = Counter[UUID]()
 
-    def key_of(self, item: Decoded) -> UUID | None:
+    def key_of(self, item: DecodedMessage) -> UUID | None:
         return wait_list_key(self._component, item)
 
-    def state_of(self, item: Decoded) -> WaitListState:
+    def state_of(self, item: DecodedMessage) -> WaitListState:
         if not (self._heads or self._blocked or self._locked_by_others):
             return _NOTHING_IN_THE_WAY
         key = self.key_of(item)
@@ -88,7 +88,7 @@ class WaitLists:
         """Note that a due dated row of this batch stays at the end of its list."""
         self._with_dated_rows.add(key)
 
-    def note_join(self, item: Decoded, key: UUID) -> None:
+    def note_join(self, item: DecodedMessage, key: UUID) -> None:
         """Note that a command joins the end of a list."""
         if self.state_of(item).is_ready:
             self.joined_ready_lists[key] += 1
@@ -96,8 +96,8 @@ class WaitLists:
     def ends_with_dated_rows(self, key: UUID) -> bool:
         return key in self._with_dated_rows
 
-    def _is_locked(self, item: Decoded) -> bool:
-        owner = self._component.owner(item.command) if self._locked_by_others else None
+    def _is_locked(self, item: DecodedMessage) -> bool:
+        owner = self._component.aggregate_for(item.command) if self._locked_by_others else None
         if owner is None or item.command is None:
             return False
-        return not self._locked_by_others.isdisjoint(owner.named_by(item.command))
+        return not self._locked_by_others.isdisjoint(owner.referenced_aggregates(item.command))

@@ -5,9 +5,9 @@ from datetime import date
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from persistence.config.text_files import text_of
+from persistence.config.text_files import read_text_file
 from worker.contract.rules import RULES
-from worker.runtime.exceptions import Unusable
+from worker.runtime.exceptions import InvalidInput
 
 
 class AcceptedChange(NamedTuple):
@@ -26,7 +26,7 @@ class AcceptedChange(NamedTuple):
     until: date
 
 
-def read_accepted(path: Path) -> list[AcceptedChange]:
+def read_accepted_changes(path: Path) -> list[AcceptedChange]:
     """Read the accepted changes from a TOML file. A missing file means that there are none.
 
     Raises:
@@ -35,9 +35,9 @@ def read_accepted(path: Path) -> list[AcceptedChange]:
     if not path.is_file():
         return []
     try:
-        content = tomllib.loads(text_of(path))
+        content = tomllib.loads(read_text_file(path))
     except ValueError as error:
-        raise Unusable(f"{path} is not TOML: {error}.") from error
+        raise InvalidInput(f"{path} is not TOML: {error}.") from error
     return [_parse_accepted_change(entry, path) for entry in content.get("accepted", [])]
 
 
@@ -46,10 +46,10 @@ def _parse_accepted_change(entry: dict[str, Any], path: Path) -> AcceptedChange:
     for name, field_type in field_types.items():
         if not isinstance(entry.get(name), field_type) or not entry[name]:
             expected = "a date such as 2030-01-31" if field_type is date else "text"
-            raise Unusable(
+            raise InvalidInput(
                 f"{path}: in the entry {entry}, {name} is not {expected}. Each entry needs the keys"
                 " rule, where, reason and until."
             )
     if entry["rule"] not in RULES:
-        raise Unusable(f"{path}: no rule is named {entry['rule']}; docs/changes.md lists them.")
+        raise InvalidInput(f"{path}: no rule is named {entry['rule']}; docs/changes.md lists them.")
     return AcceptedChange(**{name: entry[name] for name in field_types})

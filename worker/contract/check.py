@@ -6,15 +6,15 @@ from datetime import date
 from pathlib import Path
 from typing import NamedTuple
 
-from persistence.config.text_files import text_of
+from persistence.config.text_files import read_text_file
 from worker.contract.accepted import AcceptedChange
 from worker.contract.comparison import Finding, compare_documents
 from worker.contract.differences import Json
 from worker.contract.rules import ERROR, LEVELS
-from worker.runtime.exceptions import Unusable
+from worker.runtime.exceptions import InvalidInput
 
 
-class Report(NamedTuple):
+class CompatibilityReport(NamedTuple):
     """The result of the compatibility check, as lines to print.
 
     Attributes:
@@ -22,11 +22,11 @@ class Report(NamedTuple):
         notes: The warnings, compatible changes and accepted changes, which do not fail it.
     """
 
-    broken: list[str]
-    told: list[str]
+    errors: list[str]
+    notes: list[str]
 
 
-def read_released(paths: Iterable[Path]) -> dict[str, Json]:
+def read_released_contracts(paths: Iterable[Path]) -> dict[str, Json]:
     """Read the AsyncAPI documents of earlier releases, and return them by file name.
 
     Raises:
@@ -35,18 +35,20 @@ def read_released(paths: Iterable[Path]) -> dict[str, Json]:
     released = {}
     for path in paths:
         try:
-            released[path.name] = json.loads(text_of(path))
+            released[path.name] = json.loads(read_text_file(path))
             is_asyncapi_3 = released[path.name]["asyncapi"].startswith("3.")
         except (OSError, ValueError, LookupError, TypeError, AttributeError):
             is_asyncapi_3 = False
         if not is_asyncapi_3:
-            raise Unusable(f"{path} is no AsyncAPI 3 document that `worker catalog` has written.")
+            raise InvalidInput(
+                f"{path} is no AsyncAPI 3 document that `worker catalog` has written."
+            )
     return released
 
 
-def check(
+def check_compatibility(
     current: Json, released: dict[str, Json], accepted: list[AcceptedChange], today: date
-) -> Report:
+) -> CompatibilityReport:
     """Compare the current AsyncAPI document with each released one.
 
     Args:
@@ -73,7 +75,7 @@ def check(
         else:
             notes.append(line)
     notes += _stale_entry_warnings(accepted, releases_by_finding, today)
-    return Report(errors, notes)
+    return CompatibilityReport(errors, notes)
 
 
 def _report_order(finding: Finding) -> tuple[int, str]:

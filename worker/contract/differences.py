@@ -5,7 +5,7 @@ from math import inf
 from typing import Any, NamedTuple
 
 from schemas.fields import Date, Timestamp
-from schemas.fields.text import STORABLE
+from schemas.fields.text import STORABLE_TEXT_PATTERN
 
 Json = dict[str, Any]  # a JSON object, such as a schema or a document
 
@@ -35,7 +35,7 @@ _ASPECT_AND_DEFAULT_BY_LIMIT = {
 # These patterns refuse only values that every release has refused. Each is compared as the pattern
 # that the first release published in its place (None: it had none), so that it is not a change.
 _PATTERNS_OF_FIRST_RELEASE = {
-    **dict.fromkeys((STORABLE, r"^[^\x00]*$"), r"^[^\u0000]*$"),
+    **dict.fromkeys((STORABLE_TEXT_PATTERN, r"^[^\x00]*$"), r"^[^\u0000]*$"),
     **{field().json_schema()["pattern"]: None for field in (Date, Timestamp)},
 }
 # The keywords that hold a schema of contents, each with its segment in the path of a field.

@@ -10,7 +10,7 @@ from domain.messages import (
     SnapshotBegun,
     SnapshotSent,
 )
-from schemas.contract import Contract, MessageDescription, describe
+from schemas.contract import Contract, MessageDescription, describe_messages
 from worker.amqp.declarations import DELIVERY_LIMIT, dead_letter_queue
 from worker.component import Component
 from worker.composition import catalogue
@@ -30,14 +30,14 @@ _EVENTS_OF_BUILTIN_COMMANDS = {CancelCommand: (CommandCancelled,), SendSnapshot:
 _OUTCOMES_OF_ANY_COMMAND = ("CommandRejected", "CommandFailed")
 
 
-def document(component: Component, release: str) -> Json:
+def build_asyncapi_document(component: Component, release: str) -> Json:
     """Build the AsyncAPI document that describes all messages of a component.
 
     Args:
         component: The component, with its aggregates and settings.
         release: The version of the contract, for `info.version`.
     """
-    contract = describe(catalogue(component.aggregates))
+    contract = describe_messages(catalogue(component.aggregates))
     channels = _channels(contract, component.settings)
     messages = {}
     operations = {}
@@ -148,7 +148,7 @@ def _receive_operation(
 ) -> Json:
     """Build the AsyncAPI operation of a command, with its outcomes, retries and dead letters."""
     settings = component.settings
-    aggregate = component.owners.get(command.message)
+    aggregate = component.aggregate_by_command.get(command.message)
     own_events = (
         aggregate.handler.events if aggregate else _EVENTS_OF_BUILTIN_COMMANDS[command.message]
     )

@@ -5,13 +5,13 @@ import sys
 from domain.exceptions import AlreadyExists, DomainError, NotFound, VersionConflict
 from domain.messages import Event
 from domain.public_events import domain_event_of
-from persistence.messages.dead_letters import KINDS
+from persistence.messages.dead_letters import DEAD_LETTER_KINDS
 from schemas.contract import MessageDescription
 from schemas.fields import Timestamp
-from worker.amqp.wire import EXPECTED_HEADER, NEW_HEADER
+from worker.amqp.wire import EXPECTED_VERSION_HEADER, NEW_VERSION_HEADER
 from worker.component import Aggregate, Component
 from worker.consumer.builtin import NotWaiting
-from worker.consumer.headers import DELAY, DELIVER_AT
+from worker.consumer.headers import DELAY_HEADER, DELIVER_AT_HEADER
 from worker.contract.asyncapi import (
     aggregate_tags,
     amqp_binding,
@@ -31,7 +31,7 @@ _COPIED_DESCRIPTION = "Copied to every message that the command causes."
 
 def command_message(message: MessageDescription, component: Component) -> Json:
     """Build the AsyncAPI message object of one version of a command."""
-    aggregate = component.owners.get(message.message)  # None for a built-in command
+    aggregate = component.aggregate_by_command.get(message.message)  # None for a built-in command
     example_headers = {"schema-version": message.version}
     examples = zip(_COMMAND_EXAMPLE_SUMMARIES.items(), message.examples, strict=False)
     result = {
@@ -63,7 +63,7 @@ def event_message(message: MessageDescription, component: Component) -> Json:
     if _is_snapshot_of_removable(message, aggregate):
         result["payload"] = {**message.payload, "required": [*Event.__dataclass_fields__]}
     if message.type == "CommandFailed":
-        result["x-codes"] = _code_list(KINDS)
+        result["x-codes"] = _code_list(DEAD_LETTER_KINDS)
     if message.type == "CommandRejected":
         all_codes: dict[str, str] = {}
         for source in (*component.aggregates, None):
@@ -110,14 +110,16 @@ def _command_headers(
         version_description += " May be omitted."
     headers = {
         "schema-version": integer_schema(version_description, const=message.version),
-        DELIVER_AT: {
+        DELIVER_AT_HEADER: {
             **Timestamp().json_schema(),
             "description": "When to apply the command, within ten years. Until then, it waits.",
         },
-        DELAY: integer_schema("How long the command waits after its arrival, in milliseconds."),
+        DELAY_HEADER: integer_schema(
+            "How long the command waits after its arrival, in milliseconds."
+        ),
     }
     if aggregate:
-        headers[EXPECTED_HEADER] = integer_schema(
+        headers[EXPECTED_VERSION_HEADER] = integer_schema(
             "Apply the command only if the aggregate has this version. 0 means that it has never"
             " existed.",
             minimum=0,
@@ -160,7 +162,7 @@ def _event_headers(
             "The number of the event within its aggregate, starting at 1.", minimum=1
         )
         required = [*headers]
-    headers[NEW_HEADER] = integer_schema(
+    headers[NEW_VERSION_HEADER] = integer_schema(
         "Only in the outcome of a command: the version of its aggregate afterwards.", minimum=0
     )
     if _is_snapshot_of_removable(message, aggregate):
@@ -203,14 +205,18 @@ def _headers_schema(
 def _aggregate_of_event(message: MessageDescription, component: Component) -> Aggregate | None:
     """Return the aggregate that publishes an event or a snapshot, or None for a built-in event."""
     for aggregate in component.aggregates:
-        if message.message in (*aggregate.handler.events, aggregate.state):
+        if message.message in (*aggregate.handler.events, aggregate.snapshot_class):
             return aggregate
     return None
 
 
 def _is_snapshot_of_removable(message: MessageDescription, aggregate: Aggregate | None) -> bool:
     """Tell whether a message is the snapshot of a kind of aggregate that can be removed."""
-    return aggregate is not None and aggregate.removable and message.message is aggregate.state
+    return (
+        aggregate is not None
+        and aggregate.removable
+        and message.message is aggregate.snapshot_class
+    )
 
 
 def _event_example(

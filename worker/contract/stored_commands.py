@@ -4,12 +4,12 @@ from collections import Counter
 
 from persistence.engine.database import Database
 from persistence.messages.models import StoredCommand
-from persistence.operations.waiting import sent_again
+from persistence.operations.waiting import stored_messages_to_decode
 from schemas.errors import Undecodable
-from worker.amqp.wire import from_store
+from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
 from worker.consumer.decoding import Decoder
-from worker.relay.unsendable import SENT_AS
+from worker.relay.unsendable import SENT_AS_PROPERTY
 
 # Dead letters of these kinds were unusable when they arrived, so no change of a schema broke them.
 _KINDS_REFUSED_ON_ARRIVAL = {
@@ -21,7 +21,7 @@ _KINDS_REFUSED_ON_ARRIVAL = {
 }
 
 
-def unreadable(component: Component, database: Database) -> Counter[str]:
+def count_undecodable_commands(component: Component, database: Database) -> Counter[str]:
     """Count the waiting commands and dead letters that the current schemas cannot decode.
 
     Returns:
@@ -29,12 +29,16 @@ def unreadable(component: Component, database: Database) -> Counter[str]:
     """
     decoder = Decoder(component.codec, component.settings.max_message_bytes)
     counts: Counter[str] = Counter()
-    for row in sent_again(database, component.settings.component_name):
+    for row in stored_messages_to_decode(database, component.settings.component_name):
         is_truncated = row.body_bytes is not None and row.body_bytes != len(row.body)
-        if is_truncated or row.kind in _KINDS_REFUSED_ON_ARRIVAL or SENT_AS in row.properties:
+        if (
+            is_truncated
+            or row.kind in _KINDS_REFUSED_ON_ARRIVAL
+            or SENT_AS_PROPERTY in row.properties
+        ):
             continue
-        message = from_store(StoredCommand(row.body, row.properties))
-        error = decoder.decode(message).fault
+        message = message_from_stored_command(StoredCommand(row.body, row.properties))
+        error = decoder.decode(message).error
         if isinstance(error, Undecodable):
             place = "retries" if row.kind is None else "dead letters"
             type_name = message.type or "no type"

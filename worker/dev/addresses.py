@@ -11,8 +11,8 @@ from random import Random
 from worker.console.settings import ConsoleSettings
 from worker.dev import ports
 from worker.dev.ports import LOOPBACK, free_port, is_port_free
-from worker.dev.progress import dev_console, doing
-from worker.dev.servers import rabbitmq
+from worker.dev.progress import dev_console, progress_step
+from worker.dev.servers import provide_rabbitmq
 from worker.settings import Settings
 
 CONSOLE_TOKEN_FILE = Path(".run-token")
@@ -31,8 +31,8 @@ def broker_variables() -> Iterator[dict[str, str]]:
     if not os.environ.get("AMQP_URL"):
         port = _choose_port_pair("the broker", candidates)  # the second is for the management API
     with ExitStack() as cleanup:
-        with doing(dev_console, "Looking for a RabbitMQ") as show_status:
-            amqp_url = cleanup.enter_context(rabbitmq(show_status, port))
+        with progress_step(dev_console, "Looking for a RabbitMQ") as show_status:
+            amqp_url = cleanup.enter_context(provide_rabbitmq(show_status, port))
         variables = {"AMQP_URL": amqp_url}
         if port:
             variables["MANAGEMENT_URL"] = f"http://{LOOPBACK}:{port + 1}"

@@ -11,10 +11,10 @@ from pathlib import Path
 
 from worker.dev.errors import ServerFailed
 from worker.dev.ports import LOOPBACK, free_port
-from worker.dev.processes import cancel_exit_guard, run, start_exit_guard
+from worker.dev.processes import cancel_exit_guard, run_program, start_exit_guard
 
 # Both the name and the password of the administrator. The servers are temporary and on loopback.
-ADMIN = "throwaway"
+ADMIN_NAME_AND_PASSWORD = "throwaway"  # noqa: S105 - only for temporary servers on loopback
 COMPOSE_FILE = Path("docker-compose.yml")
 DOCKER_PROBE_TIMEOUT_SECONDS = 5
 # The file publishes these ports. All get free ones, because the defaults may be in use.
@@ -27,21 +27,23 @@ def has_compose() -> bool:
     if not COMPOSE_FILE.exists():
         return False
     try:
-        run(["docker", "info"], os.environ, timeout=DOCKER_PROBE_TIMEOUT_SECONDS)
-        run(["docker", "compose", "version"], os.environ, timeout=DOCKER_PROBE_TIMEOUT_SECONDS)
+        run_program(["docker", "info"], os.environ, timeout=DOCKER_PROBE_TIMEOUT_SECONDS)
+        run_program(
+            ["docker", "compose", "version"], os.environ, timeout=DOCKER_PROBE_TIMEOUT_SECONDS
+        )
     except (ServerFailed, subprocess.TimeoutExpired, FileNotFoundError):
         return False
     return True
 
 
-def passwords() -> dict[str, str]:
+def generate_compose_passwords() -> dict[str, str]:
     """Generate a random password for each variable that docker-compose.yml marks as required."""
     required_variables = re.findall(r"\$\{([A-Z_]+):\?", COMPOSE_FILE.read_text())
     return {name: secrets.token_hex(16) for name in required_variables}
 
 
 @contextmanager
-def service(
+def run_compose_service(
     name: str, create_admin_command: Sequence[str], port: int | None = None
 ) -> Iterator[str]:
     """Run one service in a new Compose project, and remove it with its volumes afterwards.
@@ -60,14 +62,15 @@ def service(
     if port:
         ports[port_variable] = str(port)
         ports["MANAGEMENT_PORT"] = str(port + 1)
-    environment = {**os.environ, **ports, **passwords()}
+    environment = {**os.environ, **ports, **generate_compose_passwords()}
     compose = ("docker", "compose", "--file", str(COMPOSE_FILE), "--project-name", project_name)
     remove_command = (*compose, "down", "--volumes", "--timeout", "5")
     exit_guard = start_exit_guard(remove_command, environment)
     try:
-        run([*compose, "up", "--detach", "--wait", name], environment)
-        run([*compose, "exec", "-T", name, *create_admin_command], environment)
-        yield f"{ADMIN}:{ADMIN}@{LOOPBACK}:{ports[port_variable]}"
+        run_program([*compose, "up", "--detach", "--wait", name], environment)
+        run_program([*compose, "exec", "-T", name, *create_admin_command], environment)
+        credentials = f"{ADMIN_NAME_AND_PASSWORD}:{ADMIN_NAME_AND_PASSWORD}"
+        yield f"{credentials}@{LOOPBACK}:{ports[port_variable]}"
     finally:
         cancel_exit_guard(exit_guard)
-        run(remove_command, environment)
+        run_program(remove_command, environment)

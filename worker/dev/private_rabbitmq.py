@@ -9,10 +9,10 @@ from pathlib import Path
 
 from worker.dev.errors import ServerFailed
 from worker.dev.ports import LOOPBACK, free_port, is_port_free
-from worker.dev.processes import ServerProcess, wait_until
+from worker.dev.processes import ServerProcess, wait_until_ready
 
 # Erlang must use the private epmd instead of starting one, and must listen on loopback only.
-NO_EPMD_OF_ITS_OWN = "-start_epmd false -kernel inet_dist_use_interface {127,0,0,1}"
+ERLANG_ISOLATION_ARGUMENTS = "-start_epmd false -kernel inet_dist_use_interface {127,0,0,1}"
 
 _SCRIPT_FOLDER_PATTERNS = (
     "usr/lib/rabbitmq/lib/rabbitmq_server-*/sbin",
@@ -29,24 +29,26 @@ disk_free_limit.absolute = 50MB
 _EXCLUDED_VARIABLE_PATTERN = re.compile(r"(RABBITMQ|ERL|ELIXIR)_|NOTIFY_SOCKET")
 
 
-def rabbitmq_scripts() -> Path | None:
+def find_rabbitmq_scripts() -> Path | None:
     """Return the `sbin` folder of the RabbitMQ on the PATH, or else of the newest installed one."""
     if not find_epmd():
         return None
     folders = []
     for pattern in _SCRIPT_FOLDER_PATTERNS:
         folders += [folder.resolve() for folder in Path("/").glob(pattern)]
-    folders.sort(key=version, reverse=True)
+    folders.sort(key=installed_rabbitmq_version, reverse=True)
     server_on_path = shutil.which("rabbitmq-server")
     if server_on_path:
         folders.insert(0, Path(server_on_path).resolve().parent)
     usable_folders = [folder for folder in folders if (folder / "rabbitmq-env").exists()]
     # The wrapper of a Linux distribution is the last choice, because it switches the user or
     # refuses to run. It is recognized by a folder name without a version.
-    return max(usable_folders, key=lambda folder: bool(version(folder)), default=None)
+    return max(
+        usable_folders, key=lambda folder: bool(installed_rabbitmq_version(folder)), default=None
+    )
 
 
-def version(scripts_folder: Path) -> list[int]:
+def installed_rabbitmq_version(scripts_folder: Path) -> list[int]:
     """Return the RabbitMQ version in the path of an `sbin` folder, or an empty list."""
     return [int(number) for number in re.findall(r"\d+", scripts_folder.parent.name)]
 
@@ -71,7 +73,7 @@ class PrivateRabbitMQ:
         Raises:
             ServerFailed: RabbitMQ is not installed.
         """
-        scripts = rabbitmq_scripts()
+        scripts = find_rabbitmq_scripts()
         if scripts is None:
             raise ServerFailed(
                 "RabbitMQ was not found. Install it (package rabbitmq-server), start Docker, or set"
@@ -104,7 +106,9 @@ class PrivateRabbitMQ:
         log = self._folder / "epmd.log"
         arguments = [find_epmd(), "-port", str(self._epmd_port), "-address", LOOPBACK]
         process = ServerProcess(arguments, log, self._environment())
-        wait_until(lambda: not is_port_free(self._epmd_port), process, "epmd", log, timeout=10)
+        wait_until_ready(
+            lambda: not is_port_free(self._epmd_port), process, "epmd", log, timeout=10
+        )
         return process
 
     def start_broker(self, timeout: float = 180) -> ServerProcess:
@@ -117,7 +121,7 @@ class PrivateRabbitMQ:
         # With this variable, the start script replaces itself with the broker instead of forking.
         environment = {**self._environment(), "RUNNING_UNDER_SYSTEMD": "true"}
         process = ServerProcess([self._scripts / "rabbitmq-server"], log, environment)
-        wait_until(lambda: _accepts_amqp(self.port), process, "RabbitMQ", log, timeout)
+        wait_until_ready(lambda: _accepts_amqp(self.port), process, "RabbitMQ", log, timeout)
         return process
 
     def _environment(self) -> dict[str, str]:
@@ -145,7 +149,7 @@ class PrivateRabbitMQ:
             "RABBITMQ_CONFIG_FILE": str(folder / "rabbitmq.conf"),
             "RABBITMQ_CONF_ENV_FILE": str(folder / "no-environment"),
             "RABBITMQ_ADVANCED_CONFIG_FILE": str(folder / "no-advanced.config"),
-            "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": NO_EPMD_OF_ITS_OWN,
+            "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": ERLANG_ISOLATION_ARGUMENTS,
         }
 
 

@@ -104,7 +104,7 @@ def cancel_exit_guard(guard: "subprocess.Popen[bytes]") -> None:
         guard.kill()
 
 
-def wait_until(
+def wait_until_ready(
     is_ready: Callable[[], bool], process: ServerProcess, name: str, log: Path, timeout: float
 ) -> None:
     """Wait until a server that is starting is ready. Stop the server if the wait fails.
@@ -117,10 +117,13 @@ def wait_until(
     try:
         while not is_ready():
             if not process.running:
-                raise ServerFailed(f"{name} exited at startup. The end of its log:\n{tail(log)}")
+                raise ServerFailed(
+                    f"{name} exited at startup. The end of its log:\n{read_log_tail(log)}"
+                )
             if monotonic() > deadline:
                 raise ServerFailed(
-                    f"{name} was not ready after {timeout:.0f} s. The end of its log:\n{tail(log)}"
+                    f"{name} was not ready after {timeout:.0f} s. The end of its"
+                    f" log:\n{read_log_tail(log)}"
                 )
             sleep(READY_POLL_INTERVAL_SECONDS)
     except BaseException:
@@ -128,14 +131,14 @@ def wait_until(
         raise
 
 
-def tail(log: Path) -> str:
+def read_log_tail(log: Path) -> str:
     """Return the last lines of a log file."""
     lines = log.read_text(errors="replace").splitlines()
     return "\n".join(lines[-LOG_TAIL_LINES:])
 
 
 @contextmanager
-def ended_by_signals() -> Iterator[None]:
+def interrupt_on_termination_signals() -> Iterator[None]:
     """Make SIGTERM and SIGHUP raise `KeyboardInterrupt`, so that cleanup runs as after Ctrl-C."""
     previous_handlers = {}
     if threading.current_thread() is threading.main_thread():
@@ -157,7 +160,7 @@ def _raise_keyboard_interrupt(signal_number: int, _frame: FrameType | None) -> N
     raise KeyboardInterrupt
 
 
-def run(
+def run_program(
     arguments: Sequence[str | Path], environment: Mapping[str, str], **subprocess_options: Any
 ) -> str:
     """Run a program until it exits, and return its standard output and standard error together.
@@ -174,7 +177,7 @@ def run(
         raise ServerFailed(f"`{command}` failed:\n{output}") from None
 
 
-def worker(environment: Mapping[str, str], *arguments: str) -> str:
+def run_worker_command(environment: Mapping[str, str], *arguments: str) -> str:
     """Run a command of the worker, such as `migrate`, and return its standard output.
 
     Raises:
@@ -202,6 +205,8 @@ def worker(environment: Mapping[str, str], *arguments: str) -> str:
     raise ServerFailed(error_lines[-1].removeprefix("Error: "))
 
 
-def start(command: str, environment: Mapping[str, str], log: Path | None = None) -> ServerProcess:
+def start_worker_process(
+    command: str, environment: Mapping[str, str], log: Path | None = None
+) -> ServerProcess:
     """Start a long-running command of the worker. It shuts down when this process exits."""
     return ServerProcess([*WORKER_PROGRAM, command], log, environment, stop_signal=signal.SIGTERM)

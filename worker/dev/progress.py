@@ -15,7 +15,7 @@ dev_console = Console(highlight=False, soft_wrap=True)
 
 
 @contextmanager
-def doing(console: Console, description: str) -> Iterator[Callable[[str], None]]:
+def progress_step(console: Console, description: str) -> Iterator[Callable[[str], None]]:
     """Show a spinner while the block runs, and a check mark with the duration if it succeeds.
 
     If the console is not a terminal, a line is printed every few seconds instead of the spinner.

@@ -15,11 +15,11 @@ from watchfiles import PythonFilter, watch
 from persistence.config.project import package
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
-from persistence.schema.history import revisions
+from persistence.schema.history import applied_revisions
 from worker.dev import processes
 from worker.dev.errors import ServerFailed
 from worker.dev.processes import ServerProcess
-from worker.dev.progress import dev_console, doing
+from worker.dev.progress import dev_console, progress_step
 from worker.settings import read_settings
 
 # In a clone of the repository, these packages are watched. In a project, only its own package is.
@@ -123,14 +123,16 @@ class Reloader:
         Returns:
             The names of the files that were saved before the new processes became ready.
         """
-        with doing(dev_console, "Checking the code and migrating the database") as show_status:
+        with progress_step(
+            dev_console, "Checking the code and migrating the database"
+        ) as show_status:
             if is_starting:
                 # Processes that are still importing would load the unchecked file.
                 self._stop_processes()
-            processes.worker(self._worker_environment, "dev", "--trial")
+            processes.run_worker_command(self._worker_environment, "dev", "--trial")
             self._stop_processes()
-            self._worker = processes.start("run", self._worker_environment)
-            self._console = processes.start("console", self._console_environment)
+            self._worker = processes.start_worker_process("run", self._worker_environment)
+            self._console = processes.start_worker_process("console", self._console_environment)
             show_status("Starting the component")
             saved_during_start = self._wait_until_ready_or_saved()
             if saved_during_start:
@@ -198,7 +200,7 @@ def _stop_gracefully(process: ServerProcess, stop_signal: signal.Signals) -> Non
 def _applied_revisions() -> set[str]:
     """Return the database's current migration revisions, or an empty set if it is unreachable."""
     with suppress(PersistenceError), Database(read_settings().database_url) as database:
-        return revisions(database)
+        return applied_revisions(database)
     return set()
 
 

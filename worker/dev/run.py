@@ -12,7 +12,7 @@ from worker.amqp.url import first_node
 from worker.console.settings import ConsoleSettings, read_console_settings
 from worker.dev.addresses import broker_variables, choose_console_url, choose_readiness_urls
 from worker.dev.errors import ServerFailed
-from worker.dev.processes import ended_by_signals
+from worker.dev.processes import interrupt_on_termination_signals
 from worker.dev.progress import dev_console
 from worker.dev.reloading import Reloader, watch_saved_files
 from worker.dev.welcome import build_welcome
@@ -30,7 +30,7 @@ def main() -> None:
     console_settings = read_console_settings()
     try:
         with (
-            ended_by_signals(),
+            interrupt_on_termination_signals(),
             lock_sqlite_database(settings.database_url),
             broker_variables() as broker_environment,
         ):

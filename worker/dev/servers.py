@@ -7,8 +7,8 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from worker.amqp.url import check_nodes, parameters_of, reachable
-from worker.dev.docker_compose import ADMIN, has_compose, service
+from worker.amqp.url import choose_reachable_node, pika_parameters_from_url, validate_amqp_urls
+from worker.dev.docker_compose import ADMIN_NAME_AND_PASSWORD, has_compose, run_compose_service
 from worker.dev.errors import ServerFailed
 from worker.dev.ports import free_port
 from worker.dev.private_rabbitmq import PrivateRabbitMQ
@@ -19,13 +19,16 @@ BROKER_CONNECT_TIMEOUT_SECONDS = 5
 _CREATE_ADMIN_COMMAND = (
     "bash",
     "-ec",
-    f"rabbitmqctl add_user {ADMIN} {ADMIN}; rabbitmqctl set_user_tags {ADMIN} administrator;"
-    f" rabbitmqctl set_permissions {ADMIN} '.*' '.*' '.*'",
+    f"rabbitmqctl add_user {ADMIN_NAME_AND_PASSWORD} {ADMIN_NAME_AND_PASSWORD}; rabbitmqctl"
+    f" set_user_tags {ADMIN_NAME_AND_PASSWORD} administrator;"
+    f" rabbitmqctl set_permissions {ADMIN_NAME_AND_PASSWORD} '.*' '.*' '.*'",
 )
 
 
 @contextmanager
-def rabbitmq(show_status: Callable[[str], object], port: int | None = None) -> Iterator[str]:
+def provide_rabbitmq(
+    show_status: Callable[[str], object], port: int | None = None
+) -> Iterator[str]:
     """Yield the URL of a running RabbitMQ. If AMQP_URL is not set, start a temporary one.
 
     Args:
@@ -43,7 +46,7 @@ def rabbitmq(show_status: Callable[[str], object], port: int | None = None) -> I
         yield configured_url
     elif has_compose():
         show_status("Starting RabbitMQ with Docker Compose")
-        with service("broker", _CREATE_ADMIN_COMMAND, port) as address:
+        with run_compose_service("broker", _CREATE_ADMIN_COMMAND, port) as address:
             yield f"amqp://{address}/%2F"
     else:
         show_status("Starting a private RabbitMQ")
@@ -59,8 +62,8 @@ def rabbitmq(show_status: Callable[[str], object], port: int | None = None) -> I
 def _require_reachable_broker(url: str) -> None:
     """Raise `ServerFailed` if the AMQP URL is malformed, or if its port accepts no connection."""
     try:
-        check_nodes(url)
-        broker = parameters_of(reachable(url))
+        validate_amqp_urls(url)
+        broker = pika_parameters_from_url(choose_reachable_node(url))
         address = (broker.host, broker.port)
         socket.create_connection(address, timeout=BROKER_CONNECT_TIMEOUT_SECONDS).close()
     except OSError as error:
@@ -71,6 +74,3 @@ def _require_reachable_broker(url: str) -> None:
         ) from None
     except ValueError as error:
         raise ServerFailed(f"AMQP_URL: {error}") from None
-
-
-from worker.dev.docker_compose import ADMIN

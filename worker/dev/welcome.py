@@ -11,11 +11,11 @@ from rich.panel import Panel
 from rich.table import Table
 from rich.text import Text
 
-from persistence.config.masking import without_secrets
+from persistence.config.masking import mask_secrets
 from persistence.config.project import program
 from schemas.message import CommandSchema
 from worker.component import Aggregate
-from worker.composition import aggregates_of_environment
+from worker.composition import load_aggregates
 from worker.settings import Settings
 
 # Another terminal needs the same values of these variables to reach the same component.
@@ -36,7 +36,7 @@ def build_welcome(
     settings: Settings, environment: Mapping[str, str], console_url: str, readiness_url: str
 ) -> Group:
     """Build a panel with the component's addresses, followed by shell commands to try."""
-    lines = example_shell_lines(environment, *aggregates_of_environment())
+    lines = example_shell_lines(environment, *load_aggregates())
     indented_lines = "".join(f"    {line}\n" for line in lines)
     examples = Text.assemble(("In another terminal:\n\n", "dim"), indented_lines)
     return Group(_address_panel(settings, console_url, readiness_url), examples)
@@ -101,5 +101,5 @@ def _mask_configured_password(variable_name: str, value: str) -> str:
     """Mask a password that the user has configured. Those of `guest` and of `dev` stay visible."""
     is_set_by_user = variable_name in os.environ or f"{variable_name}_FILE" in os.environ
     if is_set_by_user and "//guest:guest@" not in value:
-        return without_secrets(value)
+        return mask_secrets(value)
     return value

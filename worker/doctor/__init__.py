@@ -7,9 +7,9 @@ from time import sleep
 
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
-from persistence.operations.groups import Groups
-from persistence.operations.processes import LATE
-from persistence.operations.work_status import look_at_work
+from persistence.operations.groups import DeadLetterGroups
+from persistence.operations.processes import STATUS_OVERDUE_SECONDS
+from persistence.operations.work_status import read_work_status
 from worker.amqp.declarations import declarations
 from worker.doctor import stored_aggregates
 from worker.doctor.broker import examine_broker, examine_feature_flags, explain_broker_error
@@ -23,7 +23,7 @@ from worker.doctor.database import (
 )
 from worker.doctor.findings import BROKER, DATABASE, PROCESSES, SETTINGS, Findings
 from worker.doctor.maintenance import examine_maintenance
-from worker.doctor.management import reachable
+from worker.doctor.management import connect_to_management_api
 from worker.doctor.policies import examine_policies
 from worker.doctor.privileges import examine_privileges
 from worker.doctor.processes import find_foreign_consumers
@@ -43,15 +43,15 @@ def examine(settings: Settings) -> Report:
     If the broker or the database is unavailable, the other checks still run.
     """
     report = Report()
-    report.take(SETTINGS, examine_settings(settings))
-    report.take(BROKER, _run_broker_checks(settings, report))
+    report.add_findings(SETTINGS, examine_settings(settings))
+    report.add_findings(BROKER, _run_broker_checks(settings, report))
     with settings.open_database(read_only=True) as reader:
-        report.take(DATABASE, _run_database_checks(settings, reader, report))
+        report.add_findings(DATABASE, _run_database_checks(settings, reader, report))
     if settings.read_database_url != settings.database_url:
         deadline = settings.database_deadline
         with Database(settings.read_database_url, deadline, read_only=True) as replica:
-            report.take(DATABASE, examine_read_database(replica))
-    report.take(PROCESSES, examine_readiness(settings))
+            report.add_findings(DATABASE, examine_read_database(replica))
+    report.add_findings(PROCESSES, examine_readiness(settings))
     return report
 
 
@@ -64,14 +64,14 @@ def _run_broker_checks(settings: Settings, report: Report) -> Findings:
         return
     with broker:
         yield from examine_broker(broker, settings)
-        management, management_finding = reachable(settings)
+        management, management_finding = connect_to_management_api(settings)
         yield management_finding
         if management:
             yield from examine_feature_flags(management, broker.version)
         for declaration in declarations(settings):
             declared_state = read_declared_state(broker, declaration, management)
             if declared_state.exists is False:
-                report.missing.append(declaration)
+                report.missing_declarations.append(declaration)
             else:
                 yield check_declaration(broker, declaration, management, settings)
             yield from examine_existence_and_usage(declared_state, settings)
@@ -91,15 +91,15 @@ def _run_database_checks(settings: Settings, reader: Database, report: Report) -
         return
     with settings.open_database() as writer:
         yield check_write_access(writer)
-    work = look_at_work(reader, settings.component_name)
-    groups = Groups(reader, settings.component_name)
+    work = read_work_status(reader, settings.component_name)
+    groups = DeadLetterGroups(reader, settings.component_name)
     yield from examine_work(work, report.queue_status, groups, settings)
     if find_foreign_consumers(report.queue_status, work.processes, settings):
         yield from _confirm_foreign_consumers(settings, reader)
     if reader.is_postgresql:
         yield from examine_privileges(reader)
         yield from examine_maintenance(reader)
-    yield from stored_aggregates.examine(settings, reader)
+    yield from stored_aggregates.examine_stored_aggregates(settings, reader)
 
 
 def _confirm_foreign_consumers(settings: Settings, reader: Database) -> Findings:
@@ -107,8 +107,8 @@ def _confirm_foreign_consumers(settings: Settings, reader: Database) -> Findings
 
     A process that has just started or stopped may not have recorded this in the database yet.
     """
-    sleep(LATE)
+    sleep(STATUS_OVERDUE_SECONDS)
     second_report = Report()
-    second_report.take(BROKER, _run_broker_checks(settings, second_report))
-    processes = look_at_work(reader, settings.component_name).processes
+    second_report.add_findings(BROKER, _run_broker_checks(settings, second_report))
+    processes = read_work_status(reader, settings.component_name).processes
     yield from find_foreign_consumers(second_report.queue_status, processes, settings)

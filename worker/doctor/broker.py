@@ -2,11 +2,11 @@
 
 from persistence.config.project import program
 from worker.amqp.broker import Broker
-from worker.amqp.management import Management
-from worker.amqp.url import Node, first_node, nodes
+from worker.amqp.management import ManagementClient
+from worker.amqp.url import Node, first_node, split_node_urls
 from worker.doctor.findings import BROKER, Finding, Findings
 from worker.doctor.permissions import examine_permissions, set_permissions_command
-from worker.runtime.exceptions import BrokerUnavailable, NotAnswered
+from worker.runtime.exceptions import BrokerUnavailable, ManagementApiError
 from worker.settings import Settings
 
 MIN_RABBITMQ_VERSION = (3, 10)  # The first version with at-least-once dead-lettering.
@@ -55,14 +55,14 @@ def examine_broker(broker: Broker, settings: Settings) -> Findings:
     yield from examine_permissions(broker, settings)
 
 
-def examine_feature_flags(management: Management, version: str) -> Findings:
+def examine_feature_flags(management: ManagementClient, version: str) -> Findings:
     """Check the feature flag that RabbitMQ 3.10 and 3.11 need for at-least-once dead-lettering."""
     if _major_and_minor(version) >= FLAG_ALWAYS_ENABLED_SINCE_VERSION:
         return
     name = REQUIRED_FEATURE_FLAG
     try:
         states = {flag["name"]: flag["state"] for flag in management.get("feature-flags")}
-    except NotAnswered as error:
+    except ManagementApiError as error:
         sentence = f"Whether the feature flag {name} is on cannot be seen: {error}."
         yield BROKER.warning(sentence, "Look yourself: rabbitmqctl list_feature_flags")
         return
@@ -78,7 +78,7 @@ def examine_feature_flags(management: Management, version: str) -> Findings:
 
 def _node_addresses(settings: Settings) -> str:
     """Return the addresses of all broker nodes in `AMQP_URL`, without credentials."""
-    return ", ".join(Node(url).place for url in nodes(settings.amqp_url))
+    return ", ".join(Node(url).host_and_port for url in split_node_urls(settings.amqp_url))
 
 
 def _major_and_minor(version: str) -> tuple[int, ...]:

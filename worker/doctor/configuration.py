@@ -8,7 +8,7 @@ from worker.runtime.exceptions import SettingsError
 from worker.settings import Settings
 
 
-def unreadable(error: SettingsError) -> Finding:
+def explain_settings_error(error: SettingsError) -> Finding:
     """Create the finding for an environment variable with an invalid value."""
     return SETTINGS.wrong(f"{str(error).rstrip('.')}.", "Correct this variable.")
 
@@ -18,7 +18,7 @@ def examine_settings(settings: Settings) -> Findings:
     try:
         component = compose(settings)
     except SettingsError as error:
-        yield unreadable(error)
+        yield explain_settings_error(error)
     except (CatalogueError, MappingError) as error:
         sentence = f"The aggregates do not fit together: {error}."
         yield SETTINGS.wrong(sentence, "See docs/mistakes.md.")

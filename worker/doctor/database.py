@@ -3,22 +3,22 @@
 from datetime import UTC, datetime
 from sqlite3 import sqlite_version
 
-from persistence.config.masking import shown_url
+from persistence.config.masking import url_for_display
 from persistence.config.project import program
 from persistence.engine import errors
 from persistence.engine.database import Database
 from persistence.engine.database_checks import check_database
 from persistence.operations import server
-from persistence.schema.history import revisions
-from persistence.schema.inspection import is_no_file
+from persistence.schema.history import applied_revisions
+from persistence.schema.inspection import is_missing_sqlite_file
 from persistence.schema.migrating import check_schema
 from persistence.schema.number_check import check_number_columns
 from persistence.schema.table_check import check_tables
-from persistence.write_probe import require_write
+from persistence.write_probe import check_database_writable
 from worker.doctor.failover import examine_failover
 from worker.doctor.findings import DATABASE, Finding, Findings
 from worker.doctor.queue_status import QueueStatus
-from worker.runtime.units import length
+from worker.runtime.units import format_duration
 
 MAX_CLOCK_SKEW_SECONDS = 5.0
 
@@ -27,14 +27,18 @@ def explain_database_error(
     database: Database, error: errors.PersistenceError, queue: QueueStatus | None
 ) -> Finding:
     """Create the finding for a database that is unreachable, slow or wrongly set up."""
-    if isinstance(error, errors.Unsuitable):
-        remedy = error.way_out or "Let DATABASE_URL name a file that we may write, in a folder too"
-        return DATABASE.wrong(f"{error.what.rstrip(':.')}.", remedy[0].upper() + remedy[1:])
+    if isinstance(error, errors.UnsuitableDatabase):
+        remedy = error.remedy or "Let DATABASE_URL name a file that we may write, in a folder too"
+        return DATABASE.wrong(f"{error.problem.rstrip(':.')}.", remedy[0].upper() + remedy[1:])
     backlog = f", and {queue.describe_backlog()}" if queue else ""
-    state = "slow or locked" if isinstance(error, errors.TooSlow | errors.Conflict) else "away"
+    state = (
+        "slow or locked"
+        if isinstance(error, errors.StatementTimeout | errors.TransactionConflict)
+        else "away"
+    )
     return DATABASE.wrong(
         f"The database is {state}{backlog}."
-        f" {shown_url(database.url)} does not take us: {str(error).rstrip('.')}.",
+        f" {url_for_display(database.url)} does not take us: {str(error).rstrip('.')}.",
         "Start it, correct DATABASE_URL, or open the network between.",
     )
 
@@ -46,9 +50,11 @@ def examine_connection(database: Database) -> Findings:
         PersistenceError: The database is unreachable or cannot be used.
     """
     if database.is_postgresql:
-        server_settings = server.settings(database)
+        server_settings = server.read_server_settings(database)
         version = server_settings["server_version"]
-        yield DATABASE.ok(f"PostgreSQL {version} ({shown_url(database.url)}) answers, in UTF8.")
+        yield DATABASE.ok(
+            f"PostgreSQL {version} ({url_for_display(database.url)}) answers, in UTF8."
+        )
         yield from _examine_durability(server_settings)
         yield _check_clock_skew(database)
         yield from examine_failover(database)
@@ -63,8 +69,8 @@ def examine_connection(database: Database) -> Findings:
 def _require_sqlite_file(database: Database) -> None:
     """Raise `DatabaseBehind` if the SQLite file is missing, because connecting would create it."""
     path = database.url.database or ""
-    if is_no_file(database) and not path.startswith("file:"):
-        raise errors.DatabaseBehind(f"There is no file {path}.", f"Run `{program()} migrate`.")
+    if is_missing_sqlite_file(database) and not path.startswith("file:"):
+        raise errors.SchemaOutdated(f"There is no file {path}.", f"Run `{program()} migrate`.")
 
 
 def _examine_durability(server_settings: dict[str, str]) -> Findings:
@@ -91,7 +97,7 @@ def _check_clock_skew(database: Database) -> Finding:
         return DATABASE.ok("Its clock and this machine's agree.")
     direction = "ahead of" if skew_seconds > 0 else "behind"
     return DATABASE.wrong(
-        f"The database's clock is {length(abs(skew_seconds))} {direction} this machine's.",
+        f"The database's clock is {format_duration(abs(skew_seconds))} {direction} this machine's.",
         "Let both machines keep the time by NTP: one is wrong.",
     )
 
@@ -106,7 +112,7 @@ def check_schema_version(database: Database) -> Finding:
     check_number_columns(database)
     if is_current:
         check_tables(database)
-        revision_ids = ", ".join(sorted(revisions(database)))
+        revision_ids = ", ".join(sorted(applied_revisions(database)))
         return DATABASE.ok(f"The schema is up to date (at {revision_ids}).")
     sentence = "The schema is ahead of this program: a newer release has migrated it."
     return DATABASE.warning(sentence, "Nothing while that one is rolled out; else deploy it, too.")
@@ -115,8 +121,8 @@ def check_schema_version(database: Database) -> Finding:
 def check_write_access(database: Database) -> Finding:
     """Check that the database accepts writes."""
     try:
-        require_write(database)
-    except errors.Conflict:
+        check_database_writable(database)
+    except errors.TransactionConflict:
         return DATABASE.ok("It takes writes: somebody writes at this moment.")
     except errors.PersistenceError as error:
         remedy = "It may be a replica, full or read-only; or give us rights."
@@ -126,7 +132,7 @@ def check_write_access(database: Database) -> Finding:
 
 def examine_read_database(database: Database) -> Findings:
     """Check that the database of `READ_DATABASE_URL` is reachable and migrated."""
-    url = shown_url(database.url)
+    url = url_for_display(database.url)
     try:
         _require_sqlite_file(database)
         check_schema(database)

@@ -3,19 +3,19 @@
 from textwrap import shorten
 
 from persistence.config.project import program
-from persistence.operations.groups import Group, Groups
-from persistence.operations.work_status import Work
+from persistence.operations.groups import DeadLetterGroup, DeadLetterGroups
+from persistence.operations.work_status import WorkStatus
 from worker.doctor.findings import WORK, Finding, Findings
-from worker.runtime.units import counted, length
+from worker.runtime.units import format_count, format_duration
 
 MAX_REASON_CHARACTERS = 120
 
 
-def explain_failing_commands(work: Work) -> Finding:
+def explain_failing_commands(work: WorkStatus) -> Finding:
     """Create the warning about commands that have failed and wait for a retry."""
     verb = "has" if work.failing == 1 else "have"
     return _warning_with_reason(
-        summary=f"{counted(work.failing, 'command')} {verb} failed, and will be tried again;"
+        summary=f"{format_count(work.failing, 'command')} {verb} failed, and will be tried again;"
         f" {work.newly_failing:,} came in the last minute",
         reason=f"the most frequent error is {work.failure}",
         remedy=f"Mend the cause before they are given up: `{program()} waiting groups`.",
@@ -24,7 +24,7 @@ def explain_failing_commands(work: Work) -> Finding:
     )
 
 
-def check_dead_letters(work: Work) -> Finding:
+def check_dead_letters(work: WorkStatus) -> Finding:
     """Count the dead letters by kind, and warn unless all are on hold or cancelled."""
     if not work.dead_letters:
         return WORK.ok("There are no dead letters.")
@@ -32,7 +32,7 @@ def check_dead_letters(work: Work) -> Finding:
     silenced_count = sum(work.dead_letters.values()) - work.alerting
     if work.alerting and silenced_count:
         counts += f"; {silenced_count:,} on hold or cancelled"
-    newest_age = length(work.newest_dead_letter or 0)
+    newest_age = format_duration(work.newest_dead_letter or 0)
     sentence = f"Dead letters: {counts}; the newest died {newest_age} ago."
     if not work.alerting:
         return WORK.ok(f"{sentence} All are on hold or cancelled.")
@@ -40,17 +40,17 @@ def check_dead_letters(work: Work) -> Finding:
     return WORK.warning(sentence, remedy, page="/groups")
 
 
-def examine_causes_on_hold(groups: Groups, work: Work) -> Findings:
+def examine_causes_on_hold(groups: DeadLetterGroups, work: WorkStatus) -> Findings:
     """Warn about each group of dead letters that has grown since it was put on hold."""
     for group in groups.held():
         if group.has_grown:
             yield explain_cause(group, work)
 
 
-def explain_cause(group: Group, work: Work) -> Finding:
+def explain_cause(group: DeadLetterGroup, work: WorkStatus) -> Finding:
     """Create the warning about a group of dead letters that failed for the same reason."""
-    oldest_age = length(work.age(group.first_at))
-    newest_age = length(work.age(group.last_at))
+    oldest_age = format_duration(work.age(group.first_at))
+    newest_age = format_duration(work.age(group.last_at))
     summary = (
         f"Dead letters of one cause: {group.count:,} {group.kind} {group.type or 'without a type'}"
         f" in the last {oldest_age}, the latest {newest_age} ago"

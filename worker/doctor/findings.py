@@ -28,7 +28,7 @@ class Finding(NamedTuple):
     subject: str
     state: str
     sentence: str
-    way_out: str = ""
+    remedy: str = ""
     redacted_sentence: str = ""
     page: str = ""
     affected_commands: int = 0
@@ -36,15 +36,15 @@ class Finding(NamedTuple):
     @property
     def problem_key(self) -> Hashable:
         """A key that identifies the problem across repeated checks, even if its numbers change."""
-        return self.subject, self.state, self.page or self.way_out
+        return self.subject, self.state, self.page or self.remedy
 
-    def told(self) -> dict[str, str]:
+    def to_dict(self) -> dict[str, str]:
         """Return the finding as a dictionary for JSON output and templates."""
         return {
             "subject": self.subject,
             "state": self.state,
             "sentence": self.sentence,
-            "way_out": self.way_out,
+            "way_out": self.remedy,
             "page": self.page,
         }
 

@@ -1,33 +1,34 @@
 """Findings about commands that are blocked by database locks."""
 
-from persistence.operations.lock_waits import Holder
-from persistence.operations.work_status import Work
+from persistence.operations.lock_waits import LockHolder
+from persistence.operations.work_status import WorkStatus
 from worker.doctor.findings import WORK, Finding
-from worker.runtime.units import counted, length
+from worker.runtime.units import format_count, format_duration
 
 MAX_LOCK_HOLDERS_SHOWN = 3
 
 
-def describe_lock_holders(work: Work) -> str:
+def describe_lock_holders(work: WorkStatus) -> str:
     """Return a sentence for each of the first database sessions that hold blocking locks."""
     holders = work.holders[:MAX_LOCK_HOLDERS_SHOWN]
     return " ".join(_describe_lock_holder(holder, work) for holder in holders)
 
 
-def _describe_lock_holder(holder: Holder, work: Work) -> str:
+def _describe_lock_holder(holder: LockHolder, work: WorkStatus) -> str:
     identity = ", ".join(name for name in (holder.user, holder.application) if name)
     tables = ", ".join(holder.tables)
-    duration = f" for {length(work.age(holder.since))}" if holder.since else ""
+    duration = f" for {format_duration(work.age(holder.since))}" if holder.since else ""
     return f"Session {holder.pid} ({identity}) has locks on {tables}{duration}."
 
 
-def explain_blocked_commands(work: Work) -> Finding:
+def explain_blocked_commands(work: WorkStatus) -> Finding:
     """Create the warning about commands that wait for a database lock. There must be some."""
     command_count = sum(wait_list.commands for wait_list in work.locked)
     blocked_since = min(wait_list.since for wait_list in work.locked)
     sentence = (
-        f"{counted(command_count, 'command')} of {counted(len(work.locked), 'aggregate')} cannot be"
-        f" applied because of a lock, the first for {length(work.age(blocked_since))}."
+        f"{format_count(command_count, 'command')} of {format_count(len(work.locked), 'aggregate')}"
+        " cannot be"
+        f" applied because of a lock, the first for {format_duration(work.age(blocked_since))}."
         f" {describe_lock_holders(work)}"
     )
     remedy = "The commands go on by themselves when the lock is free."

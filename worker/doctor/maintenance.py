@@ -3,7 +3,7 @@
 from persistence.engine.database import Database
 from persistence.operations import server
 from worker.doctor.findings import DATABASE, Finding, Findings
-from worker.runtime.units import length
+from worker.runtime.units import format_duration
 
 # The fraction of a sequence's range that may be used up before it is reported.
 SEQUENCE_WARNING_FRACTION = 0.5
@@ -31,7 +31,7 @@ def examine_maintenance(database: Database) -> Findings:
 
 def _find_nearly_exhausted_sequences(database: Database) -> list[Finding]:
     problems = []
-    for sequence, used_fraction in database.read(server.SEQUENCES):
+    for sequence, used_fraction in database.read(server.SELECT_SEQUENCE_USAGE):
         sentence = f"{used_fraction:.0%} of the numbers of {sequence} have been given out."
         remedy = f"Make its column a bigint, and ALTER SEQUENCE {sequence} AS bigint."
         if used_fraction > SEQUENCE_ERROR_FRACTION:
@@ -49,13 +49,13 @@ def _find_lagging_sequences(database: Database) -> list[Finding]:
             " may go out of order.",
             f"Stop the workers, SELECT setval('{sequence}', {largest}), and start them.",
         )
-        for sequence, last_value, largest in server.behind(database)
+        for sequence, last_value, largest in server.find_lagging_sequences(database)
     ]
 
 
 def _find_bloated_tables(database: Database) -> list[Finding]:
     problems = []
-    for stats in server.rows(database):
+    for stats in server.estimate_table_sizes(database):
         is_mostly_dead = stats.dead > max(MAX_TOLERATED_DEAD_ROWS, stats.live)
         is_oversized = stats.size > SMALL_TABLE_MAX_BYTES and stats.live < SMALL_TABLE_ROWS
         if is_mostly_dead or is_oversized:
@@ -75,7 +75,8 @@ def _find_long_transactions(database: Database) -> list[Finding]:
     """Report each transaction that has been open long enough to hold back vacuum."""
     return [
         DATABASE.warning(
-            f"{session} has had a transaction open for {length(seconds)}, which keeps dead rows.",
+            f"{session} has had a transaction open for {format_duration(seconds)}, which keeps dead"
+            " rows.",
             "End it: SELECT pg_terminate_backend(its number), or ROLLBACK PREPARED.",
         )
         for session, seconds in server.long_transactions(database)

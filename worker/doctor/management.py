@@ -3,23 +3,23 @@
 from http import HTTPStatus
 from typing import Any
 
-from worker.amqp.management import Management
+from worker.amqp.management import ManagementClient
 from worker.amqp.reply_codes import NOT_FOUND
 from worker.doctor.findings import BROKER, Finding
-from worker.runtime.exceptions import NotAnswered
+from worker.runtime.exceptions import ManagementApiError
 from worker.settings import Settings
 
 
-def reachable(settings: Settings) -> tuple[Management | None, Finding]:
+def connect_to_management_api(settings: Settings) -> tuple[ManagementClient | None, Finding]:
     """Try the management API, and return its client with a finding about the attempt.
 
     The client is None if the API does not answer or refuses the login.
     """
-    management = Management(settings)
+    management = ManagementClient(settings)
     api = f"management API at {management.address}"
     try:
         management.get("overview")
-    except NotAnswered as error:
+    except ManagementApiError as error:
         if error.code in (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN):
             remedy = "Let the user of AMQP_URL in: rabbitmqctl set_user_tags USER monitoring"
         else:
@@ -32,11 +32,11 @@ def reachable(settings: Settings) -> tuple[Management | None, Finding]:
     return management, BROKER.ok(f"The {api} answers.")
 
 
-def get_resource_or_none(management: Management, *path: str) -> Any:
+def get_resource_or_none(management: ManagementClient, *path: str) -> Any:
     """Return the management API's JSON for a queue or an exchange, or None if it does not exist."""
     try:
-        return management.ours(*path)
-    except NotAnswered as error:
+        return management.get_in_vhost(*path)
+    except ManagementApiError as error:
         if error.code != NOT_FOUND:
             raise
         return None

@@ -3,7 +3,7 @@
 from typing import Any, NamedTuple
 
 from worker.amqp.declarations import DELIVERY_LIMIT, NO_DELIVERY_LIMIT, dead_letter_queue
-from worker.amqp.management import Management
+from worker.amqp.management import ManagementClient
 from worker.consumer.batch_runner import GIVE_BACK_AFTER_SECONDS
 from worker.doctor.findings import TOPOLOGY, WARNING, WRONG, Finding, Findings
 from worker.doctor.management import get_resource_or_none
@@ -59,7 +59,7 @@ _DEAD_LETTER_QUEUE_RISKS = {
 }
 
 
-def examine_policies(management: Management, settings: Settings) -> Findings:
+def examine_policies(management: ManagementClient, settings: Settings) -> Findings:
     """Check the policies of both queues, command priorities, and the event exchange's bindings.
 
     A missing queue or exchange is skipped, because another check reports it.
@@ -74,7 +74,7 @@ def examine_policies(management: Management, settings: Settings) -> Findings:
     yield from _examine_bindings(management, settings.event_exchange)
 
 
-def _examine_bindings(management: Management, exchange: str) -> Findings:
+def _examine_bindings(management: ManagementClient, exchange: str) -> Findings:
     """Warn if no queue is bound to the event exchange."""
     bindings = get_resource_or_none(management, "exchange", exchange, "bindings", "source")
     if bindings:

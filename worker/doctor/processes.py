@@ -8,20 +8,20 @@ from persistence.operations.processes import (
     ACTIVE,
     CONSUMER,
     GONE,
-    LATE,
     NO_BROKER,
+    NOT_REPORTING,
     RELAY,
-    SILENT,
     STANDBY,
+    STATUS_OVERDUE_SECONDS,
     WAITING_TO_TAKE_OVER,
-    Process,
+    ProcessStatus,
 )
-from persistence.operations.work_status import Work
+from persistence.operations.work_status import WorkStatus
 from worker.doctor.findings import PROCESSES, Finding, Findings
 from worker.doctor.locks import describe_lock_holders
 from worker.doctor.queue_status import QueueStatus
-from worker.runtime.units import counted, length
-from worker.runtime.watchdog import patience
+from worker.runtime.units import format_count, format_duration
+from worker.runtime.watchdog import hang_timeout_seconds
 from worker.settings import Settings
 
 UNRESPONSIVE_PROCESS_REMEDY = "ask its /readyz, read its log, or start it again"
@@ -35,7 +35,7 @@ IO_BOUND_WAITING_FRACTION = 0.5
 
 
 def find_foreign_consumers(
-    queue: QueueStatus | None, processes: Sequence[Process], settings: Settings
+    queue: QueueStatus | None, processes: Sequence[ProcessStatus], settings: Settings
 ) -> list[Finding]:
     """Report if the command queue has more consumers than this component's processes explain."""
     if not queue or queue.consumers <= _count_possible_own_consumers(processes, settings):
@@ -60,7 +60,7 @@ def find_foreign_consumers(
     return [PROCESSES.wrong(f"Another program takes commands from the queue {name!r}.", remedy)]
 
 
-def _count_possible_own_consumers(processes: Sequence[Process], settings: Settings) -> int:
+def _count_possible_own_consumers(processes: Sequence[ProcessStatus], settings: Settings) -> int:
     """Count this component's processes that RabbitMQ may list as consumers of the queue."""
     max_silence_seconds = DEAD_CONSUMER_COUNTED_HEARTBEATS * settings.heartbeat
     count = 0
@@ -68,12 +68,12 @@ def _count_possible_own_consumers(processes: Sequence[Process], settings: Settin
         if process.role != CONSUMER or process.silent >= max_silence_seconds:
             continue
         # A standby consumer with an overdue report may have become active in the meantime.
-        if process.is_active or process.silent > LATE:
+        if process.is_active or process.silent > STATUS_OVERDUE_SECONDS:
             count += 1
     return count
 
 
-def _waiting_to_take_over(processes: Sequence[Process]) -> list[Process]:
+def _waiting_to_take_over(processes: Sequence[ProcessStatus]) -> list[ProcessStatus]:
     """Return the consumers that hold the lock and wait for the previous one to leave the queue."""
     return [
         process
@@ -82,7 +82,9 @@ def _waiting_to_take_over(processes: Sequence[Process]) -> list[Process]:
     ]
 
 
-def find_stalled_consumer(work: Work, queue: QueueStatus | None, settings: Settings) -> Findings:
+def find_stalled_consumer(
+    work: WorkStatus, queue: QueueStatus | None, settings: Settings
+) -> Findings:
     """Report a consumer that receives commands from the broker but does not apply them."""
     active = [p for p in work.processes if p.role == CONSUMER and p.is_active]
     healthy_count = sum(process.trouble is None for process in active)
@@ -90,22 +92,22 @@ def find_stalled_consumer(work: Work, queue: QueueStatus | None, settings: Setti
     stalled = [p for p in active if p.trouble and p.silent < max_silence_seconds]
     if not stalled or not queue or queue.consumers <= healthy_count:
         return
-    is_idle = work.idle is None or work.idle > LATE - 1
+    is_idle = work.idle is None or work.idle > STATUS_OVERDUE_SECONDS - 1
     if not is_idle and not healthy_count:
         return  # Commands are being applied, and only a seemingly stalled consumer can be at work.
 
     consumer = min(stalled, key=lambda process: process.silent)
     assert consumer.trouble
     if is_idle:
-        symptom = f"Nothing was applied for {length(work.idle or consumer.trouble.began)}"
+        symptom = f"Nothing was applied for {format_duration(work.idle or consumer.trouble.began)}"
     else:
         symptom = "A consumer stands still"
     backlog = queue.describe_backlog(sum(process.held for process in active))
     sentence = f"{symptom}, {backlog}: {_describe_process_problem(consumer)}."
     if consumer.command:
-        timeout = length(patience(settings.heartbeat))
+        timeout = format_duration(hang_timeout_seconds(settings.heartbeat))
         remedy = f"After {timeout} it ends itself, and the next consumer sets the command aside."
-    elif consumer.trouble.what == SILENT:
+    elif consumer.trouble.what == NOT_REPORTING:
         remedy = "It is frozen, or its host is gone. Kill it, and the next one works at once."
     else:
         sentence = f"{sentence} {describe_lock_holders(work)}".rstrip()
@@ -115,18 +117,18 @@ def find_stalled_consumer(work: Work, queue: QueueStatus | None, settings: Setti
     )
 
 
-def _describe_process_problem(process: Process) -> str:
+def _describe_process_problem(process: ProcessStatus) -> str:
     """Return a phrase that names a process, its current problem, and the problem's duration."""
     assert process.trouble
-    return f"{process} has been {process.trouble.what} for {length(process.trouble.began)}"
+    return f"{process} has been {process.trouble.what} for {format_duration(process.trouble.began)}"
 
 
-def check_relay(work: Work) -> Finding:
+def check_relay(work: WorkStatus) -> Finding:
     """Check that a relay is running and able to publish the messages of the outbox."""
     relays = [process for process in work.processes if process.role == RELAY]
     backlog = f"; messages that wait in the outbox: {work.outbox:,}" if work.outbox else ""
     has_healthy_relay = any(relay.is_active and not relay.trouble for relay in relays)
-    is_outbox_overdue = (work.oldest_event or 0) > LATE
+    is_outbox_overdue = (work.oldest_event or 0) > STATUS_OVERDUE_SECONDS
     for relay in relays:
         if has_healthy_relay or not relay.trouble:
             continue
@@ -144,14 +146,14 @@ def check_relay(work: Work) -> Finding:
 
 
 def examine_processes(
-    processes: Sequence[Process], queued_commands: int | None, settings: Settings
+    processes: Sequence[ProcessStatus], queued_commands: int | None, settings: Settings
 ) -> Findings:
     """Report the running consumers, crashed processes, and problems of the active consumer."""
     consumers = [process for process in processes if process.role == CONSUMER]
     running = [consumer for consumer in consumers if consumer.state != GONE]
     if running:
         states = describe_consumer_states(running)
-        yield PROCESSES.ok(f"{counted(len(running), 'consumer')}: {states}.")
+        yield PROCESSES.ok(f"{format_count(len(running), 'consumer')}: {states}.")
     crashed = [process for process in processes if process.state == GONE]
     if crashed:
         yield _explain_crashed_processes(crashed)
@@ -166,23 +168,27 @@ def examine_processes(
         yield from _examine_single_active_consumer(consumers, queued_commands)
 
 
-def _explain_crashed_processes(crashed: Sequence[Process]) -> Finding:
+def _explain_crashed_processes(crashed: Sequence[ProcessStatus]) -> Finding:
     """Create the warning about processes that disappeared without a clean shutdown."""
     latest = min(crashed, key=lambda process: process.silent)
     return PROCESSES.warning(
         f"Processes that have gone without a good end in the last hour: {len(crashed)}. The"
-        f" latest, {latest}, gave its last sign {length(latest.silent)} ago and held"
-        f" {counted(latest.held, 'message')}.",
+        f" latest, {latest}, gave its last sign {format_duration(latest.silent)} ago and held"
+        f" {format_count(latest.held, 'message')}.",
         "Its log may say why. The broker gives to others what it held.",
         page="/processes",
     )
 
 
 def _examine_single_active_consumer(
-    consumers: Sequence[Process], queued_commands: int | None
+    consumers: Sequence[ProcessStatus], queued_commands: int | None
 ) -> Findings:
     """Check that at most one consumer is active, and that it keeps up with the queue."""
-    active = [consumer for consumer in consumers if consumer.is_active and consumer.silent < LATE]
+    active = [
+        consumer
+        for consumer in consumers
+        if consumer.is_active and consumer.silent < STATUS_OVERDUE_SECONDS
+    ]
     if len(active) > 1:
         names = ", ".join(map(str, active))
         yield PROCESSES.wrong(
@@ -197,12 +203,12 @@ def _examine_single_active_consumer(
         )
 
 
-def _is_saturated_by_io(consumer: Process) -> bool:
+def _is_saturated_by_io(consumer: ProcessStatus) -> bool:
     """Return whether a consumer is almost always busy with handlers that mostly wait."""
     return consumer.busy > SATURATED_BUSY_FRACTION and consumer.waiting > IO_BOUND_WAITING_FRACTION
 
 
-def describe_consumer_states(consumers: Sequence[Process]) -> str:
+def describe_consumer_states(consumers: Sequence[ProcessStatus]) -> str:
     """Return the numbers of active and standby consumers, such as `1 active, 2 stand by`."""
     counts = Counter(consumer.state for consumer in consumers)
     verb = "stands" if counts[STANDBY] == 1 else "stand"

@@ -2,10 +2,10 @@
 
 from typing import NamedTuple
 
-from worker.amqp.management import Management
-from worker.amqp.topology import Seen
+from worker.amqp.management import ManagementClient
+from worker.amqp.topology import DeclarationStatus
 from worker.doctor.management import get_resource_or_none
-from worker.runtime.units import counted
+from worker.runtime.units import format_count
 
 
 class QueueStatus(NamedTuple):
@@ -36,10 +36,12 @@ class QueueStatus(NamedTuple):
             return "how many commands wait with consumers is not known"
         qualifier = "at least " if self.consumers else ""
         verb = "waits" if count == 1 else "wait"
-        return f"{qualifier}{counted(count, 'command')} {verb}"
+        return f"{qualifier}{format_count(count, 'command')} {verb}"
 
 
-def read_queue_status(queue: Seen, management: Management | None) -> QueueStatus | None:
+def read_queue_status(
+    queue: DeclarationStatus, management: ManagementClient | None
+) -> QueueStatus | None:
     """Return the counts of a queue, or None if the queue is missing or may not be inspected.
 
     Raises:

@@ -2,13 +2,13 @@
 
 from persistence.config.project import program
 from worker.amqp.declarations import Declaration, dead_letter_queue
-from worker.amqp.topology import Seen
+from worker.amqp.topology import DeclarationStatus
 from worker.doctor.findings import PROCESSES, TOPOLOGY, WORK, Finding, Findings
 from worker.doctor.processes import UNRESPONSIVE_PROCESS_REMEDY
 from worker.settings import Settings
 
 
-def examine_existence_and_usage(state: Seen, settings: Settings) -> Findings:
+def examine_existence_and_usage(state: DeclarationStatus, settings: Settings) -> Findings:
     """Report a missing queue or exchange, or else the messages and consumers of a queue."""
     name = state.declaration.name
     if state.exists is False:
@@ -30,7 +30,7 @@ def _explain_missing_declaration(declaration: Declaration, settings: Settings) -
     return TOPOLOGY.wrong(f"The {declaration} is missing.", remedy)
 
 
-def _examine_command_queue(queue: Seen) -> Findings:
+def _examine_command_queue(queue: DeclarationStatus) -> Findings:
     """Check that the command queue has a consumer, and report its length."""
     name = queue.declaration.name
     if queue.exists is None:

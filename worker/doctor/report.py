@@ -18,7 +18,7 @@ from worker.doctor.findings import (
 from worker.doctor.queue_status import QueueStatus
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.runtime.logger import log
-from worker.runtime.units import counted
+from worker.runtime.units import format_count
 
 
 class Report:
@@ -31,7 +31,7 @@ class Report:
 
     def __init__(self) -> None:
         self._findings: list[Finding] = []
-        self.missing: list[Declaration] = []
+        self.missing_declarations: list[Declaration] = []
         self.queue_status: QueueStatus | None = None
 
     @property
@@ -50,7 +50,7 @@ class Report:
             if not counts[state]:
                 continue
             if state == WARNING:  # The only state that is a noun, and so has a plural.
-                parts.append(counted(counts[state], state))
+                parts.append(format_count(counts[state], state))
             else:
                 parts.append(f"{counts[state]} {state}")
         return f"{', '.join(parts)}."
@@ -65,7 +65,7 @@ class Report:
             return 2
         return 0
 
-    def take(self, subject: Subject, findings: Iterable[Finding]) -> None:
+    def add_findings(self, subject: Subject, findings: Iterable[Finding]) -> None:
         """Add the findings of a check, and turn an exception in the check into a finding.
 
         The findings that the check yielded before the exception are kept.

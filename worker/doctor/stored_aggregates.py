@@ -10,7 +10,7 @@ from worker.settings import Settings
 from worker.verification import check_sample
 
 
-def examine(settings: Settings, database: Database) -> Findings:
+def examine_stored_aggregates(settings: Settings, database: Database) -> Findings:
     """Load stored aggregates for a few seconds, and warn about those that do not fit their class.
 
     Raises:

@@ -1,7 +1,7 @@
 """Checks that messages keep flowing through the outbox, the waiting commands and the inbox."""
 
-from persistence.operations.groups import Groups
-from persistence.operations.work_status import Work
+from persistence.operations.groups import DeadLetterGroups
+from persistence.operations.work_status import WorkStatus
 from worker.doctor.dead_letters import (
     check_dead_letters,
     examine_causes_on_hold,
@@ -12,7 +12,7 @@ from worker.doctor.findings import WORK, Finding, Findings
 from worker.doctor.locks import explain_blocked_commands
 from worker.doctor.processes import check_relay, examine_processes, find_stalled_consumer
 from worker.doctor.queue_status import QueueStatus
-from worker.runtime.units import length
+from worker.runtime.units import format_duration
 from worker.settings import Settings
 
 MAX_BACKLOG_DELAY_SECONDS = 60
@@ -21,7 +21,7 @@ SECONDS_PER_DAY = 86400
 
 
 def examine_work(
-    work: Work, queue: QueueStatus | None, groups: Groups, settings: Settings
+    work: WorkStatus, queue: QueueStatus | None, groups: DeadLetterGroups, settings: Settings
 ) -> Findings:
     """Check the processes, the outbox, the waiting commands, the dead letters and the inbox."""
     yield from find_stalled_consumer(work, queue, settings)
@@ -58,18 +58,18 @@ def _check_backlog_delay(
     if not delay_seconds or delay_seconds <= MAX_BACKLOG_DELAY_SECONDS:
         return WORK.ok(f"{summary}.")
     return WORK.wrong(
-        f"{summary}; {delay_label} {length(delay_seconds)}.",
+        f"{summary}; {delay_label} {format_duration(delay_seconds)}.",
         f"See that a {process_role} works; its log says what it waits for.",
     )
 
 
-def _check_inbox_retention(work: Work, settings: Settings) -> Finding:
+def _check_inbox_retention(work: WorkStatus, settings: Settings) -> Finding:
     """Warn if the inbox has rows that should have been purged by now."""
     retention_days = settings.inbox_retention_days
     oldest_age_seconds = work.remembered or 0
     if oldest_age_seconds > (retention_days + INBOX_PURGE_GRACE_DAYS) * SECONDS_PER_DAY:
         return WORK.warning(
-            f"The inbox has commands of {length(oldest_age_seconds)} ago;"
+            f"The inbox has commands of {format_duration(oldest_age_seconds)} ago;"
             f" it forgets after {retention_days:g}.",
             "See that a relay works; its log says why it does not forget.",
         )

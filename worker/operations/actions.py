@@ -12,38 +12,38 @@ from uuid import UUID, uuid4
 import click
 
 from persistence.engine.database import Database
-from persistence.engine.errors import Collision, Conflict, PersistenceError
+from persistence.engine.errors import ConcurrentWrite, PersistenceError, TransactionConflict
 from persistence.messages.dead_letters import DeadLetterView
-from persistence.operations.audit import record, user
-from persistence.operations.erasure import PENDING_MESSAGE_TABLES, Traces
-from persistence.operations.groups import Groups
-from persistence.operations.importing import import_letters
-from persistence.operations.letters import DeadLetterViews
+from persistence.operations.audit import add_audit_entry, os_user_name
+from persistence.operations.erasure import PENDING_MESSAGE_TABLES, PersonalData
+from persistence.operations.groups import DeadLetterGroups
+from persistence.operations.importing import import_dead_letters
+from persistence.operations.letters import DeadLetterReader
 from persistence.operations.purging import purge_in_batches
-from persistence.operations.replays import Request, begin
-from persistence.operations.selection import MAX_AUDITED_IDS, Selection
-from persistence.operations.waiting import Waiting
-from persistence.schema.inspection import is_no_file
+from persistence.operations.replays import SnapshotRequest, insert_operation
+from persistence.operations.selection import MAX_AUDITED_IDS, DeadLetterSelection
+from persistence.operations.waiting import WaitingCommands
+from persistence.schema.inspection import is_missing_sqlite_file
 from schemas.errors import Undecodable
-from schemas.json_body import parse
+from schemas.json_body import parse_json_body
 from worker.amqp.wire import CAUSATION_HEADER
 from worker.component import Component
-from worker.operations.correcting import corrected
+from worker.operations.correcting import with_corrected_body
 from worker.operations.json_lines import to_json_line
-from worker.operations.replaying import Replay, Watch, replay_one
-from worker.operations.waiting import cancel, cancel_at_once
-from worker.runtime.exceptions import Missing, Unusable
+from worker.operations.replaying import ProgressCallback, Replay, replay_dead_letter
+from worker.operations.waiting import cancel_in_one_transaction, cancel_waiting_command
+from worker.runtime.exceptions import InvalidInput, ItemNotFound
 from worker.runtime.logger import log
 from worker.runtime.showing import json_text
-from worker.runtime.time_options import time_before
+from worker.runtime.time_options import resolve_past_time
 from worker.settings import Settings
 
 MAX_NOTE_LENGTH = 2000  # characters in the note or the owner of a dead-letter group
-LOOK_AGAIN = 0.5  # seconds between two checks of the relay's progress
+RELAY_POLL_INTERVAL_SECONDS = 0.5  # seconds between two checks of the relay's progress
 OPTIONAL_AUDIT_TIMEOUT_SECONDS = 2.0  # for the audit entry of an action that needs no database
 
 
-class Actions:
+class OperatorActions:
     """The actions of one operator on a component. Each is audited before it runs.
 
     Args:
@@ -62,14 +62,14 @@ class Actions:
         self._component_name = component.settings.component_name
         self.scope = (component.database, self._component_name)
         self.reader = reader or component.database
-        self.letters = DeadLetterViews(self.reader, self._component_name)
-        self.groups = Groups(*self.scope)
-        self.waiting = Waiting(*self.scope)
-        self.actor = actor or user()
+        self.letters = DeadLetterReader(self.reader, self._component_name)
+        self.groups = DeadLetterGroups(*self.scope)
+        self.waiting = WaitingCommands(*self.scope)
+        self.actor = actor or os_user_name()
 
     # Dead letters
 
-    def say_of_group(self, group_id: str, changes: dict[str, Any]) -> None:
+    def annotate_group(self, group_id: str, changes: dict[str, Any]) -> None:
         """Change the note, the owner or the hold of a group of dead letters.
 
         Args:
@@ -83,19 +83,19 @@ class Actions:
         """
         group = self.groups.find(group_id)
         if not group:
-            raise Missing(f"There is no group {group_id} (any more).")
+            raise ItemNotFound(f"There is no group {group_id} (any more).")
         if not changes:
-            raise Unusable("Nothing to change: give a note, an owner, or on_hold.")
+            raise InvalidInput("Nothing to change: give a note, an owner, or on_hold.")
         texts = {name: changes[name].strip() for name in ("note", "owner") if name in changes}
         for name, text in texts.items():
             if len(text) > MAX_NOTE_LENGTH:
-                raise Unusable(f"The {name} has more than {MAX_NOTE_LENGTH} characters.")
+                raise InvalidInput(f"The {name} has more than {MAX_NOTE_LENGTH} characters.")
         hold = {name: value for name, value in changes.items() if name not in texts}
         if isinstance(hold.get("held_until"), timedelta):
             hold["held_until"] += self.component.database.now()
         held_until = hold.get("held_until")
         if held_until and not (hold.get("on_hold") and held_until > self.component.database.now()):
-            raise Unusable("Only a hold has an end, and it has to be in the future.")
+            raise InvalidInput("Only a hold has an end, and it has to be in the future.")
         self.record("dead group", group=group_id, changed=sorted(texts), **hold)
         if "on_hold" in hold:
             hold = {"held_until": None, "held_count": group.count} | hold
@@ -109,22 +109,22 @@ class Actions:
             NotReplayable: The dead letter cannot be sent, and is kept.
         """
         self.record("dead replay", ids=[letter_id], letters=1)
-        return replay_one(self.component, letter_id, self.actor)
+        return replay_dead_letter(self.component, letter_id, self.actor)
 
-    def correct(self, letter: DeadLetterView, body: bytes) -> UUID:
+    def replay_corrected(self, letter: DeadLetterView, body: bytes) -> UUID:
         """Replace a dead letter by a new command with a corrected body. Return the command's id."""
         # Validate first, so that a body that cannot be sent leaves no audit entry.
-        corrected(self.component, letter, body)
+        with_corrected_body(self.component, letter, body)
         # The audit log gets the names of the fields, but never their values.
         changed_fields = _changed_field_names(letter.body, body)
         self.record("dead replay", ids=[letter.id], letters=1, corrected=changed_fields)
-        command_id = replay_one(self.component, letter.id, self.actor, body)
+        command_id = replay_dead_letter(self.component, letter.id, self.actor, body)
         assert command_id is not None
         return command_id
 
-    def replayable(
-        self, selection: Selection, up_to: int | None = None
-    ) -> tuple[Selection, list[int]]:
+    def select_for_replay(
+        self, selection: DeadLetterSelection, up_to: int | None = None
+    ) -> tuple[DeadLetterSelection, list[int]]:
         """Determine which dead letters a replay of the selection would send.
 
         Groups on hold and cancelled commands are left out, unless the selection names them.
@@ -141,7 +141,11 @@ class Actions:
         return selection, ids
 
     def replay(
-        self, selection: Selection, ids: Sequence[int], watch: Watch, rate: float | None = None
+        self,
+        selection: DeadLetterSelection,
+        ids: Sequence[int],
+        watch: ProgressCallback,
+        rate: float | None = None,
     ) -> tuple[int, Replay]:
         """Record the start of a replay. Return its operation id, and the replay to `finish`.
 
@@ -162,20 +166,20 @@ class Actions:
         operation_id = replay.begin(self.actor, _as_json_values(criteria))
         return operation_id, replay
 
-    def purge(self, selection: Selection) -> Iterator[int]:
+    def purge(self, selection: DeadLetterSelection) -> Iterator[int]:
         """Delete dead letters, even those on hold. Yield the number deleted by each transaction."""
         self.record("dead purge", **selection.described(), letters=self.letters.count(selection))
         yield from purge_in_batches(*self.scope, selection)
 
-    def export(self, selection: Selection) -> Iterator[str]:
+    def export(self, selection: DeadLetterSelection) -> Iterator[str]:
         """Return dead letters as lines of JSON, complete and unmasked. They stay stored."""
         self.record("dead export", **selection.described())
         return (f"{to_json_line(letter)}\n" for letter in self.letters.walk(selection))
 
-    def bring_back(self, letters: Iterable[DeadLetterView], file_name: str) -> tuple[int, int]:
+    def import_letters(self, letters: Iterable[DeadLetterView], file_name: str) -> tuple[int, int]:
         """Import exported dead letters. Return how many were stored, and how many were given."""
         self.record("dead import", file=file_name)
-        return import_letters(*self.scope, letters)
+        return import_dead_letters(*self.scope, letters)
 
     # Snapshots
 
@@ -184,19 +188,19 @@ class Actions:
 
         The relay sends the snapshot to the queue.
         """
-        kinds = self.component.kinds_in_snapshots(aggregate_names)
+        kinds = self.component.resolve_snapshot_aggregates(aggregate_names)
         command_id = uuid4()
         self.record("snapshot", queue=queue, aggregates=kinds)
-        request = Request(queue, str(command_id), {CAUSATION_HEADER: str(command_id)})
-        row = request.row(self._component_name, self.actor, command_id, kinds)
+        request = SnapshotRequest(queue, str(command_id), {CAUSATION_HEADER: str(command_id)})
+        row = request.to_operation_row(self._component_name, self.actor, command_id, kinds)
         with self.component.unit_of_work() as unit:
-            operation_id = begin(unit.session, unit.now(), row)
+            operation_id = insert_operation(unit.session, unit.now(), row)
             unit.commit()
         return operation_id
 
     # Waiting commands
 
-    def hurry(
+    def reschedule(
         self, ids: Sequence[UUID], to: datetime | timedelta | None = None, **filters: object
     ) -> list[UUID]:
         """Make waiting commands due now, at a time, or after a delay. Return the unchanged ids.
@@ -207,7 +211,7 @@ class Actions:
             to = self.component.database.now() + to
         action = "waiting move" if to else "waiting now"
         self.record(action, to=to, **filters, ids=ids, commands=len(ids))
-        moved_ids = self.waiting.move(ids, to)
+        moved_ids = self.waiting.reschedule(ids, to)
         return [command_id for command_id in ids if command_id not in moved_ids]
 
     def cancel(self, ids: Sequence[UUID], **filters: object) -> list[UUID]:
@@ -220,16 +224,20 @@ class Actions:
         for batch in self.waiting.batches(ids):
             cancelled_ids: set[UUID] = set()
             # If a consumer is working on one of the commands, they are cancelled one by one below.
-            with suppress(Collision, Conflict):
-                cancelled_ids = cancel_at_once(self.component, batch)
+            with suppress(ConcurrentWrite, TransactionConflict):
+                cancelled_ids = cancel_in_one_transaction(self.component, batch)
             for command_id in batch:
-                if command_id not in cancelled_ids and not cancel(self.component, command_id):
+                if command_id not in cancelled_ids and not cancel_waiting_command(
+                    self.component, command_id
+                ):
                     not_waiting.append(command_id)
         return not_waiting
 
     # Personal data
 
-    def forget(self, personal_data: Traces, row_counts: Mapping[str, int], seconds: float) -> int:
+    def forget(
+        self, personal_data: PersonalData, row_counts: Mapping[str, int], seconds: float
+    ) -> int:
         """Erase the data of one person from the component's own tables.
 
         Waiting commands are cancelled first, and their senders get the outcome. Everything else is
@@ -251,7 +259,7 @@ class Actions:
         while unsent_count := personal_data.count(PENDING_MESSAGE_TABLES).total():
             if monotonic() >= deadline:
                 return unsent_count
-            sleep(LOOK_AGAIN)
+            sleep(RELAY_POLL_INTERVAL_SECONDS)
         personal_data.erase()
         return 0
 
@@ -260,30 +268,34 @@ class Actions:
         given = {name: value for name, value in parameters.items() if value is not None}
         if "ids" in given:
             given["ids"] = given["ids"][:MAX_AUDITED_IDS]
-        record(*self.scope, self.actor, action, _as_json_values(given))
+        add_audit_entry(*self.scope, self.actor, action, _as_json_values(given))
 
 
-def chosen(database: Database, ids: tuple[int, ...] = (), **options: Any) -> Selection:
+def selection_from_options(
+    database: Database, ids: tuple[int, ...] = (), **options: Any
+) -> DeadLetterSelection:
     """Build a dead-letter selection from options. Durations count back from the database's time."""
     # An empty text is probably an unset shell variable, and would select every dead letter.
     if options["text"] == "":
         raise click.UsageError("--text is empty.")
     for name in ("since", "until"):
         if options[name]:
-            options[name] = time_before(database.now(), options[name])
-    return Selection(ids=ids, **options)
+            options[name] = resolve_past_time(database.now(), options[name])
+    return DeadLetterSelection(ids=ids, **options)
 
 
-def record_if_reachable(
+def audit_if_database_reachable(
     settings: Settings, action: str, parameters: dict[str, Any], actor: str
 ) -> None:
     """Audit an action that needs no database. If the database fails or is slow, only log that."""
     with Database(settings.database_url, OPTIONAL_AUDIT_TIMEOUT_SECONDS) as database:
-        if is_no_file(database):
+        if is_missing_sqlite_file(database):
             return
         given = {name: value for name, value in parameters.items() if value not in (None, ())}
         try:
-            record(database, settings.component_name, actor, action, _as_json_values(given))
+            add_audit_entry(
+                database, settings.component_name, actor, action, _as_json_values(given)
+            )
         except PersistenceError as error:
             log.info("this is not in the audit", action=action, actor=actor, error=str(error))
 
@@ -291,12 +303,12 @@ def record_if_reachable(
 def _changed_field_names(old_body: bytes, new_body: bytes) -> list[str]:
     """Return the fields that the new body adds or changes, except for `command_id`."""
     try:
-        old_fields = parse(old_body)
+        old_fields = parse_json_body(old_body)
     except Undecodable:
         old_fields = {}
     changed = {
         name
-        for name, value in parse(new_body).items()
+        for name, value in parse_json_body(new_body).items()
         if name not in old_fields or old_fields[name] != value
     }
     return sorted(changed - {"command_id"})

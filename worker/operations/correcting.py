@@ -6,20 +6,20 @@ from uuid import uuid4
 
 from persistence.messages.dead_letters import DeadLetterView
 from schemas.errors import Undecodable
-from schemas.json_body import parse
-from worker.amqp.wire import UNREADABLE
+from schemas.json_body import parse_json_body
+from worker.amqp.wire import UNREADABLE_HEADER_MARKER
 from worker.component import Component
-from worker.consumer.decoding import Decoded
+from worker.consumer.decoding import DecodedMessage
 from worker.consumer.headers import schema_version
 from worker.operations.decoding import decode_for_replay
-from worker.relay.unsendable import SENT_AS
+from worker.relay.unsendable import SENT_AS_PROPERTY
 from worker.runtime.exceptions import NotReplayable
 from worker.runtime.showing import json_text
 
 
-def corrected(
+def with_corrected_body(
     component: Component, letter: DeadLetterView, body: bytes
-) -> tuple[DeadLetterView, Decoded]:
+) -> tuple[DeadLetterView, DecodedMessage]:
     """Validate a corrected body for a dead letter. Nothing is stored or sent.
 
     To send the correction, pass the body to `replay_dead_letter`.
@@ -36,10 +36,10 @@ def corrected(
         NotReplayable: The dead letter is no command, the body is invalid, or the original sender
             may not send the command.
     """
-    if SENT_AS in letter.properties:
+    if SENT_AS_PROPERTY in letter.properties:
         raise NotReplayable("It was an event or a reply; only a command can be corrected.")
     try:
-        fields = parse(body)
+        fields = parse_json_body(body)
     except Undecodable as error:
         raise NotReplayable(str(error)) from error
     command_id = str(uuid4())
@@ -54,8 +54,8 @@ def corrected(
     )
     decoded = decode_for_replay(component, new_letter)
     assert decoded is not None
-    if decoded.fault:  # The project's own classes have raised it, so no attempt could succeed.
-        raise NotReplayable(f"{type(decoded.fault).__name__}: {decoded.fault}")
+    if decoded.error:  # The project's own classes have raised it, so no attempt could succeed.
+        raise NotReplayable(f"{type(decoded.error).__name__}: {decoded.error}")
     return new_letter, decoded
 
 
@@ -66,7 +66,9 @@ def _properties_of_correction(letter: DeadLetterView, new_command_id: str) -> di
         name: value for name, value in letter.properties.items() if not name.startswith("content_")
     }
     headers = properties.get("headers", {})
-    properties["headers"] = {name: value for name, value in headers.items() if name != UNREADABLE}
+    properties["headers"] = {
+        name: value for name, value in headers.items() if name != UNREADABLE_HEADER_MARKER
+    }
     properties["message_id"] = new_command_id
     if not properties.get("correlation_id") and letter.command_id:
         properties["correlation_id"] = str(letter.command_id)

@@ -7,21 +7,21 @@ from persistence.config.project import program
 from persistence.messages.dead_letters import DeadLetterView
 from persistence.messages.models import StoredCommand
 from schemas.errors import Undecodable
-from worker.amqp.wire import from_store
+from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
-from worker.consumer.decoding import Decoded, Decoder
-from worker.permissions import NOT_ALLOWED
-from worker.relay.unsendable import SENT_AS
+from worker.consumer.decoding import DecodedMessage, Decoder
+from worker.permissions import NOT_ALLOWED_CODE
+from worker.relay.unsendable import SENT_AS_PROPERTY
 from worker.runtime.exceptions import NotReplayable
 
 
-def read_stored(component: Component, command: StoredCommand) -> Decoded:
+def decode_stored_command(component: Component, command: StoredCommand) -> DecodedMessage:
     """Decode a stored command as a consumer of this release would."""
     decoder = Decoder(component.codec, component.settings.max_message_bytes)
-    return decoder.decode(from_store(command))
+    return decoder.decode(message_from_stored_command(command))
 
 
-def decode_for_replay(component: Component, letter: DeadLetterView) -> Decoded | None:
+def decode_for_replay(component: Component, letter: DeadLetterView) -> DecodedMessage | None:
     """Return the command in a dead letter, or None if it holds an unsendable event or reply.
 
     Raises:
@@ -32,19 +32,19 @@ def decode_for_replay(component: Component, letter: DeadLetterView) -> Decoded |
             "Only the beginning of its body was kept; its sender must send it anew,"
             " under another command_id."
         )
-    if SENT_AS in letter.properties:
+    if SENT_AS_PROPERTY in letter.properties:
         return None
-    decoded = read_stored(component, StoredCommand(letter.body, letter.properties))
+    decoded = decode_stored_command(component, StoredCommand(letter.body, letter.properties))
     if decoded.is_event:  # An earlier release has mistaken the event for a command.
         raise NotReplayable("It is an event of some component, not a command.")
     _check_sender(component, letter, decoded)
-    fault = decoded.fault
+    fault = decoded.error
     if isinstance(fault, Undecodable):
         raise NotReplayable(f"It still cannot be read ({fault.kind}): {fault.reason}")
     return decoded
 
 
-def owner_of(component: Component, letter: DeadLetterView) -> Hashable:
+def aggregate_key_of(component: Component, letter: DeadLetterView) -> Hashable:
     """Return a key that the dead letters of one aggregate share, so a replay keeps their order.
 
     The key is the aggregate's name and id for a command, and the aggregate's id for an event. If
@@ -56,17 +56,17 @@ def owner_of(component: Component, letter: DeadLetterView) -> Hashable:
         return letter.id
     if decoded is None:
         return letter.properties.get("aggregate_id") or letter.id
-    aggregate = component.owner(decoded.command)
+    aggregate = component.aggregate_for(decoded.command)
     if not aggregate:
         return letter.id
     return aggregate.name, component.aggregate_id(decoded.command)
 
 
-def _check_sender(component: Component, letter: DeadLetterView, decoded: Decoded) -> None:
+def _check_sender(component: Component, letter: DeadLetterView, decoded: DecodedMessage) -> None:
     """Raise `NotReplayable` if the original sender is not allowed to send this command."""
     message_type = decoded.message.type or ""
     user = decoded.message.user_id
-    if letter.kind == NOT_ALLOWED and message_type == CancelCommand.__name__:
+    if letter.kind == NOT_ALLOWED_CODE and message_type == CancelCommand.__name__:
         remedy = f"Use `{program()} waiting cancel` yourself."
         raise NotReplayable(f"Its sender may not cancel that command. {remedy}")
     refusal = component.why_not_allowed(message_type, user)

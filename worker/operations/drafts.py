@@ -7,10 +7,10 @@ from uuid import uuid4
 
 from schemas.codec import Codec
 from schemas.errors import Undecodable
-from schemas.fields.json_numbers import read_float
+from schemas.fields.json_numbers import parse_json_float
 
 
-class Draft(NamedTuple):
+class CommandDraft(NamedTuple):
     """A validated command that is ready to be sent.
 
     Attributes:
@@ -28,13 +28,13 @@ class Draft(NamedTuple):
     line: int = 1
 
 
-def draft(
+def draft_command(
     codec: Codec,
     message_type: str,
     content: dict[str, Any],
     version: int = 1,
     typed: Collection[str] = (),
-) -> Draft:
+) -> CommandDraft:
     """Validate the fields of a command, and generate its `command_id` if it has none.
 
     Args:
@@ -56,17 +56,19 @@ def draft(
         fields_to_parse = invalid_fields & content.keys() & set(typed)
         if not fields_to_parse:
             raise
-        parsed = {name: json_or_text(content[name]) for name in fields_to_parse}
-        return draft(codec, message_type, content | parsed, version, set(typed) - invalid_fields)
+        parsed = {name: parse_json_or_keep_text(content[name]) for name in fields_to_parse}
+        return draft_command(
+            codec, message_type, content | parsed, version, set(typed) - invalid_fields
+        )
     except Exception as error:  # the command's own class can raise anything
         raise Undecodable("invalid", f"The program can make no command of it: {error}") from error
-    return Draft(message_type, version, str(command.command_id), content)
+    return CommandDraft(message_type, version, str(command.command_id), content)
 
 
-def json_or_text(text: str | bytes) -> Any:
+def parse_json_or_keep_text(text: str | bytes) -> Any:
     """Parse JSON. Return invalid JSON as a string, so that a schema can report its own error."""
     try:
-        return json.loads(text, parse_float=read_float, parse_constant=str)
+        return json.loads(text, parse_float=parse_json_float, parse_constant=str)
     except (ValueError, RecursionError):
         if isinstance(text, str):
             return text

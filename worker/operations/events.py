@@ -5,15 +5,20 @@ from typing import Any
 from uuid import UUID
 
 from persistence.messages.models import OutgoingMessage
-from worker.amqp.storable import printable
+from worker.amqp.storable import to_storable_text
 from worker.amqp.wire import Message
-from worker.operations.drafts import json_or_text
+from worker.operations.drafts import parse_json_or_keep_text
 
-Event = Message | OutgoingMessage  # an event that was received from the broker or read from a table
+ReceivedOrStoredEvent = (
+    Message | OutgoingMessage
+)  # an event that was received from the broker or read from a table
 
 
-def is_of_interest(
-    event: Event, types: Collection[str], aggregate: UUID | None, correlation: str | None
+def event_matches_filters(
+    event: ReceivedOrStoredEvent,
+    types: Collection[str],
+    aggregate: UUID | None,
+    correlation: str | None,
 ) -> bool:
     """Return whether an event passes the filters for type, aggregate id and correlation id.
 
@@ -26,12 +31,12 @@ def is_of_interest(
     return correlation is None or correlation == event.correlation_id
 
 
-def content_of(event: Event) -> dict[str, Any]:
+def describe_message(event: ReceivedOrStoredEvent) -> dict[str, Any]:
     """Return an event or an outcome as a dict for display, with its body parsed."""
     return {
         "type": event.type,
         "message_id": event.message_id,
         "correlation_id": event.correlation_id,
-        "headers": {printable(name): value for name, value in event.headers.items()},
-        "body": json_or_text(event.body),
+        "headers": {to_storable_text(name): value for name, value in event.headers.items()},
+        "body": parse_json_or_keep_text(event.body),
     }

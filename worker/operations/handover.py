@@ -5,21 +5,21 @@ from datetime import datetime, timedelta
 from typing import NamedTuple
 
 from persistence.engine.database import Database
-from persistence.operations.audit import READ, AuditEntries, AuditEntry
-from persistence.operations.groups import Group, Groups
+from persistence.operations.audit import READ_ACTION, AuditEntry, AuditLogReader
+from persistence.operations.groups import DeadLetterGroup, DeadLetterGroups
 from persistence.operations.processes import (
     ACTIVE,
     FROZEN,
     GONE,
-    LATE,
     NO_DATABASE,
-    Process,
-    processes,
+    STATUS_OVERDUE_SECONDS,
+    ProcessStatus,
+    list_processes,
 )
-from persistence.operations.selection import Selection
-from worker.runtime.units import counted, length
+from persistence.operations.selection import DeadLetterSelection
+from worker.runtime.units import format_count, format_duration
 
-SHIFT = timedelta(hours=12)  # how far back a handover report looks by default
+DEFAULT_HANDOVER_PERIOD = timedelta(hours=12)  # how far back a handover report looks by default
 MAX_INCIDENTS_PER_SOURCE = 200  # the limit for dead-letter groups, and for audit entries
 
 # These audit parameters contain no text from senders, so every user may see them.
@@ -54,23 +54,23 @@ class _ProcessOutage(NamedTuple):
     process_name: str
 
 
-def handover(database: Database, component: str, since: datetime) -> list[Incident]:
+def list_incidents(database: Database, component: str, since: datetime) -> list[Incident]:
     """Return the dead-letter groups on hold, then the incidents since a time, the newest first."""
-    recent_processes = processes(database, component, (database.now() - since).total_seconds())
+    recent_processes = list_processes(database, component, (database.now() - since).total_seconds())
     incidents = list(_outage_incidents(recent_processes, since))
     for process in recent_processes:
         incidents += [incident for incident in _start_and_end(process) if incident.at >= since]
 
-    groups = Groups(database, component)
-    for recent in groups.largest(MAX_INCIDENTS_PER_SOURCE, Selection(since=since)):
+    groups = DeadLetterGroups(database, component)
+    for recent in groups.largest(MAX_INCIDENTS_PER_SOURCE, DeadLetterSelection(since=since)):
         whole_group = groups.find(recent.id)
         is_new = whole_group is not None and whole_group.first_at >= since
         kind = "new cause" if is_new else "known cause"
         details = f", {recent.kind} {recent.type or ''}".rstrip()
         incidents.append(_group_incident(recent, kind, details))
 
-    audit_log = AuditEntries(database, component, since=since)
-    for entry in audit_log.newest(MAX_INCIDENTS_PER_SOURCE, excluded_action=READ):
+    audit_log = AuditLogReader(database, component, since=since)
+    for entry in audit_log.newest(MAX_INCIDENTS_PER_SOURCE, excluded_action=READ_ACTION):
         incidents.append(_audit_incident(entry))
 
     holds = [
@@ -80,9 +80,9 @@ def handover(database: Database, component: str, since: datetime) -> list[Incide
     return holds + sorted(incidents, key=lambda incident: incident.at, reverse=True)
 
 
-def _group_incident(group: Group, kind: str, details: str) -> Incident:
+def _group_incident(group: DeadLetterGroup, kind: str, details: str) -> Incident:
     """Describe a group of dead letters as an incident."""
-    description = counted(group.count, "dead letter") + details
+    description = format_count(group.count, "dead letter") + details
     return Incident(group.first_at, kind, description, f"/groups/{group.id}", group.reason)
 
 
@@ -95,18 +95,20 @@ def _audit_incident(entry: AuditEntry) -> Incident:
     return Incident(entry.at, "action", ", ".join(parts), f"/audit?before={entry.id + 1}")
 
 
-def _start_and_end(process: Process) -> Iterator[Incident]:
+def _start_and_end(process: ProcessStatus) -> Iterator[Incident]:
     """Yield the start of a process and, if it has ended, its shutdown or crash."""
     description = f"{process} started, release {process.release}"
     yield Incident(process.began_at, "process", description, _PROCESSES_PAGE)
     if process.has_stopped:
         yield Incident(process.seen_at, "process", f"{process} stopped", _PROCESSES_PAGE)
     elif process.state == GONE:
-        description = f"{process} died or froze, holding {counted(process.held, 'message')}"
+        description = f"{process} died or froze, holding {format_count(process.held, 'message')}"
         yield Incident(process.seen_at, "death", description, _PROCESSES_PAGE)
 
 
-def _outage_incidents(recent_processes: Sequence[Process], since: datetime) -> Iterator[Incident]:
+def _outage_incidents(
+    recent_processes: Sequence[ProcessStatus], since: datetime
+) -> Iterator[Incident]:
     """Yield the outages of the processes. Overlapping ones with the same condition are merged."""
     outages = sorted(outage for process in recent_processes for outage in _outages_of(process))
     while outages:
@@ -120,12 +122,12 @@ def _outage_incidents(recent_processes: Sequence[Process], since: datetime) -> I
             ended_at = max(ended_at, overlapping.ended_at)
             names.add(overlapping.process_name)
         if ended_at >= since:
-            duration = length((ended_at - first.began_at).total_seconds())
+            duration = format_duration((ended_at - first.began_at).total_seconds())
             description = f"{', '.join(sorted(names))}: {first.condition} for {duration}"
             yield Incident(first.began_at, "outage", description, _PROCESSES_PAGE)
 
 
-def _outages_of(process: Process) -> Iterator[_ProcessOutage]:
+def _outages_of(process: ProcessStatus) -> Iterator[_ProcessOutage]:
     """Yield the periods in which a process could not work.
 
     A condition that began together with a freeze or a database outage is only a consequence of
@@ -135,7 +137,7 @@ def _outages_of(process: Process) -> Iterator[_ProcessOutage]:
     independent = [
         span
         for span in process.spans
-        if all(abs(span.began - cause.began) > LATE for cause in root_causes)
+        if all(abs(span.began - cause.began) > STATUS_OVERDUE_SECONDS for cause in root_causes)
     ]
     for span in root_causes + independent:
         if span.what != ACTIVE:

@@ -8,33 +8,46 @@ from uuid import UUID
 from persistence.engine.database import Database
 from persistence.messages.dead_letters import DeadLetterView
 from persistence.messages.results import FAILED
-from persistence.operations.commands import CAUSATION_ID_HEADER, SEARCHED, Commands, KnownCommand
-from persistence.operations.letters import DeadLetterViews
-from persistence.operations.selection import Selection
-from persistence.operations.texts import Sought
-from persistence.operations.waiting import Waiting
+from persistence.operations.commands import (
+    CAUSATION_ID_HEADER,
+    MAX_SEARCHED_ROWS,
+    CommandReader,
+    CommandStatus,
+)
+from persistence.operations.letters import DeadLetterReader
+from persistence.operations.selection import DeadLetterSelection
+from persistence.operations.texts import PersonSearch
+from persistence.operations.waiting import WaitingCommands
 from worker.component import Component
-from worker.operations.events import content_of
-from worker.operations.waiting import described
-from worker.permissions import NOT_ALLOWED
+from worker.operations.events import describe_message
+from worker.operations.waiting import describe_waiting_command
+from worker.permissions import NOT_ALLOWED_CODE
 from worker.settings import Settings
 
-SHOWN = 50  # the maximum length of each list in a report: dead letters, events, commands
-OF_LETTERS = ("id", "died_at", "kind", "reason", "type")  # the fields of a listed dead letter
+MAX_LISTED_ITEMS = 50  # the maximum length of each list in a report: dead letters, events, commands
+LISTED_DEAD_LETTER_FIELDS = (
+    "id",
+    "died_at",
+    "kind",
+    "reason",
+    "type",
+)  # the fields of a listed dead letter
 
 _UUID_PATTERN = re.compile(rb"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}", re.IGNORECASE)
 
 
-def what_became(component: Component, read_database: Database, id_or_text: str) -> dict[str, Any]:
+def command_report(
+    component: Component, read_database: Database, id_or_text: str
+) -> dict[str, Any]:
     """Report the `state` of the command with this id, with its outcome, events and dead letters.
 
     If there is no such command, the argument is taken for an aggregate id, a correlation id or any
     text. The report's `commands` and `dead_letters` then list the matches.
     """
     component_name = component.settings.component_name
-    commands = Commands(read_database, component_name)
-    waiting_commands = Waiting(read_database, component_name)
-    letter_reader = DeadLetterViews(read_database, component_name)
+    commands = CommandReader(read_database, component_name)
+    waiting_commands = WaitingCommands(read_database, component_name)
+    letter_reader = DeadLetterReader(read_database, component_name)
     uuid = _parse_uuid(id_or_text)
     text = str(uuid) if uuid else id_or_text
 
@@ -43,39 +56,42 @@ def what_became(component: Component, read_database: Database, id_or_text: str) 
     unsent_events = []
     letters = []
     if uuid:
-        letters = letter_reader.newest(Selection(command=uuid), SHOWN)
+        letters = letter_reader.newest(DeadLetterSelection(command=uuid), MAX_LISTED_ITEMS)
         command = commands.find(uuid)
         if command:
             waiting_command = waiting_commands.find(uuid)
-            unsent_events = commands.unsent_events(CAUSATION_ID_HEADER, uuid, SHOWN)
-        elif letters and letters[0].kind == NOT_ALLOWED:
+            unsent_events = commands.unsent_events(CAUSATION_ID_HEADER, uuid, MAX_LISTED_ITEMS)
+        elif letters and letters[0].kind == NOT_ALLOWED_CODE:
             # The inbox does not record a command that its sender was not allowed to send.
-            command = KnownCommand(uuid, FAILED, letters[0].died_at, attempt=1)
+            command = CommandStatus(uuid, FAILED, letters[0].died_at, attempt=1)
 
-    matches: list[KnownCommand] = []
+    matches: list[CommandStatus] = []
     if not command and not letters:
         letters = _search_dead_letters(letter_reader, text, uuid)
         matches += _search_waiting_commands(component, waiting_commands, text, uuid)
         matches += _search_ended_commands(commands, letters, text, uuid)
 
     return {
-        **_describe_command(command or KnownCommand(text)),
-        "waiting": described(component, waiting_command) if waiting_command else None,
-        "unsent_events": [content_of(event) for event in unsent_events],
+        **_describe_command(command or CommandStatus(text)),
+        "waiting": describe_waiting_command(component, waiting_command)
+        if waiting_command
+        else None,
+        "unsent_events": [describe_message(event) for event in unsent_events],
         "dead_letters": [
-            {name: getattr(letter, name) for name in OF_LETTERS} for letter in letters
+            {name: getattr(letter, name) for name in LISTED_DEAD_LETTER_FIELDS}
+            for letter in letters
         ],
         "commands": [_describe_command(match) for match in matches],
     }
 
 
-def why_unknown(settings: Settings) -> str:
+def unknown_command_message(settings: Settings) -> str:
     """Return the explanation that is shown when no command has the given id."""
     return (
         f"No command with this id waits, or has ended in the last {settings.inbox_retention_days}"
         " days. It may still be in the queue or with a consumer, or it never arrived. Users who may"
-        f" see bodies can also search the latest {SEARCHED:,} commands for an aggregate id, a"
-        " correlation id, or a text in their outcome or dead letter."
+        f" see bodies can also search the latest {MAX_SEARCHED_ROWS:,} commands for an aggregate"
+        " id, a correlation id, or a text in their outcome or dead letter."
     )
 
 
@@ -88,7 +104,7 @@ def _parse_uuid(text: str) -> UUID | None:
 
 def _contains_outside_uuids(text: str, *values: str | bytes) -> bool:
     """Return whether a value contains the text, ignoring accidental matches inside UUIDs."""
-    search = Sought(text)
+    search = PersonSearch(text)
     for value in values:
         data = value if isinstance(value, bytes) else value.encode(errors="surrogatepass")
         if search.is_in(_UUID_PATTERN.sub(b" ", data)):
@@ -97,10 +113,12 @@ def _contains_outside_uuids(text: str, *values: str | bytes) -> bool:
 
 
 def _search_dead_letters(
-    reader: DeadLetterViews, text: str, uuid: UUID | None
+    reader: DeadLetterReader, text: str, uuid: UUID | None
 ) -> list[DeadLetterView]:
     """Return the recent dead letters that contain the text. `uuid` is the text, if it is a UUID."""
-    letters = reader.newest(Selection(text=text, after=reader.last_id() - SEARCHED), SHOWN)
+    letters = reader.newest(
+        DeadLetterSelection(text=text, after=reader.last_id() - MAX_SEARCHED_ROWS), MAX_LISTED_ITEMS
+    )
     if uuid:
         return letters
     return [
@@ -109,11 +127,11 @@ def _search_dead_letters(
 
 
 def _search_waiting_commands(
-    component: Component, waiting_commands: Waiting, text: str, uuid: UUID | None
-) -> Iterator[KnownCommand]:
+    component: Component, waiting_commands: WaitingCommands, text: str, uuid: UUID | None
+) -> Iterator[CommandStatus]:
     """Yield the waiting commands that have this correlation id, aggregate id or text."""
-    for candidate in waiting_commands.soonest(SHOWN, naming=text):
-        match = KnownCommand(candidate.id, "waiting", candidate.since, candidate.attempt)
+    for candidate in waiting_commands.due_next(MAX_LISTED_ITEMS, containing=text):
+        match = CommandStatus(candidate.id, "waiting", candidate.since, candidate.attempt)
         if text == candidate.command.properties.get("correlation_id"):
             yield match
             continue
@@ -123,18 +141,18 @@ def _search_waiting_commands(
             continue
         if uuid:
             # A body can also contain the ids of other aggregates.
-            if uuid == described(component, with_body)["aggregate_id"]:
+            if uuid == describe_waiting_command(component, with_body)["aggregate_id"]:
                 yield match
         elif _contains_outside_uuids(text, with_body.command.body):
             yield match
 
 
 def _search_ended_commands(
-    commands: Commands, letters: Sequence[DeadLetterView], text: str, uuid: UUID | None
-) -> list[KnownCommand]:
+    commands: CommandReader, letters: Sequence[DeadLetterView], text: str, uuid: UUID | None
+) -> list[CommandStatus]:
     """Return the commands with the text in their outcome, and those of the given dead letters."""
     matches = {}
-    for command in commands.search_outcomes(SHOWN, text, is_id=bool(uuid)):
+    for command in commands.search_outcomes(MAX_LISTED_ITEMS, text, is_id=bool(uuid)):
         if uuid or _outcome_mentions(command, text):
             matches[command.id] = command
     for command_id in {letter.command_id for letter in letters} - matches.keys():
@@ -144,7 +162,7 @@ def _search_ended_commands(
     return sorted(matches.values(), key=lambda command: command.at or 0, reverse=True)
 
 
-def _outcome_mentions(command: KnownCommand, text: str) -> bool:
+def _outcome_mentions(command: CommandStatus, text: str) -> bool:
     """Return whether the command's outcome has the text as correlation id or in its body."""
     outcome = command.outcome
     if outcome is None:
@@ -152,7 +170,7 @@ def _outcome_mentions(command: KnownCommand, text: str) -> bool:
     return text == outcome.correlation_id or _contains_outside_uuids(text, outcome.body)
 
 
-def _describe_command(command: KnownCommand) -> dict[str, Any]:
+def _describe_command(command: CommandStatus) -> dict[str, Any]:
     """Return a command's state and outcome as a dict for display."""
-    outcome = content_of(command.outcome) if command.outcome else None
+    outcome = describe_message(command.outcome) if command.outcome else None
     return {**command._asdict(), "outcome": outcome}

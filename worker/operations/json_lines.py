@@ -9,7 +9,7 @@ from typing import Any, get_type_hints
 from uuid import UUID
 
 from persistence.messages.dead_letters import DeadLetterView
-from worker.runtime.exceptions import Unusable
+from worker.runtime.exceptions import InvalidInput
 from worker.runtime.showing import json_text
 
 # The database refuses NUL and lone surrogates, which would fail the whole batch of an import.
@@ -40,7 +40,7 @@ def to_json_line(letter: DeadLetterView) -> str:
     return json_text(fields)
 
 
-def from_line(line: str) -> DeadLetterView:
+def from_json_line(line: str) -> DeadLetterView:
     """Parse one line of an export.
 
     Args:
@@ -62,9 +62,9 @@ def from_line(line: str) -> DeadLetterView:
             **plain_fields,
         )
     except KeyError as error:
-        raise Unusable(f"it has no {error.args[0]}") from error
+        raise InvalidInput(f"it has no {error.args[0]}") from error
     except (ValueError, TypeError, AttributeError, RecursionError, OverflowError) as error:
-        raise Unusable(str(error)) from error
+        raise InvalidInput(str(error)) from error
 
 
 def _validate_plain_fields(fields: dict[str, Any]) -> dict[str, Any]:

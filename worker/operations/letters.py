@@ -7,10 +7,10 @@ from typing import Any, NamedTuple
 from uuid import UUID
 
 from persistence.messages.dead_letters import DeadLetterView
-from persistence.operations.letters import DeadLetterViews
+from persistence.operations.letters import DeadLetterReader
 from worker.component import Component
-from worker.operations.decoding import decode_for_replay, owner_of
-from worker.runtime.exceptions import Missing, NotReplayable
+from worker.operations.decoding import aggregate_key_of, decode_for_replay
+from worker.runtime.exceptions import ItemNotFound, NotReplayable
 
 MAX_LISTED_AGGREGATES = 3
 MAX_LISTED_SENDERS = 5
@@ -45,20 +45,20 @@ class DeadLetterImpact(NamedTuple):
     senders: list[tuple[str, int]]
 
 
-def find_letter(reader: DeadLetterViews, letter_id: int) -> DeadLetterView:
-    """Return the dead letter with this id, or raise `Missing`."""
+def find_letter(reader: DeadLetterReader, letter_id: int) -> DeadLetterView:
+    """Return the dead letter with this id, or raise `ItemNotFound`."""
     letter = reader.find(letter_id)
     if letter is None:
-        raise Missing(f"There is no dead letter {letter_id}.")
+        raise ItemNotFound(f"There is no dead letter {letter_id}.")
     return letter
 
 
-def hit_by(component: Component, letters: Iterable[DeadLetterView]) -> DeadLetterImpact:
+def measure_impact(component: Component, letters: Iterable[DeadLetterView]) -> DeadLetterImpact:
     """Count the aggregates and the senders that these dead letters affect."""
     aggregate_counts = Counter[Any]()
     sender_counts = Counter[str]()
     for letter in letters:
-        aggregate_key = owner_of(component, letter)
+        aggregate_key = aggregate_key_of(component, letter)
         if isinstance(aggregate_key, tuple):
             aggregate_counts[aggregate_key] += 1
         sender = letter.properties.get("user_id") or letter.properties.get("app_id")
@@ -72,7 +72,9 @@ def hit_by(component: Component, letters: Iterable[DeadLetterView]) -> DeadLette
     )
 
 
-def preview(component: Component, views: DeadLetterViews, ids: Sequence[int]) -> ReplayPreview:
+def preview_replay(
+    component: Component, views: DeadLetterReader, ids: Sequence[int]
+) -> ReplayPreview:
     """Check which dead letters the present schemas and sender rules accept. Nothing is sent.
 
     Args:
@@ -101,7 +103,7 @@ def preview(component: Component, views: DeadLetterViews, ids: Sequence[int]) ->
     )
 
 
-def content(letter: DeadLetterView) -> dict[str, Any]:
+def describe_dead_letter(letter: DeadLetterView) -> dict[str, Any]:
     """Return a dead letter as a dict for display, with its body as text."""
     values = asdict(letter)
     values["group"] = values.pop("fingerprint")

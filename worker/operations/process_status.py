@@ -2,10 +2,10 @@
 
 from typing import Any
 
-from persistence.operations.processes import ACTIVE, GONE, STOPPED, Process
+from persistence.operations.processes import ACTIVE, GONE, STOPPED, ProcessStatus
 
 
-def describe_process(process: Process) -> dict[str, Any]:
+def describe_process(process: ProcessStatus) -> dict[str, Any]:
     """Return a process as a dict for display, with its condition (`doing`) and its `seconds`."""
     condition, seconds = _present_condition(process)
     return {
@@ -24,7 +24,7 @@ def describe_process(process: Process) -> dict[str, Any]:
     }
 
 
-def _present_condition(process: Process) -> tuple[str, float | None]:
+def _present_condition(process: ProcessStatus) -> tuple[str, float | None]:
     """Return the state or the trouble of a process, and its duration in seconds if known."""
     if process.state in (STOPPED, GONE):
         return process.state, process.silent

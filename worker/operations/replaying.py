@@ -10,14 +10,14 @@ from uuid import UUID
 from persistence.engine.errors import PersistenceError
 from persistence.messages.results import FAILED
 from persistence.operations import states
-from persistence.operations.letters import DeadLetterViews
-from persistence.operations.replays import Operation, Operations, count_new_results
-from persistence.operations.selection import Selection
+from persistence.operations.letters import DeadLetterReader
+from persistence.operations.replays import Operation, OperationStore, count_new_results
+from persistence.operations.selection import DeadLetterSelection
 from worker.component import Component
-from worker.operations.decoding import owner_of
+from worker.operations.decoding import aggregate_key_of
 from worker.operations.replay_batches import plan_batches
 from worker.operations.resending import DeadLetterResender
-from worker.runtime.exceptions import NotReplayable, Stopped
+from worker.runtime.exceptions import NotReplayable, StopRequested
 
 REPLAY_BATCH_SIZES = (1, 2, 5, 20, 50, 200, 500)  # the last size is used for all further batches
 # The interval at which a replay polls for the results of a batch grows between these limits.
@@ -25,8 +25,8 @@ MIN_POLL_INTERVAL_SECONDS = 0.01
 MAX_POLL_INTERVAL_SECONDS = 0.25
 KEEPALIVE_INTERVAL_SECONDS = 20.0  # a waiting replay updates its row, or it would seem abandoned
 
-# Called with a replay's progress and the seconds since its last change. May raise `Stopped`.
-Watch = Callable[[Operation, float], None]
+# Called with a replay's progress and the seconds since its last change. May raise `StopRequested`.
+ProgressCallback = Callable[[Operation, float], None]
 
 
 class Replay:
@@ -54,12 +54,17 @@ class Replay:
     """
 
     def __init__(
-        self, component: Component, ids: Sequence[int], watch: Watch, *, rate: float | None = None
+        self,
+        component: Component,
+        ids: Sequence[int],
+        watch: ProgressCallback,
+        *,
+        rate: float | None = None,
     ) -> None:
         self._component = component
         self._component_name = component.settings.component_name
-        self._letters = DeadLetterViews(component.database, self._component_name)
-        self._operations = Operations(component.database, self._component_name)
+        self._letters = DeadLetterReader(component.database, self._component_name)
+        self._operations = OperationStore(component.database, self._component_name)
         self._letter_ids = ids
         self._report_progress = watch
         self._max_per_second = rate
@@ -117,7 +122,7 @@ class Replay:
             if recurring_cause:
                 state = states.STOPPED
                 reason = self._explain_stop(recurring_cause)
-        except (KeyboardInterrupt, Stopped):
+        except (KeyboardInterrupt, StopRequested):
             state = states.CANCELLED
             reason = states.REASON_CANCELLED_BY_OPERATOR
         except PersistenceError as error:
@@ -134,7 +139,7 @@ class Replay:
     def _explain_stop(self, cause: str) -> str:
         """Return the message for a replay that was stopped by a recurring failure."""
         message = f"The same failure came again, that of group {cause}"
-        newest = self._letters.newest(Selection(group=cause), 1)
+        newest = self._letters.newest(DeadLetterSelection(group=cause), 1)
         if newest:
             message += f": {newest[0].reason}"
         return message
@@ -175,7 +180,7 @@ class Replay:
     def _aggregate_keys(self, letter_ids: Sequence[int]) -> Mapping[int, Hashable]:
         """Return a key that identifies the aggregate of each of these dead letters."""
         letters = self._letters.find_many(letter_ids)
-        return {letter.id: owner_of(self._component, letter) for letter in letters}
+        return {letter.id: aggregate_key_of(self._component, letter) for letter in letters}
 
     def _wait_for_batch(self) -> str | None:
         """Wait until all sent commands have ended. Return the cause if a known failure recurred."""
@@ -213,7 +218,7 @@ class Replay:
         return recurring_cause
 
 
-def replay_one(
+def replay_dead_letter(
     component: Component, letter_id: int, actor: str, body: bytes | None = None
 ) -> UUID | None:
     """Send one dead letter again, without waiting for its result.
@@ -235,7 +240,7 @@ def replay_one(
         NotReplayable: The dead letter does not exist, or cannot be sent and is kept.
         PersistenceError: The database failed.
     """
-    operations = Operations(component.database, component.settings.component_name)
+    operations = OperationStore(component.database, component.settings.component_name)
     selection: dict[str, Any] = {"ids": [letter_id]}
     if body is not None:
         selection["corrected"] = True

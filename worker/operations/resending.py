@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
-from persistence.engine.errors import Collision
+from persistence.engine.errors import ConcurrentWrite
 from persistence.messages.causes import fingerprint
 from persistence.messages.dead_letters import DeadLetterView
 from persistence.messages.inbox import InboxEntry
@@ -14,12 +14,12 @@ from persistence.operations.replays import ReplayedCommand, record_replayed_mess
 from persistence.unit_of_work import UnitOfWork
 from worker.amqp import wire
 from worker.component import Component
-from worker.consumer.decoding import Decoded
+from worker.consumer.decoding import DecodedMessage
 from worker.consumer.older_releases import has_digest
 from worker.consumer.wait_lists import wait_list_key
-from worker.operations.correcting import corrected
+from worker.operations.correcting import with_corrected_body
 from worker.operations.decoding import decode_for_replay
-from worker.relay.unsendable import put_back
+from worker.relay.unsendable import return_to_outbox
 from worker.runtime.exceptions import NotReplayable
 
 
@@ -45,14 +45,14 @@ class DeadLetterResender:
         """Send dead letters together or, after a collision, one by one. Return the commands."""
         try:
             return self._send_in_one_transaction(letter_ids)
-        except Collision:
+        except ConcurrentWrite:
             if len(letter_ids) == 1:
                 # The second try sees the changes of the transaction that it collided with.
                 return self._send_in_one_transaction(letter_ids)
             return [command for letter_id in letter_ids for command in self.send([letter_id])]
 
     def _send_in_one_transaction(self, letter_ids: Sequence[int]) -> list[ReplayedCommand]:
-        prepared: dict[int, tuple[DeadLetterView, Decoded | None]] = {}
+        prepared: dict[int, tuple[DeadLetterView, DecodedMessage | None]] = {}
         sent: dict[int, ReplayedCommand | None] = {}
         skip_reasons: dict[int, str] = {}
         with self.component.unit_of_work() as unit:
@@ -73,36 +73,39 @@ class DeadLetterResender:
                 except NotReplayable as error:
                     skip_reasons[letter_id] = str(error)
             if sent:
-                unit.dead_letters.remove(sent)
+                unit.dead_letters.delete_by_ids(sent)
                 record_replayed_messages(unit.session, self.operation_id, sent.values())
                 unit.commit()
         self.skip_reasons.update(skip_reasons)
         return [command for command in sent.values() if command]
 
-    def _correct_and_decode(self, letter: DeadLetterView) -> tuple[DeadLetterView, Decoded | None]:
+    def _correct_and_decode(
+        self, letter: DeadLetterView
+    ) -> tuple[DeadLetterView, DecodedMessage | None]:
         """Return the dead letter as it will be sent, and its command if it holds one."""
         if self.corrected_body is None:
             return letter, decode_for_replay(self.component, letter)
-        return corrected(self.component, letter, self.corrected_body)
+        return with_corrected_body(self.component, letter, self.corrected_body)
 
     def _enqueue(
-        self, unit: UnitOfWork, letter: DeadLetterView, decoded: Decoded | None
+        self, unit: UnitOfWork, letter: DeadLetterView, decoded: DecodedMessage | None
     ) -> ReplayedCommand | None:
         """Store a command as waiting and due now, or put an event or a reply into the outbox."""
         if decoded is None:
-            put_back(unit, letter.type or "", letter.body, letter.properties)
+            return_to_outbox(unit, letter.type or "", letter.body, letter.properties)
             return None
         # The attempt numbers continue. If they began again at 1, an old copy of the command that
         # is still in a queue would be mistaken for the new attempt.
         entry = _inbox_entry_for_next_attempt(unit, decoded)
         headers = {
             wire.ATTEMPT_HEADER: entry.attempt,
-            wire.FIRST_HEADER: entry.attempt - self.used_attempts,  # MAX_ATTEMPTS counts from here
-            wire.HISTORY_HEADER: "",
+            wire.FIRST_ATTEMPT_HEADER: entry.attempt
+            - self.used_attempts,  # MAX_ATTEMPTS counts from here
+            wire.RETRY_HISTORY_HEADER: "",
             ORIGIN_HEADER: origin_header_for(letter),
         }
         unit.inbox.record(entry)
-        command = decoded.message.stored(**headers)
+        command = decoded.message.to_stored_command(**headers)
         wait_list = wait_list_key(self.component, decoded)
         unit.retries.add(command, unit.now(), entry.command_id, entry.attempt, joins=wait_list)
         cause = letter.fingerprint
@@ -111,7 +114,7 @@ class DeadLetterResender:
         return ReplayedCommand(entry.command_id, cause)
 
 
-def _inbox_entry_for_next_attempt(unit: UnitOfWork, decoded: Decoded) -> InboxEntry:
+def _inbox_entry_for_next_attempt(unit: UnitOfWork, decoded: DecodedMessage) -> InboxEntry:
     """Build the inbox entry that reopens a failed command.
 
     Raises:

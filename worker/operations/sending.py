@@ -6,23 +6,23 @@ from collections.abc import Callable
 from domain.messages import CommandFailed, CommandRejected
 from persistence.config.project import program
 from worker.amqp.broker import Broker
-from worker.amqp.publisher import Publisher, Sending
+from worker.amqp.publisher import Publisher, PublishStatus
 from worker.amqp.reply_codes import PRECONDITION_FAILED
-from worker.amqp.wire import DIRECT_REPLY, Message, properties_of_new_command
-from worker.operations.drafts import Draft
+from worker.amqp.wire import DIRECT_REPLY_QUEUE, Message, properties_of_new_command
+from worker.operations.drafts import CommandDraft
 from worker.runtime.exceptions import BrokerUnavailable, QueueMissing
 from worker.runtime.showing import json_text
 
 MAX_UNCONFIRMED_COMMANDS = 1000  # sending pauses while this many await the broker's confirm
-FULL = "the broker refused it; the queue may be full"
+QUEUE_FULL_MESSAGE = "the broker refused it; the queue may be full"
 
 
-def is_refusal(outcome: Message) -> bool:
+def is_rejection_or_failure(outcome: Message) -> bool:
     """Return whether an outcome says that its command was rejected or has failed."""
     return outcome.type in {CommandRejected.__name__, CommandFailed.__name__}
 
 
-class Sender:
+class CommandSender:
     """Publish commands to one queue, without waiting for the confirm of each.
 
     Args:
@@ -32,31 +32,31 @@ class Sender:
         on_outcome: Called once with each command and its outcome. Without it, no reply is asked.
 
     Attributes:
-        open: The commands whose confirm or outcome is still expected, by their id.
+        pending_commands: The commands whose confirm or outcome is still expected, by their id.
     """
 
     def __init__(
         self,
         broker: Broker,
         queue: str,
-        on_confirm: Callable[[Draft, bool], None],
-        on_outcome: Callable[[Draft, Message], None] | None = None,
+        on_confirm: Callable[[CommandDraft, bool], None],
+        on_outcome: Callable[[CommandDraft, Message], None] | None = None,
     ) -> None:
         self._broker = broker
         self._queue = queue
         self._on_confirm = on_confirm
         self._on_outcome = on_outcome
-        self.open: dict[str, Draft] = {}
-        self._unconfirmed: deque[tuple[Draft, Sending]] = deque()
+        self.pending_commands: dict[str, CommandDraft] = {}
+        self._unconfirmed: deque[tuple[CommandDraft, PublishStatus]] = deque()
         self._user_id = broker.user
         self._is_user_id_checked = False
         self._publisher = self._open_publisher()
 
-    def send(self, command: Draft) -> None:
+    def send(self, command: CommandDraft) -> None:
         """Publish a command. Raise `QueueMissing` if the broker has returned any command."""
         if self._publisher.pending >= MAX_UNCONFIRMED_COMMANDS:
             self._publisher.wait(lambda: self._publisher.pending <= MAX_UNCONFIRMED_COMMANDS // 2)
-        self.open[command.command_id] = command
+        self.pending_commands[command.command_id] = command
         if self._is_user_id_checked:
             publication = self._publish(command)
         else:
@@ -80,23 +80,23 @@ class Sender:
         publisher = Publisher(self._broker)
         publisher.wait(lambda: publisher.ready)
         if self._on_outcome:
-            publisher.hear_replies(self._receive_outcome)
+            publisher.consume_direct_replies(self._receive_outcome)
         return publisher
 
     def _receive_outcome(self, outcome: Message) -> None:
-        command = self.open.pop(str(outcome.headers.get("causation-id")), None)
+        command = self.pending_commands.pop(str(outcome.headers.get("causation-id")), None)
         if command and self._on_outcome:
             self._on_outcome(command, outcome)
 
-    def _publish(self, command: Draft) -> Sending:
-        reply_to = DIRECT_REPLY if self._on_outcome else None
+    def _publish(self, command: CommandDraft) -> PublishStatus:
+        reply_to = DIRECT_REPLY_QUEUE if self._on_outcome else None
         properties = properties_of_new_command(
             command.type, command.command_id, command.version, reply_to, self._user_id
         )
         body = json_text(command.content).encode()
         return self._publisher.publish("", self._queue, body, properties)
 
-    def _publish_and_check_user_id(self, command: Draft) -> Sending:
+    def _publish_and_check_user_id(self, command: CommandDraft) -> PublishStatus:
         """Publish the first command. If the broker refuses its `user_id`, omit that from now on.
 
         After a login with a token, the broker may know the user by another name than the URL has.
@@ -126,5 +126,5 @@ class Sender:
                     f" start the worker or run `{program()} declare` to create the queue."
                 )
             if publication.nacked or not self._on_outcome:
-                self.open.pop(command.command_id, None)
+                self.pending_commands.pop(command.command_id, None)
             self._on_confirm(command, not publication.nacked)

@@ -6,55 +6,57 @@ from typing import Any
 from uuid import UUID
 
 from domain.exceptions import DomainError
-from persistence.engine.errors import Collision
-from persistence.messages.retries import TURN
-from persistence.operations.waiting import WaitingRow
+from persistence.engine.errors import ConcurrentWrite
+from persistence.messages.retries import WAITS_FOR_TURN
+from persistence.operations.waiting import WaitingCommand
 from worker.component import Component
 from worker.consumer.builtin import BuiltinHandlers
-from worker.consumer.recorder import Recorder
-from worker.operations.decoding import read_stored
+from worker.consumer.recorder import ResultRecorder
+from worker.operations.decoding import decode_stored_command
 
 MAX_CANCEL_ATTEMPTS = 5  # a cancellation is repeated if it collides with a consumer's attempt
 
 
-def described(component: Component, row: WaitingRow) -> dict[str, Any]:
+def describe_waiting_command(component: Component, row: WaitingCommand) -> dict[str, Any]:
     """Return a waiting command as a dict for display, with its type and its aggregate's id."""
     values = row._asdict()
-    decoded = read_stored(component, values.pop("command"))
+    decoded = decode_stored_command(component, values.pop("command"))
     # This is None if the schemas cannot decode the command, or if a list has omitted its body.
     aggregate_id = component.aggregate_id(decoded.command)
     return {"id": row.id, "type": decoded.message.type, "aggregate_id": aggregate_id, **values}
 
 
-def why_left(row: WaitingRow | None) -> str:
+def explain_unchanged_command(row: WaitingCommand | None) -> str:
     """Explain why a command was not rescheduled or cancelled, in words that follow its id."""
     if row is None:
         return "does not wait (any more)"
-    if row.reason == TURN:
+    if row.reason == WAITS_FOR_TURN:
         return "waits behind another command"
     return "cannot be moved"
 
 
-def cancel(component: Component, command_id: UUID) -> bool:
+def cancel_waiting_command(component: Component, command_id: UUID) -> bool:
     """End a waiting command as failed, with a dead letter. Return False if it is not waiting.
 
     If a consumer is applying the command, the transaction that commits first wins. After the
     cancellation, a copy of the command that is still in the queue counts as a duplicate.
     """
     for _ in range(MAX_CANCEL_ATTEMPTS):
-        with suppress(Collision):  # A consumer's attempt has just failed, or has ended the command.
-            return bool(cancel_at_once(component, [command_id]))
-    raise Collision(
+        with suppress(
+            ConcurrentWrite
+        ):  # A consumer's attempt has just failed, or has ended the command.
+            return bool(cancel_in_one_transaction(component, [command_id]))
+    raise ConcurrentWrite(
         f"The command {command_id} was not cancelled, because a consumer keeps retrying it."
         " Try again."
     )
 
 
-def cancel_at_once(component: Component, command_ids: Sequence[UUID]) -> set[UUID]:
+def cancel_in_one_transaction(component: Component, command_ids: Sequence[UUID]) -> set[UUID]:
     """Cancel commands in one transaction. Return the ids of those that were waiting."""
     cancelled_ids = set()
     with component.unit_of_work() as unit:
-        handlers = BuiltinHandlers(unit, component, Recorder(unit, component))
+        handlers = BuiltinHandlers(unit, component, ResultRecorder(unit, component))
         unit.inbox.read(command_ids)
         for command_id in command_ids:
             with suppress(DomainError):

@@ -4,18 +4,18 @@ from collections.abc import Callable, Sequence
 from math import inf
 from uuid import UUID
 
-from persistence.engine.queries import PAGE_BYTES
-from persistence.messages.outbox import EVENT, REPLY
+from persistence.engine.queries import MAX_PAGE_BYTES
+from persistence.messages.outbox import EVENT_KIND, REPLY_KIND
 from persistence.outbox_rows import OutboxRow
 from persistence.relay import RelaySession
 from worker.component import Component
-from worker.consumer.log_lines import IN_DEV
-from worker.relay.source import Sent, Settled
+from worker.consumer.log_lines import IS_STARTED_BY_DEV
+from worker.relay.source import BrokerAnswers, Sent
 from worker.relay.unsendable import give_up_message
 from worker.runtime.metrics import Metrics
 
 # Returns the ids of the rows to delete, and the counts of the batch.
-SettleRule = Callable[[Sent[OutboxRow]], tuple[list[int], Settled]]
+SettleRule = Callable[[Sent[OutboxRow]], tuple[list[int], BrokerAnswers]]
 
 
 class OutboxSource:
@@ -35,12 +35,12 @@ class OutboxSource:
         self.next_read_at = 0.0
 
     def read(self, session: RelaySession, limit: int) -> Sequence[OutboxRow]:
-        rows = session.oldest(limit, self._kind)
-        may_have_more = len(rows) == limit or _body_size(rows) >= PAGE_BYTES
+        rows = session.read_oldest(limit, self._kind)
+        may_have_more = len(rows) == limit or _body_size(rows) >= MAX_PAGE_BYTES
         self.next_read_at = 0.0 if may_have_more else inf
         return rows
 
-    def settle(self, session: RelaySession, sent: Sent[OutboxRow], seconds: float) -> Settled:
+    def settle(self, session: RelaySession, sent: Sent[OutboxRow], seconds: float) -> BrokerAnswers:
         row_ids, settled = self._rule(sent)
         session.delete_outbox(row_ids)
         return settled
@@ -57,36 +57,38 @@ class OutboxSource:
 def event_source(component: Component, metrics: Metrics) -> OutboxSource:
     """Return the source of events. An event that the broker refuses is published again."""
 
-    def settle_events(sent: Sent[OutboxRow]) -> tuple[list[int], Settled]:
+    def settle_events(sent: Sent[OutboxRow]) -> tuple[list[int], BrokerAnswers]:
         confirmed = [sending for _, sending in sent if sending.confirmed]
         returned = sum(sending.returned for sending in confirmed)
-        return deletable(sent), Settled(
+        return deletable_event_ids(sent), BrokerAnswers(
             confirmed=len(confirmed),
-            undelivered=0 if IN_DEV else returned,  # In development, subscribers are optional.
+            undelivered=0
+            if IS_STARTED_BY_DEV
+            else returned,  # In development, subscribers are optional.
             refused=sum(sending.nacked for _, sending in sent),
             target=component.settings.event_exchange,
         )
 
-    return OutboxSource(EVENT, settle_events, component, metrics)
+    return OutboxSource(EVENT_KIND, settle_events, component, metrics)
 
 
 def reply_source(component: Component, metrics: Metrics) -> OutboxSource:
     """Return the source of replies. A reply is dropped if its queue is missing or full."""
 
-    def settle_replies(sent: Sent[OutboxRow]) -> tuple[list[int], Settled]:
+    def settle_replies(sent: Sent[OutboxRow]) -> tuple[list[int], BrokerAnswers]:
         answered = [(row, sending) for row, sending in sent if sending.confirmed or sending.nacked]
         row_ids = [row.id for row, _ in answered]
-        return row_ids, Settled(
+        return row_ids, BrokerAnswers(
             confirmed=sum(sending.confirmed for _, sending in answered),
             undelivered=sum(sending.nacked or sending.returned for _, sending in answered),
             refused=0,
             target="reply_to of a command",
         )
 
-    return OutboxSource(REPLY, settle_replies, component, metrics)
+    return OutboxSource(REPLY_KIND, settle_replies, component, metrics)
 
 
-def deletable(sent: Sent[OutboxRow]) -> list[int]:
+def deletable_event_ids(sent: Sent[OutboxRow]) -> list[int]:
     """Return the ids of the confirmed events that follow no unconfirmed event of their aggregate.
 
     A confirmed event after a lost one is published again, so that subscribers get all versions of

@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from logging import ERROR, WARNING
 from math import inf
 
-from persistence.messages.outbox import EVENT, REPLY
+from persistence.messages.outbox import EVENT_KIND, REPLY_KIND
 
 MAX_INTERNAL_ERRORS_IN_A_ROW = 20
 
@@ -29,7 +29,7 @@ class Policy:
     max_internal_errors: float = MAX_INTERNAL_ERRORS_IN_A_ROW
 
 
-EVENT_POLICY = Policy(kind=EVENT, uses_event_exchange=True, undelivered_log_level=ERROR)
+EVENT_POLICY = Policy(kind=EVENT_KIND, uses_event_exchange=True, undelivered_log_level=ERROR)
 # A single sender can cause any number of errors, which must not slow down the replies to others.
-REPLY_POLICY = Policy(kind=REPLY, max_internal_errors=inf)
+REPLY_POLICY = Policy(kind=REPLY_KIND, max_internal_errors=inf)
 SNAPSHOT_POLICY = Policy(kind="snapshot")

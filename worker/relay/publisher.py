@@ -8,16 +8,16 @@ from typing import Generic
 
 from persistence.relay import RelaySession
 from worker.amqp.broker import Broker
-from worker.amqp.publisher import Publisher, Sending
-from worker.amqp.reply_codes import ACCESS_REFUSED, INTERNAL_ERROR, OUTAGES
+from worker.amqp.publisher import Publisher, PublishStatus
+from worker.amqp.reply_codes import ACCESS_REFUSED, INTERNAL_ERROR, OUTAGE_REPLY_CODES
 from worker.amqp.wire import properties_of_message
 from worker.relay.policy import Policy
-from worker.relay.source import Item, Sent, Settled, Source
+from worker.relay.source import BrokerAnswers, Item, Sent, Source
 from worker.runtime.backoff import Backoff
 from worker.runtime.exceptions import BrokerUnavailable, Unsendable
 from worker.runtime.logger import log
 from worker.runtime.metrics import Metrics
-from worker.runtime.outage import Reasons
+from worker.runtime.outage import LoggedErrors
 from worker.runtime.tracing import DEFAULT_EXCHANGE, Tracing
 from worker.settings import Settings
 
@@ -70,7 +70,7 @@ class BatchPublisher(Generic[Item]):
 
         self._backoff = Backoff(MIN_PAUSE_SECONDS, MAX_PAUSE_SECONDS)
         self._resume_at = 0.0
-        self._logged_reasons = Reasons()
+        self._logged_reasons = LoggedErrors()
         self._suspect_id: Hashable = None  # The message for which the channel was closed once.
         self._internal_errors_in_a_row = 0
         self._idle_losses_in_a_row = 0  # Losses of the channel before anything was sent on it.
@@ -118,7 +118,9 @@ class BatchPublisher(Generic[Item]):
             self._channel = Publisher(self._broker)
         if self._is_opening or (self._channel and self._channel.pending):
             if self._broker and self._channel and self._channel.is_overdue():
-                self._broker.lose(BrokerUnavailable("the broker owes an answer for too long"))
+                self._broker.mark_failed(
+                    BrokerUnavailable("the broker owes an answer for too long")
+                )
             return False
         if not self._sent:
             return False
@@ -154,7 +156,7 @@ class BatchPublisher(Generic[Item]):
         if self._policy.uses_event_exchange:
             return self._main
         name = f"{self._settings.component_name} relay {self.kind}"
-        return Broker(self._main.node, name, self._settings.heartbeat, beside=self._main)
+        return Broker(self._main.node_url, name, self._settings.heartbeat, primary=self._main)
 
     def _disconnect(self) -> None:
         if self._broker is not None and self._broker is not self._main:  # The relay closes that.
@@ -174,7 +176,7 @@ class BatchPublisher(Generic[Item]):
         self._sent_at = monotonic()
         is_for_exchange = self._policy.uses_event_exchange
         destination = self._settings.event_exchange if is_for_exchange else DEFAULT_EXCHANGE
-        with self._tracing.sending(destination, (item.headers for item in items)):
+        with self._tracing.publish_span(destination, (item.headers for item in items)):
             self._publish_all(self._channel, items)
         self._broker.flush()
 
@@ -192,7 +194,7 @@ class BatchPublisher(Generic[Item]):
                 self._source.give_up(item, f"{type(error).__name__}: {error}")
                 return
 
-    def _publish(self, channel: Publisher, item: Item) -> Sending:
+    def _publish(self, channel: Publisher, item: Item) -> PublishStatus:
         message = item.message
         properties = properties_of_message(message, self._settings.component_name)
         body = message.body.encode()
@@ -223,7 +225,7 @@ class BatchPublisher(Generic[Item]):
             self._logged_reasons.clear()
             self._backoff.reset()
 
-    def _settle(self, session: RelaySession, sent: Sent[Item]) -> Settled:
+    def _settle(self, session: RelaySession, sent: Sent[Item]) -> BrokerAnswers:
         """Hand the answers to the source, and count them."""
         settled = self._source.settle(session, sent, monotonic() - self._sent_at)
         self._metrics.published.labels(self.kind).inc(settled.confirmed)
@@ -231,7 +233,7 @@ class BatchPublisher(Generic[Item]):
             self._report_undelivered(settled)
         return settled
 
-    def _report_undelivered(self, settled: Settled) -> None:
+    def _report_undelivered(self, settled: BrokerAnswers) -> None:
         self._metrics.returned.labels(self.kind).inc(settled.undelivered)
         self._undelivered_since_log += settled.undelivered
         if monotonic() < self._log_undelivered_at:
@@ -259,7 +261,7 @@ class BatchPublisher(Generic[Item]):
             self._disconnect()
         self._source.request_read()
         self._idle_losses_in_a_row = 0 if sent else self._idle_losses_in_a_row + 1
-        if error.code in OUTAGES or self._idle_losses_in_a_row > 1:
+        if error.code in OUTAGE_REPLY_CODES or self._idle_losses_in_a_row > 1:
             self._wait_for_broker(error)
             return
         self._batch_size = 1
@@ -286,14 +288,16 @@ class BatchPublisher(Generic[Item]):
         elif self._policy.uses_event_exchange:
             # End the term, because the next one declares the exchange again. Only after an outage
             # does the next term begin with a pause, so any other code is dropped.
-            self._main.lose(error if error.code in OUTAGES else BrokerUnavailable(str(error)))
+            self._main.mark_failed(
+                error if error.code in OUTAGE_REPLY_CODES else BrokerUnavailable(str(error))
+            )
         else:
             self._pause("messages wait for the broker", str(error))
 
     def _pause(self, log_event: str, reason: str) -> None:
         """Try again after a backoff, and log each new reason once."""
-        if self._logged_reasons.is_new(f"{log_event}: {reason}"):
+        if self._logged_reasons.add_if_new(f"{log_event}: {reason}"):
             log.warning(log_event, kind=self.kind, error=reason)
         jitter = uniform(1, 1.2)  # noqa: S311 - no secret
-        self._resume_at = monotonic() + jitter * self._backoff.next_pause()
+        self._resume_at = monotonic() + jitter * self._backoff.next_delay()
         self._source.request_read()

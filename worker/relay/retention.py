@@ -5,13 +5,13 @@ from contextlib import suppress
 from time import monotonic
 
 from persistence.engine.errors import PersistenceError
-from persistence.operations.audit import OLD_ENTRIES
-from persistence.operations.processes import KEPT, OLD_PROCESSES
-from persistence.operations.retention import OLD_LETTERS, OLD_OPERATIONS
-from persistence.operations.senders import OLD_SENDERS
+from persistence.operations.audit import AUDIT_RETENTION
+from persistence.operations.processes import PROCESS_RETENTION, PROCESS_RETENTION_DAYS
+from persistence.operations.retention import DEAD_LETTER_RETENTION, OPERATION_RETENTION
+from persistence.operations.senders import SENDER_RETENTION
 from persistence.relay import RelaySession
-from persistence.retention import OLD_COMMANDS, Doubt, Ending
-from worker.consumer.error_texts import reason_of
+from persistence.retention import INBOX_PURGE_RULE, ClockSuspicion, PurgeRule
+from worker.consumer.error_texts import error_reason
 from worker.runtime.logger import log
 from worker.settings import Settings
 
@@ -19,14 +19,14 @@ PURGE_INTERVAL_SECONDS = 60.0
 PURGE_RETRY_SECONDS = 3600.0  # after an error, or after a doubt about the clock
 
 
-def retention_days(settings: Settings) -> dict[Ending, float]:
+def retention_days(settings: Settings) -> dict[PurgeRule, float]:
     """Return the retention of each table that has one, apart from the inbox."""
     days = {
-        OLD_LETTERS: settings.dead_letter_retention_days,
-        OLD_ENTRIES: settings.audit_retention_days,
-        OLD_OPERATIONS: settings.audit_retention_days,
-        OLD_SENDERS: settings.audit_retention_days,
-        OLD_PROCESSES: KEPT,
+        DEAD_LETTER_RETENTION: settings.dead_letter_retention_days,
+        AUDIT_RETENTION: settings.audit_retention_days,
+        OPERATION_RETENTION: settings.audit_retention_days,
+        SENDER_RETENTION: settings.audit_retention_days,
+        PROCESS_RETENTION: PROCESS_RETENTION_DAYS,
     }
     return {old_rows: limit for old_rows, limit in days.items() if limit is not None}
 
@@ -48,7 +48,7 @@ class Purger:
         self,
         open_session: Callable[[], RelaySession],
         inbox_days: float,
-        other_days: Mapping[Ending, float],
+        other_days: Mapping[PurgeRule, float],
     ) -> None:
         self._open_session = open_session
         self._inbox_days = inbox_days
@@ -59,13 +59,13 @@ class Purger:
 
     def purge(self, session: RelaySession) -> float:
         """Delete a batch of each table, of the inbox on `session`; return the seconds to wait."""
-        doubt = session.why_not_purge(self._inbox_days)
+        doubt = session.check_clock_before_purge(self._inbox_days)
         if doubt is None:
             self._doubt_logged_at = None
         elif not self._has_expired(doubt):
             self._log_hourly(doubt)
             return PURGE_INTERVAL_SECONDS
-        inbox_has_more = session.purge(OLD_COMMANDS, self._inbox_days) == OLD_COMMANDS.limit
+        inbox_has_more = session.purge(INBOX_PURGE_RULE, self._inbox_days) == INBOX_PURGE_RULE.limit
         others_have_more = self._purge_other_tables()
         return 0 if inbox_has_more or others_have_more else PURGE_INTERVAL_SECONDS
 
@@ -77,12 +77,12 @@ class Purger:
             with suppress(PersistenceError), session:
                 pass
 
-    def _has_expired(self, doubt: Doubt) -> bool:
-        if not doubt.passes or self._doubt_logged_at is None:
+    def _has_expired(self, doubt: ClockSuspicion) -> bool:
+        if not doubt.is_temporary or self._doubt_logged_at is None:
             return False
         return monotonic() - self._doubt_logged_at > PURGE_RETRY_SECONDS
 
-    def _log_hourly(self, doubt: Doubt) -> None:
+    def _log_hourly(self, doubt: ClockSuspicion) -> None:
         logged_at = self._doubt_logged_at
         if logged_at is None or monotonic() - logged_at > PURGE_RETRY_SECONDS:
             self._doubt_logged_at = monotonic()
@@ -99,7 +99,9 @@ class Purger:
             except PersistenceError as error:
                 self._due_at[old_rows] = monotonic() + PURGE_RETRY_SECONDS
                 table = old_rows.statements[-1].table.name
-                log.error("old rows are not deleted for now", table=table, reason=reason_of(error))
+                log.error(
+                    "old rows are not deleted for now", table=table, reason=error_reason(error)
+                )
                 self.close()
                 return any_has_more
             has_more = deleted == old_rows.limit

@@ -6,13 +6,13 @@ from uuid import UUID, uuid5
 
 from domain.messages import CommandID, Event, EventID, Snapshot, SnapshotSent
 from persistence.messages.models import OutgoingMessage
-from persistence.operations.replays import Request
-from persistence.operations.snapshot_progress import Progress
+from persistence.operations.replays import SnapshotRequest
+from persistence.operations.snapshot_progress import SnapshotProgress
 from schemas.codec import Codec, EncodedEvent
-from schemas.json_body import compact
+from schemas.json_body import to_compact_json
 from schemas.message import EventSchema
 from worker.aggregate_entry import Aggregate
-from worker.amqp.wire import VERSION_HEADER
+from worker.amqp.wire import SCHEMA_VERSION_HEADER
 
 _SCHEMA_OF_REMOVED = EventSchema()
 
@@ -35,7 +35,7 @@ class SnapshotMessage(NamedTuple):
 class SnapshotMessages:
     """Builds the messages of one snapshot. A message that is built again has the same id."""
 
-    def __init__(self, codec: Codec, request: Request, command_id: UUID) -> None:
+    def __init__(self, codec: Codec, request: SnapshotRequest, command_id: UUID) -> None:
         self._codec = codec
         self._request = request
         self._command_id = command_id
@@ -44,21 +44,23 @@ class SnapshotMessages:
         self, aggregate: Aggregate, aggregate_id: UUID, state: Mapping[str, Any]
     ) -> SnapshotMessage:
         """Build the message with an aggregate's state. A project's classes may raise anything."""
-        assert aggregate.state  # Otherwise the snapshot would not have begun.
+        assert aggregate.snapshot_class  # Otherwise the snapshot would not have begun.
         version = state["version"]
         values = {name: state[name] for name in aggregate.view.__dataclass_fields__}
-        event = aggregate.state(**self._ids((aggregate.name, aggregate_id, version)), **values)
+        event = aggregate.snapshot_class(
+            **self._ids((aggregate.name, aggregate_id, version)), **values
+        )
         headers = _aggregate_headers(aggregate.name, aggregate_id, version)
         return self._message(event, self._codec.encode(event), headers)
 
     def of_removed(self, kind: str, aggregate_id: UUID, version: int) -> SnapshotMessage:
         """Build the message that tells the last version of a removed aggregate."""
         event = Snapshot(**self._ids((kind, aggregate_id, version)))
-        encoded = f"{kind}.Snapshot", 1, compact(_SCHEMA_OF_REMOVED.write(event))
+        encoded = f"{kind}.Snapshot", 1, to_compact_json(_SCHEMA_OF_REMOVED.write(event))
         headers = _aggregate_headers(kind, aggregate_id, version) | {"aggregate-removed": True}
         return self._message(event, encoded, headers)
 
-    def last(self, progress: Progress) -> SnapshotMessage:
+    def last(self, progress: SnapshotProgress) -> SnapshotMessage:
         """Build the message that ends the snapshot."""
         event = SnapshotSent(
             aggregates=progress.counts,
@@ -82,7 +84,7 @@ class SnapshotMessages:
             message_id=str(event.event_id),
             correlation_id=self._request.correlation_id,
             timestamp=int(event.timestamp.timestamp()),
-            headers={**self._request.headers, VERSION_HEADER: schema_version, **headers},
+            headers={**self._request.headers, SCHEMA_VERSION_HEADER: schema_version, **headers},
         )
         return SnapshotMessage(self._request.queue, message)
 

@@ -5,19 +5,19 @@ from typing import Any, NamedTuple
 from uuid import UUID
 
 from persistence.aggregates.load_errors import LoadFailure
-from persistence.aggregates.snapshot_pages import PageReader
+from persistence.aggregates.snapshot_pages import SnapshotPageReader
 from persistence.engine.database import Database
-from persistence.engine.errors import PersistenceError, Refused
-from persistence.operations.replays import Operations, Request
-from persistence.operations.snapshot_progress import Progress
+from persistence.engine.errors import PersistenceError, StatementRefused
+from persistence.operations.replays import OperationStore, SnapshotRequest
+from persistence.operations.snapshot_progress import SnapshotProgress
 from persistence.operations.states import DONE, STOPPED
 from persistence.relay import RelaySession
-from worker.amqp.storable import printable
+from worker.amqp.storable import to_storable_text
 from worker.component import Component
 from worker.relay.snapshot_messages import SnapshotMessage, SnapshotMessages
-from worker.relay.source import Sent, Settled
+from worker.relay.source import BrokerAnswers, Sent
 from worker.runtime.logger import log
-from worker.runtime.outage import Reasons
+from worker.runtime.outage import LoggedErrors
 
 PAGE_SIZE = 200  # Events wait while a page is read and published.
 REST_FACTOR = 3  # The pause after a page, in multiples of its time: commands need the CPU, too.
@@ -51,9 +51,9 @@ class SnapshotSource:
             connections=1,
             lock_timeout=LOCK_TIMEOUT_SECONDS,
         )
-        self._operations = Operations(self._database, settings.component_name)
+        self._operations = OperationStore(self._database, settings.component_name)
         self._aggregates = {aggregate.name: aggregate for aggregate in component.aggregates}
-        self._logged_errors = Reasons()
+        self._logged_errors = LoggedErrors()
         self._postponed_until: dict[int, float] = {}  # by the id of the operation
         self.next_read_at = 0.0
         # The snapshot of the last page, and the columns to store after the page is confirmed.
@@ -81,13 +81,15 @@ class SnapshotSource:
         try:
             return self._next_messages(request, progress, min(limit, PAGE_SIZE))
         except Exception as error:  # This release may lack a kind of aggregate, for example.
-            if isinstance(error, PersistenceError) and not isinstance(error, Refused):
+            if isinstance(error, PersistenceError) and not isinstance(error, StatementRefused):
                 self._postpone_snapshot(error)
             else:
                 self._stop(f"{type(error).__name__}: {error}")
             return []
 
-    def settle(self, session: RelaySession, sent: Sent[SnapshotMessage], seconds: float) -> Settled:
+    def settle(
+        self, session: RelaySession, sent: Sent[SnapshotMessage], seconds: float
+    ) -> BrokerAnswers:
         self.next_read_at = monotonic() + REST_FACTOR * seconds
         confirmed = sum(sending.confirmed for _, sending in sent)
         returned = sum(sending.returned for _, sending in sent)
@@ -97,7 +99,7 @@ class SnapshotSource:
             self._stop(f"The queue {self._queue} is full.")
         elif sent and confirmed == len(sent):
             self._store(self._columns_after_page)
-        return Settled(confirmed, undelivered=returned, refused=0, target=self._queue)
+        return BrokerAnswers(confirmed, undelivered=returned, refused=0, target=self._queue)
 
     def give_up(self, item: SnapshotMessage, reason: str) -> None:
         self._stop(reason)
@@ -106,12 +108,12 @@ class SnapshotSource:
         self._database.dispose()
 
     def _next_messages(
-        self, request: Request, progress: Progress, limit: int
+        self, request: SnapshotRequest, progress: SnapshotProgress, limit: int
     ) -> list[SnapshotMessage]:
         """Return the messages of the next page, or the last message of the snapshot."""
         builder = SnapshotMessages(self._component.codec, request, progress.command_id)
         page = _Page({}, [])
-        while progress.left and not (page.messages or page.skipped):
+        while progress.remaining_kinds and not (page.messages or page.skipped):
             page = self._read_page(builder, progress, limit)
             progress = progress.after_page(list(page.messages), page.skipped)
         self._columns_after_page = _columns(progress)
@@ -124,13 +126,15 @@ class SnapshotSource:
         self._columns_after_page["state"] = DONE
         return [builder.last(progress)]
 
-    def _read_page(self, builder: SnapshotMessages, progress: Progress, limit: int) -> _Page:
+    def _read_page(
+        self, builder: SnapshotMessages, progress: SnapshotProgress, limit: int
+    ) -> _Page:
         """Read the next aggregates, and skip those that cannot be loaded or encoded."""
-        kind = progress.left[0]
+        kind = progress.remaining_kinds[0]
         aggregate = self._aggregates[kind]
         name = self._component.settings.component_name
         fields = list(aggregate.view.__dataclass_fields__)
-        reader = PageReader(self._database, name, kind, aggregate.mapping, fields)
+        reader = SnapshotPageReader(self._database, name, kind, aggregate.mapping, fields)
         states, removed_versions, failures = reader.read(progress.last_id, limit)
         messages = {}
         for aggregate_id, version in removed_versions.items():
@@ -158,7 +162,7 @@ class SnapshotSource:
     def _stop(self, reason: str) -> None:
         log_event = "a snapshot was stopped; `dead operations` has the reason"
         log.warning(log_event, operation=self._operation_id)
-        self._store({"state": STOPPED, "reason": printable(reason)})
+        self._store({"state": STOPPED, "reason": to_storable_text(reason)})
 
     def _store(self, columns: dict[str, Any]) -> None:
         """Update the row of the snapshot. If that fails, the page is published again."""
@@ -184,11 +188,11 @@ class SnapshotSource:
         self._log_once(error)
 
     def _log_once(self, error: Exception) -> None:
-        if self._logged_errors.is_new(str(error)):
+        if self._logged_errors.add_if_new(str(error)):
             log.warning("snapshots wait for the database", error=str(error))
 
 
-def _columns(progress: Progress) -> dict[str, Any]:
+def _columns(progress: SnapshotProgress) -> dict[str, Any]:
     """Return the columns of the table `operations` that record this progress."""
     sent = sum(progress.counts.values())
     skipped = sum(progress.skipped.values())

@@ -5,7 +5,7 @@ from typing import Any, NamedTuple, Protocol, TypeVar
 
 from persistence.messages.models import OutgoingMessage
 from persistence.relay import RelaySession
-from worker.amqp.publisher import Sending
+from worker.amqp.publisher import PublishStatus
 
 
 class Publishable(Protocol):
@@ -27,10 +27,12 @@ class Publishable(Protocol):
 
 
 Item = TypeVar("Item", bound=Publishable)
-Sent = list[tuple[Item, Sending]]  # Messages with the broker's answers, in the order of publishing.
+Sent = list[
+    tuple[Item, PublishStatus]
+]  # Messages with the broker's answers, in the order of publishing.
 
 
-class Settled(NamedTuple):
+class BrokerAnswers(NamedTuple):
     """The result of a published batch.
 
     Attributes:
@@ -62,7 +64,7 @@ class Source(Protocol[Item]):
     def read(self, session: RelaySession, limit: int) -> Sequence[Item]:
         """Return the next messages. They are returned again until `settle` has recorded them."""
 
-    def settle(self, session: RelaySession, sent: Sent[Item], seconds: float) -> Settled:
+    def settle(self, session: RelaySession, sent: Sent[Item], seconds: float) -> BrokerAnswers:
         """Record the broker's answers to a batch that was published `seconds` ago."""
 
     def give_up(self, item: Item, reason: str) -> None:

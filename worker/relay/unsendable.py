@@ -8,13 +8,15 @@ from persistence.messages.dead_letters import UNSENDABLE
 from persistence.outbox_rows import OutboxRow
 from persistence.unit_of_work import UnitOfWork
 from schemas.codec import uuid_or_none
-from worker.amqp.storable import printable
+from worker.amqp.storable import to_storable_text
 from worker.amqp.wire import CAUSATION_HEADER
 from worker.component import Component
-from worker.consumer.log_lines import line_about_outgoing
+from worker.consumer.log_lines import outgoing_log_line
 from worker.runtime.logger import log
 
-SENT_AS = "sent-as"  # A property of the dead letter: `event` or `reply`. A command has none.
+SENT_AS_PROPERTY = (
+    "sent-as"  # A property of the dead letter: `event` or `reply`. A command has none.
+)
 
 
 def give_up_message(component: Component, row: OutboxRow, kind: str, reason: str) -> bool:
@@ -22,36 +24,38 @@ def give_up_message(component: Component, row: OutboxRow, kind: str, reason: str
     body = row.message.body.encode(errors="surrogatepass")
     dead_letter = models.DeadLetter(
         kind=UNSENDABLE,
-        reason=printable(reason),
+        reason=to_storable_text(reason),
         command=models.StoredCommand(body, _stored_properties(row, kind)),
         command_id=uuid_or_none(row.headers.get(CAUSATION_HEADER)),
         type=row.message.type,
     )
     with component.unit_of_work() as unit:
-        if not unit.outbox.remove([row.id]):
+        if not unit.outbox.delete_by_ids([row.id]):
             return False
         unit.dead_letters.add(dead_letter)
         unit.commit()
     log_event = f"this {kind} cannot be sent and is set aside"
     short_reason = reason.partition(":")[0]  # The rest may contain a sender's data.
-    log.error(**line_about_outgoing(component, row, log_event, reason=short_reason))
+    log.error(**outgoing_log_line(component, row, log_event, reason=short_reason))
     return True
 
 
-def put_back(unit: UnitOfWork, type: str, body: bytes, properties: dict[str, Any]) -> None:
+def return_to_outbox(unit: UnitOfWork, type: str, body: bytes, properties: dict[str, Any]) -> None:
     """Add the message of such a dead letter to the outbox again."""
-    message = models.OutgoingMessage.restored({**properties, "type": type, "body": body.decode()})
+    message = models.OutgoingMessage.from_stored(
+        {**properties, "type": type, "body": body.decode()}
+    )
     aggregate_id = uuid_or_none(properties["aggregate_id"])
     unit.outbox.add(message, reply_to=properties["reply_to"], aggregate_id=aggregate_id)
 
 
 def _stored_properties(row: OutboxRow, kind: str) -> dict[str, Any]:
     message = row.message
-    properties = {SENT_AS: kind, **message._asdict(), "reply_to": row.reply_to}
+    properties = {SENT_AS_PROPERTY: kind, **message._asdict(), "reply_to": row.reply_to}
     properties["aggregate_id"] = row.aggregate_id and str(row.aggregate_id)
     del properties["type"], properties["body"]  # A dead letter has columns for them.
     try:
         json.dumps(message.headers, allow_nan=False)
     except (ValueError, RecursionError):  # JSON cannot express them, such as an infinite number.
-        properties["headers"] = printable(message.headers)
+        properties["headers"] = to_storable_text(message.headers)
     return properties

@@ -30,10 +30,12 @@ class Activity:
     uses_token: bool = False  # whether it holds the broker's token while it is subscribed
     intake: HeldDeliveries | None = None  # the subscription to the command queue
     last_batch_at: float = 0.0  # monotonic time
-    busy: float = 0.0  # wall-clock time spent on batches since the start
-    computed: float = 0.0  # the main thread's CPU time in those batches
+    busy_seconds: float = 0.0  # wall-clock time spent on batches since the start
+    cpu_seconds: float = 0.0  # the main thread's CPU time in those batches
     command: UUID | None = None  # the command whose handler is running
-    hanging: set[UUID] = field(default_factory=set)  # commands whose handlers hung before
+    previously_hung_commands: set[UUID] = field(
+        default_factory=set
+    )  # commands whose handlers hung before
     crash_counts: CrashCounts = field(default_factory=CrashCounts)
 
     @contextmanager
@@ -48,15 +50,15 @@ class Activity:
     def note_batch(self, seconds: float, cpu_seconds: float) -> None:
         """Record the wall-clock time and the CPU time of a finished batch."""
         self.last_batch_at = monotonic()
-        self.busy += seconds
-        self.computed += cpu_seconds
+        self.busy_seconds += seconds
+        self.cpu_seconds += cpu_seconds
 
-    def held(self) -> int:
+    def count_unacknowledged(self) -> int:
         """Return the number of unacknowledged deliveries."""
         intake = self.intake  # Read once: the main thread may set it to None.
         return 0 if intake is None else intake.held
 
-    def held_for(self) -> float:
+    def seconds_without_progress(self) -> float:
         """Return the seconds for which deliveries have been waiting without any batch finishing."""
         intake = self.intake
         oldest = None if intake is None else intake.oldest

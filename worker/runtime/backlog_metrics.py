@@ -9,12 +9,14 @@ from prometheus_client import Metric
 from prometheus_client.registry import Collector
 
 from persistence.engine.database import Database
-from persistence.engine.errors import PersistenceError, TooSlow
-from persistence.operations.backlog import Backlog, backlog
+from persistence.engine.errors import PersistenceError, StatementTimeout
+from persistence.operations.backlog import Backlog, read_backlog
 from persistence.operations.processes import ROLES, STATES
 from worker.runtime.metric_family import build_metric_family
 
-BACKLOG_DEADLINE = 2.0  # for each query; Prometheus allows ten seconds for the whole scrape
+BACKLOG_QUERY_TIMEOUT_SECONDS = (
+    2.0  # for each query; Prometheus allows ten seconds for the whole scrape
+)
 CONCURRENT_SCRAPE_WAIT_SECONDS = 1.0
 
 
@@ -93,8 +95,8 @@ class BacklogMetrics(Collector):
         if not self._query_lock.acquire(timeout=CONCURRENT_SCRAPE_WAIT_SECONDS):
             return None, False
         try:
-            return backlog(self._database, self._component), True
-        except TooSlow:
+            return read_backlog(self._database, self._component), True
+        except StatementTimeout:
             # Counting is slow while a long transaction, such as a backup, keeps deleted rows from
             # being vacuumed. That must not trigger an alert.
             return None, True

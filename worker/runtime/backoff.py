@@ -4,7 +4,7 @@ from collections.abc import Callable
 from random import uniform
 from typing import TypeVar
 
-from worker.runtime.outage import Outage
+from worker.runtime.outage import OutageTracker
 
 T = TypeVar("T")
 ExceptionTypes = type[Exception] | tuple[type[Exception], ...]
@@ -22,7 +22,7 @@ class Backoff:
         self._jitter_seconds = jitter_seconds
         self._next_delay_seconds = initial_seconds
 
-    def next_pause(self) -> float:
+    def next_delay(self) -> float:
         """Return the seconds to wait before the next retry, and double the delay after that."""
         delay = self._next_delay_seconds
         self._next_delay_seconds = min(2 * delay, self._max_seconds)
@@ -33,11 +33,11 @@ class Backoff:
         self._next_delay_seconds = self._initial_seconds
 
 
-class Patience(Backoff):
+class OutageRetrier(Backoff):
     """Retries an operation, with backoff and without limit, until an outage is over."""
 
     def __init__(
-        self, outage: Outage, retry_on: ExceptionTypes, sleep: Callable[[float], None]
+        self, outage: OutageTracker, retry_on: ExceptionTypes, sleep: Callable[[float], None]
     ) -> None:
         """Create the retry loop.
 
@@ -49,7 +49,7 @@ class Patience(Backoff):
         super().__init__(initial_seconds=0.1, max_seconds=5.0, jitter_seconds=0.2)
         self._outage = outage
         self._retry_on = retry_on
-        self._wait = sleep
+        self._sleep = sleep
 
     def __call__(self, operation: Callable[[], T]) -> T:
         """Call the operation until it succeeds, and return its result."""
@@ -57,10 +57,10 @@ class Patience(Backoff):
             try:
                 result = operation()
             except self._retry_on as error:
-                self.lost(error)
-                self._wait(self.next_pause())
+                self.record_failure(error)
+                self._sleep(self.next_delay())
             else:
-                self.back()
+                self.record_recovery()
                 return result
 
     @property
@@ -68,11 +68,11 @@ class Patience(Backoff):
         """The duration of the current outage, or 0 if there is none."""
         return self._outage.seconds
 
-    def lost(self, error: Exception) -> None:
+    def record_failure(self, error: Exception) -> None:
         """Record a failed attempt. The first one starts the outage."""
-        self._outage.lost(error)
+        self._outage.record_failure(error)
 
-    def back(self) -> None:
+    def record_recovery(self) -> None:
         """Record a successful attempt, which ends the outage and resets the backoff."""
-        self._outage.back()
+        self._outage.record_recovery()
         self.reset()

@@ -21,7 +21,7 @@ class BrokerUnavailable(Exception):
         self.code = code
 
 
-class NotAnswered(BrokerUnavailable):
+class ManagementApiError(BrokerUnavailable):
     """A request to RabbitMQ's management API failed. `code` is the HTTP status, if there is one."""
 
 
@@ -41,11 +41,11 @@ class NotReplayable(UserError):
     """A dead letter cannot be replayed. The message gives the reason."""
 
 
-class Missing(UserError):
+class ItemNotFound(UserError):
     """An item that the user asked for, such as a dead letter, does not exist."""
 
 
-class Unusable(UserError):
+class InvalidInput(UserError):
     """The user's input is invalid. The message gives the reason."""
 
 
@@ -57,5 +57,5 @@ class Quit(Exception):
         self.__cause__ = error
 
 
-class Stopped(Exception):
+class StopRequested(Exception):
     """A wait was interrupted, because the process was asked to stop."""

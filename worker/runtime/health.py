@@ -7,13 +7,13 @@ from typing import Protocol
 
 from persistence.config.project import program
 from persistence.engine.database import Database
-from persistence.engine.errors import Conflict, DatabaseBehind, PersistenceError
+from persistence.engine.errors import PersistenceError, SchemaOutdated, TransactionConflict
 from persistence.operations.processes import ACTIVE, NO_BROKER, WAITING_TO_TAKE_OVER
 from persistence.schema.migrating import check_schema
-from persistence.write_probe import require_write
+from persistence.write_probe import check_database_writable
 from worker.runtime.activity import Activity
 from worker.runtime.metrics import Metrics
-from worker.runtime.outage import Outage
+from worker.runtime.outage import OutageTracker
 
 # RabbitMQ checks twice in each heartbeat interval, and sends a heartbeat if it has sent nothing
 # since the last check. So a healthy connection is silent for one interval at most.
@@ -35,7 +35,7 @@ class BrokerConnectionState(Protocol):
         """Whether the broker blocks publishing, because of a memory or disk alarm."""
 
     @property
-    def heard(self) -> float:
+    def last_received_at(self) -> float:
         """The monotonic time at which data last arrived from the broker."""
 
 
@@ -60,99 +60,99 @@ class Health:
             metrics: The process's metrics, which get gauges for the broker connection.
         """
         self.metrics = metrics or Metrics()
-        self.metrics.ask_gauge(
+        self.metrics.add_callback_gauge(
             "broker_connected",
             "1 while there is a connection to the broker.",
             self._read_connected_gauge,
         )
-        self.metrics.ask_gauge(
+        self.metrics.add_callback_gauge(
             "broker_blocked",
             "1 while the broker blocks publishing.",
             lambda: bool(self._broker and self._broker.blocked),
         )
-        self.trouble: str | None = None
-        self.serving = False
-        self.ticked = monotonic()
+        self.not_ready_reason: str | None = None
+        self.is_serving = False
+        self.last_tick_at = monotonic()
         self.activity = Activity()
-        self.broker_outage = Outage("the broker")
+        self.broker_outage = OutageTracker("the broker")
         self._is_standby = False
         self._broker: BrokerConnectionState | None = None
         self._database = database
         self._heartbeat_seconds = heartbeat
         self._database_check_lock = Lock()
-        self._database_outage = Outage("the database", "is not usable", "is usable again")
+        self._database_outage = OutageTracker("the database", "is not usable", "is usable again")
 
     def tick(self) -> None:
         """Record that the main loop is running, and log the summary if it is due."""
-        self.ticked = monotonic()
-        self.metrics.summary.tell_in_time()
+        self.last_tick_at = monotonic()
+        self.metrics.summary.log_if_due()
 
-    def working(self, is_serving: bool) -> None:
+    def set_serving(self, is_serving: bool) -> None:
         """Record whether the process is connected to the broker and consuming or relaying."""
         self.tick()
-        self.serving = is_serving
+        self.is_serving = is_serving
         self._is_standby = False
 
-    def standing_by(self, *, connected: bool = False) -> None:
+    def set_standby(self, *, connected: bool = False) -> None:
         """Record that another process is the active one.
 
         A standby is ready without a broker connection. Pass `connected` if it keeps one.
         """
-        self.working(True)
+        self.set_serving(True)
         self._is_standby = True
         if not connected:
             self._broker = None
 
-    def connected(self, broker: BrokerConnectionState) -> None:
+    def record_connection(self, broker: BrokerConnectionState) -> None:
         """Record a new broker connection, and count it if it replaces an earlier one."""
         if self._broker:
             self.metrics.reconnects.inc()
         self._broker = broker
 
     @property
-    def has_broker(self) -> bool:
+    def is_active(self) -> bool:
         """Whether this is the active consumer or relay, and its main loop is running."""
-        return self.serving and not self._is_standby and not self.why_not_live()
+        return self.is_serving and not self._is_standby and not self.why_not_live()
 
     def states(self) -> dict[str, float]:
         """Return the process's current states, each with the seconds it is known to have lasted."""
         states = {}
-        if self.serving and not self._is_standby:
+        if self.is_serving and not self._is_standby:
             states[ACTIVE] = 0.0
-        blocked_seconds = monotonic() - self.ticked
-        if self.serving and blocked_seconds > STUCK_AFTER_SECONDS:
+        blocked_seconds = monotonic() - self.last_tick_at
+        if self.is_serving and blocked_seconds > STUCK_AFTER_SECONDS:
             command_id = self.activity.command
             where = f"in command {command_id}" if command_id else "(probably at a lock)"
             states[f"stuck {where}"] = blocked_seconds
-        elif self.trouble and self.trouble.startswith(WAITING_TO_TAKE_OVER):
+        elif self.not_ready_reason and self.not_ready_reason.startswith(WAITING_TO_TAKE_OVER):
             states[WAITING_TO_TAKE_OVER] = 0.0
-        elif self.trouble:
-            without_server_message = self.trouble.partition(": ")[0]
+        elif self.not_ready_reason:
+            without_server_message = self.not_ready_reason.partition(": ")[0]
             states[f"held up ({without_server_message})"] = 0.0
-        elif (idle_seconds := self.activity.held_for()) > NO_PROGRESS_AFTER_SECONDS:
+        elif (idle_seconds := self.activity.seconds_without_progress()) > NO_PROGRESS_AFTER_SECONDS:
             states["holding messages without settling any"] = idle_seconds
-        elif not self.serving and (outage_seconds := self.broker_outage.seconds):
+        elif not self.is_serving and (outage_seconds := self.broker_outage.seconds):
             states[NO_BROKER] = outage_seconds
         return states
 
     def why_not_live(self) -> str | None:
         """Return the reason why the liveness check fails, or None if the main loop is running."""
-        blocked_seconds = monotonic() - self.ticked
+        blocked_seconds = monotonic() - self.last_tick_at
         if blocked_seconds > self._heartbeat_seconds:
             return f"the main loop is silent for {blocked_seconds:.0f} s"
         return None
 
     def why_not_ready(self) -> str | None:
         """Return the reasons why the readiness check fails, one on each line, or None if ready."""
-        database_problem = self.database_trouble()
+        database_problem = self.find_database_problem()
         broker_problem = None
-        if self.serving:
+        if self.is_serving:
             broker_problem = self._check_broker_connection()
         elif self.broker_outage.seconds or not database_problem:
             # The process connects only once the database works. Until then, the broker's state is
             # unknown.
             broker_problem = "not connected to the broker"
-        reasons = [broker_problem, self.trouble, database_problem, self.why_not_live()]
+        reasons = [broker_problem, self.not_ready_reason, database_problem, self.why_not_live()]
         lines = [" ".join(reason.splitlines()) for reason in reasons if reason]
         return "\n".join(lines) or None
 
@@ -162,7 +162,7 @@ class Health:
         if not broker:
             return None
         # Measured up to the last tick, because a busy main loop has not read the newest data yet.
-        silent_seconds = self.ticked - broker.heard
+        silent_seconds = self.last_tick_at - broker.last_received_at
         if silent_seconds > MAX_BROKER_SILENCE_IN_HEARTBEATS * self._heartbeat_seconds:
             return f"the broker is silent for {silent_seconds:.0f} s"
         if broker.blocked:
@@ -175,23 +175,25 @@ class Health:
             return None
         return float(self._broker is not None and self._broker.is_open)
 
-    def database_trouble(self) -> str | None:
+    def find_database_problem(self) -> str | None:
         """Check the schema and try a write. Return a description of the problem, or None."""
         # One check runs at a time. Others give up soon, as each occupies a slot of the HTTP server.
         if not self._database_check_lock.acquire(timeout=DATABASE_CHECK_LOCK_TIMEOUT_SECONDS):
             return "the database has not answered for more than a second"
         try:
             check_schema(self._database)
-            with suppress(Conflict):  # Others are writing. The main loop reports locks that matter.
-                require_write(self._database)
+            with suppress(
+                TransactionConflict
+            ):  # Others are writing. The main loop reports locks that matter.
+                check_database_writable(self._database)
         except PersistenceError as error:
             self._database.dispose()  # The problem may be limited to this session.
-            self._database_outage.lost(error)
-            if isinstance(error, DatabaseBehind):
+            self._database_outage.record_failure(error)
+            if isinstance(error, SchemaOutdated):
                 return f"the database is not usable until `{program()} migrate` has run: {error}"
             return f"the database is not usable: {error}"
         else:
-            self._database_outage.back()
+            self._database_outage.record_recovery()
             return None
         finally:
             self._database_check_lock.release()

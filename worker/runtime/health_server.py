@@ -25,7 +25,7 @@ class HealthServer(ThreadingHTTPServer):
     """Serves health checks and metrics. Closes the oldest connections, so probes always get in."""
 
     def __init__(self, health: "Health", host: str, port: int) -> None:
-        self.socket = listen(host, port)
+        self.socket = open_listening_socket(host, port)
         BaseServer.__init__(self, self.socket.getsockname(), _HealthRequestHandler)
         self.health = health
         # Limits the requests that may wait for the database. `/livez` needs no slot.
@@ -110,7 +110,7 @@ def strip_server_messages(reasons: str | None) -> str | None:
     return "\n".join(reason.partition(": ")[0] for reason in reasons.splitlines())
 
 
-def listen(host: str, port: int) -> socket.socket:
+def open_listening_socket(host: str, port: int) -> socket.socket:
     """Open a listening socket, dual-stack if possible. Raises `OSError` if the port is in use."""
     family = socket.AF_INET6 if ":" in host else socket.AF_INET
     is_dual_stack = family == socket.AF_INET6 and socket.has_dualstack_ipv6()
@@ -118,7 +118,7 @@ def listen(host: str, port: int) -> socket.socket:
     return socket.create_server(address, family=family, dualstack_ipv6=is_dual_stack)
 
 
-def serve(health: "Health", host: str, port: int) -> HealthServer:
+def start_health_server(health: "Health", host: str, port: int) -> HealthServer:
     """Start the health server in a daemon thread. Raises `OSError` if the port is in use."""
     server = HealthServer(health, host, port)
     Thread(target=server.serve_forever, name="health", daemon=True).start()

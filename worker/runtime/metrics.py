@@ -11,7 +11,7 @@ from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, Histo
 from prometheus_client.registry import Collector
 
 from persistence.messages.dead_letters import UNSENDABLE
-from persistence.messages.results import ENDINGS
+from persistence.messages.results import COMMAND_RESULTS
 from worker.runtime.metric_family import (
     METRIC_PREFIX,
     MetricFamilyType,
@@ -19,7 +19,7 @@ from worker.runtime.metric_family import (
     build_metric_family,
 )
 from worker.runtime.output import count_dropped_lines
-from worker.runtime.summary import Summary
+from worker.runtime.summary import ThroughputSummary
 
 MetricReader = Callable[[], MetricValue | None]
 
@@ -53,7 +53,7 @@ class Metrics(Collector):
         self._inner_registry = CollectorRegistry()  # `collect` adds the component label to these.
         self.registry = CollectorRegistry()
         self.registry.register(self)
-        self.summary = Summary()
+        self.summary = ThroughputSummary()
         self._common_labels = {"component": component}
         self._callback_metrics: list[_CallbackMetric] = []
         self._command_types = frozenset(types)
@@ -64,23 +64,23 @@ class Metrics(Collector):
             "commands",
             "Commands settled, by type and ending.",
             type=[*types, UNKNOWN_COMMAND_TYPE],
-            ending=ENDINGS,
+            ending=COMMAND_RESULTS,
         )
-        self.senders = counter(
+        self.commands_by_sender = counter(
             "commands_by_sender",
             "Commands by type, version and sender.",
             type=(),
             version=(),
             sender=(),
         )
-        self.batches = histogram(
+        self.batch_seconds = histogram(
             "batch_seconds", "Time from the start of a batch to its acknowledgement."
         )
         self.batch_commands = histogram(
             "batch_commands", "Commands settled by a batch.", buckets=_BATCH_SIZE_BUCKETS
         )
-        self.ages = CommandAgeHistogram()
-        self.add(self.ages)
+        self.command_ages = CommandAgeHistogram()
+        self.add_collector(self.command_ages)
         self.published = counter(
             "published", "Messages confirmed by the broker.", kind=OUTGOING_MESSAGE_KINDS
         )
@@ -91,7 +91,7 @@ class Metrics(Collector):
             "unsendable", f"Messages set aside as {UNSENDABLE}.", kind=OUTGOING_MESSAGE_KINDS
         )
         self.reconnects = counter("broker_reconnects", "Connections to the broker after the first.")
-        self.ask_counter(
+        self.add_callback_counter(
             "log_lines_dropped", "Lines that could not be written.", count_dropped_lines
         )
 
@@ -105,27 +105,27 @@ class Metrics(Collector):
                 counter.labels(*label_values)
         return counter
 
-    def settled(self, command_type: str | None, result: str, count: int) -> None:
+    def count_commands(self, command_type: str | None, result: str, count: int) -> None:
         """Count commands of one type that ended with one result."""
         if command_type not in self._command_types:
             command_type = UNKNOWN_COMMAND_TYPE
         self._commands_counter.labels(command_type, result).inc(count)
 
-    def ask_gauge(
+    def add_callback_gauge(
         self, name: str, description: str, read_value: MetricReader, label: str = ""
     ) -> None:
         """Add a gauge that calls `read_value` at each scrape. It is omitted if that gives None."""
         metric = _CallbackMetric(GaugeMetricFamily, name, description, read_value, label)
         self._callback_metrics.append(metric)
 
-    def ask_counter(
+    def add_callback_counter(
         self, name: str, description: str, read_value: MetricReader, label: str = ""
     ) -> None:
         """Add a counter that calls `read_value` at each scrape, for a count kept elsewhere."""
         metric = _CallbackMetric(CounterMetricFamily, name, description, read_value, label)
         self._callback_metrics.append(metric)
 
-    def add(self, collector: Collector) -> None:
+    def add_collector(self, collector: Collector) -> None:
         """Export another collector's metrics too, with the component label."""
         self._inner_registry.register(collector)
 

@@ -6,10 +6,10 @@ from time import monotonic
 from worker.runtime.logger import log
 
 
-class Reasons(set[str]):
+class LoggedErrors(set[str]):
     """The error messages that were already logged, kept so that each is logged only once."""
 
-    def is_new(self, reason: str) -> bool:
+    def add_if_new(self, reason: str) -> bool:
         """Remember an error message, and return whether it was unknown until now.
 
         Digits are ignored: another port, time or process id does not make a new error.
@@ -19,7 +19,7 @@ class Reasons(set[str]):
         return len(self) > count_before
 
 
-class Outage:
+class OutageTracker:
     """Tracks whether a service is down. Logs each distinct error once, and then the recovery."""
 
     def __init__(
@@ -29,7 +29,7 @@ class Outage:
         self._service = service
         self._down_text = down_text
         self._recovered_text = recovered_text
-        self._logged_errors = Reasons()
+        self._logged_errors = LoggedErrors()
         self._started_at = 0.0
 
     @property
@@ -37,17 +37,17 @@ class Outage:
         """The duration of the current outage, or 0 if the service is up."""
         return monotonic() - self._started_at if self._logged_errors else 0.0
 
-    def lost(self, error: Exception) -> None:
+    def record_failure(self, error: Exception) -> None:
         """Record a failure. The first one starts the outage."""
         if self._logged_errors:
             event = f"{self._service} still {self._down_text}"
         else:
             event = f"{self._service} {self._down_text}"
             self._started_at = monotonic()
-        if self._logged_errors.is_new(str(error)):
+        if self._logged_errors.add_if_new(str(error)):
             log.warning(event, error=str(error))
 
-    def back(self) -> None:
+    def record_recovery(self) -> None:
         """Record a success, which ends the outage if there is one."""
         if self._logged_errors:
             log.info(f"{self._service} {self._recovered_text}", seconds=round(self.seconds, 1))

@@ -87,7 +87,7 @@ class BackgroundWriter(io.FileIO):
                 remaining = remaining[written:]
 
 
-def take_over(*, output: bool) -> None:
+def make_output_nonblocking(*, include_stdout: bool) -> None:
     """Replace standard error, and optionally standard output, with a stream that never blocks.
 
     Replace standard output only if it serves as a log. A result that the user asked for must not
@@ -95,7 +95,7 @@ def take_over(*, output: bool) -> None:
     """
     _fill_closed_standard_descriptors()
     sys.stderr = _open_background_stream(STDERR_FD, sys.stderr)
-    if output:
+    if include_stdout:
         sys.stdout = _open_background_stream(STDOUT_FD, sys.stdout)
     atexit.register(flush_output)
 
@@ -124,7 +124,7 @@ def flush_output() -> None:
         sleep(FLUSH_POLL_SECONDS)
 
 
-def leave(code: int) -> NoReturn:
+def exit_immediately(code: int) -> NoReturn:
     """Flush the buffered output, and exit without waiting for threads or running exit handlers."""
     flush_output()
     os._exit(code)

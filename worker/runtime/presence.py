@@ -12,17 +12,25 @@ from uuid import UUID
 
 from persistence.config.project import release
 from persistence.engine.database import Database
-from persistence.engine.errors import PersistenceError, StorageUnavailable
+from persistence.engine.errors import DatabaseUnavailable, PersistenceError
 from persistence.operations import processes
-from persistence.operations.processes import ACTIVE, INTERVAL, LATE, Sign, Span, note_hung, say
+from persistence.operations.processes import (
+    ACTIVE,
+    STATUS_INTERVAL_SECONDS,
+    STATUS_OVERDUE_SECONDS,
+    ConditionPeriod,
+    StatusReport,
+    record_hung_command,
+    store_status_report,
+)
 from worker.runtime.activity import Activity
 from worker.runtime.logger import log
-from worker.runtime.outage import Reasons
+from worker.runtime.outage import LoggedErrors
 
 STATE_POLL_SECONDS = 0.5
 MIN_RECORDED_STATE_SECONDS = 2.0  # Shorter states are left out of the history.
 MAX_PAST_STATES = 100
-DEADLINE = 1.0  # for writing one status report
+STATUS_WRITE_TIMEOUT_SECONDS = 1.0  # for writing one status report
 FINAL_WRITE_WAIT_SECONDS = 2.0  # how long an exiting process waits for the database
 
 
@@ -42,7 +50,7 @@ class _LoadSample(NamedTuple):
     cpu_seconds: float
 
 
-class Presence(Thread):
+class StatusReporter(Thread):
     """A thread that writes the process's status to the database every few seconds.
 
     The main loop never waits for it.
@@ -77,7 +85,7 @@ class Presence(Thread):
         self._past_states: deque[_PastState] = deque(maxlen=MAX_PAST_STATES)
         self._last_write_error: PersistenceError | None = None
         self._last_load_sample = _LoadSample(monotonic(), 0.0, 0.0)
-        self._logged_errors = Reasons()
+        self._logged_errors = LoggedErrors()
         self._stop_requested = Event()
 
     def run(self) -> None:
@@ -90,13 +98,13 @@ class Presence(Thread):
             has_changed = states.keys() != self._state_start_times.keys()
             self._update_state_history(states)
             if has_changed or monotonic() >= next_report_at:
-                next_report_at = monotonic() + INTERVAL - STATE_POLL_SECONDS / 2
+                next_report_at = monotonic() + STATUS_INTERVAL_SECONDS - STATE_POLL_SECONDS / 2
                 self._try_write(lambda: self._write_status(version))
-            self._stop_requested.wait(min(STATE_POLL_SECONDS, INTERVAL))
+            self._stop_requested.wait(min(STATE_POLL_SECONDS, STATUS_INTERVAL_SECONDS))
         self._update_state_history({})
         self._try_write(lambda: self._write_status(version))
 
-    def leave(self) -> None:
+    def stop(self) -> None:
         """Stop the thread, and wait briefly for its final status report."""
         self._stop_requested.set()
         self.join(FINAL_WRITE_WAIT_SECONDS)
@@ -105,7 +113,7 @@ class Presence(Thread):
         """Record the command whose handler hangs, before the process is terminated."""
         process_id = self._activity.process_id
         self._write_before_exit(
-            lambda: note_hung(self._database, self._component, process_id, command)
+            lambda: record_hung_command(self._database, self._component, process_id, command)
         )
 
     def lower_crash_counts(self) -> None:
@@ -134,23 +142,25 @@ class Presence(Thread):
         """Write the process's states and its load since the previous report to the database."""
         now = monotonic()
         previous = self._last_load_sample
-        sample = _LoadSample(now, self._activity.busy, self._activity.computed)
+        sample = _LoadSample(now, self._activity.busy_seconds, self._activity.cpu_seconds)
         self._last_load_sample = sample
         busy_seconds = sample.busy_seconds - previous.busy_seconds
         cpu_seconds = sample.cpu_seconds - previous.cpu_seconds
 
         gaps = self._find_reporting_gaps(now)
         spans = [
-            Span(state.name, now - state.started_at, now - state.ended_at)
+            ConditionPeriod(state.name, now - state.started_at, now - state.ended_at)
             for state in (*self._past_states, *gaps)
         ]
-        spans += [Span(state, now - start) for state, start in self._state_start_times.items()]
+        spans += [
+            ConditionPeriod(state, now - start) for state, start in self._state_start_times.items()
+        ]
         has_problem = bool(self._state_start_times.keys() - {ACTIVE})
-        status = Sign(
+        status = StatusReport(
             *self._process_identity,
             version,
             is_active=ACTIVE in self._state_start_times,
-            held=self._activity.held(),
+            held=self._activity.count_unacknowledged(),
             busy=min(1.0, busy_seconds / (now - previous.taken_at)),
             waiting=max(0.0, 1 - cpu_seconds / busy_seconds) if busy_seconds else 0.0,
             spans=spans,
@@ -158,7 +168,7 @@ class Presence(Thread):
             has_stopped=self._stop_requested.is_set(),
             uses_token=self._activity.uses_token,
         )
-        say(self._database, self._component, status)
+        store_status_report(self._database, self._component, status)
         self._past_states += gaps
         self._last_report_at = now
 
@@ -167,9 +177,9 @@ class Presence(Thread):
 
         A database outage or a frozen process can only be reported afterwards.
         """
-        if now - self._last_report_at <= LATE:
+        if now - self._last_report_at <= STATUS_OVERDUE_SECONDS:
             return []
-        if isinstance(self._last_write_error, StorageUnavailable):
+        if isinstance(self._last_write_error, DatabaseUnavailable):
             return [_PastState(processes.NO_DATABASE, self._last_report_at, now)]
         if self._last_write_error is None:
             return [_PastState(processes.FROZEN, self._last_report_at, now)]
@@ -181,7 +191,7 @@ class Presence(Thread):
             write()
         except PersistenceError as error:
             self._last_write_error = error
-            if self._logged_errors.is_new(str(error)):
+            if self._logged_errors.add_if_new(str(error)):
                 # Only at debug level: the main thread warns about errors that affect its work.
                 log.debug("cannot write the status of this process", error=str(error))
         else:

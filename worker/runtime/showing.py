@@ -9,7 +9,7 @@ from enum import Enum
 from typing import Any
 from uuid import uuid4
 
-from persistence.config.masking import without_secrets
+from persistence.config.masking import mask_secrets
 
 # Characters that control a terminal, or hide or reorder text: DEL and C1 controls, line and
 # paragraph separators, bidirectional and invisible marks, tags, surrogates and noncharacters.
@@ -25,12 +25,12 @@ _UNSAFE_IN_JSON = re.compile(f"[{_UNSAFE_CHARACTER_RANGES}]")
 _MULTILINE_LOG_FIELDS = ("exception", "stacks", "traceback")
 
 
-def harmless(text: str) -> str:
+def escape_line(text: str) -> str:
     """Escape all control and invisible characters, so that the text is one printable line."""
     return _UNSAFE_IN_SINGLE_LINE.sub(_escape_character, text)
 
 
-def harmless_lines(text: str) -> str:
+def escape_multiline(text: str) -> str:
     """Escape control and invisible characters, but keep newlines and tabs."""
     return _UNSAFE_IN_MULTILINE.sub(_escape_character, text)
 
@@ -40,9 +40,9 @@ def _escape_character(match: re.Match[str]) -> str:
     return f"\\x{code_point:02x}" if code_point < 0x100 else f"\\u{code_point:04x}"
 
 
-def shown(value: Any) -> str:
+def format_masked(value: Any) -> str:
     """Format a value as one printable line with secrets masked. None becomes `-`."""
-    return "-" if value is None else harmless(without_secrets(str(value)))
+    return "-" if value is None else escape_line(mask_secrets(str(value)))
 
 
 def json_text(content: Any, indent: int | None = None) -> str:
@@ -82,15 +82,15 @@ def to_json_value(value: Any) -> Any:
         return value.isoformat()
     if isinstance(value, set | frozenset):
         # Imported here, because it imports marshmallow, which would slow down `--help`.
-        from schemas.fields.containers import sort_key  # noqa: PLC0415
+        from schemas.fields.containers import set_item_sort_key  # noqa: PLC0415
 
-        return sorted(value, key=sort_key)
+        return sorted(value, key=set_item_sort_key)
     if is_dataclass(value):
         return {field.name: getattr(value, field.name) for field in fields(value)}
     return str(value)
 
 
-def pretty(value: Any) -> str:
+def pretty_json(value: Any) -> str:
     """Format a value or a JSON string as indented JSON. Other strings are only escaped."""
     if not isinstance(value, str):
         return json_text(value, indent=2)
@@ -105,13 +105,13 @@ def pretty(value: Any) -> str:
         content = json.loads(value, parse_float=mark, parse_int=mark, parse_constant=mark)
         return re.sub(f'"{marker}([^"]*)"', r"\1", json_text(content, indent=2))
     except (ValueError, RecursionError):
-        return harmless_lines(value)
+        return escape_multiline(value)
 
 
 def sanitize_log_event(event: MutableMapping[str, Any]) -> MutableMapping[str, Any]:
     """Mask secrets and escape control characters in all fields of a log event, in place."""
     for name, value in event.items():
-        escape = harmless_lines if name in _MULTILINE_LOG_FIELDS else harmless
+        escape = escape_multiline if name in _MULTILINE_LOG_FIELDS else escape_line
         event[name] = _sanitize_recursively(value, escape)
     return event
 
@@ -126,4 +126,4 @@ def _sanitize_recursively(value: Any, escape: Callable[[str], str]) -> Any:
         }
     if isinstance(value, list | tuple | set):
         return [_sanitize_recursively(item, escape) for item in value]
-    return escape(without_secrets(str(value)))
+    return escape(mask_secrets(str(value)))

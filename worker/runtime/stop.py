@@ -9,8 +9,8 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from time import monotonic
 
-from worker.runtime.exceptions import Stopped
-from worker.runtime.output import leave
+from worker.runtime.exceptions import StopRequested
+from worker.runtime.output import exit_immediately
 
 SHUTDOWN_GRACE_SECONDS = 1.0  # for closing connections after the drain
 PR_SET_PDEATHSIG = 1  # Linux prctl(2): sets the signal that a process gets when its parent dies
@@ -30,16 +30,18 @@ class StopFlag:
             drain_timeout: The seconds allowed for finishing delivered messages after a stop.
             supervisor: The id of the parent process, if this process must not outlive it.
         """
-        self.holds = False
+        self.holds_messages = False
         self._drain_timeout_seconds = drain_timeout
         self._supervisor_pid = supervisor
         self._stop_requested_at: float | None = None
         self._messages_released_at = 0.0
         self._got_sigint = False
 
-    def install(self, at_once: Callable[[], None] = lambda: None) -> None:
+    def install_signal_handlers(
+        self, before_forced_exit: Callable[[], None] = lambda: None
+    ) -> None:
         """Install the signal handlers. A second Ctrl-C runs the callback and exits immediately."""
-        self._before_forced_exit = at_once
+        self._before_forced_exit = before_forced_exit
         # A second SIGTERM forces nothing: tools that stop a process group may send it twice.
         signal.signal(signal.SIGTERM, self.set)
         signal.signal(signal.SIGINT, self._on_sigint)
@@ -60,29 +62,29 @@ class StopFlag:
         return self._stop_requested_at is not None
 
     @contextmanager
-    def holding(self) -> Iterator[None]:
+    def holding_messages(self) -> Iterator[None]:
         """Allow the block the drain timeout after a stop. Outside it, a stop applies at once."""
-        self.holds = True
+        self.holds_messages = True
         try:
             yield
         finally:
             self._messages_released_at = monotonic()
-            self.holds = False
+            self.holds_messages = False
 
     @property
-    def overdue(self) -> bool:
+    def is_exit_overdue(self) -> bool:
         """Whether the process should have exited by now: drain time and grace period are over."""
         return self._is_past_drain_deadline(SHUTDOWN_GRACE_SECONDS)
 
-    def check(self) -> None:
+    def raise_if_drain_is_over(self) -> None:
         """Raise `StopRequested` if a stop was requested and the time to drain is over."""
         if self._is_past_drain_deadline(0):
-            raise Stopped
+            raise StopRequested
 
     def _is_past_drain_deadline(self, grace_seconds: float) -> bool:
         if not self or self._stop_requested_at is None:
             return False
-        if self.holds:
+        if self.holds_messages:
             deadline = self._stop_requested_at + self._drain_timeout_seconds
         else:
             deadline = max(self._stop_requested_at, self._messages_released_at)
@@ -91,7 +93,7 @@ class StopFlag:
     def _on_sigint(self, signal_number: int, _frame: object) -> None:
         if self._got_sigint:
             self._before_forced_exit()
-            leave(128 + signal_number)
+            exit_immediately(128 + signal_number)
         self._got_sigint = True
         self.set()
 
@@ -110,8 +112,8 @@ def _reset_signals_after_fork() -> None:
     _request_kill_on_parent_death()  # The child has inherited the health port and the connections.
 
 
-def leave_threads() -> None:
+def exit_if_threads_remain() -> None:
     """Exit immediately if a non-daemon thread is running, which Python might wait for forever."""
     other_threads = set(threading.enumerate()) - {threading.main_thread()}
     if not all(thread.daemon for thread in other_threads):
-        leave(0)
+        exit_immediately(0)

@@ -9,7 +9,7 @@ from worker.runtime.logger import log
 SUMMARY_INTERVAL_SECONDS = 60
 
 
-class Summary(Counter[str]):
+class ThroughputSummary(Counter[str]):
     """Counts processed messages by kind, and logs the totals a minute after the first message."""
 
     _period_started_at = 0.0
@@ -22,12 +22,12 @@ class Summary(Counter[str]):
         self.update({kind: count for kind, count in counts.items() if count})
         self._busy_seconds += seconds
 
-    def tell_in_time(self) -> None:
+    def log_if_due(self) -> None:
         """Log the summary if its period has lasted a minute."""
         if self and monotonic() - self._period_started_at >= SUMMARY_INTERVAL_SECONDS:
-            self.tell()
+            self.log_and_reset()
 
-    def tell(self) -> None:
+    def log_and_reset(self) -> None:
         """Log the summary, unless it is empty, and reset the counts."""
         if self:
             seconds = monotonic() - self._period_started_at

@@ -26,7 +26,7 @@ PIPE_CAPACITY_BYTES = 65536
 
 
 @dataclass(eq=False)
-class Child:
+class ChildProcess:
     """A supervised worker process, which is restarted when it dies and killed when it freezes.
 
     The child's watchdog thread writes to a pipe every second, to show that it is not frozen.
@@ -35,7 +35,7 @@ class Child:
     name: str
     arguments: Sequence[str]
     environment: dict[str, str]  # added to the supervisor's environment
-    limit: float  # how long the child may go without writing to the pipe
+    freeze_timeout_seconds: float  # how long the child may go without writing to the pipe
 
     def __post_init__(self) -> None:
         self._process: subprocess.Popen[bytes] | None = None
@@ -60,7 +60,7 @@ class Child:
             log.error("child died", child=self.name, pid=process.pid, code=process.returncode)
 
     def _schedule_restart(self) -> None:
-        self._next_start_at = monotonic() + self._restart_backoff.next_pause()
+        self._next_start_at = monotonic() + self._restart_backoff.next_delay()
 
     def _start_process(self) -> None:
         with suppress(BlockingIOError):  # Discard the bytes that the previous process wrote.
@@ -90,7 +90,7 @@ class Child:
             self._last_seen_alive_at = max(self._last_seen_alive_at, now)
         self._last_check_at = now
         silent_seconds = now - self._last_seen_alive_at
-        if silent_seconds <= self.limit:
+        if silent_seconds <= self.freeze_timeout_seconds:
             return
         log.error(
             "child is frozen", child=self.name, pid=process.pid, silent=round(silent_seconds, 1)
@@ -100,7 +100,7 @@ class Child:
         process.kill()
         self._last_seen_alive_at = inf
 
-    def send(self, signal_number: int) -> None:
+    def send_signal(self, signal_number: int) -> None:
         """Send a signal to the process, if it is running."""
         if self._process is not None:
             self._process.send_signal(signal_number)
@@ -116,21 +116,21 @@ class Child:
             return self._process.wait()
 
 
-def supervise(children: Sequence[Child], stop: StopFlag, drain_timeout: float) -> int:
+def supervise(children: Sequence[ChildProcess], stop: StopFlag, drain_timeout: float) -> int:
     """Keep the child processes running until a stop is requested. Return the highest exit code."""
     while not stop:
         for child in children:
             child.keep_running()
         sleep(POLL_INTERVAL_SECONDS)
     for child in children:
-        child.send(signal.SIGTERM)
+        child.send_signal(signal.SIGTERM)
     deadline = monotonic() + drain_timeout + EXIT_GRACE_SECONDS
     codes = [child.wait(max(0.0, deadline - monotonic())) for child in children]
     # A child that had no signal handlers yet dies of the SIGTERM, which is not a failure.
     return max((abs(code) for code in codes if code not in (None, -signal.SIGTERM)), default=0)
 
 
-def kill_all(children: Sequence[Child]) -> None:
+def kill_all(children: Sequence[ChildProcess]) -> None:
     """Send SIGKILL to every child process."""
     for child in children:
-        child.send(signal.SIGKILL)
+        child.send_signal(signal.SIGKILL)

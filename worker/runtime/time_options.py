@@ -62,11 +62,11 @@ class _PastTimeType(_DurationOrTimeType):
         return today - timedelta(days=1) if today > now else today
 
 
-AGO = _DurationType()
-MOMENT = _DurationOrTimeType()
-PAST = _PastTimeType()
+DURATION_TYPE = _DurationType()
+DURATION_OR_TIME_TYPE = _DurationOrTimeType()
+PAST_TIME_TYPE = _PastTimeType()
 
 
-def time_before(now: datetime, when: timedelta | datetime) -> datetime:
+def resolve_past_time(now: datetime, when: timedelta | datetime) -> datetime:
     """Convert a duration to the time that long before `now`. Return a time unchanged."""
     return now - when if isinstance(when, timedelta) else when

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 SEMANTIC_CONVENTIONS_URL = "https://opentelemetry.io/schemas/1.45.0"
 DEFAULT_EXCHANGE = "amq.default"
-MOST_LINKS = 128  # The SDK drops any further links of a span.
+MAX_SPAN_LINKS = 128  # The SDK drops any further links of a span.
 FINAL_EXPORT_TIMEOUT_SECONDS = 1.0  # An unreachable collector must not delay the exit.
 
 _SPAN_KIND_BY_OPERATION = {
@@ -50,7 +50,7 @@ class Tracing:
 
     def __init__(self, provider: "TracerProvider | None" = None) -> None:
         """Without a provider, tracing is disabled."""
-        self.is_on = provider is not None
+        self.is_enabled = provider is not None
         self._is_in_command_span = False
         self._provider = provider
         tracer_provider = provider or NoOpTracerProvider()
@@ -63,9 +63,9 @@ class Tracing:
             thread.start()
             thread.join(FINAL_EXPORT_TIMEOUT_SECONDS)
 
-    def batch(self, queue: str, headers: Iterable[Headers]) -> AbstractContextManager[None]:
+    def batch_span(self, queue: str, headers: Iterable[Headers]) -> AbstractContextManager[None]:
         """Open a span for a batch of commands, linked to the traces of their senders."""
-        if not self.is_on:
+        if not self.is_enabled:
             return nullcontext()
         headers = list(headers)
         attributes = {_MESSAGE_COUNT_ATTRIBUTE: len(headers)}
@@ -73,9 +73,9 @@ class Tracing:
         return self._open_span("process", queue, attributes, Context(), links)
 
     @contextmanager
-    def command(self, queue: str, headers: Headers, message_id: str | None) -> Iterator[None]:
+    def command_span(self, queue: str, headers: Headers, message_id: str | None) -> Iterator[None]:
         """Open a span for one command of a batch, if its sender's trace is sampled."""
-        if not self.is_on or not _is_sampled(headers):
+        if not self.is_enabled or not _is_sampled(headers):
             yield
             return
         attributes = {_MESSAGE_ID_ATTRIBUTE: message_id} if message_id else {}
@@ -88,7 +88,9 @@ class Tracing:
             finally:
                 self._is_in_command_span = False
 
-    def created(self, exchange: str, routing_key: str, message_id: str) -> dict[str, str]:
+    def trace_outgoing_message(
+        self, exchange: str, routing_key: str, message_id: str
+    ) -> dict[str, str]:
         """Record a span for a new outgoing message, and return the trace headers to send with it.
 
         The result is empty unless the current command is sampled.
@@ -103,9 +105,11 @@ class Tracing:
                 _W3C_PROPAGATOR.inject(headers)
         return headers
 
-    def sending(self, destination: str, headers: Iterable[Headers]) -> AbstractContextManager[None]:
+    def publish_span(
+        self, destination: str, headers: Iterable[Headers]
+    ) -> AbstractContextManager[None]:
         """Open a span for publishing a group of messages, if any of them is sampled."""
-        if not self.is_on:
+        if not self.is_enabled:
             return nullcontext()
         sampled = list(filter(_is_sampled, headers))
         if not sampled:
@@ -174,11 +178,11 @@ def _build_span_links(message_headers: Iterable[Headers]) -> list[Link]:
     """Return links to the messages' traces, sampled ones first, up to the limit for one span."""
     traced = [headers for headers in message_headers if "traceparent" in headers]
     traced.sort(key=_is_sampled, reverse=True)
-    contexts = map(_extract_span_context, traced[:MOST_LINKS])
+    contexts = map(_extract_span_context, traced[:MAX_SPAN_LINKS])
     return [Link(context) for context in contexts if context.is_valid]
 
 
-def tracing_of(component: str) -> Tracing:
+def configure_tracing(component: str) -> Tracing:
     """Set up tracing from the `OTEL_*` variables. Raises `SettingsError` if they cannot be used."""
     listed_names = [name.strip() for name in os.environ.get(_EXPORTER_VARIABLE, "").split(",")]
     exporter_names = [name for name in listed_names if name.lower() not in ("", "none")]

@@ -3,12 +3,12 @@
 _SECONDS_PER_UNIT = {"days": 86400, "h": 3600, "min": 60}
 
 
-def counted(number: int, noun: str) -> str:
+def format_count(number: int, noun: str) -> str:
     """Format a number with a singular or plural noun: `1 dead letter`, `2,000 dead letters`."""
     return f"{number:,} {noun}" if number == 1 else f"{number:,} {noun}s"
 
 
-def length(seconds: float) -> str:
+def format_duration(seconds: float) -> str:
     """Format a duration in the largest unit that fits twice: `90 s`, `3 min`, `25 h`, `4 days`."""
     for unit, unit_seconds in _SECONDS_PER_UNIT.items():
         if abs(seconds) >= 2 * unit_seconds:

@@ -11,24 +11,24 @@ from time import monotonic, sleep
 
 from worker.runtime.health import Health
 from worker.runtime.logger import log
-from worker.runtime.output import leave, open_nonblocking_stderr
-from worker.runtime.presence import Presence
+from worker.runtime.output import exit_immediately, open_nonblocking_stderr
+from worker.runtime.presence import StatusReporter
 from worker.runtime.stack_dumps import format_thread_stacks
 from worker.runtime.stop import StopFlag
 
-HUNG = 70  # EX_SOFTWARE in sysexits.h
+HUNG_EXIT_CODE = 70  # EX_SOFTWARE in sysexits.h
 CHECK_INTERVAL_SECONDS = 1.0
 # A longer gap between two checks means that the process or the machine was suspended.
 SUSPENSION_THRESHOLD_SECONDS = 3.0
 DISCONNECTED_HANG_TIMEOUT_SECONDS = 300.0  # Connecting may be slow.
 REPEATED_HANG_TIMEOUT_SECONDS = 10.0  # for a command whose handler has hung before
 # The fallbacks, a CPU timer and the supervisor, wait this much longer than the watchdog thread.
-LEEWAY = 5.0
+FALLBACK_KILL_DELAY_SECONDS = 5.0
 # The CPU time that all cores together can use in two seconds.
 MULTICORE_MARGIN_CPU_SECONDS = 2 * (os.cpu_count() or 1)
 
 
-def patience(heartbeat: int) -> float:
+def hang_timeout_seconds(heartbeat: int) -> float:
     """Return the seconds after which a blocked main loop counts as hung, for an AMQP heartbeat.
 
     RabbitMQ drops a silent connection after 1.5 to 3 heartbeats. The process must exit before
@@ -44,16 +44,16 @@ class Watchdog:
 
     health: Health
     stop: StopFlag
-    presence: Presence
-    limit: float  # how long the main loop may be blocked
+    presence: StatusReporter
+    hang_timeout_seconds: float  # how long the main loop may be blocked
     # A pipe to the supervisor, which kills this process if the thread stops writing to it.
-    pulse: int | None = None
+    liveness_pipe_fd: int | None = None
 
     def __post_init__(self) -> None:
         self._last_check_at = monotonic()
         self._resumed_at = self._last_check_at
-        if self.pulse is not None:
-            os.set_blocking(self.pulse, False)
+        if self.liveness_pipe_fd is not None:
+            os.set_blocking(self.liveness_pipe_fd, False)
 
     def start(self) -> None:
         """Start the thread, and prepare the CPU timer that exits if the thread cannot run."""
@@ -67,12 +67,16 @@ class Watchdog:
     def _check_forever(self) -> None:
         while True:
             # Restart the timer. It counts CPU time, so it does not expire in a suspended process.
-            cpu_seconds = self.limit + LEEWAY + MULTICORE_MARGIN_CPU_SECONDS
+            cpu_seconds = (
+                self.hang_timeout_seconds
+                + FALLBACK_KILL_DELAY_SECONDS
+                + MULTICORE_MARGIN_CPU_SECONDS
+            )
             signal.setitimer(signal.ITIMER_PROF, cpu_seconds)
-            self.look()
+            self.check_process()
             sleep(CHECK_INTERVAL_SECONDS)
 
-    def look(self) -> None:
+    def check_process(self) -> None:
         """Signal liveness to the supervisor, and exit if the process hangs or is late to stop."""
         self._notify_supervisor()
         now = monotonic()
@@ -85,28 +89,28 @@ class Watchdog:
             self._exit_if_main_loop_hangs(now)
 
     def _notify_supervisor(self) -> None:
-        if self.pulse is not None:
+        if self.liveness_pipe_fd is not None:
             with suppress(OSError):  # The pipe is full or closed if the supervisor does not read.
-                os.write(self.pulse, b".")
+                os.write(self.liveness_pipe_fd, b".")
 
     def _exit_if_stop_is_overdue(self) -> None:
-        if not self.stop.overdue:
+        if not self.stop.is_exit_overdue:
             return
-        if self.stop.holds:
+        if self.stop.holds_messages:
             log.warning("stopped in the middle of something; it goes back to the queue")
         self.presence.lower_crash_counts()
-        leave(0)
+        exit_immediately(0)
 
     def _exit_if_main_loop_hangs(self, now: float) -> None:
         activity = self.health.activity
         command_id = activity.command
-        if command_id in activity.hanging:
-            timeout_seconds = min(REPEATED_HANG_TIMEOUT_SECONDS, self.limit)
-        elif self.health.serving:
-            timeout_seconds = self.limit
+        if command_id in activity.previously_hung_commands:
+            timeout_seconds = min(REPEATED_HANG_TIMEOUT_SECONDS, self.hang_timeout_seconds)
+        elif self.health.is_serving:
+            timeout_seconds = self.hang_timeout_seconds
         else:
             timeout_seconds = DISCONNECTED_HANG_TIMEOUT_SECONDS
-        blocked_seconds = now - max(self.health.ticked, self._resumed_at)
+        blocked_seconds = now - max(self.health.last_tick_at, self._resumed_at)
         if blocked_seconds <= timeout_seconds:
             return
         log.error(
@@ -117,4 +121,4 @@ class Watchdog:
         )
         if command_id:
             self.presence.note_hung_command(command_id)
-        leave(HUNG)
+        exit_immediately(HUNG_EXIT_CODE)

@@ -4,16 +4,16 @@ import ast
 import re
 
 from persistence.config import project
-from worker.runtime.exceptions import Unusable
+from worker.runtime.exceptions import InvalidInput
 from worker.scaffold.imports import imported_aggregates, read_source
 from worker.scaffold.layout import aggregates_file
 
 
-class Entries:
+class AggregatesSource:
     """The parsed source code of the module that defines `AGGREGATES`.
 
     Attributes:
-        packages: The source code of each entry, by the name of the aggregate's module in `domain`.
+        entries_by_name: The source code of each entry, by the name of its module in `domain`.
             An entry that mentions no such module is its own key.
     """
 
@@ -27,22 +27,22 @@ class Entries:
             for statement in tree.body
             if isinstance(statement, ast.Import | ast.ImportFrom)
         ]
-        self.packages: dict[str, str] = {}
+        self.entries_by_name: dict[str, str] = {}
         for node in entries.elts:
             entry = ast.get_source_segment(source, node) or ""
             domain_module = re.search(r"\bdomain\.(\w+)", entry)
-            self.packages[domain_module[1] if domain_module else entry] = entry
+            self.entries_by_name[domain_module[1] if domain_module else entry] = entry
 
     @classmethod
-    def read_from_project(cls) -> "Entries":
+    def read_from_project(cls) -> "AggregatesSource":
         """Parse the file that defines `AGGREGATES` in the current project or clone."""
         file = project.root() / aggregates_file()
         return cls(read_source(file), str(file))
 
     def with_entry(self, entry: str, imports: str) -> str:
         """Return the module's source code, unformatted, with an entry and its imports appended."""
-        if self.packages:
-            last_entry = list(self.packages.values())[-1]
+        if self.entries_by_name:
+            last_entry = list(self.entries_by_name.values())[-1]
             before, _, after = self._assignment_source.rpartition(last_entry)
             assignment = f"{before}{last_entry},\n{entry}{after}"
         else:
@@ -53,7 +53,7 @@ class Entries:
 
     def without_entry(self, aggregate_name: str) -> str:
         """Return the module's source code without the entry and the imports of one aggregate."""
-        before, _, after = self._assignment_source.partition(self.packages[aggregate_name])
+        before, _, after = self._assignment_source.partition(self.entries_by_name[aggregate_name])
         assignment = before + re.sub(r"^\s*,", "", after)
         lines = self._source.split("\n")
         for statement in reversed(self._imports):
@@ -63,7 +63,7 @@ class Entries:
 
 
 def _find_aggregates_assignment(tree: ast.Module) -> tuple[ast.stmt, ast.Tuple]:
-    """Return the statement `AGGREGATES = (…)` and its tuple, or raise `Unusable`."""
+    """Return the statement `AGGREGATES = (…)` and its tuple, or raise `InvalidInput`."""
     for statement in tree.body:
         match statement:
             case (
@@ -71,7 +71,7 @@ def _find_aggregates_assignment(tree: ast.Module) -> tuple[ast.stmt, ast.Tuple]:
                 | ast.AnnAssign(target=ast.Name("AGGREGATES"), value=ast.Tuple() as entries)
             ):
                 return statement, entries
-    raise Unusable(
+    raise InvalidInput(
         "The module that lists the aggregates has no `AGGREGATES = (Aggregate(…), …)` to edit."
         " Write it as a tuple in this form."
     )

@@ -6,9 +6,9 @@ from importlib import import_module
 from persistence.columns import metadata
 from persistence.mapping import Mapping, table
 from persistence.schema import history, writing
-from worker.runtime.exceptions import Unusable
+from worker.runtime.exceptions import InvalidInput
 from worker.scaffold import sample
-from worker.scaffold.aggregate_list import Entries
+from worker.scaffold.aggregate_list import AggregatesSource
 from worker.scaffold.layout import aggregates_file, existing_files
 from worker.scaffold.names import Name, clashing_identifiers
 
@@ -19,12 +19,12 @@ def generate_aggregate(name: Name) -> dict[str, str]:
     Raises:
         Unusable: The name is in use, or the sample is missing.
     """
-    entries = Entries.read_from_project()
-    if name.package in entries.packages:
-        raise Unusable(f"The aggregate {name.package} already exists. Nothing was changed.")
+    entries = AggregatesSource.read_from_project()
+    if name.package in entries.entries_by_name:
+        raise InvalidInput(f"The aggregate {name.package} already exists. Nothing was changed.")
     conflict = next(name_conflicts(name), None)
     if conflict:
-        raise Unusable(
+        raise InvalidInput(
             f"The name {name.package} cannot be used, because {conflict}. Choose another name,"
             f" such as my-{name.package.replace('_', '-')}. Nothing was changed."
         )
@@ -34,7 +34,7 @@ def generate_aggregate(name: Name) -> dict[str, str]:
     # Imported only here, because a clone may have removed the sample.
     sample_dto = import_module("domain.entity").EntityDTO
     mapping = Mapping(sample_dto, table(name.table))
-    texts[migration.path] = migration.creating([mapping.table])
+    texts[migration.path] = migration.source_creating([mapping.table])
 
     module = sample.render_text("domain.entity", name)
     handler = f"{module}.{name.class_name}Handler"
@@ -46,7 +46,7 @@ def generate_aggregate(name: Name) -> dict[str, str]:
 
 def name_conflicts(name: Name) -> Iterator[str]:
     """Describe each file, table or identifier that prevents a new aggregate with this name."""
-    for path in sample.paths(name):
+    for path in sample.aggregate_paths(name):
         # A module and a package of the same name would hide each other.
         alternative = path.removesuffix(".py") if path.endswith(".py") else f"{path}.py"
         for candidate in (path, alternative):

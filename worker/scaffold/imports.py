@@ -30,7 +30,7 @@ def imported_aggregates(node: ast.AST) -> set[str]:
     return {match[1] for match in matches if match}
 
 
-def importers(root: Path, aggregate_name: str) -> Iterator[str]:
+def find_importing_files(root: Path, aggregate_name: str) -> Iterator[str]:
     """Yield the path, relative to `root`, of each file that imports a module of an aggregate."""
     for folder in sorted(root.iterdir()):
         is_virtual_environment = (folder / "pyvenv.cfg").exists()

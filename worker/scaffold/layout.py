@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from persistence.config import project
-from worker.runtime.exceptions import Unusable
+from worker.runtime.exceptions import InvalidInput
 
 # The packages in which an aggregate has modules. In a project, they are inside its own package.
 AGGREGATE_LAYERS = ("domain", "schemas", "persistence")
@@ -25,7 +25,7 @@ def editable_root() -> Path:
         remedy = f"Install {package} from its folder with `pip install -e`"
     else:
         remedy = "Use your project's command, such as `shop`, or create a project by `worker init`"
-    raise Unusable(f"There is no pyproject.toml in {folder}. {remedy}.")
+    raise InvalidInput(f"There is no pyproject.toml in {folder}. {remedy}.")
 
 
 def aggregates_file() -> str:

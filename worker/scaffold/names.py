@@ -8,7 +8,7 @@ from io import StringIO
 from tokenize import generate_tokens
 
 from persistence.mapping import plural
-from worker.runtime.exceptions import Unusable
+from worker.runtime.exceptions import InvalidInput
 
 # PostgreSQL allows 63 characters. Constraint names add a prefix, the plural and a suffix.
 MAX_NAME_LENGTH = 30
@@ -40,24 +40,24 @@ def parse_name(text: str) -> Name:
         Unusable: The text is too long, or does not consist of ASCII words.
     """
     if not _VALID_NAME_PATTERN.fullmatch(text):
-        raise Unusable(
+        raise InvalidInput(
             f"{text!r} is not a valid name. Use words of ASCII letters and digits, such as account,"
             " shopping-cart or ShoppingCart."
         )
     name = Name(_WORD_BOUNDARY_PATTERN.sub("_", text).lower())
     if len(name.package) > MAX_NAME_LENGTH:
-        raise Unusable(f"{name.package} is too long. Use at most {MAX_NAME_LENGTH} characters.")
+        raise InvalidInput(f"{name.package} is too long. Use at most {MAX_NAME_LENGTH} characters.")
     return name
 
 
 def check_not_reserved(name: Name) -> None:
-    """Raise `Unusable` if a spelling of the name is a Python keyword or built-in."""
+    """Raise `InvalidInput` if a spelling of the name is a Python keyword or built-in."""
     for spelling in (name.package, name.class_name, name.table):
         builtin = getattr(builtins, spelling, None)
         # `license` and similar built-ins serve only the interactive prompt, and may be shadowed.
         is_builtin = builtin is not None and type(builtin).__module__ != "_sitebuiltins"
         if is_builtin or keyword.iskeyword(spelling) or keyword.issoftkeyword(spelling):
-            raise Unusable(
+            raise InvalidInput(
                 f"{spelling} is a Python keyword or built-in."
                 f" Choose another name, such as my-{spelling}."
             )

@@ -5,7 +5,7 @@ from importlib.util import find_spec
 from pathlib import Path
 from secrets import token_hex
 
-from worker.runtime.exceptions import Unusable
+from worker.runtime.exceptions import InvalidInput
 from worker.scaffold.layout import INSTALL_FOLDER
 from worker.scaffold.names import Name, check_not_reserved, contains_sample_name
 from worker.scaffold.requirement import DISTRIBUTION_NAME
@@ -25,19 +25,19 @@ _SHELL_BUILTINS = (
 
 
 def check_project_name(name: Name, parent_folder: Path) -> None:
-    """Raise `Unusable` if a project with this name cannot be created, imported or run."""
+    """Raise `InvalidInput` if a project with this name cannot be created, imported or run."""
     check_not_reserved(name)
     package = name.package
     if (parent_folder / package).exists():
-        raise Unusable(f"{parent_folder / package} already exists. Choose another name.")
+        raise InvalidInput(f"{parent_folder / package} already exists. Choose another name.")
     existing_use = _describe_existing_use(package)
     if existing_use:
-        raise Unusable(
+        raise InvalidInput(
             f"{package} is already the name of {existing_use}."
             f" Choose another name, such as {package}_component."
         )
     if contains_sample_name(package):  # `new aggregate` would replace that word in import paths
-        raise Unusable(
+        raise InvalidInput(
             f"{package} contains the name of the sample aggregate, entity. Choose another name."
         )
 

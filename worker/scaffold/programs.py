@@ -9,12 +9,12 @@ from importlib.util import find_spec
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from worker.runtime.exceptions import Unusable
+from worker.runtime.exceptions import InvalidInput
 
 _RUFF_COMMANDS = (("check", "--fix-only", "--select", "I,F401"), ("format",))
 
 
-def formatted(root: Path, texts: Mapping[str, str]) -> dict[str, str]:
+def format_with_ruff(root: Path, texts: Mapping[str, str]) -> dict[str, str]:
     """Format source code with ruff, sort its imports, and remove the unused ones.
 
     Args:
@@ -28,7 +28,7 @@ def formatted(root: Path, texts: Mapping[str, str]) -> dict[str, str]:
         Unusable: ruff is not installed, or reports an error.
     """
     if find_spec("ruff") is None:
-        raise Unusable(
+        raise InvalidInput(
             "ruff is needed to format the generated files, but is not installed. Run"
             ' `pip install "ddd-component[project]"`, or `make setup` in a clone.'
         )
@@ -44,7 +44,9 @@ def formatted(root: Path, texts: Mapping[str, str]) -> dict[str, str]:
         for command in _RUFF_COMMANDS:
             result = run_program(folder, sys.executable, "-m", "ruff", *command, *options, ".")
             if result.returncode:
-                raise Unusable(f"ruff cannot format the generated files: {result.stderr.strip()}.")
+                raise InvalidInput(
+                    f"ruff cannot format the generated files: {result.stderr.strip()}."
+                )
         return {path: (folder / path).read_text() for path in texts}
 
 

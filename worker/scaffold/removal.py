@@ -9,14 +9,14 @@ from persistence.config import project
 from persistence.engine.database import Database
 from persistence.schema import history, remaining_data, writing
 from worker.aggregate_entry import Aggregate
-from worker.runtime.exceptions import Unusable
+from worker.runtime.exceptions import InvalidInput
 from worker.scaffold import sample
-from worker.scaffold.aggregate_list import Entries
+from worker.scaffold.aggregate_list import AggregatesSource
 from worker.scaffold.changes import FileChanges
-from worker.scaffold.imports import importers, read_source
+from worker.scaffold.imports import find_importing_files, read_source
 from worker.scaffold.layout import AGGREGATE_LAYERS, aggregates_file, existing_files
 from worker.scaffold.names import Name
-from worker.scaffold.programs import formatted, restorable_from_git
+from worker.scaffold.programs import format_with_ruff, restorable_from_git
 
 
 @dataclass(frozen=True)
@@ -44,25 +44,27 @@ def plan_removal(name: Name, database: Database) -> RemovalPlan:
             data, or one of its files has uncommitted changes.
     """
     root = project.root()
-    entries = Entries.read_from_project()
-    if name.package not in entries.packages:
-        existing = ", ".join(entries.packages) or "none"
+    entries = AggregatesSource.read_from_project()
+    if name.package not in entries.entries_by_name:
+        existing = ", ".join(entries.entries_by_name) or "none"
         _refuse(f"There is no aggregate {name.package}. The aggregates are: {existing}.")
 
-    files = [file for path in sample.paths(name) for file in existing_files(path)]
+    files = [file for path in sample.aggregate_paths(name) for file in existing_files(path)]
     aggregate = _find_entry(name)
     tables = writing.tables_of(aggregate.mapping, map(root.joinpath, files))
     handled_files = {aggregates_file(), *files}
-    other_importers = [path for path in importers(root, name.package) if path not in handled_files]
+    other_importers = [
+        path for path in find_importing_files(root, name.package) if path not in handled_files
+    ]
     _check_no_dependents(name, aggregate, tables, other_importers)
     _check_no_data(name, aggregate, tables, database)
     edits = {aggregates_file(): entries.without_entry(name.package)}
-    applied_revisions = history.revisions(database)
+    applied_revisions = history.applied_revisions(database)
 
     # If the newest migration created this aggregate's tables, it has this name and path.
     newest = writing.NextMigration(name.package, instead_of_newest=True)
-    restorable = restorable_from_git(root, [*sample.paths(name), newest.path])
-    unedited = _unedited_generated_files(name, {newest.path: newest.creating(tables)})
+    restorable = restorable_from_git(root, [*sample.aggregate_paths(name), newest.path])
+    unedited = _unedited_generated_files(name, {newest.path: newest.source_creating(tables)})
     can_delete_migration = False
     if restorable is not None:
         _check_recoverable(files, restorable | unedited)
@@ -74,11 +76,11 @@ def plan_removal(name: Name, database: Database) -> RemovalPlan:
         advice = "Its migration was neither applied nor committed, so it was deleted too."
     else:
         migration = writing.NextMigration(f"{name.package}_removed")
-        edits[migration.path] = migration.dropping(tables)
+        edits[migration.path] = migration.source_dropping(tables)
         advice = f"Review {migration.path} before you run `{project.program()} migrate`."
 
     return RemovalPlan(
-        changes={**formatted(root, edits), **dict.fromkeys(files)},
+        changes={**format_with_ruff(root, edits), **dict.fromkeys(files)},
         remaining_importers=other_importers,
         is_under_git=restorable is not None,
         migration_advice=advice,
@@ -100,7 +102,7 @@ def _check_no_dependents(
     package = project.package()
     production_folders = {package} if package else {*AGGREGATE_LAYERS, "worker"}
     dependents = [path for path in importing_files if path.partition("/")[0] in production_folders]
-    dependents += writing.referring_to(tables)
+    dependents += writing.tables_referring_to(tables)
     for entry in project.module().AGGREGATES:
         if aggregate.name in entry.others.values():
             dependents.append(entry.name)
@@ -113,7 +115,7 @@ def _check_no_data(
 ) -> None:
     """Refuse the removal if the database still has rows or messages of the aggregate."""
     message_types = [schema.type for schema in aggregate.schemas]
-    leftovers = remaining_data.leftovers(database, tables, message_types)
+    leftovers = remaining_data.describe_remaining_data(database, tables, message_types)
     if leftovers:
         _refuse(
             f"{database.url.render_as_string()} still has data of {name.package}:"
@@ -126,12 +128,12 @@ def _unedited_generated_files(name: Name, migration_texts: dict[str, str]) -> se
     """Return the paths of an aggregate's files that `new aggregate` would generate identically."""
     root = project.root()
     generated = dict(migration_texts)
-    if name.package != sample.SAMPLE:
-        with suppress(Unusable):  # raised if the sample was removed
+    if name.package != sample.SAMPLE_NAME:
+        with suppress(InvalidInput):  # raised if the sample was removed
             generated |= sample.render_templates(name)
     return {
         path
-        for path, text in formatted(root, generated).items()
+        for path, text in format_with_ruff(root, generated).items()
         if (root / path).is_file() and read_source(root / path) == text
     }
 
@@ -144,4 +146,4 @@ def _check_recoverable(files: Sequence[str], recoverable_files: set[str]) -> Non
 
 
 def _refuse(reason: str) -> NoReturn:
-    raise Unusable(f"{reason} Nothing was changed.")
+    raise InvalidInput(f"{reason} Nothing was changed.")

@@ -4,12 +4,12 @@ import re
 from pathlib import Path
 
 from persistence.config import project
-from worker.runtime.exceptions import Unusable
+from worker.runtime.exceptions import InvalidInput
 from worker.scaffold import names
 from worker.scaffold.imports import read_source
 from worker.scaffold.layout import AGGREGATE_LAYERS, INSTALL_FOLDER
 
-SAMPLE = "entity"
+SAMPLE_NAME = "entity"
 TEMPLATE_PATHS = (
     "domain/entity.py",
     "tests/features/entity.feature",
@@ -75,7 +75,7 @@ def read_templates() -> dict[str, str]:
         link = TEMPLATE_LINKS_FOLDER / f"{path.replace('/', '.')}.txt"
         file = link if link.is_file() else INSTALL_FOLDER / path
         if not file.is_file():
-            raise Unusable(
+            raise InvalidInput(
                 f"A new aggregate is copied from the sample, but {path} is missing."
                 " Restore it from git, or use a complete clone."
             )
@@ -93,10 +93,10 @@ def render_templates(name: names.Name) -> dict[str, str]:
     }
 
 
-def paths(name: names.Name) -> list[str]:
+def aggregate_paths(name: names.Name) -> list[str]:
     """Return the paths of all files and folders that may belong to an aggregate."""
     result = [render_path(path, name) for path in TEMPLATE_PATHS + OPTIONAL_PATHS]
-    if name.package == SAMPLE:
+    if name.package == SAMPLE_NAME:
         result += SAMPLE_ONLY_PATHS
         root = project.root()
         for file in sorted((root / "tests").rglob("test_*.py")):

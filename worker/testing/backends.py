@@ -17,12 +17,12 @@ from worker.aggregate_entry import Aggregate
 from worker.settings import Settings, read_settings
 from worker.testing.memory import DTOsByKind, MemoryRepository, MemoryViews
 
-COMPONENT = "tests"  # the name of the component in tests
+TEST_COMPONENT_NAME = "tests"  # the name of the component in tests
 
 
 def read_test_settings() -> Settings:
     """Read the settings from the environment, and replace the component's name by `tests`."""
-    return replace(read_settings(), component_name=COMPONENT)
+    return replace(read_settings(), component_name=TEST_COMPONENT_NAME)
 
 
 class _SkippingUnitOfWork:
@@ -75,7 +75,7 @@ class SQLBackend:
     @contextmanager
     def transaction(self, kind: Aggregate) -> Iterator[Repository[Any]]:
         """Provide a repository for one command, and commit its changes unless the block raises."""
-        with UnitOfWork(self._database, COMPONENT) as unit_of_work:
+        with UnitOfWork(self._database, TEST_COMPONENT_NAME) as unit_of_work:
             self.unit_of_work: Any = unit_of_work
             repository = kind.repository(unit_of_work)
             try:

@@ -11,7 +11,7 @@ from persistence.messages.models import StoredCommand
 from persistence.tables import outbox
 from worker.composition import compose
 from worker.consumer.batch import BatchProcessor
-from worker.operations.decoding import read_stored
+from worker.operations.decoding import decode_stored_command
 from worker.testing.backends import read_test_settings
 
 
@@ -69,14 +69,14 @@ class Wire:
             The events, in order. For a refused command, its `CommandRejected` or `CommandFailed`.
         """
         body_text = json.dumps({"command_id": uuid4(), **fields}, default=str)
-        return self._heard(type, json.loads(body_text), {"schema-version": version})
+        return self._deliver(type, json.loads(body_text), {"schema-version": version})
 
-    def _heard(self, type: str, body: dict[str, Any], headers: dict[str, Any]) -> list[Published]:
+    def _deliver(self, type: str, body: dict[str, Any], headers: dict[str, Any]) -> list[Published]:
         """Apply the message as a batch of one command, and return the new rows of the outbox."""
         command = StoredCommand(json.dumps(body).encode(), {"type": type, "headers": headers})
         database = self.component.database
         select_outbox = outbox.select().order_by(outbox.c.id)
         count_before = len(database.read(select_outbox))
-        BatchProcessor(self.component).apply([read_stored(self.component, command)])
+        BatchProcessor(self.component).apply([decode_stored_command(self.component, command)])
         new_rows = database.read(select_outbox)[count_before:]
         return [Published(row.type, json.loads(row.body), row.headers) for row in new_rows]

@@ -9,7 +9,7 @@ from math import ceil, floor
 import sqlalchemy as sa
 
 from persistence.columns.decimals import DecimalInt
-from persistence.engine.row_encoding import plain
+from persistence.engine.row_encoding import underlying_type
 from persistence.schema.column_types import ColumnType, NumberFormat, exact_format, number_format
 from persistence.schema.steps.altering import read_definition, redefine
 from persistence.schema.steps.rows import (
@@ -54,7 +54,7 @@ def change_number(table: str, column: str, *, old: ColumnType, new: ColumnType) 
         factor = Fraction(10) ** (new_format.places - stored_places)
         misfit = _misfit_on_sqlite(name, factor, new_format)
         values = f"{name} * {factor.numerator} / {factor.denominator}"
-        if isinstance(plain(new), sa.Integer) and (stored_places or recorded):
+        if isinstance(underlying_type(new), sa.Integer) and (stored_places or recorded):
             # A release that still has the decimal would take a BIGINT for its own column.
             new = new.with_variant(DecimalInt(_INTEGER_DIGITS, 0), "sqlite")
     else:

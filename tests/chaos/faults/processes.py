@@ -12,7 +12,7 @@ from tests.support.health import get
 from tests.support.kill_points import CONSUMER_POINTS, RELAY_POINTS
 from tests.support.waiting import hold, wait_for
 from worker.dev.ports import free_port
-from worker.runtime.watchdog import HUNG
+from worker.runtime.watchdog import HUNG_EXIT_CODE
 
 DROPPED = "log_lines_dropped"  # the metric's name, without prefix and suffix
 
@@ -121,7 +121,7 @@ def let_a_handler_hang(scene: Scene) -> None:
     hanging = {"HANG_AT": str(random.randint(1, 100))}
     role = _put_to_work(scene, CONSUMERS, "tests.support.hanging", **hanging)
     process = scene.processes[role]
-    assert process.wait(60) == HUNG, process.log()
+    assert process.wait(60) == HUNG_EXIT_CODE, process.log()
     scene.start(role)
 
 

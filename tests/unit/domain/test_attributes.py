@@ -9,7 +9,14 @@ from typing import TYPE_CHECKING, Annotated, ClassVar, NewType, TypeVar
 import pytest
 from typing_extensions import TypeAliasType
 
-from domain.attributes import Kind, Meta, field_type, field_types, kind_of, kinds
+from domain.attributes import (
+    Meta,
+    ParsedAnnotation,
+    field_type,
+    field_types,
+    parse_annotation,
+    parse_field_annotations,
+)
 from domain.definition_error import DefinitionError
 
 if TYPE_CHECKING:
@@ -33,27 +40,33 @@ Hidden = TypeAliasType("Hidden", "Fraction")
 @pytest.mark.parametrize(
     ("hint", "expected"),
     [
-        (Money, Kind(Decimal, DIGITS, False)),
-        (Money | None, Kind(Decimal, DIGITS, True)),
-        (MaybeMoney | None, Kind(Decimal, DIGITS, True)),
-        (NewType("Price", Money), Kind(Decimal, DIGITS, False)),
-        (Annotated[Money, Meta(places=4)], Kind(Decimal, {"digits": 9, "places": 4}, False)),
-        (dict[Name, tuple[Money, ...]], Kind(dict[str, tuple[PlainMoney, ...]], {}, False)),
-        (Quoted, Kind(tuple[PlainMoney, ...], {}, False)),
-        (Table[Money, Name], Kind(dict[str, PlainMoney], {}, False)),
-        (Same[Same[Money]], Kind(Decimal, DIGITS, False)),
+        (Money, ParsedAnnotation(Decimal, DIGITS, False)),
+        (Money | None, ParsedAnnotation(Decimal, DIGITS, True)),
+        (MaybeMoney | None, ParsedAnnotation(Decimal, DIGITS, True)),
+        (NewType("Price", Money), ParsedAnnotation(Decimal, DIGITS, False)),
+        (
+            Annotated[Money, Meta(places=4)],
+            ParsedAnnotation(Decimal, {"digits": 9, "places": 4}, False),
+        ),
+        (
+            dict[Name, tuple[Money, ...]],
+            ParsedAnnotation(dict[str, tuple[PlainMoney, ...]], {}, False),
+        ),
+        (Quoted, ParsedAnnotation(tuple[PlainMoney, ...], {}, False)),
+        (Table[Money, Name], ParsedAnnotation(dict[str, PlainMoney], {}, False)),
+        (Same[Same[Money]], ParsedAnnotation(Decimal, DIGITS, False)),
     ],
 )
 def test_an_alias_means_the_same_as_its_value(hint, expected):
-    assert kind_of(hint) == expected
-    assert kinds(make_dataclass("Line", [("price", hint)])) == {"price": expected}
+    assert parse_annotation(hint) == expected
+    assert parse_field_annotations(make_dataclass("Line", [("price", hint)])) == {"price": expected}
 
 
 @pytest.mark.skipif(sys.version_info < (3, 12), reason="the `type` statement needs Python 3.12")
 def test_the_type_statement_makes_an_alias():
     names = {"Money": Money}
     exec("type Many[T] = tuple[T, ...]\ntype Prices = Many[Money] | None", names)
-    assert kind_of(names["Prices"]) == Kind(tuple[PlainMoney, ...], {}, True)
+    assert parse_annotation(names["Prices"]) == ParsedAnnotation(tuple[PlainMoney, ...], {}, True)
 
 
 @pytest.mark.parametrize(
@@ -75,7 +88,7 @@ def test_an_unresolvable_annotation_is_reported_with_class_and_field(hint, cause
         share: hint
 
     with pytest.raises(DefinitionError, match=r"^The type of .*\.Line\.share cannot be") as raised:
-        kinds(Line)
+        parse_field_annotations(Line)
     assert cause in str(raised.value)
     assert field_type(Line, "number") is int
 

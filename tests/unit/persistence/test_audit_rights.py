@@ -9,11 +9,16 @@ from sqlalchemy.exc import DBAPIError
 
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
-from persistence.operations.audit import OLD_ENTRIES, AuditEntries, keep_for, record
-from persistence.operations.erasure import Traces
+from persistence.operations.audit import (
+    AUDIT_RETENTION,
+    AuditLogReader,
+    add_audit_entry,
+    store_audit_retention_days,
+)
+from persistence.operations.erasure import PersonalData
 from persistence.relay import RelaySession
 from persistence.schema.migrating import migrate
-from worker.consumer.error_texts import reason_of
+from worker.consumer.error_texts import error_reason
 
 WORKER = "audit_worker"
 
@@ -49,32 +54,32 @@ def worker(postgresql: Database) -> Iterator[Database]:
     ],
 )
 def test_it_neither_changes_nor_deletes_an_entry(worker, statement):
-    record(worker, "tests", "ann", "a", {"text": "b"})
+    add_audit_entry(worker, "tests", "ann", "a", {"text": "b"})
     refused = pytest.raises(DBAPIError, match=r"permission denied|must be owner")
     with refused, worker.engine.begin() as connection:
         connection.execute(text(statement))
-    (entry,) = AuditEntries(worker, "tests").newest(10)
+    (entry,) = AuditLogReader(worker, "tests").newest(10)
     assert (entry.actor, entry.parameters) == ("ann", {"text": "b"})
 
 
 @pytest.mark.parametrize("hidden", [False, True])
 def test_an_entry_gets_the_time_of_the_server_and_the_last_number(worker, hidden):
-    record(worker, "tests", "ann", "first", {})
+    add_audit_entry(worker, "tests", "ann", "first", {})
     with worker.engine.begin() as connection:
         if hidden:  # by a table of its own, which it may do anything to
             connection.execute(text("CREATE TEMPORARY TABLE audit (id bigint) ON COMMIT DROP"))
         values = "-7, 'tests', now() - interval '3 days', 'boss', 'earlier', '{}'"
         columns = "id, component, at, actor, action, parameters"
         connection.execute(text(f"INSERT INTO public.audit ({columns}) VALUES ({values})"))
-    last, first = AuditEntries(worker, "tests").newest(10)
+    last, first = AuditLogReader(worker, "tests").newest(10)
     assert (last.action, last.id > first.id) == ("earlier", True)
     assert timedelta(0) <= last.at - first.at < timedelta(minutes=1)
 
 
 def test_what_is_masked_for_a_person_is_an_entry_and_who_acted_stays(worker):
-    record(worker, "tests", "max", "dead purge", {"text": "max"})
-    Traces(worker, "tests", worker, "max").erase()
-    masking, masked = AuditEntries(worker, "tests").newest(10)
+    add_audit_entry(worker, "tests", "max", "dead purge", {"text": "max"})
+    PersonalData(worker, "tests", worker, "max").erase()
+    masking, masked = AuditLogReader(worker, "tests").newest(10)
     assert (masked.actor, masked.action) == ("max", "dead purge")
     assert masked.parameters == {"text": "[forgotten]"}
     assert (masking.actor, masking.action) == (WORKER, "mask")
@@ -88,12 +93,12 @@ def test_only_entries_as_old_as_the_owner_says_are_deleted(worker, postgresql):
             values = f"'tests', now() - interval '{days} days', 'ann', '{days}', '{{}}'"
             connection.execute(text(f"INSERT INTO audit ({columns}) VALUES ({values})"))
     with pytest.raises(PersistenceError) as kept, RelaySession(worker, "tests") as session:
-        session.purge(OLD_ENTRIES, 0)
-    assert "migrate was run without AUDIT_RETENTION_DAYS" in reason_of(kept.value)
-    keep_for(postgresql, 30)
+        session.purge(AUDIT_RETENTION, 0)
+    assert "migrate was run without AUDIT_RETENTION_DAYS" in error_reason(kept.value)
+    store_audit_retention_days(postgresql, 30)
     try:
         with RelaySession(worker, "tests") as session:
-            assert session.purge(OLD_ENTRIES, 0) == 1
+            assert session.purge(AUDIT_RETENTION, 0) == 1
     finally:
-        keep_for(postgresql, None)
-    assert [entry.action for entry in AuditEntries(worker, "tests").newest(10)] == ["20"]
+        store_audit_retention_days(postgresql, None)
+    assert [entry.action for entry in AuditLogReader(worker, "tests").newest(10)] == ["20"]

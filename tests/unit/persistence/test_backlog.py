@@ -6,13 +6,19 @@ from typing import Any
 from sqlalchemy import Table
 
 from persistence.engine.database import Database
-from persistence.messages.dead_letters import KINDS, dead_letters
+from persistence.messages.dead_letters import DEAD_LETTER_KINDS, dead_letters
 from persistence.messages.outbox import outbox
-from persistence.messages.retries import ATTEMPT, DATE, LOCK, TURN, retries
+from persistence.messages.retries import (
+    WAITS_FOR_ATTEMPT,
+    WAITS_FOR_DATE,
+    WAITS_FOR_LOCK,
+    WAITS_FOR_TURN,
+    retries,
+)
 from persistence.operations import backlog as module
-from persistence.operations.backlog import backlog
-from persistence.operations.groups import Groups
-from persistence.operations.work_status import look_at_work
+from persistence.operations.backlog import read_backlog
+from persistence.operations.groups import DeadLetterGroups
+from persistence.operations.work_status import read_work_status
 
 NOW = datetime.now(UTC)
 
@@ -36,54 +42,74 @@ def letter(kind: str) -> Row:
     return {"kind": kind, **rest, "properties": {}, "died_at": NOW}
 
 
-RETRY = {"due_at": NOW, "body": b"", "properties": {}, "reason": ATTEMPT}
-NOBODY = dict.fromkeys((LOCK, ATTEMPT, DATE, TURN), 0)
+RETRY = {"due_at": NOW, "body": b"", "properties": {}, "reason": WAITS_FOR_ATTEMPT}
+NOBODY = dict.fromkeys((WAITS_FOR_LOCK, WAITS_FOR_ATTEMPT, WAITS_FOR_DATE, WAITS_FOR_TURN), 0)
 
 
 def test_where_nothing_waits_all_is_0_and_no_event_is_the_oldest(database):
-    none = dict.fromkeys(KINDS, 0)
-    assert backlog(database, "tests") == (0, None, 0, none, none, [], NOBODY, NOBODY)
+    none = dict.fromkeys(DEAD_LETTER_KINDS, 0)
+    assert read_backlog(database, "tests") == (0, None, 0, none, none, [], NOBODY, NOBODY)
 
 
 def test_events_and_replies_wait_but_only_events_grow_old(database):
     store(database, outbox, message(100, "q"), message(200), message(150), message(300, "q"))
-    found = backlog(database, "tests")
+    found = read_backlog(database, "tests")
     assert (found.outbox_messages, found.oldest_event) == (4, 200)
 
 
 def test_waiting_commands_are_counted_except_those_that_wait_for_a_date(database):
-    store(database, retries, RETRY, {**RETRY, "reason": LOCK}, {**RETRY, "reason": DATE})
-    assert backlog(database, "tests").retries == look_at_work(database, "tests").retries == 2
+    store(
+        database,
+        retries,
+        RETRY,
+        {**RETRY, "reason": WAITS_FOR_LOCK},
+        {**RETRY, "reason": WAITS_FOR_DATE},
+    )
+    assert (
+        read_backlog(database, "tests").retries == read_work_status(database, "tests").retries == 2
+    )
 
 
 def test_commands_that_wait_are_counted_by_reason_with_the_bytes_of_their_bodies(database):
-    dated, failed = {**RETRY, "reason": DATE}, {**RETRY, "body": b"1234567"}
+    dated, failed = {**RETRY, "reason": WAITS_FOR_DATE}, {**RETRY, "body": b"1234567"}
     store(database, retries, {**dated, "body": b"123"}, {**dated, "body": b"12"}, failed)
     store(database, retries, {**RETRY, "reason": "novel"})
-    found = backlog(database, "tests")
-    assert found.waiting == {LOCK: 0, ATTEMPT: 1, DATE: 2, TURN: 0, "novel": 1}
-    assert found.waiting_bytes == {LOCK: 0, ATTEMPT: 7, DATE: 5, TURN: 0, "novel": 0}
+    found = read_backlog(database, "tests")
+    assert found.waiting == {
+        WAITS_FOR_LOCK: 0,
+        WAITS_FOR_ATTEMPT: 1,
+        WAITS_FOR_DATE: 2,
+        WAITS_FOR_TURN: 0,
+        "novel": 1,
+    }
+    assert found.waiting_bytes == {
+        WAITS_FOR_LOCK: 0,
+        WAITS_FOR_ATTEMPT: 7,
+        WAITS_FOR_DATE: 5,
+        WAITS_FOR_TURN: 0,
+        "novel": 0,
+    }
 
 
 def test_dead_letters_of_a_group_on_hold_do_not_alert(database):
     held, own = ({**letter("crash"), "fingerprint": name} for name in ("held", "own"))
     store(database, dead_letters, held, own, letter("crash"))
-    Groups(database, "tests").say("held", on_hold=True)
-    found = backlog(database, "tests")
+    DeadLetterGroups(database, "tests").say("held", on_hold=True)
+    found = read_backlog(database, "tests")
     assert (found.dead_letters["crash"], found.alerting["crash"]) == (3, 2)
 
 
 def test_dead_letters_are_counted_by_kind_a_new_one_too(database):
     store(database, dead_letters, letter("crash"), letter("crash"), letter("novel"))
-    counts = backlog(database, "tests").dead_letters
+    counts = read_backlog(database, "tests").dead_letters
     assert (counts["crash"], counts["novel"], counts["failed"]) == (2, 1, 0)
 
 
 def test_what_another_component_has_is_not_ours(database):
     for table, row in ((outbox, message(1)), (retries, RETRY), (dead_letters, letter("crash"))):
         store(database, table, row, component="shipping")
-    none = dict.fromkeys(KINDS, 0)
-    assert backlog(database, "tests") == (0, None, 0, none, none, [], NOBODY, NOBODY)
+    none = dict.fromkeys(DEAD_LETTER_KINDS, 0)
+    assert read_backlog(database, "tests") == (0, None, 0, none, none, [], NOBODY, NOBODY)
 
 
 def test_a_look_ends_at_so_many_rows(database, monkeypatch):
@@ -91,6 +117,6 @@ def test_a_look_ends_at_so_many_rows(database, monkeypatch):
     store(database, outbox, *[message(1)] * 3)
     store(database, retries, *[RETRY] * 3)
     store(database, dead_letters, *[letter("crash")] * 3)
-    found = backlog(database, "tests")
+    found = read_backlog(database, "tests")
     assert (found.outbox_messages, found.retries, found.dead_letters["crash"]) == (2, 2, 2)
-    assert found.waiting[ATTEMPT] == 2
+    assert found.waiting[WAITS_FOR_ATTEMPT] == 2

@@ -10,7 +10,7 @@ from sqlalchemy import Column, Integer, Table, inspect, text
 
 from persistence.columns import metadata
 from persistence.engine.database import Database
-from persistence.engine.errors import DatabaseBehind
+from persistence.engine.errors import SchemaOutdated
 from persistence.schema import migrating
 from persistence.schema.history import History, load_all_tables
 from persistence.schema.migrating import check_schema, migrate
@@ -19,7 +19,7 @@ from tests.support.project import ROOT
 load_all_tables()
 VERSIONS = ROOT / "persistence" / "migrations" / "versions"
 KNOWN = History()
-(TEAM,), (COMPONENT,) = KNOWN.before(), KNOWN.before("c999")
+(TEAM,), (COMPONENT,) = KNOWN.parents_of(), KNOWN.parents_of("c999")
 # Whatever migrations there are, these come later. 9003 joins the branches, as `alembic merge` does.
 AFTER = {
     "9001": TEAM,
@@ -111,7 +111,7 @@ def test_a_database_that_is_newer_on_one_branch_is_migrated_on_the_other(
 ):
     command.upgrade(release(there), "heads")
     run_as(release(ours), monkeypatch)
-    with pytest.raises(DatabaseBehind):
+    with pytest.raises(SchemaOutdated):
         check_schema(database)
     assert migrate(database) is False
     assert check_schema(database) is False
@@ -129,7 +129,7 @@ def test_a_later_migration_of_a_team_does_not_hide_that_one_of_the_component_is_
     run_as(release("9001 c901"), monkeypatch)
     needed = Table("made_by_c901", metadata, Column("id", Integer))
     try:
-        with pytest.raises(DatabaseBehind):
+        with pytest.raises(SchemaOutdated):
             check_schema(database)
         migrate(database)
         assert check_schema(database) is False

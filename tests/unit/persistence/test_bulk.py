@@ -34,14 +34,14 @@ from sqlalchemy import (
 )
 
 from persistence.columns import Timestamp
-from persistence.engine.bulk import MANY, insert_rows, update_rows
+from persistence.engine.bulk import MIN_ROWS_FOR_COPY, insert_rows, update_rows
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import (
-    Collision,
+    ConcurrentWrite,
+    DatabaseUnavailable,
     PersistenceError,
-    Refused,
-    StorageUnavailable,
-    driver_errors,
+    StatementRefused,
+    translate_driver_errors,
 )
 from persistence.engine.queries import OneOf
 from persistence.tables import inbox, outbox
@@ -172,7 +172,7 @@ def stored(transaction: Transaction) -> list[dict[str, object]]:
     return [dict(row) for row in transaction.execute(select(goods).order_by(goods.c.id)).mappings()]
 
 
-@pytest.mark.parametrize("number", [2, MANY])
+@pytest.mark.parametrize("number", [2, MIN_ROWS_FOR_COPY])
 def test_rows_come_back_as_they_were_inserted(transaction, number):
     empty = [{"shelf": "", "id": UUID(int=n), **EMPTY} for n in range(number - 1)]
     insert_rows(transaction, goods, [FULL, *empty])
@@ -190,11 +190,11 @@ def test_an_update_changes_the_rows_of_its_keys_and_no_others(transaction):
 def test_an_update_of_a_row_that_is_not_there_is_refused(transaction):
     insert_rows(transaction, goods, [EMPTY | {"shelf": "a", "id": UUID(int=1)}])
     changes = [FULL | {"shelf": "a", "id": UUID(int=n)} for n in (1, 2)]
-    with pytest.raises(Refused, match="1 of 2 rows of goods"):
+    with pytest.raises(StatementRefused, match="1 of 2 rows of goods"):
         update_rows(transaction, goods, ["shelf", "id"], changes)
 
 
-@pytest.mark.parametrize("number", [2, MANY])
+@pytest.mark.parametrize("number", [2, MIN_ROWS_FOR_COPY])
 def test_a_value_that_json_cannot_carry_is_stored_exactly(transaction, number):
     grams = [float("inf"), *[0.1] * (number - 1)]
     insert_rows(transaction, weights, [{"id": n, "grams": value} for n, value in enumerate(grams)])
@@ -204,7 +204,7 @@ def test_a_value_that_json_cannot_carry_is_stored_exactly(transaction, number):
     )
 
 
-@pytest.mark.parametrize("number", [2, MANY])
+@pytest.mark.parametrize("number", [2, MIN_ROWS_FOR_COPY])
 def test_a_value_that_passes_through_sql_does_so(transaction, number):
     insert_rows(transaction, shouts, [{"id": n, "text": "quiet"} for n in range(number)])
     assert set(transaction.connection.scalars(select(shouts.c.text))) == {"QUIET"}
@@ -216,7 +216,7 @@ def test_an_update_of_a_value_that_passes_through_sql_does_so(transaction):
     assert transaction.connection.scalar(select(shouts.c.text)) == "QUIET"
 
 
-@pytest.mark.parametrize("number", [2, MANY])
+@pytest.mark.parametrize("number", [2, MIN_ROWS_FOR_COPY])
 def test_types_of_a_team_s_own_store_what_they_say(transaction, number):
     insert_rows(transaction, own, [{"id": n, **OWN} for n in range(number)])
     update_rows(transaction, own, ["id"], [{"id": 0, **OWN, "native": Colour.BLUE}])
@@ -269,7 +269,7 @@ def values(transaction: Transaction, name: str) -> set[object]:
     )
 
 
-@pytest.mark.parametrize("number", [2, MANY])
+@pytest.mark.parametrize("number", [2, MIN_ROWS_FOR_COPY])
 @pytest.mark.parametrize(("name", "value", "expected"), TYPED)
 def test_a_value_is_stored_as_its_type_says_however_many_there_are(
     transaction, number, name, value, expected
@@ -285,7 +285,7 @@ def test_an_update_stores_a_value_as_its_type_says(transaction, name, value, exp
     assert values(transaction, name) == {expected}
 
 
-@pytest.mark.parametrize("number", [2, MANY])
+@pytest.mark.parametrize("number", [2, MIN_ROWS_FOR_COPY])
 def test_names_that_need_care_get_it(transaction, number):
     rows = [{"number": n, "key_number": "a", "rate": 5, "made": 0} for n in range(number)]
     insert_rows(transaction, odd, rows)
@@ -296,14 +296,14 @@ def test_names_that_need_care_get_it(transaction, number):
     ]
 
 
-@pytest.mark.parametrize("number", [2, MANY])
+@pytest.mark.parametrize("number", [2, MIN_ROWS_FOR_COPY])
 def test_a_default_that_is_made_for_each_row_is_made(transaction, number):
     rows = [{"number": n, "key_number": "a", "rate": 5} for n in range(number)]
     insert_rows(transaction, odd, rows)
     assert len(set(transaction.connection.scalars(select(odd.c.made))) - {None}) == number
 
 
-@pytest.mark.parametrize("number", [2, MANY])
+@pytest.mark.parametrize("number", [2, MIN_ROWS_FOR_COPY])
 def test_rows_of_a_view_are_never_an_outage(postgresql, number):
     with Transaction(postgresql) as transaction:
         weights.create(transaction.connection)
@@ -311,34 +311,39 @@ def test_rows_of_a_view_are_never_an_outage(postgresql, number):
         loads = weights.to_metadata(MetaData(), name="loads")
         insert_rows(transaction, loads, [{"id": 0, "grams": 0.0}])
         rows = [{"id": n, "grams": 0.0} for n in range(1, 1 + number)]
-        with pytest.raises(Refused) if number == MANY else nullcontext(), driver_errors():
+        with (
+            pytest.raises(StatementRefused) if number == MIN_ROWS_FOR_COPY else nullcontext(),
+            translate_driver_errors(),
+        ):
             insert_rows(transaction, loads, rows)  # a batch that is refused comes again in halves
 
 
-@pytest.mark.parametrize("number", [1, MANY])
+@pytest.mark.parametrize("number", [1, MIN_ROWS_FOR_COPY])
 def test_a_text_that_is_no_unicode_is_refused(database, number):
     assert_refused(database, "\ud800", number)
 
 
-@pytest.mark.parametrize("number", [1, MANY])
+@pytest.mark.parametrize("number", [1, MIN_ROWS_FOR_COPY])
 def test_an_enumeration_is_refused_where_its_column_is_text(database, number):
     assert_refused(database, Colour.RED, number)
 
 
-@pytest.mark.parametrize("number", [1, MANY])
+@pytest.mark.parametrize("number", [1, MIN_ROWS_FOR_COPY])
 def test_a_text_that_postgresql_cannot_store_is_refused(postgresql, number):
     assert_refused(postgresql, "\0", number)
 
 
 def assert_refused(database: Database, text: object, number: int) -> None:
-    with driver_errors(), Transaction(database) as transaction:
+    with translate_driver_errors(), Transaction(database) as transaction:
         goods.create(transaction.connection)
         rows = [{"shelf": text, "id": UUID(int=n), **EMPTY} for n in range(number)]
-        with pytest.raises((PersistenceError, UnicodeEncodeError)), driver_errors():
+        with pytest.raises((PersistenceError, UnicodeEncodeError)), translate_driver_errors():
             insert_rows(transaction, goods, rows)
 
 
-@pytest.mark.parametrize(("number", "verb"), [(MANY - 1, "INSERT"), (MANY, "COPY")])
+@pytest.mark.parametrize(
+    ("number", "verb"), [(MIN_ROWS_FOR_COPY - 1, "INSERT"), (MIN_ROWS_FOR_COPY, "COPY")]
+)
 def test_a_batch_is_one_statement_on_postgresql(postgresql, number, verb):
     statements: list[str] = []
     with Transaction(postgresql) as transaction:
@@ -360,17 +365,17 @@ def test_one_of_finds_what_is_there(transaction, wanted):
     assert {id.int for id in found} == set(wanted) & {0, 1, 2}
 
 
-@pytest.mark.parametrize("number", [1, MANY, 50 * MANY])
+@pytest.mark.parametrize("number", [1, MIN_ROWS_FOR_COPY, 50 * MIN_ROWS_FOR_COPY])
 def test_a_key_that_is_there_is_a_collision(postgresql, number):
     rows = [{"id": n, "grams": 0.0} for n in range(number)]
     with Transaction(postgresql) as transaction:
         weights.create(transaction.connection)
         insert_rows(transaction, weights, rows[:1])
-        with pytest.raises(Collision), driver_errors():
+        with pytest.raises(ConcurrentWrite), translate_driver_errors():
             insert_rows(transaction, weights, rows)
 
 
-@pytest.mark.parametrize("number", [1, MANY])
+@pytest.mark.parametrize("number", [1, MIN_ROWS_FOR_COPY])
 def test_a_connection_that_is_lost_meanwhile_is_replaced(postgresql, number):
     rows = [{"id": n, "grams": 0.0} for n in range(number)]
     with Transaction(postgresql) as transaction, Transaction(postgresql) as other:
@@ -378,14 +383,14 @@ def test_a_connection_that_is_lost_meanwhile_is_replaced(postgresql, number):
         transaction.commit()
         server_process = transaction.connection.scalar(select(func.pg_backend_pid()))
         other.execute(select(func.pg_terminate_backend(server_process)))
-        with pytest.raises(StorageUnavailable), driver_errors():
+        with pytest.raises(DatabaseUnavailable), translate_driver_errors():
             insert_rows(transaction, weights, rows)
     with Transaction(postgresql) as transaction:
         insert_rows(transaction, weights, rows)
         assert transaction.connection.scalar(select(func.count()).select_from(weights)) == number
 
 
-@pytest.mark.parametrize("number", [MANY - 1, MANY])
+@pytest.mark.parametrize("number", [MIN_ROWS_FOR_COPY - 1, MIN_ROWS_FOR_COPY])
 def test_inbox_and_outbox_get_the_same_rows_by_either_way(postgresql, number):
     text = "tab\t line\n back\\slash \\N é 😀"
     then = datetime(9999, 12, 31, 1, 2, 3, 4, tzinfo=timezone(timedelta(hours=2)))

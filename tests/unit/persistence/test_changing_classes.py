@@ -10,7 +10,7 @@ import sqlalchemy as sa
 
 from persistence.engine.database import Database
 from persistence.tables import removed
-from tests.support.changing import ChangingShop, edit, follow_comment
+from tests.support.changing_shop import ChangingShop, edit, follow_comment
 from tests.support.project import ROOT
 from tests.support.shop import Shop
 

@@ -8,7 +8,7 @@ from sqlalchemy import text
 
 from persistence.engine import database as clock
 from persistence.engine.database import Database
-from persistence.engine.errors import StorageUnavailable
+from persistence.engine.errors import DatabaseUnavailable
 from tests.support.component import ping
 from tests.support.postgresql import CLEANER, connect
 
@@ -85,7 +85,7 @@ def test_a_session_that_was_ended_meanwhile_is_away_and_the_next_one_works(postg
         end = f"SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE {others}"
         assert connection.scalar(text(end)) == 1
     later(61)
-    with pytest.raises(StorageUnavailable):
+    with pytest.raises(DatabaseUnavailable):
         ping(postgresql)
     assert ping(postgresql) == 1
 

@@ -12,10 +12,10 @@ import pytest
 from sqlalchemy import Column, Integer, MetaData, Table, func, select, text
 
 from persistence.columns import Choice, ExactDecimal, ValueObject
-from persistence.engine.bulk import MANY, insert_rows, update_rows
+from persistence.engine.bulk import MIN_ROWS_FOR_COPY, insert_rows, update_rows
 from persistence.engine.database import Database, Transaction
-from persistence.engine.errors import Refused, driver_errors
-from persistence.engine.row_encoding import goes_as_json
+from persistence.engine.errors import StatementRefused, translate_driver_errors
+from persistence.engine.row_encoding import can_send_as_json
 
 
 class Status(Enum):
@@ -82,7 +82,7 @@ def filling(number: int) -> list[dict[str, Any]]:
     return [{**ROWS[2], "id": n} for n in range(len(ROWS), number)]
 
 
-@pytest.mark.parametrize("number", [len(ROWS), MANY])
+@pytest.mark.parametrize("number", [len(ROWS), MIN_ROWS_FOR_COPY])
 def test_rows_come_back_as_they_were_inserted(transaction, number):
     insert_rows(transaction, goods, [*ROWS, *filling(number)])
     assert stored(transaction) == ROWS
@@ -100,7 +100,7 @@ def test_a_single_statement_stores_as_a_batch_does(transaction):
 
 
 def test_they_all_go_the_fast_way(postgresql):
-    assert goes_as_json(goods)
+    assert can_send_as_json(goods)
 
 
 def put(transaction: Transaction, *prices: str) -> None:
@@ -143,7 +143,7 @@ def test_a_number_always_has_its_places(transaction):
     assert str(transaction.connection.scalar(select(goods.c.price))) == "5.00"
 
 
-@pytest.mark.parametrize("number", [1, MANY])
+@pytest.mark.parametrize("number", [1, MIN_ROWS_FOR_COPY])
 @pytest.mark.parametrize(
     ("value", "error"),
     [
@@ -157,12 +157,14 @@ def test_a_number_always_has_its_places(transaction):
 )
 def test_a_number_that_would_be_rounded_is_refused(transaction, value, error, number):
     rows = [{**ROWS[2], "id": n, "price": value} for n in range(number)]
-    with pytest.raises(Refused, match=error), driver_errors():
+    with pytest.raises(StatementRefused, match=error), translate_driver_errors():
         insert_rows(transaction, goods, rows)
 
 
 def test_what_is_refused_is_named_by_its_column(postgresql):
-    named = pytest.raises(Refused, match=r"^Column goods\.price cannot take a value: TypeError: ")
+    named = pytest.raises(
+        StatementRefused, match=r"^Column goods\.price cannot take a value: TypeError: "
+    )
     with Transaction(postgresql) as transaction, named:
         insert_rows(transaction, goods, [{**ROWS[2], "id": 1, "price": "1.00"}])
 
@@ -209,7 +211,10 @@ def test_a_choice_is_the_text_of_its_value(transaction):
 
 
 def test_what_is_no_member_is_refused(transaction):
-    with pytest.raises(Refused, match=r"Choice\(Status\) takes no str"), driver_errors():
+    with (
+        pytest.raises(StatementRefused, match=r"Choice\(Status\) takes no str"),
+        translate_driver_errors(),
+    ):
         insert_rows(transaction, goods, [{**ROWS[1], "status": "open"}])
 
 
@@ -240,7 +245,7 @@ def test_a_value_object_is_found_by_its_equal(transaction):
     ],
 )
 def test_a_value_that_would_come_back_as_another_is_refused(transaction, value):
-    with pytest.raises(Refused, match="stands where a"), driver_errors():
+    with pytest.raises(StatementRefused, match="stands where a"), translate_driver_errors():
         insert_rows(transaction, goods, [{**ROWS[2], "lines": value}])
 
 

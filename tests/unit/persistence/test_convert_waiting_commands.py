@@ -19,7 +19,7 @@ from sqlalchemy import text
 from persistence.engine.database import Database
 from persistence.messages.models import OutgoingMessage
 from persistence.schema.migrating import migrate
-from persistence.tables import NEVER, inbox, outbox, retries
+from persistence.tables import NEVER_DUE, inbox, outbox, retries
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, create
 from tests.support.project import ROOT
@@ -118,7 +118,7 @@ def test_a_row_that_is_not_awaited_or_not_understood_keeps_its_message(database)
 
 def test_rows_without_a_place_keep_their_order_before_those_with_one(database):
     line = uuid4()
-    for place in (database.moment(), None, None):
+    for place in (database.increasing_microseconds(), None, None):
         store(database, known_command(database), line=line, place=place, reason="turn")
     newest, first, second = (row["place"] for row in migrated_rows(database))
     assert first < second < newest
@@ -141,7 +141,7 @@ def test_a_row_that_a_relay_has_published_is_due_at_once(database):
 
 
 def test_a_published_row_keeps_a_time_that_is_not_that_of_a_resend(database):
-    times = [LONG_AGO, database.now() + timedelta(days=1), NEVER]
+    times = [LONG_AGO, database.now() + timedelta(days=1), NEVER_DUE]
     for due_at in times:
         store(database, known_command(database), sends=1, due_at=due_at)
     assert [row["due_at"] for row in migrated_rows(database)] == times
@@ -175,7 +175,7 @@ def test_questions_about_a_command_that_has_ended_become_replies(database):
     store_question(database, command_id, "other", correlation_id="its-own")
     assert migrated_rows(database) == []
     assert replies(database) == ["one", "other"]
-    messages = [OutgoingMessage.restored(row) for row in rows(database, outbox)]
+    messages = [OutgoingMessage.from_stored(row) for row in rows(database, outbox)]
     assert messages == [OUTCOME, OUTCOME._replace(correlation_id="its-own")]
 
 
@@ -183,11 +183,13 @@ def test_rows_of_the_previous_release_stay_as_they_are(database):
     key, soon = uuid4(), database.now() + timedelta(minutes=5)
     for columns in (
         {"reason": "attempt", "line": key, "due_at": soon, "starts": 3, "askers": [["q", None]]},
-        {"reason": "turn", "line": key, "due_at": NEVER},
+        {"reason": "turn", "line": key, "due_at": NEVER_DUE},
         {"reason": "date", "joins": key, "due_at": soon},
         {"reason": "attempt"},
     ):
-        store(database, known_command(database), place=database.moment(), **columns)
+        store(
+            database, known_command(database), place=database.increasing_microseconds(), **columns
+        )
     before = rows(database, retries)
     store_question(database, uuid4(), "so that every step of the migration runs")
     assert migrated_rows(database)[:-1] == before

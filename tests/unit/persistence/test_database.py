@@ -5,16 +5,16 @@ import pytest
 from sqlalchemy import text
 
 from persistence.columns import Timestamp
-from persistence.config.environment import check_url
+from persistence.config.environment import check_database_url
 from persistence.config.reloadable_url import ReloadableUrl
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import (
-    ERRORS,
+    COUNTED_ERROR_CLASSES,
+    DatabaseUnavailable,
     PersistenceError,
-    Refused,
-    StorageUnavailable,
-    driver_errors,
-    name_of,
+    StatementRefused,
+    metric_label,
+    translate_driver_errors,
 )
 from tests.support.component import ping
 
@@ -32,7 +32,7 @@ from tests.support.component import ping
     ],
 )
 def test_a_url_we_can_use_is_taken(url):
-    assert check_url(url) is None
+    assert check_database_url(url) is None
 
 
 @pytest.mark.parametrize(
@@ -40,7 +40,7 @@ def test_a_url_we_can_use_is_taken(url):
 )
 def test_another_url_is_refused(url):
     with pytest.raises(ValueError, match=r"^Must be sqlite:///file or postgresql\+psycopg://"):
-        check_url(url)
+        check_database_url(url)
 
 
 @pytest.mark.parametrize(
@@ -48,7 +48,7 @@ def test_another_url_is_refused(url):
 )
 def test_what_is_no_path_of_a_file_is_refused(url):
     with pytest.raises(ValueError, match=r"^Must name a file by its path"):
-        check_url(url)
+        check_database_url(url)
 
 
 @pytest.mark.parametrize(
@@ -56,7 +56,7 @@ def test_what_is_no_path_of_a_file_is_refused(url):
 )
 def test_a_parameter_that_the_driver_would_stumble_over_is_refused_in_a_sentence(url):
     with pytest.raises(ValueError, match=r"^A parameter behind its \? cannot be used\.$"):
-        check_url(url)
+        check_database_url(url)
 
 
 @pytest.mark.parametrize("url", ["postgresql://u:s3cret@h/d", "sqlite:///component.db"])
@@ -66,7 +66,7 @@ def test_a_parameter_that_the_driver_would_stumble_over_is_refused_in_a_sentence
 def test_a_parameter_of_another_program_is_refused_by_name(url, parameter):
     name = parameter.partition("=")[0]
     with pytest.raises(ValueError, match=rf"parameter .{name}\b") as error:
-        check_url(f"{url}?{parameter}")
+        check_database_url(f"{url}?{parameter}")
     assert "s3cret" not in str(error.value)
 
 
@@ -134,16 +134,20 @@ def test_after_dispose_a_database_can_be_used_again(database):
 def test_errors_are_counted_by_what_they_mean(database):
     assert set(database.errors.values()) == {0}
     for _ in range(2):
-        with pytest.raises(PersistenceError), driver_errors(), database.engine.connect() as it:
+        with (
+            pytest.raises(PersistenceError),
+            translate_driver_errors(),
+            database.engine.connect() as it,
+        ):
             it.execute(text("SELECT no_such_column FROM inbox"))
     told = {name: count for name, count in database.errors.items() if count}
     assert sum(told.values()) == 2
-    assert set(told) < set(map(name_of, ERRORS))
+    assert set(told) < set(map(metric_label, COUNTED_ERROR_CLASSES))
 
 
 def test_a_database_that_cannot_be_reached_is_counted_as_away():
     away = Database("postgresql+psycopg://nobody@127.0.0.1:1/nothing")
-    with pytest.raises(StorageUnavailable), driver_errors(), away.engine.connect():
+    with pytest.raises(DatabaseUnavailable), translate_driver_errors(), away.engine.connect():
         pass
     assert away.errors["storage-unavailable"] == 1
 
@@ -155,7 +159,7 @@ def test_as_many_connections_as_it_was_told_can_be_open_at_a_time(request, kind)
         database.engine.pool._timeout = 0.01
         for _ in range(3):
             connections.enter_context(database.engine.connect()).execute(text("SELECT 1"))
-        with pytest.raises(StorageUnavailable), driver_errors():
+        with pytest.raises(DatabaseUnavailable), translate_driver_errors():
             database.engine.connect()
 
 
@@ -164,17 +168,17 @@ def test_a_connection_is_made_with_what_the_file_says_then(migrated_postgresql_u
     path.write_text(migrated_postgresql_url)
 
     def read() -> str:
-        check_url(path.read_text())
+        check_database_url(path.read_text())
         return path.read_text()
 
-    with Database(ReloadableUrl.read_by(read)) as database:
+    with Database(ReloadableUrl.from_loader(read)) as database:
         ping(database)
         path.write_text("sqlite:///component.db")
         assert ping(database) == 1, "what is open stays open"
         for url, reason in (("sqlite:///x", "another kind of database"), ("", "Must be sqlite")):
             database.dispose()
             path.write_text(url)
-            with pytest.raises(StorageUnavailable, match=reason):
+            with pytest.raises(DatabaseUnavailable, match=reason):
                 ping(database)
         path.write_text(migrated_postgresql_url)
         assert ping(database) == 1
@@ -188,6 +192,6 @@ def test_a_commit_that_is_refused_leaves_no_transaction_open(database):
         )
     with Transaction(database) as transaction:
         transaction.execute(text("INSERT INTO parts VALUES (1, 2)"))
-        with pytest.raises(Refused), driver_errors():
+        with pytest.raises(StatementRefused), translate_driver_errors():
             transaction.commit()
     assert database.read(text("SELECT * FROM parts")) == []

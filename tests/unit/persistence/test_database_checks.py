@@ -10,10 +10,10 @@ from persistence.columns import metadata
 from persistence.engine.database import Database
 from persistence.engine.database_checks import check_database
 from persistence.engine.errors import (
-    Conflict,
+    DatabaseUnavailable,
     MigrationMissing,
-    StorageUnavailable,
-    Unsuitable,
+    TransactionConflict,
+    UnsuitableDatabase,
 )
 from persistence.messages.inbox import inbox
 from persistence.schema.migrating import check_schema, migrate
@@ -109,7 +109,7 @@ def test_tables_are_found_where_statements_find_them(postgresql):
 
 
 def refusal(url: str, deadline: float = 15) -> str:
-    with Database(url, deadline) as database, pytest.raises(Unsuitable) as error:
+    with Database(url, deadline) as database, pytest.raises(UnsuitableDatabase) as error:
         check_database(database)
     return str(error.value)
 
@@ -126,7 +126,7 @@ def test_nothing_is_migrated_through_a_pooler_that_shares_sessions(postgresql_da
     with (
         pgbouncer(postgresql_database, "transaction") as url,
         Database(url) as database,
-        pytest.raises(Unsuitable),
+        pytest.raises(UnsuitableDatabase),
     ):
         migrate(database)
 
@@ -166,7 +166,7 @@ def test_a_database_that_cannot_hold_every_text_is_refused(postgresql_server, en
 
 def test_a_server_that_is_away_is_waited_for():
     database = Database("postgresql+psycopg://nobody:s3cret@127.0.0.1:1/nowhere")
-    with pytest.raises(StorageUnavailable) as error:
+    with pytest.raises(DatabaseUnavailable) as error:
         check_database(database)
     assert "s3cret" not in str(error.value)
 
@@ -199,7 +199,7 @@ def test_an_sqlite_file_that_somebody_writes_is_taken(sqlite):
     with sqlite.autocommit_connection() as writer, Database(str(sqlite.url), 0.1) as other:
         writer.exec_driver_sql("PRAGMA journal_mode = DELETE")
         writer.exec_driver_sql("BEGIN EXCLUSIVE")
-        with pytest.raises(Conflict):
+        with pytest.raises(TransactionConflict):
             ping(other)
         assert check_database(other) is None
 
@@ -217,5 +217,5 @@ def test_a_session_that_ends_during_the_check_is_an_outage_and_no_pooler(
             with connect(postgresql.url) as other:
                 assert other.scalar(text(f"SELECT pg_terminate_backend({sessions[-1]}, 5000)"))
 
-    with pytest.raises(StorageUnavailable):
+    with pytest.raises(DatabaseUnavailable):
         check_database(postgresql)

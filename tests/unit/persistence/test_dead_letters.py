@@ -17,20 +17,24 @@ from sqlalchemy import event, select
 from persistence.engine.database import Database
 from persistence.messages import dead_letters as filling
 from persistence.messages.causes import fingerprint
-from persistence.messages.dead_letters import DeadLetterView, dead_letters, fill_in
+from persistence.messages.dead_letters import (
+    DeadLetterView,
+    dead_letters,
+    fill_missing_fingerprints,
+)
 from persistence.messages.models import DeadLetter, StoredCommand
 from persistence.messages.outbox import ORIGIN_HEADER
 from persistence.operations import paging
-from persistence.operations.groups import Groups
-from persistence.operations.importing import import_letters
-from persistence.operations.letters import DeadLetterViews
+from persistence.operations.groups import DeadLetterGroups
+from persistence.operations.importing import import_dead_letters
+from persistence.operations.letters import DeadLetterReader
 from persistence.operations.purging import ROWS_PER_PURGE_TRANSACTION, purge_in_batches
-from persistence.operations.selection import EVERY, Selection
+from persistence.operations.selection import ALL_DEAD_LETTERS, DeadLetterSelection
 from persistence.unit_of_work import UnitOfWork
 from tests.support.component import rows
 
 NOW = datetime.now(UTC)
-OLD = Selection(until=NOW - timedelta(days=30))
+OLD = DeadLetterSelection(until=NOW - timedelta(days=30))
 
 
 def keep(
@@ -44,7 +48,7 @@ def keep(
         connection.execute(dead_letters.insert(), values)
 
 
-def purge(database: Database, component: str, chosen: Selection) -> int:
+def purge(database: Database, component: str, chosen: DeadLetterSelection) -> int:
     return sum(purge_in_batches(database, component, chosen))
 
 
@@ -62,12 +66,12 @@ def test_only_what_is_old_enough_and_ours_is_purged(database):
 def test_one_kind_can_be_purged(database):
     keep(database, [31, 31], kind="invalid")
     keep(database, [31], kind="crash")
-    assert purge(database, "tests", Selection(kind="invalid", until=NOW)) == 2
+    assert purge(database, "tests", DeadLetterSelection(kind="invalid", until=NOW)) == 2
     assert left(database) == [("tests", "crash")]
 
 
 def test_where_there_are_none_none_are_purged(database):
-    assert purge(database, "tests", Selection(until=NOW)) == 0
+    assert purge(database, "tests", DeadLetterSelection(until=NOW)) == 0
 
 
 @pytest.fixture
@@ -88,7 +92,10 @@ def test_many_are_purged_in_batches_each_in_a_transaction_of_its_own(database, d
     event.listen(database.engine, "commit", commits.append)
     keep(database, [31] * (2 * ROWS_PER_PURGE_TRANSACTION + 1))
     del commits[:]
-    assert purge(database, "tests", Selection(until=NOW)) == 2 * ROWS_PER_PURGE_TRANSACTION + 1
+    assert (
+        purge(database, "tests", DeadLetterSelection(until=NOW))
+        == 2 * ROWS_PER_PURGE_TRANSACTION + 1
+    )
     assert deletions == [ROWS_PER_PURGE_TRANSACTION, ROWS_PER_PURGE_TRANSACTION, 1]
     assert len(commits) == 3
 
@@ -122,8 +129,8 @@ def test_a_letter_dies_by_the_database_s_clock(database, monkeypatch):
     assert [row["died_at"] for row in rows(database, dead_letters)] == [NOW - timedelta(days=400)]
 
 
-def views(database: Database) -> DeadLetterViews:
-    return DeadLetterViews(database, "tests")
+def views(database: Database) -> DeadLetterReader:
+    return DeadLetterReader(database, "tests")
 
 
 def store(database: Database, **values: Any) -> int:
@@ -142,17 +149,26 @@ AGGREGATE = uuid4()
 @pytest.mark.parametrize(
     ("wanted", "selection"),
     [
-        ({"kind": "crash"}, Selection(kind="crash")),
-        ({"type": "a.B"}, Selection(type="a.B")),
-        ({"fingerprint": "abc"}, Selection(group="abc")),
-        ({"died_at": NOW + timedelta(hours=1)}, Selection(since=NOW + timedelta(hours=1))),
-        ({"died_at": NOW - timedelta(hours=1)}, Selection(until=NOW)),
-        ({"body": f'{{"entity_id": "{AGGREGATE}"}}'.encode()}, Selection(aggregate=AGGREGATE)),
-        ({"body": str(AGGREGATE).upper().encode()}, Selection(aggregate=AGGREGATE)),
-        ({"properties": {"aggregate_id": str(AGGREGATE)}}, Selection(aggregate=AGGREGATE)),
-        ({"reason": "It is 50%_off."}, Selection(text="50%_OFF")),
-        ({"traceback": "in There"}, Selection(text="in there")),
-        ({"body": b'\xff{"value": "it\'s \xc3\xa9"'}, Selection(text="it's é")),
+        ({"kind": "crash"}, DeadLetterSelection(kind="crash")),
+        ({"type": "a.B"}, DeadLetterSelection(type="a.B")),
+        ({"fingerprint": "abc"}, DeadLetterSelection(group="abc")),
+        (
+            {"died_at": NOW + timedelta(hours=1)},
+            DeadLetterSelection(since=NOW + timedelta(hours=1)),
+        ),
+        ({"died_at": NOW - timedelta(hours=1)}, DeadLetterSelection(until=NOW)),
+        (
+            {"body": f'{{"entity_id": "{AGGREGATE}"}}'.encode()},
+            DeadLetterSelection(aggregate=AGGREGATE),
+        ),
+        ({"body": str(AGGREGATE).upper().encode()}, DeadLetterSelection(aggregate=AGGREGATE)),
+        (
+            {"properties": {"aggregate_id": str(AGGREGATE)}},
+            DeadLetterSelection(aggregate=AGGREGATE),
+        ),
+        ({"reason": "It is 50%_off."}, DeadLetterSelection(text="50%_OFF")),
+        ({"traceback": "in There"}, DeadLetterSelection(text="in there")),
+        ({"body": b'\xff{"value": "it\'s \xc3\xa9"'}, DeadLetterSelection(text="it's é")),
     ],
 )
 def test_what_is_chosen_is_found_and_nothing_else(database, wanted, selection):
@@ -181,7 +197,7 @@ def test_a_text_is_found_in_any_case_and_however_json_has_escaped_it(database, t
     found = [store(database, body=body) for body in bodies]
     found += [store(database, reason=name.upper()), store(database, traceback=name)]
     store(database, body=b'{"name": "Miller & Sohne"}')
-    assert views(database).in_order(Selection(text=text)) == found
+    assert views(database).in_order(DeadLetterSelection(text=text)) == found
 
 
 @pytest.mark.parametrize("name", ["Иван", "山田", "é", "Ίω", "Ii", "😀"])
@@ -190,13 +206,13 @@ def test_a_name_without_plain_letters_is_found(database, name):
     found = [store(database, body=body.encode()) for body in bodies]
     found.append(store(database, reason=name))
     store(database, body=b"plain letters")
-    assert views(database).in_order(Selection(text=name)) == found
+    assert views(database).in_order(DeadLetterSelection(text=name)) == found
 
 
 @pytest.mark.parametrize("text", ["\0", "\\", "%", "_", ".", ".*", "(", "\ud800"])
 def test_a_text_of_one_odd_character_does_not_choose_everything(database, text):
     store(database, body=b'{"name": "ann"}')
-    assert views(database).count(Selection(text=text)) == 0
+    assert views(database).count(DeadLetterSelection(text=text)) == 0
 
 
 def selection_of(wanted: dict[str, Any]) -> dict[str, Any]:
@@ -206,20 +222,20 @@ def selection_of(wanted: dict[str, Any]) -> dict[str, Any]:
 
 def test_pages_go_from_the_newest_to_the_oldest(database):
     ids = [store(database) for _ in range(5)]
-    first = views(database).newest(EVERY, 2)
-    second = views(database).newest(EVERY, 3, before=first[-1].id)
+    first = views(database).newest(ALL_DEAD_LETTERS, 2)
+    second = views(database).newest(ALL_DEAD_LETTERS, 3, before=first[-1].id)
     assert [letter.id for letter in (*first, *second)] == ids[::-1]
 
 
 def test_a_walk_meets_every_letter_in_batches(database, monkeypatch):
     monkeypatch.setattr(paging, "MAX_ROWS_PER_BATCH", 2)
     ids = [store(database) for _ in range(5)]
-    assert [letter.id for letter in views(database).walk(EVERY)] == ids
+    assert [letter.id for letter in views(database).walk(ALL_DEAD_LETTERS)] == ids
 
 
 def test_what_comes_later_is_not_chosen(database):
     first = store(database)
-    frozen = Selection(up_to=views(database).last())
+    frozen = DeadLetterSelection(up_to=views(database).last())
     store(database)
     assert views(database).in_order(frozen) == [first]
 
@@ -237,7 +253,7 @@ def test_letters_are_in_the_order_in_which_their_commands_were_first_tried(datab
     first = store(database, attempts=[at(7)], **replayed)
     odd = {"properties": {"headers": {ORIGIN_HEADER: f"{at(0)} first"}}}
     fourth = store(database, died_at=NOW + timedelta(minutes=4), **odd)
-    assert views(database).in_order(EVERY) == [first, second, third, fourth, last]
+    assert views(database).in_order(ALL_DEAD_LETTERS) == [first, second, third, fourth, last]
 
 
 def test_a_letter_is_written_with_its_fingerprint(database):
@@ -252,14 +268,14 @@ def test_what_an_older_release_wrote_gets_its_fingerprint(database, monkeypatch)
     monkeypatch.setattr(filling, "_WITHOUT_FINGERPRINT", filling._WITHOUT_FINGERPRINT.limit(2))
     ids = [store(database, reason=f"No. {number}") for number in range(5)]
     other = store(database, component="shipping")
-    fill_in(database, "tests")
+    fill_missing_fingerprints(database, "tests")
     found = {row["id"]: row["fingerprint"] for row in rows(database, dead_letters)}
     assert found.pop(other) is None
     assert found == dict.fromkeys(ids, fingerprint("failed", None, "No. 1", None))
 
 
-def grouped(database: Database) -> Groups:
-    return Groups(database, "tests")
+def grouped(database: Database) -> DeadLetterGroups:
+    return DeadLetterGroups(database, "tests")
 
 
 def test_letters_of_one_cause_are_a_group(database):
@@ -283,8 +299,8 @@ def test_what_is_said_of_a_group_stays_with_it(database):
     store(database, fingerprint="a")
     grouped(database).say("a", note="call the shop")
     grouped(database).say("a", owner="ann", on_hold=True)
-    Groups(database, "shipping").say("a", note="another")
-    purge(database, "tests", EVERY)
+    DeadLetterGroups(database, "shipping").say("a", note="another")
+    purge(database, "tests", ALL_DEAD_LETTERS)
     store(database, fingerprint="a")
     group = grouped(database).find("a")
     assert group
@@ -299,21 +315,21 @@ def test_a_group_on_hold_does_not_go_with_all_others(database):
     held = store(database, fingerprint="a", kind="crash")
     awake = [store(database, fingerprint="b"), store(database)]
     grouped(database).say("a", on_hold=True)
-    assert views(database).in_order(Selection(but_held=True)) == awake
-    assert held in views(database).in_order(EVERY)
+    assert views(database).in_order(DeadLetterSelection(but_held=True)) == awake
+    assert held in views(database).in_order(ALL_DEAD_LETTERS)
 
 
 def test_what_is_imported_is_there_once(database):
     whole = {"command_id": uuid4(), "type": "a.B", "traceback": "t", "attempts": ["x"]}
     store(database, body=b"\x00\xff", errors={"f": ["e"]}, properties={"headers": {}}, **whole)
     store(database, body=b"another")
-    letters = list(views(database).walk(EVERY))
+    letters = list(views(database).walk(ALL_DEAD_LETTERS))
     before = rows(database, dead_letters)
-    assert import_letters(database, "tests", letters) == (0, 2)
+    assert import_dead_letters(database, "tests", letters) == (0, 2)
     assert rows(database, dead_letters) == before
-    purge(database, "tests", Selection(ids=(letters[0].id,)))
-    assert import_letters(database, "tests", [*letters, *letters]) == (1, 4)
-    came = list(views(database).walk(EVERY))
+    purge(database, "tests", DeadLetterSelection(ids=(letters[0].id,)))
+    assert import_dead_letters(database, "tests", [*letters, *letters]) == (1, 4)
+    came = list(views(database).walk(ALL_DEAD_LETTERS))
     key = attrgetter("body")
     for was, now in zip(sorted(letters, key=key), sorted(came, key=key), strict=True):
         made = fingerprint(was.kind, was.type, was.reason, was.traceback)
@@ -327,7 +343,7 @@ def test_two_imports_at_once_double_nothing(postgresql):
 
     def one() -> tuple[int, int]:
         with Database(url) as database:
-            return import_letters(database, "tests", [replace(letter, body=b"x")] * 50)
+            return import_dead_letters(database, "tests", [replace(letter, body=b"x")] * 50)
 
     with ThreadPoolExecutor(4) as pool:
         results = [pool.submit(one) for _ in range(4)]
@@ -337,7 +353,7 @@ def test_two_imports_at_once_double_nothing(postgresql):
 
 def test_a_bite_on_sqlite_begins_where_the_last_one_ended(migrated_sqlite_url):
     with Database(migrated_sqlite_url) as database, database.engine.connect() as connection:
-        ours = Selection().conditions("tests", connection.dialect)
+        ours = DeadLetterSelection().conditions("tests", connection.dialect)
         query = select(dead_letters).where(*ours, dead_letters.c.id > 5).order_by(dead_letters.c.id)
         text = query.compile(connection, compile_kwargs={"literal_binds": True})
         plan = str(connection.exec_driver_sql(f"EXPLAIN QUERY PLAN {text}").all())
@@ -351,8 +367,8 @@ def test_as_many_letters_are_read_at_a_time_as_memory_can_hold(database, monkeyp
         for size in (4, 6, 1, 20, 3):
             unit.dead_letters.add(DeadLetter("crash", "r", StoredCommand(b"x" * size, {})))
         unit.commit()
-    views = DeadLetterViews(database, "tests")
-    ids = [letter.id for letter in views.walk(EVERY)]
+    views = DeadLetterReader(database, "tests")
+    ids = [letter.id for letter in views.walk(ALL_DEAD_LETTERS)]
     first, second, third, fourth, fifth = ids
     assert list(views.batches(ids)) == [[first, second], [third], [fourth], [fifth]]
     assert list(views.batches([0, fifth, third])) == [[0, fifth, third]]

@@ -11,11 +11,11 @@ from sqlalchemy import event, text
 
 from persistence.engine import marks
 from persistence.engine.database import Database
-from persistence.engine.queries import PAGE_BYTES
+from persistence.engine.queries import MAX_PAGE_BYTES
 from persistence.messages.due_commands import DueCommands
 from persistence.messages.models import StoredCommand
-from persistence.messages.retries import ATTEMPT, LOCK, TURN
-from persistence.tables import NEVER
+from persistence.messages.retries import WAITS_FOR_ATTEMPT, WAITS_FOR_LOCK, WAITS_FOR_TURN
+from persistence.tables import NEVER_DUE
 from persistence.unit_of_work import UnitOfWork
 from tests.support.messages import MAX_BYTES, codec
 from tests.support.retrying import LONG_AGO
@@ -70,7 +70,7 @@ def test_no_more_are_taken_than_asked_for(database, commands):
 def test_no_more_is_read_than_a_bite_holds(database, commands, bites, read):
     with UnitOfWork(database, COMPONENT) as unit:
         for _ in range(4):
-            unit.retries.add(StoredCommand(b"x" * int(bites * PAGE_BYTES)), LONG_AGO)
+            unit.retries.add(StoredCommand(b"x" * int(bites * MAX_PAGE_BYTES)), LONG_AGO)
         unit.commit()
     scheduler = Scheduler(database, COMPONENT, Decoder(codec(), MAX_BYTES), lambda: True)
     assert len(scheduler.take_due(100)) == read
@@ -79,7 +79,7 @@ def test_no_more_is_read_than_a_bite_holds(database, commands, bites, read):
 def test_a_command_comes_with_what_its_row_knows(database, commands):
     command_id, line = uuid4(), uuid4()
     with UnitOfWork(database, COMPONENT) as unit:
-        options: dict[str, Any] = {"reason": LOCK, "line": line, "place": 7, "starts": 2}
+        options: dict[str, Any] = {"reason": WAITS_FOR_LOCK, "line": line, "place": 7, "starts": 2}
         askers: list[Any] = [["sender", None]]
         unit.retries.add(StoredCommand(b""), LONG_AGO, command_id, 3, askers=askers, **options)
         unit.commit()
@@ -117,7 +117,7 @@ def test_one_that_comes_long_after_its_time_is_found_by_the_look_at_everything(
     assert due(commands) == []
     add(database, -3600)
     assert due(commands) == []
-    monkeypatch.setattr(marks, "monotonic", lambda: monotonic() + marks.FULL_INTERVAL)
+    monkeypatch.setattr(marks, "monotonic", lambda: monotonic() + marks.FULL_SCAN_INTERVAL_SECONDS)
     assert due(commands) == ["-3600"]
 
 
@@ -130,7 +130,7 @@ def stand(database: Database, line: UUID, *reasons: str, component: str = COMPON
     """Add commands to a line; each is named by its place, and none is due."""
     with UnitOfWork(database, component) as unit:
         for place, reason in enumerate(reasons):
-            due_at = NEVER if reason == TURN else database.now() + timedelta(hours=1)
+            due_at = NEVER_DUE if reason == WAITS_FOR_TURN else database.now() + timedelta(hours=1)
             body = f"{line.int}.{place}".encode()
             unit.retries.add(StoredCommand(body), due_at, reason=reason, line=line, place=place)
         unit.commit()
@@ -138,20 +138,20 @@ def stand(database: Database, line: UUID, *reasons: str, component: str = COMPON
 
 def test_the_first_command_of_each_line_is_made_due(database, commands):
     for line in LINES:
-        stand(database, line, TURN, TURN)
+        stand(database, line, WAITS_FOR_TURN, WAITS_FOR_TURN)
     assert due(commands) == []
     commands.restart_stalled_lists()
     assert sorted(due(commands)) == ["1.0", "2.0"]
 
 
 def test_a_line_whose_first_command_waits_for_its_time_is_left_alone(database, commands):
-    stand(database, LINES[0], ATTEMPT, TURN)
+    stand(database, LINES[0], WAITS_FOR_ATTEMPT, WAITS_FOR_TURN)
     commands.restart_stalled_lists()
     assert due(commands) == []
 
 
 def test_the_lines_of_another_component_are_left_to_it(database, commands):
-    stand(database, LINES[0], TURN, component="shipping")
+    stand(database, LINES[0], WAITS_FOR_TURN, component="shipping")
     commands.restart_stalled_lists()
     assert due(DueCommands(database, "shipping")) == []
 

@@ -12,18 +12,18 @@ from sqlalchemy import exc, text
 
 from persistence.engine.database import Database
 from persistence.engine.errors import (
-    Collision,
-    Conflict,
-    Doubtful,
-    Locked,
+    AmbiguousDatabaseError,
+    ConcurrentWrite,
+    DatabaseUnavailable,
+    LockTimeout,
     PersistenceError,
-    Refused,
-    Stale,
-    StorageUnavailable,
-    TooSlow,
-    driver_errors,
+    StaleSession,
+    StatementRefused,
+    StatementTimeout,
+    TransactionConflict,
+    translate_driver_errors,
 )
-from persistence.write_probe import require_write
+from persistence.write_probe import check_database_writable
 from tests.support.component import ping
 from tests.support.waiting import wait_for
 
@@ -31,7 +31,7 @@ SECRET = "INSERT INTO t VALUES ('s3cret')"
 
 
 def translated(error: Exception) -> PersistenceError:
-    with pytest.raises(PersistenceError) as caught, driver_errors():
+    with pytest.raises(PersistenceError) as caught, translate_driver_errors():
         raise error
     return caught.value
 
@@ -53,34 +53,34 @@ def of_sqlite(name: str, wrapper: type[exc.DBAPIError]) -> Exception:
 @pytest.mark.parametrize(
     ("sqlstate", "meaning"),
     [
-        ("40001", Conflict),  # serialization failure
-        ("40P01", Conflict),  # deadlock
-        ("55P03", Locked),  # lock timeout
-        ("23505", Collision),  # unique
-        ("23502", Refused),  # not null
-        ("23514", Refused),  # check
-        ("22001", Refused),  # too long
-        ("22P05", Refused),  # untranslatable character
-        ("P0001", Refused),  # raised by a trigger
-        ("08006", StorageUnavailable),  # connection failure
-        ("57014", TooSlow),  # statement timeout
-        ("25P03", TooSlow),  # idle in transaction
-        ("26000", Stale),  # no such prepared statement
-        ("0A000", Refused),  # not supported, whatever it may be
-        ("57P01", StorageUnavailable),  # admin shutdown
-        ("57P03", StorageUnavailable),  # starting up
-        ("53100", StorageUnavailable),  # disk full
-        ("53300", StorageUnavailable),  # too many connections
-        ("58030", StorageUnavailable),  # I/O error
-        ("25006", StorageUnavailable),  # read-only
-        ("28P01", StorageUnavailable),  # wrong password
-        ("3D000", StorageUnavailable),  # no such database
-        ("42P01", Doubtful),  # no such table
-        ("42501", Doubtful),  # no rights
-        ("2200H", Doubtful),  # a sequence has no more numbers
-        ("XX000", Doubtful),  # an internal error
-        ("XX001", Refused),  # a corrupt row
-        ("25P02", Refused),  # an aborted transaction that somebody goes on with
+        ("40001", TransactionConflict),  # serialization failure
+        ("40P01", TransactionConflict),  # deadlock
+        ("55P03", LockTimeout),  # lock timeout
+        ("23505", ConcurrentWrite),  # unique
+        ("23502", StatementRefused),  # not null
+        ("23514", StatementRefused),  # check
+        ("22001", StatementRefused),  # too long
+        ("22P05", StatementRefused),  # untranslatable character
+        ("P0001", StatementRefused),  # raised by a trigger
+        ("08006", DatabaseUnavailable),  # connection failure
+        ("57014", StatementTimeout),  # statement timeout
+        ("25P03", StatementTimeout),  # idle in transaction
+        ("26000", StaleSession),  # no such prepared statement
+        ("0A000", StatementRefused),  # not supported, whatever it may be
+        ("57P01", DatabaseUnavailable),  # admin shutdown
+        ("57P03", DatabaseUnavailable),  # starting up
+        ("53100", DatabaseUnavailable),  # disk full
+        ("53300", DatabaseUnavailable),  # too many connections
+        ("58030", DatabaseUnavailable),  # I/O error
+        ("25006", DatabaseUnavailable),  # read-only
+        ("28P01", DatabaseUnavailable),  # wrong password
+        ("3D000", DatabaseUnavailable),  # no such database
+        ("42P01", AmbiguousDatabaseError),  # no such table
+        ("42501", AmbiguousDatabaseError),  # no rights
+        ("2200H", AmbiguousDatabaseError),  # a sequence has no more numbers
+        ("XX000", AmbiguousDatabaseError),  # an internal error
+        ("XX001", StatementRefused),  # a corrupt row
+        ("25P02", StatementRefused),  # an aborted transaction that somebody goes on with
     ],
 )
 def test_a_sqlstate_has_its_meaning(sqlstate, meaning):
@@ -90,22 +90,22 @@ def test_a_sqlstate_has_its_meaning(sqlstate, meaning):
 @pytest.mark.parametrize(
     ("name", "wrapper", "meaning"),
     [
-        ("SQLITE_BUSY", exc.OperationalError, Conflict),
-        ("SQLITE_BUSY_SNAPSHOT", exc.OperationalError, Conflict),
-        ("SQLITE_LOCKED", exc.OperationalError, Conflict),
-        ("SQLITE_CONSTRAINT_UNIQUE", exc.IntegrityError, Collision),
-        ("SQLITE_CONSTRAINT_PRIMARYKEY", exc.IntegrityError, Collision),
-        ("SQLITE_CONSTRAINT_NOTNULL", exc.IntegrityError, Refused),
-        ("SQLITE_CONSTRAINT_CHECK", exc.IntegrityError, Refused),
-        ("SQLITE_TOOBIG", exc.DataError, Refused),
-        ("SQLITE_INTERRUPT", exc.OperationalError, TooSlow),
-        ("SQLITE_SCHEMA", exc.OperationalError, Stale),
-        ("SQLITE_FULL", exc.OperationalError, StorageUnavailable),
-        ("SQLITE_READONLY", exc.OperationalError, StorageUnavailable),
-        ("SQLITE_IOERR_WRITE", exc.OperationalError, StorageUnavailable),
-        ("SQLITE_CANTOPEN", exc.OperationalError, StorageUnavailable),
-        ("SQLITE_CORRUPT", exc.DatabaseError, StorageUnavailable),
-        ("SQLITE_NOTADB", exc.DatabaseError, StorageUnavailable),
+        ("SQLITE_BUSY", exc.OperationalError, TransactionConflict),
+        ("SQLITE_BUSY_SNAPSHOT", exc.OperationalError, TransactionConflict),
+        ("SQLITE_LOCKED", exc.OperationalError, TransactionConflict),
+        ("SQLITE_CONSTRAINT_UNIQUE", exc.IntegrityError, ConcurrentWrite),
+        ("SQLITE_CONSTRAINT_PRIMARYKEY", exc.IntegrityError, ConcurrentWrite),
+        ("SQLITE_CONSTRAINT_NOTNULL", exc.IntegrityError, StatementRefused),
+        ("SQLITE_CONSTRAINT_CHECK", exc.IntegrityError, StatementRefused),
+        ("SQLITE_TOOBIG", exc.DataError, StatementRefused),
+        ("SQLITE_INTERRUPT", exc.OperationalError, StatementTimeout),
+        ("SQLITE_SCHEMA", exc.OperationalError, StaleSession),
+        ("SQLITE_FULL", exc.OperationalError, DatabaseUnavailable),
+        ("SQLITE_READONLY", exc.OperationalError, DatabaseUnavailable),
+        ("SQLITE_IOERR_WRITE", exc.OperationalError, DatabaseUnavailable),
+        ("SQLITE_CANTOPEN", exc.OperationalError, DatabaseUnavailable),
+        ("SQLITE_CORRUPT", exc.DatabaseError, DatabaseUnavailable),
+        ("SQLITE_NOTADB", exc.DatabaseError, DatabaseUnavailable),
     ],
 )
 def test_an_error_of_sqlite_has_its_meaning(name, wrapper, meaning):
@@ -114,22 +114,22 @@ def test_an_error_of_sqlite_has_its_meaning(name, wrapper, meaning):
 
 @pytest.mark.parametrize("wrapper", [exc.OperationalError, exc.InterfaceError])
 def test_a_connection_error_without_sqlstate_means_that_the_storage_is_away(wrapper):
-    assert type(translated(of_postgresql(None, wrapper))) is StorageUnavailable
+    assert type(translated(of_postgresql(None, wrapper))) is DatabaseUnavailable
 
 
 @pytest.mark.parametrize("wrapper", [exc.DataError, exc.ProgrammingError, exc.DBAPIError])
 def test_another_error_without_sqlstate_is_about_what_was_sent(wrapper):
-    assert type(translated(of_postgresql(None, wrapper))) is Refused
+    assert type(translated(of_postgresql(None, wrapper))) is StatementRefused
 
 
 def test_an_invalidated_connection_means_that_the_storage_is_away():
     error = exc.DBAPIError(SECRET, {}, psycopg.DatabaseError("no"), connection_invalidated=True)
-    assert type(translated(error)) is StorageUnavailable
+    assert type(translated(error)) is DatabaseUnavailable
 
 
 def test_an_error_of_sqlalchemy_itself_is_about_what_was_sent():
     error = exc.StatementError("bad value", SECRET, {}, TypeError("no"))
-    assert type(translated(error)) is Refused
+    assert type(translated(error)) is StatementRefused
 
 
 def test_the_message_has_neither_sql_nor_words_that_may_hold_values():
@@ -170,7 +170,7 @@ def test_what_postgresql_refuses_is_named_without_a_value(statement, message, po
         connection.exec_driver_sql(
             "CREATE TABLE kept (value text NOT NULL CONSTRAINT short CHECK (length(value) < 5))"
         )
-        with pytest.raises(PersistenceError) as refused, driver_errors():
+        with pytest.raises(PersistenceError) as refused, translate_driver_errors():
             connection.exec_driver_sql(statement)
     assert str(refused.value).startswith(message)
     assert "s3cret" not in str(refused.value)
@@ -189,7 +189,7 @@ def test_what_sqlite_refuses_is_named_without_a_value(statement, message, sqlite
         connection.exec_driver_sql(
             "CREATE TABLE kept (value text CONSTRAINT short CHECK (length(value) < 5))"
         )
-        with pytest.raises(PersistenceError) as refused, driver_errors():
+        with pytest.raises(PersistenceError) as refused, translate_driver_errors():
             connection.exec_driver_sql(statement)
     assert str(refused.value).startswith(message)
     assert "s3cret" not in str(refused.value)
@@ -198,18 +198,18 @@ def test_what_sqlite_refuses_is_named_without_a_value(statement, message, sqlite
 @pytest.mark.parametrize(
     ("error", "meaning"),
     [
-        (psycopg.OperationalError("the connection is closed"), StorageUnavailable),
-        (psycopg.InterfaceError("the connection is lost"), StorageUnavailable),
-        (psycopg.errors.AdminShutdown("terminating connection"), StorageUnavailable),
-        (psycopg.errors.DeadlockDetected("deadlock detected"), Conflict),
-        (psycopg.DataError("no"), Refused),
-        (sqlite3.OperationalError("disk I/O error"), StorageUnavailable),
-        (sqlite3.ProgrammingError("cannot operate on a closed database"), Refused),
-        (FileNotFoundError(2, "No such file or directory", "/x"), StorageUnavailable),
-        (exc.TimeoutError("QueuePool limit reached"), StorageUnavailable),
-        (UnicodeDecodeError("utf-8", b"x", 0, 1, "no"), Refused),
-        (ValueError("badly formed hexadecimal UUID string"), Refused),
-        (OverflowError("Python int too large to convert to SQLite INTEGER"), Refused),
+        (psycopg.OperationalError("the connection is closed"), DatabaseUnavailable),
+        (psycopg.InterfaceError("the connection is lost"), DatabaseUnavailable),
+        (psycopg.errors.AdminShutdown("terminating connection"), DatabaseUnavailable),
+        (psycopg.errors.DeadlockDetected("deadlock detected"), TransactionConflict),
+        (psycopg.DataError("no"), StatementRefused),
+        (sqlite3.OperationalError("disk I/O error"), DatabaseUnavailable),
+        (sqlite3.ProgrammingError("cannot operate on a closed database"), StatementRefused),
+        (FileNotFoundError(2, "No such file or directory", "/x"), DatabaseUnavailable),
+        (exc.TimeoutError("QueuePool limit reached"), DatabaseUnavailable),
+        (UnicodeDecodeError("utf-8", b"x", 0, 1, "no"), StatementRefused),
+        (ValueError("badly formed hexadecimal UUID string"), StatementRefused),
+        (OverflowError("Python int too large to convert to SQLite INTEGER"), StatementRefused),
     ],
 )
 def test_what_no_library_has_wrapped_is_one_of_ours_too(error, meaning):
@@ -217,7 +217,7 @@ def test_what_no_library_has_wrapped_is_one_of_ours_too(error, meaning):
 
 
 def test_other_exceptions_pass():
-    with pytest.raises(ZeroDivisionError), driver_errors():
+    with pytest.raises(ZeroDivisionError), translate_driver_errors():
         raise ZeroDivisionError
 
 
@@ -230,13 +230,13 @@ def test_a_database_that_answers_can_be_pinged(database):
 
 def test_a_server_that_refuses_the_connection_is_away():
     database = Database("postgresql+psycopg://nobody@127.0.0.1:1/nowhere")
-    with pytest.raises(StorageUnavailable):
+    with pytest.raises(DatabaseUnavailable):
         ping(database)
 
 
 def test_a_file_that_cannot_be_opened_is_away(tmp_path):
     database = Database(f"sqlite:///{tmp_path / 'no such folder' / 'component.db'}")
-    with pytest.raises(StorageUnavailable):
+    with pytest.raises(DatabaseUnavailable):
         ping(database)
 
 
@@ -244,13 +244,13 @@ def test_a_file_that_is_no_database_is_away(tmp_path):
     path = tmp_path / "component.db"
     path.write_bytes(b"This is a letter to my aunt." * 100)
     database = Database(f"sqlite:///{path}")
-    with pytest.raises(StorageUnavailable):
+    with pytest.raises(DatabaseUnavailable):
         ping(database)
 
 
 def test_a_wrong_password_stays_out_of_the_message():
     database = Database("postgresql+psycopg://nobody:s3cret@127.0.0.1:1/nowhere")
-    with pytest.raises(StorageUnavailable) as error:
+    with pytest.raises(DatabaseUnavailable) as error:
         ping(database)
     assert "s3cret" not in str(error.value)
 
@@ -258,8 +258,8 @@ def test_a_wrong_password_stays_out_of_the_message():
 def test_a_database_without_tables_is_away(empty_database_url):
     database = Database(empty_database_url)
     with (
-        pytest.raises(StorageUnavailable),
-        driver_errors(),
+        pytest.raises(DatabaseUnavailable),
+        translate_driver_errors(),
         database.engine.connect() as connection,
     ):
         connection.execute(text("SELECT * FROM inbox"))
@@ -268,8 +268,8 @@ def test_a_database_without_tables_is_away(empty_database_url):
 
 def test_a_session_that_was_ended_is_away_and_the_next_one_works(postgresql):
     with (
-        pytest.raises(StorageUnavailable),
-        driver_errors(),
+        pytest.raises(DatabaseUnavailable),
+        translate_driver_errors(),
         postgresql.engine.connect() as connection,
     ):
         connection.execute(text("SELECT pg_terminate_backend(pg_backend_pid())"))
@@ -286,7 +286,7 @@ def silent_port() -> Iterator[int]:
 @pytest.mark.timeout(60)  # without our deadline, psycopg waits for 130 seconds
 def test_a_server_that_never_answers_is_away_after_the_deadline(silent_port):
     database = Database(f"postgresql+psycopg://nobody@127.0.0.1:{silent_port}/x", deadline=0.2)
-    with pytest.raises(StorageUnavailable):
+    with pytest.raises(DatabaseUnavailable):
         ping(database)
 
 
@@ -336,7 +336,7 @@ def test_a_server_that_turns_silent_is_away_after_the_deadline(postgresql, proxy
     database = Database(url.render_as_string(hide_password=False), deadline=0.5)
     ping(database)
     proxy.silent = True
-    with pytest.raises(StorageUnavailable, match=r"no answer within 0\.5 s"):
+    with pytest.raises(DatabaseUnavailable, match=r"no answer within 0\.5 s"):
         ping(database)
     proxy.silent = False
     assert ping(database) == 1
@@ -345,7 +345,7 @@ def test_a_server_that_turns_silent_is_away_after_the_deadline(postgresql, proxy
 
 def test_a_table_that_changes_under_a_prepared_statement_needs_a_new_session_only(postgresql):
     def ask() -> None:
-        with driver_errors(), postgresql.engine.begin() as connection:
+        with translate_driver_errors(), postgresql.engine.begin() as connection:
             connection.execute(text("SELECT value FROM sample_things")).all()
 
     with postgresql.engine.connect() as connection:
@@ -354,7 +354,7 @@ def test_a_table_that_changes_under_a_prepared_statement_needs_a_new_session_onl
         ask()
     with another(postgresql) as other, other.engine.begin() as connection:
         connection.execute(text("ALTER TABLE sample_things ALTER value TYPE varchar(9999)"))
-    with pytest.raises(Stale):
+    with pytest.raises(StaleSession):
         ask()
     ask()
     with postgresql.engine.connect() as connection:
@@ -367,20 +367,20 @@ def test_a_session_that_may_only_read_is_not_used_again(postgresql):
         connection.execute(text("SET default_transaction_read_only = on"))
         connection.commit()
     with (
-        pytest.raises(StorageUnavailable),
-        driver_errors(),
+        pytest.raises(DatabaseUnavailable),
+        translate_driver_errors(),
         postgresql.engine.begin() as connection,
     ):
         connection.execute(write)
-    with driver_errors(), postgresql.engine.begin() as connection:
+    with translate_driver_errors(), postgresql.engine.begin() as connection:
         connection.execute(write)
 
 
 def test_a_statement_that_takes_too_long_is_told_by_the_server(postgresql):
     with (
         another(postgresql, 0.5) as database,
-        pytest.raises(TooSlow),
-        driver_errors(),
+        pytest.raises(StatementTimeout),
+        translate_driver_errors(),
         database.engine.connect() as connection,
     ):
         connection.execute(text("SELECT pg_sleep(60)"))
@@ -390,7 +390,7 @@ def test_a_transaction_that_is_idle_for_too_long_is_told_as_too_slow(postgresql)
     with another(postgresql, 0.5) as database, database.engine.connect() as connection:
         (pid,) = connection.execute(text("SELECT pg_backend_pid()")).one()
         wait_for(lambda: not is_there(postgresql, pid), "the end of the session", 10)
-        with pytest.raises(TooSlow), driver_errors():
+        with pytest.raises(StatementTimeout), translate_driver_errors():
             connection.execute(text("SELECT 1"))
 
 
@@ -410,12 +410,12 @@ def test_a_lock_that_somebody_holds_is_told(postgresql):
         postgresql.engine.begin() as holder,
     ):
         holder.execute(text("LOCK TABLE inbox"))
-        with pytest.raises(Locked):
-            require_write(database)
+        with pytest.raises(LockTimeout):
+            check_database_writable(database)
 
 
 def test_whether_a_write_would_work_is_asked_without_leaving_anything(database):
-    require_write(database)
+    check_database_writable(database)
     with database.engine.connect() as connection:
         assert connection.execute(text("SELECT count(*) FROM inbox")).scalar_one() == 0
 
@@ -431,8 +431,8 @@ def test_whether_a_write_would_work_is_asked_without_leaving_anything(database):
 def test_who_cannot_make_a_table_hears_what_to_do(postgresql, deprive, way_out):
     tried = f"REVOKE CREATE ON SCHEMA public FROM PUBLIC; {deprive}; CREATE TABLE made (i INTEGER)"
     with (
-        pytest.raises(StorageUnavailable, match=way_out),
-        driver_errors(),
+        pytest.raises(DatabaseUnavailable, match=way_out),
+        translate_driver_errors(),
         postgresql.engine.connect() as connection,
     ):
         connection.execute(text(tried))
@@ -447,11 +447,15 @@ def test_a_row_that_a_policy_refuses_is_no_missing_right(postgresql):
             " SET LOCAL row_security = on"
         )
         connection.execute(text("INSERT INTO policed VALUES ('good')"))
-        with pytest.raises(Refused, match="row-level security"), driver_errors():
+        with pytest.raises(StatementRefused, match="row-level security"), translate_driver_errors():
             connection.execute(text("INSERT INTO policed VALUES ('bad')"))
 
 
 def test_a_right_that_a_trigger_denies_is_its_command_s_affair(postgresql):
     denies = "RAISE 'not you' USING ERRCODE = 'insufficient_privilege'"
-    with postgresql.engine.connect() as connection, pytest.raises(Refused), driver_errors():
+    with (
+        postgresql.engine.connect() as connection,
+        pytest.raises(StatementRefused),
+        translate_driver_errors(),
+    ):
         connection.exec_driver_sql(f"DO $$ BEGIN {denies}; END $$")

@@ -7,7 +7,7 @@ from uuid import UUID
 
 import pytest
 
-from persistence.messages.causes import LENGTH, fingerprint, normal
+from persistence.messages.causes import FINGERPRINT_HEX_DIGITS, fingerprint, normalize_reason
 
 
 @pytest.mark.parametrize(
@@ -32,7 +32,7 @@ from persistence.messages.causes import LENGTH, fingerprint, normal
     ],
 )
 def test_ids_numbers_and_quoted_parts_make_no_difference(one, another):
-    assert normal(one) == normal(another) != one
+    assert normalize_reason(one) == normalize_reason(another) != one
     assert fingerprint("failed", "t", one, None) == fingerprint("failed", "t", another, None)
 
 
@@ -41,7 +41,7 @@ def test_ids_numbers_and_quoted_parts_make_no_difference(one, another):
     ["It doesn't work, and can't.", "deadbeef is no food", "lines.price: Not a number."],
 )
 def test_words_are_left_as_they_are(reason):
-    assert normal(reason) == reason
+    assert normalize_reason(reason) == reason
 
 
 def test_kind_type_and_words_of_the_reason_make_a_difference():
@@ -52,7 +52,7 @@ def test_kind_type_and_words_of_the_reason_make_a_difference():
         for reason in ("It failed.", "It died.")
     }
     assert len(every) == 12
-    assert {len(one) for one in every} == {LENGTH}
+    assert {len(one) for one in every} == {FINGERPRINT_HEX_DIGITS}
 
 
 def caught(work: Callable[[], object]) -> str:
@@ -111,4 +111,4 @@ def test_of_several_exceptions_the_last_counts():
 
 @pytest.mark.parametrize("hostile", ["'" * 50_000, '"x' * 50_000, "a1" * 50_000, 'File "' * 20_000])
 def test_a_hostile_text_costs_no_time(hostile):
-    assert len(fingerprint("failed", hostile, hostile, hostile)) == LENGTH
+    assert len(fingerprint("failed", hostile, hostile, hostile)) == FINGERPRINT_HEX_DIGITS

@@ -9,16 +9,16 @@ import pytest
 from sqlalchemy import inspect, text
 
 from persistence.engine.database import Database
-from persistence.engine.errors import DatabaseBehind, Unsuitable
+from persistence.engine.errors import SchemaOutdated, UnsuitableDatabase
 from persistence.schema import migrating
 from persistence.schema.history import History
-from persistence.schema.migrating import apply, check_schema
-from persistence.schema.revision_names import is_ours
+from persistence.schema.migrating import apply_migrations, check_schema
+from persistence.schema.revision_names import is_shipped_revision
 from tests.support.postgresql import WORKER
 from tests.support.project import ROOT
 
 VERSIONS = ROOT / "persistence" / "migrations" / "versions"
-(NEWEST,) = History().before("c999")
+(NEWEST,) = History().parents_of("c999")
 PACKAGE = "sample_shop"
 COMPONENT = """\
 from pathlib import Path
@@ -71,9 +71,9 @@ def made(database: Database) -> set[str]:
 
 def test_both_histories_are_applied_and_each_has_its_table(project, database):
     write(project, "0001_order", None)
-    with pytest.raises(DatabaseBehind, match="at nothing"):
+    with pytest.raises(SchemaOutdated, match="at nothing"):
         check_schema(database)
-    assert apply(database) is True
+    assert apply_migrations(database) is True
     assert check_schema(database) is True
     assert taken(database) == ({NEWEST}, {"0001_order"})
 
@@ -82,7 +82,7 @@ def test_only_the_owner_may_write_to_the_version_table_of_a_project(project, pos
     write(project, "0001_order", None)
     query = text("SELECT has_table_privilege(:worker, :table, 'INSERT, UPDATE, DELETE')")
     with Database(postgresql_database) as database:
-        apply(database)
+        apply_migrations(database)
         for table, may_write in (
             ("made_by_0001_order", True),
             (f"alembic_version_{PACKAGE}", False),
@@ -91,26 +91,28 @@ def test_only_the_owner_may_write_to_the_version_table_of_a_project(project, pos
 
 
 def test_a_project_may_be_behind_alone(project, database):
-    apply(database)
+    apply_migrations(database)
     write(project, "0001_order", None)
-    with pytest.raises(DatabaseBehind, match=f"at {NEWEST}"):
+    with pytest.raises(SchemaOutdated, match=f"at {NEWEST}"):
         check_schema(database)
 
 
 def test_a_later_release_of_a_project_is_newer_alone(project, database):
     write(project, "0001_order", None)
     write(project, "0002_colour", "0001_order")
-    apply(database)
+    apply_migrations(database)
     (project / "0002_colour.py").unlink()
     assert check_schema(database) is False
-    assert apply(database) is False
+    assert apply_migrations(database) is False
     assert taken(database) == ({NEWEST}, {"0002_colour"})
 
 
 def test_a_migration_of_a_project_that_fails_is_named(project, database):
     write(project, "0001_order", None, "op.execute('CREATE TABEL x')")
-    with pytest.raises(Unsuitable, match=r"The migration 0001_order\.py, line 4, has failed"):
-        apply(database)
+    with pytest.raises(
+        UnsuitableDatabase, match=r"The migration 0001_order\.py, line 4, has failed"
+    ):
+        apply_migrations(database)
 
 
 @pytest.fixture
@@ -118,7 +120,7 @@ def clone(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[[Database
     """Return what has a database used by a clone: by all migrations in the folder."""
     (folder := tmp_path / "clone").mkdir()
     for path in VERSIONS.glob("*.py"):
-        if is_ours(path.stem.partition("_")[0]):
+        if is_shipped_revision(path.stem.partition("_")[0]):
             copy(path, folder)
     write(folder, "0011", "0010")
     write(folder, "0012_colour", "0011")
@@ -126,7 +128,7 @@ def clone(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[[Database
     def use(database: Database) -> Path:
         with monkeypatch.context() as patch:
             patch.setattr(migrating, "histories", lambda: [History((folder,))])
-            apply(database)
+            apply_migrations(database)
         return folder
 
     return use
@@ -135,7 +137,7 @@ def clone(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[[Database
 def leave(clone: Path, project: Path) -> None:
     """Move the team's migrations, as docs/from-a-clone.md says."""
     for path in clone.glob("*.py"):
-        if not is_ours(path.stem.partition("_")[0]):
+        if not is_shipped_revision(path.stem.partition("_")[0]):
             path.rename(project / path.name)
 
 
@@ -151,9 +153,9 @@ def test_the_first_migration_after_a_clone_moves_the_team_s_revisions(
     leave(clone(database), project)
     write(project, "0014_size", "0013_joined" if kept == "joined" else "0012_colour")
     before = made(database)
-    with pytest.raises(DatabaseBehind):
+    with pytest.raises(SchemaOutdated):
         check_schema(database)
-    assert apply(database) is True
+    assert apply_migrations(database) is True
     assert check_schema(database) is True
     assert taken(database) == ({NEWEST}, {"0014_size"})
     assert made(database) == before | {"made_by_0014_size"}

@@ -8,7 +8,7 @@ from sqlalchemy import delete
 from persistence.engine.database import Database
 from persistence.messages.outbox import outbox
 from persistence.operations import commands
-from persistence.operations.commands import Commands, KnownEvent
+from persistence.operations.commands import CommandReader, EventWithTime
 from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.consumer.batch import BatchProcessor
@@ -24,8 +24,8 @@ def thing(database: Database) -> UUID:
     return thing_id
 
 
-def events(database: Database, thing_id: UUID, limit: int) -> list[KnownEvent]:
-    return Commands(database, "tests").events_of(thing_id, limit)
+def events(database: Database, thing_id: UUID, limit: int) -> list[EventWithTime]:
+    return CommandReader(database, "tests").events_of(thing_id, limit)
 
 
 def versions(database: Database, thing_id: UUID, limit: int = 9) -> list[tuple[int, bool]]:
@@ -56,5 +56,5 @@ def test_commands_of_long_ago_are_not_searched(database: Database, thing: UUID, 
 
 
 def test_nobody_elses_events_are_told(database: Database, thing: UUID):
-    assert Commands(database, "another").events_of(thing, 9) == []
+    assert CommandReader(database, "another").events_of(thing, 9) == []
     assert versions(database, uuid4()) == []

@@ -2,9 +2,9 @@
 
 import pytest
 
-from persistence.config.environment import check_url
+from persistence.config.environment import check_database_url
 from persistence.config.hosts import remember_primary, with_last_primary_first
-from persistence.config.masking import without_secrets
+from persistence.config.masking import mask_secrets
 
 PRIMARY = {"target_session_attrs": "read-write"}
 
@@ -21,7 +21,7 @@ PRIMARY = {"target_session_attrs": "read-write"}
     ],
 )
 def test_hosts_that_libpq_can_use_are_accepted(url):
-    assert check_url(url) is None
+    assert check_database_url(url) is None
 
 
 @pytest.mark.parametrize(
@@ -34,18 +34,18 @@ def test_hosts_that_libpq_can_use_are_accepted(url):
 )
 def test_other_lists_of_hosts_are_refused_with_the_right_form(url):
     with pytest.raises(ValueError, match=r"\?host=a:5432&host=b:5432") as error:
-        check_url(url)
+        check_database_url(url)
     assert "s3cret" not in str(error.value)
 
 
 def test_a_misspelt_choice_of_host_is_refused():
     with pytest.raises(ValueError, match=r"target_session_attrs must be one of .*read-write"):
-        check_url("postgresql://u@/d?host=a:1&host=b:2&target_session_attrs=readwrite")
+        check_database_url("postgresql://u@/d?host=a:1&host=b:2&target_session_attrs=readwrite")
 
 
 def test_the_password_is_masked_and_the_hosts_are_not():
     hosts = "/d?host=a:5432&host=b:5432&target_session_attrs=read-write"
-    assert without_secrets(f"postgresql://u:s3cret@{hosts}") == f"postgresql://u:***@{hosts}"
+    assert mask_secrets(f"postgresql://u:s3cret@{hosts}") == f"postgresql://u:***@{hosts}"
 
 
 @pytest.mark.parametrize(

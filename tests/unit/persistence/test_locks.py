@@ -8,8 +8,8 @@ import pytest
 from sqlalchemy import text
 
 from persistence.engine.database import Database
-from persistence.engine.errors import StorageUnavailable
-from persistence.engine.locks import lock
+from persistence.engine.errors import DatabaseUnavailable
+from persistence.engine.locks import create_lock
 from persistence.messages.outbox import relay_name
 from persistence.relay import RelaySession
 
@@ -34,7 +34,7 @@ def test_nobody_else_can_open_the_lock_of_an_sqlite_file(sqlite):
     path = Path(f"{sqlite.url.database}.tests.lock")
     path.touch(0o644)
     with sqlite.autocommit_connection() as connection:
-        turn = lock(sqlite, connection, "tests")
+        turn = create_lock(sqlite, connection, "tests")
         assert turn.acquire(wait=False)
         turn.release()
     assert stat.S_IMODE(path.stat().st_mode) == 0o600
@@ -50,7 +50,7 @@ def test_what_somebody_has_put_in_the_place_of_the_lock_is_neither_changed_nor_w
     sqlite, tmp_path, put
 ):
     put(Path(f"{sqlite.url.database}.{relay_name('tests')}.lock"))
-    with RelaySession(sqlite, "tests") as session, pytest.raises(StorageUnavailable):
+    with RelaySession(sqlite, "tests") as session, pytest.raises(DatabaseUnavailable):
         session.acquire()
     assert [stat.S_IMODE(path.stat().st_mode) for path in tmp_path.glob("victim")] in ([], [0o644])
 
@@ -71,9 +71,9 @@ def test_who_waits_for_a_lock_has_no_transaction_open(postgresql, monkeypatch):
         postgresql.autocommit_connection() as waiting,
     ):
         pid = waiting.connection.driver_connection.info.backend_pid
-        first = lock(holder, holding, "turn")
+        first = create_lock(holder, holding, "turn")
         first.acquire(wait=False)
-        assert lock(postgresql, waiting, "turn").acquire(wait=True)
+        assert create_lock(postgresql, waiting, "turn").acquire(wait=True)
     assert asked == ["idle"]
 
 

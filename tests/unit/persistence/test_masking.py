@@ -6,7 +6,7 @@ from uuid import UUID
 
 import pytest
 
-from persistence.config.masking import hide, hide_password, without_secrets
+from persistence.config.masking import mask_secrets, register_secret, register_url_passwords
 
 MASKED = {
     "postgresql://u:secret@h:5/db": "postgresql://u:***@h:5/db",
@@ -117,19 +117,19 @@ HARD = {
 
 @pytest.mark.parametrize(("text", "masked"), MASKED.items())
 def test_secrets_are_masked(text, masked):
-    assert without_secrets(text) == masked
-    assert without_secrets(masked) == masked
+    assert mask_secrets(text) == masked
+    assert mask_secrets(masked) == masked
 
 
 @pytest.mark.parametrize("text", PLAIN)
 def test_other_text_stays(text):
-    assert without_secrets(text) == text
+    assert mask_secrets(text) == text
 
 
 @pytest.mark.parametrize("piece", HARD.values(), ids=HARD)
 def test_a_long_text_that_is_hard_to_mask_is_masked_before_the_test_times_out(piece):
     text = piece * (SIZE // len(piece)) + " amqp://u:secret@h"
-    assert "secret" not in without_secrets(text)
+    assert "secret" not in mask_secrets(text)
 
 
 OWN = 'Zu/4 "q"+x'
@@ -137,8 +137,8 @@ OWN = 'Zu/4 "q"+x'
 
 @pytest.mark.parametrize("written", [OWN, quote(OWN, safe=""), json.dumps(OWN)])
 def test_our_own_secrets_are_masked_whatever_stands_before_them(written):
-    hide(OWN)
-    assert without_secrets(f"refused: {written}, try again").replace('"', "") == (
+    register_secret(OWN)
+    assert mask_secrets(f"refused: {written}, try again").replace('"', "") == (
         "refused: ***, try again"
     )
 
@@ -152,22 +152,22 @@ def test_our_own_secrets_are_masked_whatever_stands_before_them(written):
     ],
 )
 def test_passwords_of_urls_are_known(url):
-    hide_password(url)
-    assert without_secrets("it was n0t-told") == "it was ***"
+    register_url_passwords(url)
+    assert mask_secrets("it was n0t-told") == "it was ***"
 
 
 def test_a_short_secret_is_masked_as_a_word_and_no_part_of_one():
-    hide("pass")
-    assert without_secrets("pass: a passing passenger") == "***: a passing passenger"
+    register_secret("pass")
+    assert mask_secrets("pass: a passing passenger") == "***: a passing passenger"
 
 
 def test_the_name_of_a_user_is_no_secret():
-    hide_password("amqp://guest:guest@h")
-    assert without_secrets("the user guest") == "the user guest"
+    register_url_passwords("amqp://guest:guest@h")
+    assert mask_secrets("the user guest") == "the user guest"
 
 
 def test_a_long_text_is_searched_for_many_secrets_before_the_test_times_out():
     for number in range(300):
-        hide(f"{'x' * 30}{number:03}")
+        register_secret(f"{'x' * 30}{number:03}")
     text = "x" * SIZE + "299 and 000"
-    assert without_secrets(text).endswith("*** and 000")
+    assert mask_secrets(text).endswith("*** and 000")

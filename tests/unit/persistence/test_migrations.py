@@ -36,14 +36,14 @@ from persistence.columns import (
     metadata,
 )
 from persistence.engine.database import Database
-from persistence.engine.errors import DatabaseBehind, Unsuitable
-from persistence.engine.locks import lock
+from persistence.engine.errors import SchemaOutdated, UnsuitableDatabase
+from persistence.engine.locks import create_lock
 from persistence.messages.causes import fingerprint
-from persistence.messages.dead_letters import dead_letters, fill_in
+from persistence.messages.dead_letters import dead_letters, fill_missing_fingerprints
 from persistence.schema import migrating
 from persistence.schema.history import History, load_all_tables
 from persistence.schema.migrating import check_schema, migrate
-from persistence.schema.revision_names import is_ours
+from persistence.schema.revision_names import is_shipped_revision
 from tests.support import interpreter
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, create, read
@@ -346,7 +346,7 @@ def test_migrating_goes_on_from_where_the_database_is(alembic, empty):
 
 
 def test_an_empty_database_is_behind(empty):
-    with pytest.raises(DatabaseBehind) as refusal:
+    with pytest.raises(SchemaOutdated) as refusal:
         check_schema(empty)
     assert str(refusal.value) == (
         "The database schema is behind (at nothing): run `python -m worker migrate`."
@@ -355,7 +355,7 @@ def test_an_empty_database_is_behind(empty):
 
 def test_a_database_that_lacks_a_migration_is_behind(alembic, empty):
     command.upgrade(alembic, "0001")
-    with pytest.raises(DatabaseBehind, match=r"behind \(at 0001\): run `python -m worker migrate`"):
+    with pytest.raises(SchemaOutdated, match=r"behind \(at 0001\): run `python -m worker migrate`"):
         check_schema(empty)
 
 
@@ -365,7 +365,7 @@ def test_a_database_that_lacks_a_column_of_the_inbox_is_behind_and_not_somebody_
     command.upgrade(alembic, "0001")
     with empty.engine.begin() as connection:
         connection.execute(text("ALTER TABLE inbox DROP COLUMN digest"))  # as if it came later
-    with pytest.raises(DatabaseBehind):
+    with pytest.raises(SchemaOutdated):
         check_schema(empty)
 
 
@@ -410,14 +410,16 @@ def test_a_version_of_another_program_is_not_taken_for_one_of_ours(empty, versio
         connection.execute(text("CREATE TABLE alembic_version (version_num VARCHAR(32))"))
         connection.execute(text(f"INSERT INTO alembic_version VALUES ('{version}')"))
     for ask in (migrate, check_schema):
-        with pytest.raises(Unsuitable, match=f"{said}.*another program keeps its versions"):
+        with pytest.raises(UnsuitableDatabase, match=f"{said}.*another program keeps its versions"):
             ask(empty)
 
 
 def test_a_version_of_another_program_beside_an_older_one_of_ours_is_not_taken_for_newer(database):
     set_version(database, "0009", "theirs")
     for ask in (migrate, check_schema):
-        with pytest.raises(Unsuitable, match=r"0009, theirs, .* but for 0009, which is behind"):
+        with pytest.raises(
+            UnsuitableDatabase, match=r"0009, theirs, .* but for 0009, which is behind"
+        ):
             ask(database)
 
 
@@ -425,7 +427,7 @@ def test_a_version_of_another_program_beside_an_older_one_of_ours_is_not_taken_f
 def test_an_upgrade_that_a_former_release_has_not_finished_is_left_to_it(database, at):
     set_version(database, at)
     for ask in (migrate, check_schema):
-        with pytest.raises(Unsuitable) as refusal:
+        with pytest.raises(UnsuitableDatabase) as refusal:
             ask(database)
         assert str(refusal.value) == (
             f"An upgrade of the database was interrupted at {at}: finish it with the release that"
@@ -437,7 +439,7 @@ def test_so_is_one_at_a_migration_that_made_less_then(alembic, empty):
     command.upgrade(alembic, "0009")
     with empty.engine.begin() as connection:
         connection.execute(text("DROP TABLE senders"))
-    with pytest.raises(Unsuitable, match="was interrupted at 0009"):
+    with pytest.raises(UnsuitableDatabase, match="was interrupted at 0009"):
         migrate(empty)
 
 
@@ -446,7 +448,7 @@ def test_migrations_that_do_not_fit_are_told_as_ours(empty, monkeypatch):
         raise CommandError("Multiple head revisions are present")
 
     monkeypatch.setattr(EnvironmentContext, "run_migrations", upgrade)
-    with pytest.raises(Unsuitable, match="Multiple head revisions"):
+    with pytest.raises(UnsuitableDatabase, match="Multiple head revisions"):
         migrate(empty)
 
 
@@ -482,7 +484,7 @@ def test_the_older_worker_is_content_with_a_newer_database(sqlite):
 
 @pytest.mark.parametrize("program", [Consumer, Relay])
 def test_each_process_refuses_a_database_that_is_behind(program, empty):
-    with pytest.raises(DatabaseBehind):
+    with pytest.raises(SchemaOutdated):
         program(component(empty), StopFlag(1), Health(empty, 30)).run()
 
 
@@ -579,7 +581,7 @@ def test_two_who_migrate_postgresql_at_once_both_succeed(migrators, postgresql_s
 
 def migration(folder: Path, body: str) -> None:
     """Write a migration that comes after ours."""
-    (head,) = History().before()
+    (head,) = History().parents_of()
     (folder / "theirs.py").write_text(
         "import sys\nfrom alembic import op\n"
         f"revision, down_revision = 'theirs', '{head}'\n"
@@ -691,8 +693,8 @@ def test_commands_go_on_while_a_migration_waits_for_a_backup(postgresql, own, mo
     (blocker,) = blockers
     assert (blocker["application"], bool(blocker["pid"])) == ("pg_dump", True)
     # Commands wait for two seconds at most, and then have at least as long for themselves.
-    assert migrating.LOCK_WAIT <= 2
-    assert min(pauses) >= migrating.LOCK_WAIT
+    assert migrating.LOCK_WAIT_SECONDS <= 2
+    assert min(pauses) >= migrating.LOCK_WAIT_SECONDS
     with connect(url) as connection:
         assert connection.scalar(VALID) is True
 
@@ -702,7 +704,7 @@ def test_an_index_that_is_built_concurrently_waits_as_long_as_it_takes(postgresq
     url = postgresql.url.render_as_string(hide_password=False)
     with ThreadPoolExecutor(1) as pool, backup(url):
         migrator = pool.submit(migrate, postgresql)
-        hold(2 * migrating.LOCK_WAIT + 1)
+        hold(2 * migrating.LOCK_WAIT_SECONDS + 1)
     migrator.result()
     with connect(url) as connection:
         assert connection.scalar(VALID) is True
@@ -714,7 +716,7 @@ def test_what_has_committed_a_part_does_not_begin_again(postgresql, own):
     url = postgresql.url.render_as_string(hide_password=False)
     with connect(url) as connection:
         connection.execute(text("BEGIN; LOCK TABLE senders"))
-        with pytest.raises(Unsuitable, match=r"theirs\.py, line .*LockNotAvailable"):
+        with pytest.raises(UnsuitableDatabase, match=r"theirs\.py, line .*LockNotAvailable"):
             migrate(postgresql)
 
 
@@ -737,7 +739,7 @@ def test_who_migrates_waits_for_another_as_long_as_it_takes(postgresql_database)
     thread = Thread(target=migrate_second)
     try:
         with holder.autocommit_connection() as connection:
-            turn = lock(holder, connection, "migrate")
+            turn = create_lock(holder, connection, "migrate")
             turn.acquire(wait=True)
             thread.start()
             wait_for(lambda: connection.scalar(query) or errors, "the second one waits", 10)
@@ -787,7 +789,7 @@ def test_dead_letters_of_the_first_format_get_the_fingerprints_of_today(alembic,
     with empty.engine.begin() as connection:
         connection.execute(dead_letters.insert(), letters)
     command.upgrade(alembic, "heads")
-    fill_in(empty, "any")  # as whoever looks at causes does first
+    fill_missing_fingerprints(empty, "any")  # as whoever looks at causes does first
     found = [row["fingerprint"] for row in rows(empty, dead_letters)]
     assert found == [
         fingerprint(row["kind"], row["type"], row["reason"], row["traceback"]) for row in letters
@@ -800,7 +802,7 @@ def test_dead_letters_of_the_first_format_get_the_fingerprints_of_today(alembic,
 def test_no_migration_needs_code_that_may_change():
     """What a migration does would change with it, on each database that has yet to take it."""
     for path in sorted((ROOT / "persistence" / "migrations" / "versions").glob("*.py")):
-        if not is_ours(path.stem.partition("_")[0]):
+        if not is_shipped_revision(path.stem.partition("_")[0]):
             continue  # A clone's own migrations may use `persistence.steps`, which is stable.
         for statement in ast.walk(ast.parse(path.read_text())):
             names = []

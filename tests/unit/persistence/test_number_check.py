@@ -8,7 +8,7 @@ import sqlalchemy as sa
 
 from persistence.columns import ExactDecimal, metadata
 from persistence.engine.database import Database
-from persistence.engine.errors import Unsuitable
+from persistence.engine.errors import UnsuitableDatabase
 from persistence.schema.number_check import guard_number_columns
 from worker.runtime.schema_check import require_schema
 
@@ -56,7 +56,9 @@ def test_the_start_refuses_a_column_that_would_change_numbers(
     store_as(database, stored)
     class_needs(needed)
     if database.engine.dialect.name in refused_on:
-        with pytest.raises(Unsuitable, match=r"the column prices\.amount is .* new migration"):
+        with pytest.raises(
+            UnsuitableDatabase, match=r"the column prices\.amount is .* new migration"
+        ):
             require_schema(database)
     else:
         require_schema(database)
@@ -71,7 +73,7 @@ def test_a_running_process_stops_reading_when_places_change_on_sqlite(sqlite, cl
         assert running.read(query) == []
         store_as(sqlite, ExactDecimal(18, 4))
         for _ in range(2):
-            with pytest.raises(Unsuitable, match=r"prices\.amount"):
+            with pytest.raises(UnsuitableDatabase, match=r"prices\.amount"):
                 running.read(query)
         store_as(sqlite, MONEY)
         assert running.read(query) == []

@@ -26,12 +26,12 @@ from domain.messages import Event
 from persistence.aggregates.columns_map import is_columns_only
 from persistence.aggregates.repository import ORMRepository
 from persistence.engine.database import Database
-from persistence.engine.errors import MappingError, NotUndone
+from persistence.engine.errors import MappingError, SavepointsRequired
 from persistence.unit_of_work import UnitOfWork
 from tests.sample.aggregates import ORDER
 from tests.sample.order import LineDTO, Order, OrderDTO
 from tests.sample.order_table import MAPPING, metadata, orders
-from tests.support.backends import COMPONENT
+from tests.support.backends import TEST_COMPONENT_NAME
 from tests.support.component import rows
 
 
@@ -164,11 +164,11 @@ def fail(do: Callable[..., object], *arguments: object) -> None:
 
 
 def repository(unit: UnitOfWork, dto_class: type[Any]) -> ORMRepository[Aggregate]:
-    return ORMRepository(unit.dtos(dto_class, "thing", removable=True), Aggregate, "thing")
+    return ORMRepository(unit.identity_map(dto_class, "thing", removable=True), Aggregate, "thing")
 
 
 def store(database: Database, root: type[Any], *dtos: Any) -> None:
-    with UnitOfWork(database, COMPONENT) as unit:
+    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
         for dto in dtos:
             with unit.command():
                 repository(unit, root).save(Aggregate(dto), [happened()])
@@ -182,7 +182,7 @@ def test_such_a_class_is_more_than_columns(tables, root):
 
 def test_a_composite_is_stored_and_loaded(database, tables):
     store(database, StopDTO, stop := StopDTO(uuid4(), Place(1, 2)))
-    with UnitOfWork(database, COMPONENT) as unit:
+    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
         assert repository(unit, StopDTO).get(stop.id).dto.place == Place(1, 2)
     assert rows(database, tables["stops"]) == [{"id": stop.id, "version": 1, "x": 1, "y": 2}]
 
@@ -201,7 +201,7 @@ def test_a_failed_change_is_undone_by_the_savepoint(database, tables, made, attr
     store(database, root, dto := made(uuid4()))
     before = getattr(dto, attribute)
     other = Place(7, 7) if attribute == "place" else 7
-    with UnitOfWork(database, COMPONENT) as unit:
+    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
         unit.use_savepoints()
         things = repository(unit, root)
         with suppress(Bug), unit.command():
@@ -214,7 +214,7 @@ def test_a_failed_change_is_undone_by_the_savepoint(database, tables, made, attr
             assert (getattr(thing.dto, attribute), thing.dto.version) == (before, 1)
             things.save(thing, [happened()])
         unit.commit()
-    with UnitOfWork(database, COMPONENT) as unit:
+    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
         thing = repository(unit, root).get(dto.id)
         assert (getattr(thing.dto, attribute), thing.dto.version) == (before, 2)
 
@@ -222,7 +222,7 @@ def test_a_failed_change_is_undone_by_the_savepoint(database, tables, made, attr
 def test_a_hierarchy_is_loaded_with_the_columns_of_all_its_tables(database, tables, statements):
     store(database, VehicleDTO, lorry := LorryDTO(uuid4(), "MAN", load=3))
     store(database, VehicleDTO, car := CarDTO(uuid4(), "Golf", seats=5))
-    with UnitOfWork(database, COMPONENT) as unit:
+    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
         vehicles = repository(unit, VehicleDTO)
         vehicles.lock([lorry.id, car.id])
         statements.clear()
@@ -233,7 +233,7 @@ def test_a_hierarchy_is_loaded_with_the_columns_of_all_its_tables(database, tabl
 
 def test_a_member_of_a_hierarchy_is_removed_from_all_its_tables(database, tables):
     store(database, VehicleDTO, lorry := LorryDTO(uuid4(), "MAN", load=3))
-    with UnitOfWork(database, COMPONENT) as unit:
+    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
         vehicles = repository(unit, VehicleDTO)
         vehicles.remove(vehicles.get(lorry.id), [happened()])
         unit.commit()
@@ -247,7 +247,7 @@ def test_a_computed_column_is_computed(database, tables):
 
 def test_a_change_within_a_value_is_written(database, tables):
     store(database, BoxDTO, box := BoxDTO(uuid4(), [1]))
-    with UnitOfWork(database, COMPONENT) as unit:
+    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
         boxes = repository(unit, BoxDTO)
         with unit.command():
             thing = boxes.get(box.id)
@@ -259,7 +259,7 @@ def test_a_change_within_a_value_is_written(database, tables):
 
 def test_a_column_that_is_filled_in_is_filled_in(database, tables):
     store(database, NoteDTO, note := NoteDTO(uuid4()))
-    with UnitOfWork(database, COMPONENT) as unit:
+    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
         notes = repository(unit, NoteDTO)
         with unit.command():
             notes.save(notes.get(note.id), [happened()])
@@ -270,15 +270,15 @@ def test_a_column_that_is_filled_in_is_filled_in(database, tables):
 
 def test_a_change_within_a_value_is_not_undone_by_memory(database, tables):
     store(database, BoxDTO, box := BoxDTO(uuid4(), [1]))
-    with UnitOfWork(database, COMPONENT) as unit:
+    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
         boxes = repository(unit, BoxDTO)
-        with pytest.raises(NotUndone), unit.command():
+        with pytest.raises(SavepointsRequired), unit.command():
             fail(boxes.get(box.id).dto.sides.append, 2)
 
 
 def test_a_change_within_a_value_is_undone_by_the_savepoint(database, tables):
     store(database, BoxDTO, box := BoxDTO(uuid4(), [1]))
-    with UnitOfWork(database, COMPONENT) as unit:
+    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
         unit.use_savepoints()
         boxes = repository(unit, BoxDTO)
         with suppress(Bug), unit.command():
@@ -294,9 +294,9 @@ def test_a_class_that_lacks_what_every_dto_has_is_refused(database):
     table = Table("nameless", MetaData(), Column("id", Uuid, primary_key=True))
     mappings = registry(metadata=table.metadata)
     mappings.map_imperatively(Nameless, table)
-    unit = UnitOfWork(database, COMPONENT)
+    unit = UnitOfWork(database, TEST_COMPONENT_NAME)
     with pytest.raises(MappingError, match="Nameless has no column 'version'"):
-        unit.dtos(Nameless, "nameless")
+        unit.identity_map(Nameless, "nameless")
     mappings.dispose()
 
 
@@ -315,7 +315,7 @@ def statements(database: Database) -> Iterator[list[str]]:
 def place_orders(database: Database, count: int) -> Sequence[UUID]:
     MAPPING.apply()
     ids = [uuid4() for _ in range(count)]
-    with UnitOfWork(database, COMPONENT) as unit:
+    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
         for order_id in ids:
             dto = OrderDTO(order_id, lines=[LineDTO("tea", 1), LineDTO("milk", 2)])
             ORDER.repository(unit).save(Order(dto), [happened()])
@@ -326,7 +326,7 @@ def place_orders(database: Database, count: int) -> Sequence[UUID]:
 @pytest.mark.usefixtures("order_tables")
 def test_a_batch_of_orders_is_loaded_with_three_queries(database, statements):
     ids = place_orders(database, 10)
-    with UnitOfWork(database, COMPONENT) as unit:
+    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
         statements.clear()
         found = ORDER.repository(unit)
         found.lock(ids)
@@ -359,7 +359,7 @@ def test_orders_are_locked_in_the_order_of_their_ids_and_before_they_are_loaded(
     database, statements
 ):
     ids = place_orders(database, 2)
-    with UnitOfWork(database, COMPONENT) as unit:
+    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
         statements.clear()
         ORDER.repository(unit).lock(ids)
     lock = next(statement for statement in statements if statement.startswith("SELECT"))
@@ -370,11 +370,11 @@ def test_orders_are_locked_in_the_order_of_their_ids_and_before_they_are_loaded(
 @pytest.mark.usefixtures("order_tables")
 def test_what_was_changed_and_not_saved_is_not_written(database):
     (order_id,) = place_orders(database, 1)
-    with UnitOfWork(database, COMPONENT) as unit:
+    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
         with unit.command():
             ORDER.repository(unit).get(order_id).add_line("salt", 1)
         unit.commit()
-    with UnitOfWork(database, COMPONENT) as unit:
+    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
         assert [line.product for line in ORDER.repository(unit).get(order_id).dto.lines] == [
             "milk",
             "tea",
@@ -384,7 +384,7 @@ def test_what_was_changed_and_not_saved_is_not_written(database):
 @pytest.mark.usefixtures("order_tables")
 def test_a_lock_that_went_with_its_savepoint_is_taken_again(database, statements):
     (order_id,) = place_orders(database, 1)
-    with UnitOfWork(database, COMPONENT) as unit:
+    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
         unit.use_savepoints()
         for _ in range(2):
             statements.clear()

@@ -24,12 +24,12 @@ from sqlalchemy.orm import registry
 
 from domain.messages import Command, Event
 from persistence.engine.database import Database
-from persistence.engine.errors import Collision, CommandRefused, Conflict
+from persistence.engine.errors import CommandRefused, ConcurrentWrite, TransactionConflict
 from persistence.unit_of_work import UnitOfWork
 from tests.sample.thing import CommandHandler, Create, ThingID, UpdateValue
 from tests.sample.thing_table import things
 from tests.sample.things import THING
-from tests.support.backends import COMPONENT, reading
+from tests.support.backends import TEST_COMPONENT_NAME, reading
 from tests.support.component import rows
 from tests.support.waiting import wait_for
 
@@ -63,7 +63,7 @@ class Batch:
 
 @pytest.fixture
 def batch(database: Database) -> Iterator[Batch]:
-    with UnitOfWork(database, COMPONENT) as unit:
+    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
         yield Batch(unit)
 
 
@@ -77,7 +77,7 @@ def update(thing_id: ThingID, value: str) -> UpdateValue:
 
 def run(database: Database, *commands: Command) -> None:
     """Apply commands in a unit of work of their own."""
-    with UnitOfWork(database, COMPONENT) as unit:
+    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
         batch = Batch(unit)
         for command in commands:
             batch.handle(command)
@@ -221,7 +221,7 @@ def test_nothing_is_there_for_others_before_the_commit(batch, database):
 
 
 def test_a_unit_that_is_left_without_commit_has_done_nothing(database):
-    with UnitOfWork(database, COMPONENT) as unit:
+    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
         Batch(unit).handle(Create())
     assert rows(database, things) == []
 
@@ -306,7 +306,7 @@ def is_locked(database: Database, thing_id: UUID) -> bool:
 def test_a_thing_stays_locked_until_the_commit(postgresql, other):
     thing_id = new_id()
     run(postgresql, Create(thing_id=thing_id))
-    with UnitOfWork(postgresql, COMPONENT) as unit:
+    with UnitOfWork(postgresql, TEST_COMPONENT_NAME) as unit:
         THING.repository(unit).lock([thing_id])
         assert is_locked(other, thing_id)
         unit.commit()
@@ -316,7 +316,7 @@ def test_a_thing_stays_locked_until_the_commit(postgresql, other):
 def test_who_waits_for_a_lock_sees_what_its_holder_committed(postgresql, other):
     thing_id = new_id()
     run(postgresql, Create(thing_id=thing_id))
-    with UnitOfWork(postgresql, COMPONENT) as unit:
+    with UnitOfWork(postgresql, TEST_COMPONENT_NAME) as unit:
         Batch(unit).handle(update(thing_id, "first"))
         thread, errors = in_thread(lambda: run(other, update(thing_id, "second")))
         wait_for(lambda: waits_for_a_lock(postgresql), "the second one waits", 5)
@@ -333,10 +333,10 @@ def test_locks_are_taken_in_the_order_of_ids(postgresql, other):
     run(postgresql, Create(thing_id=low))
 
     def lock_both() -> None:
-        with UnitOfWork(other, COMPONENT) as unit:
+        with UnitOfWork(other, TEST_COMPONENT_NAME) as unit:
             THING.repository(unit).lock([high, low])
 
-    with UnitOfWork(postgresql, COMPONENT) as unit:
+    with UnitOfWork(postgresql, TEST_COMPONENT_NAME) as unit:
         THING.repository(unit).lock([low])
         thread, errors = in_thread(lock_both)
         wait_for(lambda: waits_for_a_lock(postgresql), "the other one waits", 5)
@@ -350,9 +350,12 @@ def test_a_lock_that_is_held_too_long_is_a_conflict(postgresql):
     run(postgresql, Create(thing_id=thing_id))
     impatient = Database(postgresql.url.render_as_string(hide_password=False), deadline=0.3)
     try:
-        with UnitOfWork(postgresql, COMPONENT) as holder, UnitOfWork(impatient, COMPONENT) as unit:
+        with (
+            UnitOfWork(postgresql, TEST_COMPONENT_NAME) as holder,
+            UnitOfWork(impatient, TEST_COMPONENT_NAME) as unit,
+        ):
             THING.repository(holder).lock([thing_id])
-            with pytest.raises(Conflict):
+            with pytest.raises(TransactionConflict):
                 THING.repository(unit).lock([thing_id])
     finally:
         impatient.dispose()
@@ -360,20 +363,26 @@ def test_a_lock_that_is_held_too_long_is_a_conflict(postgresql):
 
 def test_two_who_create_the_same_thing_collide(postgresql, other):
     thing_id = new_id()
-    with UnitOfWork(postgresql, COMPONENT) as first, UnitOfWork(other, COMPONENT) as second:
+    with (
+        UnitOfWork(postgresql, TEST_COMPONENT_NAME) as first,
+        UnitOfWork(other, TEST_COMPONENT_NAME) as second,
+    ):
         Batch(first).handle(Create(thing_id=thing_id))
         Batch(second).handle(Create(thing_id=thing_id))
         first.commit()
-        with pytest.raises(Collision):
+        with pytest.raises(ConcurrentWrite):
             second.commit()
 
 
 def test_on_sqlite_one_who_writes_at_a_time(sqlite):
     impatient = Database(sqlite.url.render_as_string(), deadline=0.1)
     try:
-        with UnitOfWork(sqlite, COMPONENT) as holder, UnitOfWork(impatient, COMPONENT) as unit:
+        with (
+            UnitOfWork(sqlite, TEST_COMPONENT_NAME) as holder,
+            UnitOfWork(impatient, TEST_COMPONENT_NAME) as unit,
+        ):
             THING.repository(holder).lock([new_id()])
-            with pytest.raises(Conflict):
+            with pytest.raises(TransactionConflict):
                 THING.repository(unit).lock([new_id()])
     finally:
         impatient.dispose()
@@ -410,7 +419,7 @@ def happened() -> Event:
 
 
 def test_a_change_within_an_attribute_is_undone(batch, baskets):
-    dtos = batch.unit.dtos(BasketDTO, "basket")
+    dtos = batch.unit.identity_map(BasketDTO, "basket")
     with batch.unit.command():
         dtos.put(basket := BasketDTO(uuid4(), ["apple"]), [happened()])
     with suppress(Bug), batch.unit.command():
@@ -421,10 +430,10 @@ def test_a_change_within_an_attribute_is_undone(batch, baskets):
 
 def test_a_change_within_an_attribute_is_written(batch, database, baskets):
     basket = BasketDTO(uuid4(), ["apple"])
-    with UnitOfWork(database, COMPONENT) as unit:
-        unit.dtos(BasketDTO, "basket").put(basket, [happened()])
+    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
+        unit.identity_map(BasketDTO, "basket").put(basket, [happened()])
         unit.commit()
-    dtos = batch.unit.dtos(BasketDTO, "basket")
+    dtos = batch.unit.identity_map(BasketDTO, "basket")
     with batch.unit.command():
         found = dtos.get(basket.id)
         found.items.append("pear")
@@ -435,7 +444,7 @@ def test_a_change_within_an_attribute_is_written(batch, database, baskets):
 
 def test_with_savepoints_what_is_refused_is_undone_alone(batch, database, baskets):
     batch.unit.use_savepoints()
-    dtos = batch.unit.dtos(BasketDTO, "basket")
+    dtos = batch.unit.identity_map(BasketDTO, "basket")
     with batch.unit.command():
         dtos.put(basket := BasketDTO(uuid4()), [happened()])
     with pytest.raises(CommandRefused), batch.unit.command():
@@ -461,7 +470,7 @@ def test_with_savepoints_a_command_finds_what_the_database_made_of_the_one_befor
 
 @pytest.mark.parametrize("refused", ["SET statement_timeout = 0", " set time zone 'Asia/Tokyo'"])
 def test_what_a_command_sets_for_its_session_is_refused_as_it_would_stay(postgresql, refused):
-    with UnitOfWork(postgresql, COMPONENT) as unit:
+    with UnitOfWork(postgresql, TEST_COMPONENT_NAME) as unit:
         unit.session.execute(text("SET LOCAL statement_timeout = 0"))
         with pytest.raises(RuntimeError, match="use SET LOCAL"):
             unit.session.execute(text(refused))
@@ -470,7 +479,7 @@ def test_what_a_command_sets_for_its_session_is_refused_as_it_would_stay(postgre
 def test_a_unit_of_work_keeps_aggregates_of_several_types_apart(batch, database, baskets):
     shared_id = new_id()
     with batch.unit.command():
-        batch.unit.dtos(BasketDTO, "basket").put(BasketDTO(shared_id), [happened()])
+        batch.unit.identity_map(BasketDTO, "basket").put(BasketDTO(shared_id), [happened()])
         batch.handler.handle(Create(thing_id=shared_id))
         types = [saved.aggregate_type for saved in batch.unit.saved_events()]
     batch.unit.commit()

@@ -13,7 +13,7 @@ from sqlalchemy import Column, Table, Uuid, text
 
 from persistence.columns import ExactDecimal, metadata
 from persistence.engine.database import Database
-from persistence.engine.errors import Unsuitable
+from persistence.engine.errors import UnsuitableDatabase
 from persistence.schema import migrating
 from persistence.schema.history import History
 from persistence.schema.migrating import migrate
@@ -45,7 +45,7 @@ def migration(
     alembic: Config, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> Callable[[str], None]:
     """Return what writes a migration that comes after all others; its first line is the 7th."""
-    (after,) = History().before()
+    (after,) = History().parents_of()
 
     def write(line: str) -> None:
         source = f"{HEADER.format(after=after)}    {line}\n"
@@ -73,7 +73,7 @@ def test_a_migration_that_fails_is_told_with_its_line_and_its_error(
     with (
         Database(empty_database_url) as database,
         pytest.raises(
-            Unsuitable, match=rf"^The migration 9001_mine\.py, line 7, has failed: .*{said}"
+            UnsuitableDatabase, match=rf"^The migration 9001_mine\.py, line 7, has failed: .*{said}"
         ) as refusal,
     ):
         migrate(database)
@@ -99,7 +99,7 @@ CHANGED = (
 
 
 def test_a_migration_that_was_changed_after_it_ran_is_named_with_the_way_back(alembic, changed):
-    with pytest.raises(Unsuitable) as refusal:
+    with pytest.raises(UnsuitableDatabase) as refusal:
         migrate(changed)
     assert str(refusal.value) == CHANGED
     command.downgrade(alembic, "0009@0002")
@@ -107,7 +107,7 @@ def test_a_migration_that_was_changed_after_it_ran_is_named_with_the_way_back(al
 
 
 def test_who_starts_is_told_the_same(changed):
-    with pytest.raises(Unsuitable) as refusal:
+    with pytest.raises(UnsuitableDatabase) as refusal:
         check_tables(changed)
     assert str(refusal.value) == CHANGED
 

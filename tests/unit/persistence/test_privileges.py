@@ -14,12 +14,17 @@ from sqlalchemy import make_url, text
 
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
-from persistence.operations.audit import OLD_ENTRIES, AuditEntries, keep_for, record
-from persistence.operations.erasure import Traces
+from persistence.operations.audit import (
+    AUDIT_RETENTION,
+    AuditLogReader,
+    add_audit_entry,
+    store_audit_retention_days,
+)
+from persistence.operations.erasure import PersonalData
 from persistence.relay import RelaySession
 from persistence.schema.migrating import migrate
 from tests.support.component import settings
-from tests.support.doctor import only
+from tests.support.doctor import only_finding
 from tests.support.project import ROOT
 from worker.doctor import examine
 from worker.doctor.findings import Finding
@@ -73,12 +78,12 @@ def alembic(owner, monkeypatch) -> Config:
 
 
 def assert_forgets_and_purges(worker: Database) -> None:
-    record(worker, "tests", "ann", "dead purge", {"text": "max"})
-    Traces(worker, "tests", worker, "max").erase()
-    _, entry = AuditEntries(worker, "tests").newest(10)
+    add_audit_entry(worker, "tests", "ann", "dead purge", {"text": "max"})
+    PersonalData(worker, "tests", worker, "max").erase()
+    _, entry = AuditLogReader(worker, "tests").newest(10)
     assert entry.parameters == {"text": "[forgotten]"}
     with RelaySession(worker, "tests") as session:
-        assert session.purge(OLD_ENTRIES, 0) == 2
+        assert session.purge(AUDIT_RETENTION, 0) == 2
 
 
 def test_every_security_definer_function_has_a_safe_search_path_and_is_not_public(postgresql):
@@ -110,12 +115,12 @@ def test_a_reader_cannot_call_the_functions_that_change_the_audit(create_user, c
 def test_the_functions_ignore_a_user_s_objects_of_the_same_name(owner, create_user, namesake):
     worker = create_user(WORKER_GRANTS + "; GRANT CREATE ON SCHEMA public TO {user}")
     migrate(owner)
-    keep_for(owner, 30)
-    record(worker, "tests", "ann", "dead purge", {"text": "max"})
-    (entry,) = AuditEntries(owner, "tests").newest(10)
+    store_audit_retention_days(owner, 30)
+    add_audit_entry(worker, "tests", "ann", "dead purge", {"text": "max"})
+    (entry,) = AuditLogReader(owner, "tests").newest(10)
     mask = f"SELECT audit_masked({entry.id}, '\"[forgotten]\"')"
     execute(worker, f"{namesake}; {mask}; {DELETE_OLD_ENTRIES}")
-    masking, masked = AuditEntries(owner, "tests").newest(10)
+    masking, masked = AuditLogReader(owner, "tests").newest(10)
     assert (masking.action, masked.parameters) == ("mask", "[forgotten]")
 
 
@@ -133,7 +138,7 @@ def test_an_existing_worker_keeps_working_from_the_commit_of_the_migration(
         worker = create_user(WORKER_GRANTS.format(user="PUBLIC"))
     else:
         worker = create_user("GRANT pg_read_all_data, pg_write_all_data TO {user}")
-    keep_for(owner, 0)
+    store_audit_retention_days(owner, 0)
     command.upgrade(alembic, "heads")
     assert_forgets_and_purges(worker)
     migrate(owner)
@@ -147,17 +152,17 @@ def test_the_sql_script_of_the_migrations_makes_working_functions(owner, create_
     command.upgrade(alembic, "c014:c017", sql=True)
     with psycopg.connect(url_of(owner).replace("+psycopg", ""), autocommit=True) as connection:
         connection.execute(script.getvalue().encode())
-    keep_for(owner, 0)
+    store_audit_retention_days(owner, 0)
     assert_forgets_and_purges(worker)
 
 
 def test_a_relay_with_a_user_of_its_own_still_deletes_old_entries(owner, create_user):
     relay = create_user("GRANT SELECT, DELETE ON outbox TO {user}")
     migrate(owner)
-    keep_for(owner, 0)
-    record(owner, "tests", "ann", "dead purge", {})
+    store_audit_retention_days(owner, 0)
+    add_audit_entry(owner, "tests", "ann", "dead purge", {})
     execute(relay, DELETE_OLD_ENTRIES)
-    assert AuditEntries(owner, "tests").newest(10) == []
+    assert AuditLogReader(owner, "tests").newest(10) == []
 
 
 def test_a_single_user_with_a_schema_of_its_own_keeps_all_privileges(create_user):
@@ -180,7 +185,7 @@ def test_the_doctor_s_report_includes_the_privileges(owner):
         broker.bind(("127.0.0.1", 0))
         amqp_url = f"amqp://127.0.0.1:{broker.getsockname()[1]}"
         report = examine(settings(url_of(owner), amqp_url=amqp_url))
-    finding = only([f for f in report.findings if "privileges" in f.sentence])
+    finding = only_finding([f for f in report.findings if "privileges" in f.sentence])
     assert finding.sentence.endswith(": PUBLIC has DELETE, UPDATE on audit.")
 
 
@@ -202,11 +207,11 @@ def test_the_doctor_names_a_privilege_too_many_and_migrate_revokes_it(
     owner, create_user, privilege, target, grantee
 ):
     reader = create_user(f"{READER_GRANTS}; GRANT {privilege} ON {target} TO {grantee}")
-    finding = only(privilege_findings(reader))
+    finding = only_finding(privilege_findings(reader))
     assert finding.state == "wrong"
     assert grantee.format(user=reader.url.username) in finding.sentence
     assert f"{privilege.split()[0]} on {target.split()[-1]}" in finding.sentence
-    assert "worker migrate" in finding.way_out
+    assert "worker migrate" in finding.remedy
     migrate(owner)
     assert [finding.state for finding in privilege_findings(reader)] == ["ok"]
 
@@ -223,7 +228,7 @@ def test_migrate_also_revokes_a_privilege_that_was_passed_on(owner, create_user)
 
 def test_the_doctor_names_a_new_worker_and_migrate_grants_it_the_functions(owner, create_user):
     worker = create_user(READER_GRANTS + "; GRANT INSERT ON audit TO {user}")
-    finding = only(privilege_findings(worker))
+    finding = only_finding(privilege_findings(worker))
     assert finding.state == "wrong"
     assert f'"{worker.url.username}" lacks EXECUTE on audit_ended' in finding.sentence
     migrate(owner)

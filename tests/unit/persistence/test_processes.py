@@ -10,15 +10,15 @@ from uuid import UUID, uuid4
 import pytest
 
 from persistence.engine.database import Database
-from persistence.engine.errors import Conflict
+from persistence.engine.errors import TransactionConflict
 from persistence.operations.processes import (
-    Process,
-    Span,
-    end_term,
-    hung_commands,
-    note_hung,
-    processes,
-    say,
+    ConditionPeriod,
+    ProcessStatus,
+    list_processes,
+    mark_consumers_inactive,
+    read_hung_commands,
+    record_hung_command,
+    store_status_report,
 )
 from persistence.tables import processes as table
 from tests.support.processes import SIGN
@@ -37,17 +37,17 @@ def age(database: Database, **by: float) -> None:
         connection.execute(table.update().values(seen_at=database.now() - timedelta(**by)))
 
 
-def only(database: Database) -> Process:
-    (process,) = processes(database, "tests")
+def only(database: Database) -> ProcessStatus:
+    (process,) = list_processes(database, "tests")
     return process
 
 
 @pytest.mark.usefixtures("steady_clock")
 def test_a_process_is_known_by_its_latest_sign(database):
-    say(database, "tests", SIGN)
+    store_status_report(database, "tests", SIGN)
     first = only(database)
     latest = replace(SIGN, is_active=True, held=7, busy=0.75, waiting=0.5)
-    say(database, "tests", latest)
+    store_status_report(database, "tests", latest)
     process = only(database)
     assert {name: getattr(process, name) for name in vars(latest)} == vars(latest)
     assert process.began_at == first.began_at < process.seen_at
@@ -57,23 +57,27 @@ def test_a_process_is_known_by_its_latest_sign(database):
 
 @pytest.mark.usefixtures("steady_clock")
 def test_a_silent_process_has_gone_once_another_has_begun_in_its_place(database):
-    say(database, "tests", SIGN)
+    store_status_report(database, "tests", SIGN)
     age(database, seconds=10)
     assert only(database).state == "standby"
-    say(database, "tests", replace(SIGN, id=uuid4()))
-    assert [one.state for one in processes(database, "tests")] == ["gone", "standby"]
+    store_status_report(database, "tests", replace(SIGN, id=uuid4()))
+    assert [one.state for one in list_processes(database, "tests")] == ["gone", "standby"]
 
 
 def test_a_process_that_has_stopped_is_not_missed(database):
-    say(database, "tests", replace(SIGN, has_stopped=True))
+    store_status_report(database, "tests", replace(SIGN, has_stopped=True))
     age(database, minutes=5)
     assert (only(database).state, only(database).trouble) == ("stopped", None)
 
 
 @pytest.mark.usefixtures("steady_clock")
 def test_what_keeps_a_process_from_working_is_known_with_its_length(database):
-    spans = [Span("frozen", 90, 60), Span("active", 50), Span("without the broker", 20)]
-    say(database, "tests", replace(SIGN, spans=spans))
+    spans = [
+        ConditionPeriod("frozen", 90, 60),
+        ConditionPeriod("active", 50),
+        ConditionPeriod("without the broker", 20),
+    ]
+    store_status_report(database, "tests", replace(SIGN, spans=spans))
     what, seconds, _ = only(database).trouble
     assert (what, 20 <= seconds < 25) == ("without the broker", True)
     age(database, seconds=10)
@@ -84,55 +88,59 @@ def test_a_stuck_handler_that_has_locked_the_database_is_known_and_the_others_ar
     sqlite,
 ):
     for sign in (SIGN, replace(SIGN, id=uuid4(), role="relay")):
-        say(sqlite, "tests", sign)
+        store_status_report(sqlite, "tests", sign)
     age(sqlite, seconds=40)
-    stuck = replace(SIGN, command=UUID(int=7), spans=[Span("stuck", 40)])
-    with sqlite.engine.begin(), Database(str(sqlite.url), 0.03) as own, pytest.raises(Conflict):
-        say(own, "tests", stuck)
-    consumer, relay = processes(sqlite, "tests")
+    stuck = replace(SIGN, command=UUID(int=7), spans=[ConditionPeriod("stuck", 40)])
+    with (
+        sqlite.engine.begin(),
+        Database(str(sqlite.url), 0.03) as own,
+        pytest.raises(TransactionConflict),
+    ):
+        store_status_report(own, "tests", stuck)
+    consumer, relay = list_processes(sqlite, "tests")
     assert (consumer.command, consumer.trouble.what, relay.trouble) == (UUID(int=7), "stuck", None)
-    say(sqlite, "tests", SIGN)
-    assert processes(sqlite, "tests")[0].trouble is None
+    store_status_report(sqlite, "tests", SIGN)
+    assert list_processes(sqlite, "tests")[0].trouble is None
 
 
 @pytest.mark.usefixtures("steady_clock")
 def test_a_process_without_a_sign_has_gone_and_is_forgotten_in_time(database):
-    say(database, "tests", replace(SIGN, is_active=True))
+    store_status_report(database, "tests", replace(SIGN, is_active=True))
     age(database, seconds=25)
     assert only(database).state == "active"
     age(database, seconds=31)
     assert only(database).state == "gone"
     age(database, hours=2)
-    assert processes(database, "tests") == []
-    assert len(processes(database, "tests", within=86400)) == 1
+    assert list_processes(database, "tests") == []
+    assert len(list_processes(database, "tests", within=86400)) == 1
 
 
 def test_a_command_that_hung_is_known_for_a_day(database):
     command = UUID(int=7)
-    say(database, "tests", SIGN)
-    assert hung_commands(database, "tests") == set()
-    note_hung(database, "tests", SIGN.id, command)
-    assert hung_commands(database, "tests") == {command}
+    store_status_report(database, "tests", SIGN)
+    assert read_hung_commands(database, "tests") == set()
+    record_hung_command(database, "tests", SIGN.id, command)
+    assert read_hung_commands(database, "tests") == {command}
     age(database, hours=25)
     for file in Path(str(database.url.database)).parent.glob("*.hung"):  # on SQLite
         os.utime(file, (0, 0))
-    assert hung_commands(database, "tests") == set()
+    assert read_hung_commands(database, "tests") == set()
 
 
 def test_a_hung_handler_that_has_locked_the_database_is_noted_all_the_same(sqlite):
     with sqlite.engine.begin():
-        note_hung(sqlite, "tests", SIGN.id, UUID(int=7))
-    assert hung_commands(sqlite, "tests") == {UUID(int=7)}
+        record_hung_command(sqlite, "tests", SIGN.id, UUID(int=7))
+    assert read_hung_commands(sqlite, "tests") == {UUID(int=7)}
 
 
 def test_a_consumer_that_died_is_not_active_when_another_begins(database):
-    say(database, "tests", replace(SIGN, is_active=True))
-    end_term(database, "tests")
+    store_status_report(database, "tests", replace(SIGN, is_active=True))
+    mark_consumers_inactive(database, "tests")
     assert only(database).state == "standby"
 
 
 def test_a_component_knows_its_own_processes_alone(database):
-    say(database, "another", SIGN)
-    note_hung(database, "another", SIGN.id, UUID(int=7))
-    assert processes(database, "tests") == []
-    assert hung_commands(database, "tests") == set()
+    store_status_report(database, "another", SIGN)
+    record_hung_command(database, "another", SIGN.id, UUID(int=7))
+    assert list_processes(database, "tests") == []
+    assert read_hung_commands(database, "tests") == set()

@@ -12,14 +12,14 @@ from sqlalchemy import Select, func, select, text
 from persistence import outbox_rows, retention
 from persistence.engine import locks, marks
 from persistence.engine.database import Database
-from persistence.engine.errors import Refused, StorageUnavailable
-from persistence.engine.queries import PAGE_BYTES
+from persistence.engine.errors import DatabaseUnavailable, StatementRefused
+from persistence.engine.queries import MAX_PAGE_BYTES
 from persistence.messages.inbox import InboxEntry, inbox
 from persistence.messages.models import OutgoingMessage, StoredCommand
 from persistence.messages.outbox import outbox, relay_name
 from persistence.messages.results import APPLIED, RETRYING
 from persistence.relay import RelaySession
-from persistence.retention import OLD_COMMANDS
+from persistence.retention import INBOX_PURGE_RULE
 from persistence.unit_of_work import UnitOfWork
 from tests.support.component import rows
 from tests.support.retrying import LONG_AGO
@@ -62,7 +62,7 @@ def add(database: Database, messages: int, component: str = COMPONENT) -> None:
 
 @pytest.mark.parametrize(("bites", "read"), [(0.4, 3), (1.1, 1)])
 def test_no_more_is_read_than_a_bite_holds(database, session, bites, read):
-    body = "x" * int(bites * PAGE_BYTES)
+    body = "x" * int(bites * MAX_PAGE_BYTES)
     for _ in range(4):
         with UnitOfWork(database, COMPONENT) as unit:
             unit.outbox.add(MESSAGE._replace(body=body))
@@ -110,8 +110,8 @@ def test_one_who_lost_its_session_is_not_the_one_any_more(postgresql):
             with other.engine.connect() as connection:
                 connection.exec_driver_sql(kill, (pid,))
             wait_for(second.acquire, "the lock is free", 30)
-            with pytest.raises(StorageUnavailable):
-                first.oldest(1)
+            with pytest.raises(DatabaseUnavailable):
+                first.read_oldest(1)
     finally:
         other.dispose()
 
@@ -124,8 +124,8 @@ def test_a_relay_that_is_silent_for_long_is_not_the_one_any_more(postgresql, mon
         with RelaySession(postgresql, COMPONENT) as first, RelaySession(other, COMPONENT) as second:
             first.acquire()
             wait_for(second.acquire, "the server has ended the silent session", 10)
-            with pytest.raises(StorageUnavailable):
-                first.touch()
+            with pytest.raises(DatabaseUnavailable):
+                first.keep_alive()
     finally:
         other.dispose()
 
@@ -143,7 +143,7 @@ def test_a_relay_that_is_heard_of_now_and_then_stays_the_one(postgresql, second_
         first.acquire()
         for _ in range(3):
             before = second_postgresql.read(silent_since)[0].state_change
-            first.touch()
+            first.keep_alive()
             assert second_postgresql.read(silent_since)[0].state_change > before
         assert not second.acquire()
 
@@ -163,11 +163,11 @@ def test_replies_that_wait_do_not_hide_events(database, session):
 
 
 def test_the_lowest_of_what_waits_is_known(database, session):
-    assert session.lowest() is None
+    assert session.lowest_outbox_id() is None
     add(database, messages=1, component="shipping")
     add_replies(database, 1)
     add(database, messages=1)
-    assert session.lowest() == rows(database, outbox)[1]["id"]
+    assert session.lowest_outbox_id() == rows(database, outbox)[1]["id"]
 
 
 def pass_through(
@@ -181,7 +181,7 @@ def pass_through(
         f" SELECT '{COMPONENT}', {reply_to}, 't', '{{}}', 'm', 'c', 0, '{{}}'"
         " FROM generate_series(1, 2000)"
     )
-    look = partial(session.oldest, kind=kind)
+    look = partial(session.read_oldest, kind=kind)
     for _ in range(count // 1000):
         with database.engine.begin() as connection:
             connection.execute(insert)
@@ -226,7 +226,7 @@ def test_a_look_does_not_grow_with_rows_that_are_dead_but_kept(
             text("SELECT count(*) FROM outbox")
         )  # from here on nothing is cleaned up
         pass_through(session, postgresql, count, kind)
-        look, mark = outbox_rows.OLDEST[kind], session._outbox_marks[kind]
+        look, mark = outbox_rows.SELECT_OLDEST_BY_KIND[kind], session._outbox_marks[kind]
         assert pages(session, look, mark=0) > count / 100, "the dead rows are in the way"
         assert pages(session, look, mark=mark.value) < 100
 
@@ -237,14 +237,14 @@ def test_an_id_that_is_committed_late_is_seen_at_once(postgresql, second_postgre
         RelaySession(postgresql, COMPONENT) as session,
         UnitOfWork(second_postgresql, COMPONENT) as late,
     ):
-        session.oldest(1)  # the look at everything
+        session.read_oldest(1)  # the look at everything
         late.outbox.add(MESSAGE._replace(message_id="late"))
         late.write()
         pass_through(session, postgresql, 10_000)
-        assert session.oldest(1) == []
+        assert session.read_oldest(1) == []
         late._transaction.commit()
-        assert [row.message.message_id for row in session.oldest(1)] == ["late"]
-        session.delete_outbox([row.id for row in session.oldest(1)])
+        assert [row.message.message_id for row in session.read_oldest(1)] == ["late"]
+        session.delete_outbox([row.id for row in session.read_oldest(1)])
         before = session._outbox_marks["event"].value
         pass_through(session, postgresql, 10_000)
         assert session._outbox_marks["event"].value > before + 5000, "the mark goes on"
@@ -264,7 +264,7 @@ def test_what_is_deleted_is_gone(database, session):
 def test_a_message_that_stays_where_it_is_deleted_ends_the_session(database, session):
     add(database, messages=2)
     leave_out(database, "DELETE ON outbox", "OLD.message_id = '1'")
-    with pytest.raises(Refused, match="1 of 2 rows of outbox"):
+    with pytest.raises(StatementRefused, match="1 of 2 rows of outbox"):
         session.delete_outbox([row.id for row in session.oldest(2)])
 
 
@@ -367,17 +367,17 @@ def test_to_forget_takes_no_longer_the_more_was_forgotten_and_is_kept(
     ):
         connection.execute(text("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ"))
         connection.execute(text("SELECT count(*) FROM inbox"))
-        while session.purge(OLD_COMMANDS, 10) == OLD_COMMANDS.limit:
+        while session.purge(INBOX_PURGE_RULE, 10) == INBOX_PURGE_RULE.limit:
             pass
         border = datetime.now(UTC) - timedelta(days=10)
-        for query in (retention.REMEMBERED, retention.FORGETTING):
-            everything = pages(session, query, since=marks.EVER, border=border)
+        for query in (retention.SELECT_INBOX_TIME_SPAN, retention.DELETE_EXPIRED_COMMANDS):
+            everything = pages(session, query, since=marks.EARLIEST_TIME, border=border)
             assert everything > 250, "the dead rows are in the way"
             assert (
                 pages(
                     session,
                     query,
-                    since=session._purge_marks[retention.OLD_COMMANDS].value,
+                    since=session._purge_marks[retention.INBOX_PURGE_RULE].value,
                     border=border,
                 )
                 < 50
@@ -386,19 +386,19 @@ def test_to_forget_takes_no_longer_the_more_was_forgotten_and_is_kept(
 
 def test_commands_that_ended_long_ago_are_forgotten(database, session):
     remember(database, 29, 31, 400)
-    assert session.purge(OLD_COMMANDS, 30) == 2
+    assert session.purge(INBOX_PURGE_RULE, 30) == 2
     assert [row["digest"] for row in rows(database, inbox)] == ["29"]
 
 
 def test_a_command_that_waits_is_never_forgotten(database, session):
     remember(database, 400, status=RETRYING)
-    assert session.purge(OLD_COMMANDS, 30) == 0
+    assert session.purge(INBOX_PURGE_RULE, 30) == 0
 
 
 def test_commands_are_forgotten_in_small_bites(database, session):
-    remember(database, *[31] * (OLD_COMMANDS.limit + 1))
-    assert [session.purge(OLD_COMMANDS, 30), session.purge(OLD_COMMANDS, 30)] == [
-        OLD_COMMANDS.limit,
+    remember(database, *[31] * (INBOX_PURGE_RULE.limit + 1))
+    assert [session.purge(INBOX_PURGE_RULE, 30), session.purge(INBOX_PURGE_RULE, 30)] == [
+        INBOX_PURGE_RULE.limit,
         1,
     ]
 
@@ -417,7 +417,7 @@ def test_to_forget_most_of_what_is_remembered_is_doubted_for_a_while(database, s
     remember(database, *ages)
     doubt = session.why_not_purge(days=30)
     assert doubt is not None
-    assert doubt.passes
+    assert doubt.is_temporary
     assert "older than 30 days" in doubt.reason
 
 
@@ -444,7 +444,7 @@ def test_clocks_that_disagree_are_a_doubt_that_stays(database, session, monkeypa
     monkeypatch.setattr("persistence.relay.datetime", Ahead)
     doubt = session.why_not_purge(days=0.5)
     assert doubt is not None
-    assert not doubt.passes
+    assert not doubt.is_temporary
     assert "31 days" in doubt.reason or "30 days" in doubt.reason
 
 
@@ -452,7 +452,7 @@ def test_a_clock_of_sqlite_s_that_jumps_is_a_doubt_once(sqlite, monkeypatch):
     ahead = datetime.now(UTC).timestamp() + timedelta(days=31).total_seconds()
     with RelaySession(sqlite, COMPONENT) as session:
         monkeypatch.setattr("persistence.engine.database.time", lambda: ahead)
-        assert session.why_not_purge(days=30) is not None
+        assert session.check_clock_before_purge(days=30) is not None
 
 
 def test_a_clock_of_ours_that_is_ahead_forgets_nothing(postgresql, monkeypatch):
@@ -460,13 +460,13 @@ def test_a_clock_of_ours_that_is_ahead_forgets_nothing(postgresql, monkeypatch):
     monkeypatch.setattr("persistence.engine.database.time", lambda: 1e11)
     monkeypatch.setattr("persistence.relay.datetime", Ahead)
     with RelaySession(postgresql, COMPONENT) as session:
-        assert session.purge(OLD_COMMANDS, 30) == 0
+        assert session.purge(INBOX_PURGE_RULE, 30) == 0
 
 
 def test_a_session_whose_connection_is_gone_says_so_whatever_it_is_asked(listening):
     listening._driver_connection().close()
     for ask in (listening.fileno, listening.take_news, lambda: listening.oldest(1)):
-        with pytest.raises(StorageUnavailable):
+        with pytest.raises(DatabaseUnavailable):
             ask()
 
 
@@ -482,7 +482,7 @@ def test_a_session_that_was_ended_says_by_what_however_often_it_is_asked(listeni
     end(listening, postgresql)
     said = []
     for ask in (listening.lowest, listening.touch, lambda: listening.delete_outbox([1])):
-        with pytest.raises(StorageUnavailable) as error:
+        with pytest.raises(DatabaseUnavailable) as error:
             ask()
         said.append(str(error.value))
     assert "terminating connection" in said[0]
@@ -491,7 +491,7 @@ def test_a_session_that_was_ended_says_by_what_however_often_it_is_asked(listeni
 
 def test_a_server_that_ends_the_session_while_it_waits_for_news_is_away(listening, postgresql):
     end(listening, postgresql)
-    with pytest.raises(StorageUnavailable):
+    with pytest.raises(DatabaseUnavailable):
         wait_for(lambda: listening.take_news() is None, "the end is noticed", 10)
 
 
@@ -499,12 +499,12 @@ def test_components_that_share_a_database_see_only_their_own_rows(database, othe
     add(database, messages=2)
     add(database, messages=1, component="shipping")
     with RelaySession(database, COMPONENT) as ours, RelaySession(other, "shipping") as theirs:
-        assert (len(ours.oldest(10)), len(theirs.oldest(10))) == (2, 1)
+        assert (len(ours.read_oldest(10)), len(theirs.read_oldest(10))) == (2, 1)
 
 
 def test_commands_of_another_component_are_left_to_its_relay(database, session):
     remember(database, 400, component="shipping")
-    assert session.purge(OLD_COMMANDS, 30) == 0
+    assert session.purge(INBOX_PURGE_RULE, 30) == 0
 
 
 def test_a_command_that_another_component_knows_too_is_forgotten_for_one(database, session):
@@ -512,5 +512,5 @@ def test_a_command_that_another_component_knows_too_is_forgotten_for_one(databas
     (mine,) = rows(database, inbox)
     with database.engine.begin() as connection:
         connection.execute(inbox.insert(), {**mine, "component": "shipping"})
-    session.purge(OLD_COMMANDS, 30)
+    session.purge(INBOX_PURGE_RULE, 30)
     assert [row["component"] for row in rows(database, inbox)] == ["shipping"]

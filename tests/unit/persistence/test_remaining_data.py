@@ -12,8 +12,8 @@ from persistence.engine.database import Database
 from persistence.messages.dead_letters import dead_letters
 from persistence.messages.outbox import outbox
 from persistence.messages.retries import retries
-from persistence.schema.history import revisions
-from persistence.schema.remaining_data import leftovers
+from persistence.schema.history import applied_revisions
+from persistence.schema.remaining_data import describe_remaining_data
 from tests.sample.thing_table import things
 from tests.support.project import ROOT
 
@@ -40,7 +40,7 @@ RETRY: dict[str, Any] = {"due_at": NOW, "body": b""}
 
 
 def left(database: Database) -> list[str]:
-    return leftovers(database, [things], ["thing.Create", "thing.Created"])
+    return describe_remaining_data(database, [things], ["thing.Create", "thing.Created"])
 
 
 def put(database: Database, table: Table, **values: Any) -> None:
@@ -85,15 +85,15 @@ def test_what_is_left_is_named(database, table, values, words):
 def test_a_database_without_tables_has_nothing(empty_database_url):
     with Database(empty_database_url) as database:
         assert left(database) == []
-        assert revisions(database) == set()
+        assert applied_revisions(database) == set()
 
 
 def test_a_look_makes_no_file(sqlite_database, tmp_path):
     with Database(sqlite_database) as database:
         assert left(database) == []
-        assert revisions(database) == set()
+        assert applied_revisions(database) == set()
     assert list(tmp_path.iterdir()) == []
 
 
 def test_the_newest_migration_of_a_database_is_known(database):
-    assert revisions(database) == set(ScriptDirectory(str(MIGRATIONS)).get_heads())
+    assert applied_revisions(database) == set(ScriptDirectory(str(MIGRATIONS)).get_heads())

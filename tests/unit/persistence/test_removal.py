@@ -15,12 +15,12 @@ from domain.messages import Event
 from persistence.aggregates.identity_map import removed
 from persistence.aggregates.repository import ORMRepository
 from persistence.engine.database import Database
-from persistence.engine.errors import Collision, Refused
+from persistence.engine.errors import ConcurrentWrite, StatementRefused
 from persistence.unit_of_work import UnitOfWork
 from tests.sample.aggregates import ORDER
 from tests.sample.order import LineDTO, Order, OrderDTO
 from tests.sample.order_table import lines, metadata, orders
-from tests.support.backends import COMPONENT
+from tests.support.backends import TEST_COMPONENT_NAME
 from tests.support.component import rows
 from tests.support.triggers import leave_out
 
@@ -80,7 +80,9 @@ def kind(request: pytest.FixtureRequest, database: Database) -> Iterator[Kind]:
         database,
         notes,
         lambda id: Note(NoteDTO(id)),
-        lambda unit: ORMRepository(unit.dtos(NoteDTO, "note", removable=True), Note, "note"),
+        lambda unit: ORMRepository(
+            unit.identity_map(NoteDTO, "note", removable=True), Note, "note"
+        ),
     )
     notes.drop(database.engine)
     mappings.dispose()
@@ -125,13 +127,13 @@ def happened() -> Event:
 
 @pytest.fixture
 def work(kind: Kind) -> Iterator[Work]:
-    with UnitOfWork(kind.database, COMPONENT) as unit:
+    with UnitOfWork(kind.database, TEST_COMPONENT_NAME) as unit:
         yield Work(kind, unit)
 
 
 def run(kind: Kind, *names: str, to: UUID) -> list[int]:
     """Do each of these in a command of its own, all in one transaction; return the versions."""
-    with UnitOfWork(kind.database, COMPONENT) as unit:
+    with UnitOfWork(kind.database, TEST_COMPONENT_NAME) as unit:
         work = Work(kind, unit)
         for name in names:
             work.do(getattr(work, name), to=to)
@@ -153,7 +155,7 @@ def test_a_removed_aggregate_is_gone(kind):
 def test_one_that_the_database_keeps_is_not_removed(kind):
     run(kind, "create", to=(aggregate_id := uuid4()))
     leave_out(kind.database, f"DELETE ON {kind.table.name}")
-    with pytest.raises(Refused, match="left out"):
+    with pytest.raises(StatementRefused, match="left out"):
         run(kind, "remove", to=aggregate_id)
     assert left(kind) == []
 
@@ -169,7 +171,7 @@ def test_others_stay(kind):
 def test_its_last_version_is_left(kind):
     run(kind, "create", "change", to=(aggregate_id := uuid4()))
     run(kind, "remove", to=aggregate_id)
-    assert left(kind) == [(COMPONENT, 3)]
+    assert left(kind) == [(TEST_COMPONENT_NAME, 3)]
 
 
 def test_a_removed_aggregate_is_not_found(work):
@@ -194,7 +196,7 @@ def test_it_goes_on_counting_as_often_as_it_is_removed(kind):
     aggregate_id = uuid4()
     versions = [run(kind, "create", "remove", to=aggregate_id) for _ in range(3)]
     assert versions == [[1, 2], [3, 4], [5, 6]]
-    assert left(kind) == [(COMPONENT, 6)]
+    assert left(kind) == [(TEST_COMPONENT_NAME, 6)]
 
 
 def test_it_goes_on_counting_within_a_batch(kind):
@@ -207,7 +209,7 @@ def test_it_goes_on_counting_within_a_batch(kind):
 def test_one_that_was_there_goes_on_counting_within_a_batch(kind):
     run(kind, "create", to=(aggregate_id := uuid4()))
     assert run(kind, "remove", "create", "remove", to=aggregate_id) == [2, 3, 4]
-    assert (rows(kind.database, kind.table), left(kind)) == ([], [(COMPONENT, 4)])
+    assert (rows(kind.database, kind.table), left(kind)) == ([], [(TEST_COMPONENT_NAME, 4)])
 
 
 def test_one_that_was_there_is_made_anew_within_a_batch(kind):
@@ -231,7 +233,7 @@ SECOND_CREATE_FAILS = [("create", False), ("remove", False), ("create", True)]
 
 def run_failing(kind: Kind, steps: list[tuple[str, bool]], *, savepoints: bool) -> list[int]:
     """Do each of these in a command of its own, of which some fail; return the versions."""
-    with UnitOfWork(kind.database, COMPONENT) as unit:
+    with UnitOfWork(kind.database, TEST_COMPONENT_NAME) as unit:
         work = Work(kind, unit)
         if savepoints:
             unit.use_savepoints()
@@ -246,7 +248,7 @@ def run_failing(kind: Kind, steps: list[tuple[str, bool]], *, savepoints: bool) 
 @pytest.mark.parametrize("steps", [CREATE_FAILS, SECOND_CREATE_FAILS])
 def test_a_failed_creation_before_or_after_a_removal_is_undone_alone(kind, steps, savepoints):
     assert run_failing(kind, steps, savepoints=savepoints) == [1, 2]
-    assert (rows(kind.database, kind.table), left(kind)) == ([], [(COMPONENT, 2)])
+    assert (rows(kind.database, kind.table), left(kind)) == ([], [(TEST_COMPONENT_NAME, 2)])
 
 
 def test_a_failed_removal_is_undone_alone(kind):
@@ -263,7 +265,7 @@ def test_a_failed_removal_of_columns_is_undone_in_memory(kind):
 @pytest.mark.parametrize("savepoints", [False, True])
 def test_a_failed_creation_leaves_what_was_left(kind, savepoints):
     run(kind, "create", "remove", to=(aggregate_id := uuid4()))
-    with UnitOfWork(kind.database, COMPONENT) as unit:
+    with UnitOfWork(kind.database, TEST_COMPONENT_NAME) as unit:
         work = Work(kind, unit)
         if savepoints:
             unit.use_savepoints()
@@ -283,8 +285,8 @@ def test_components_count_each_for_itself(kind):
 
 def test_who_removes_what_may_not_be_removed_is_told_the_way_out(kind, work):
     dto_class = type(kind.make(uuid4()).dto)
-    with UnitOfWork(kind.database, COMPONENT) as unit:
-        repository = ORMRepository(unit.dtos(dto_class, "order"), Order, "order")
+    with UnitOfWork(kind.database, TEST_COMPONENT_NAME) as unit:
+        repository = ORMRepository(unit.identity_map(dto_class, "order"), Order, "order")
         with pytest.raises(TypeError, match="give their repository removable=True"):
             repository.remove(kind.make(uuid4()), [happened()])
 
@@ -300,7 +302,7 @@ def test_all_that_are_removed_are_deleted_with_one_statement(kind):
         seen.append(statement)
 
     event.listen(kind.database.engine, "before_cursor_execute", note)
-    with UnitOfWork(kind.database, COMPONENT) as unit:
+    with UnitOfWork(kind.database, TEST_COMPONENT_NAME) as unit:
         work = Work(kind, unit)
         work.repository.lock(ids)
         for aggregate_id in ids:
@@ -325,7 +327,7 @@ def test_who_creates_what_came_and_went_meanwhile_collides(kind, other, work):
     aggregate_id = uuid4()
     work.do(work.create, to=aggregate_id)
     run(other, "create", "remove", to=aggregate_id)
-    with pytest.raises(Collision):
+    with pytest.raises(ConcurrentWrite):
         work.unit.commit()
 
 
@@ -334,7 +336,7 @@ def test_who_lets_one_come_and_go_that_another_did_collides(kind, other, work):
     aggregate_id = uuid4()
     work.do(work.create, work.remove, to=aggregate_id)
     run(other, "create", "remove", to=aggregate_id)
-    with pytest.raises(Collision):
+    with pytest.raises(ConcurrentWrite):
         work.unit.commit()
 
 
@@ -343,7 +345,7 @@ def test_who_lets_one_come_and_go_that_another_creates_collides(kind, other, wor
     aggregate_id = uuid4()
     work.do(work.create, work.remove, to=aggregate_id)
     run(other, "create", to=aggregate_id)
-    with pytest.raises(Collision):
+    with pytest.raises(ConcurrentWrite):
         work.unit.commit()
 
 
@@ -358,7 +360,7 @@ def test_who_creates_after_a_removal_that_he_waited_for_goes_on_counting(kind, o
 def test_what_an_undone_command_has_read_is_read_anew(kind, other):
     """Its lock went with the savepoint, so that others may have changed it."""
     run(kind, "create", to=(aggregate_id := uuid4()))
-    with UnitOfWork(kind.database, COMPONENT) as unit:
+    with UnitOfWork(kind.database, TEST_COMPONENT_NAME) as unit:
         work = Work(kind, unit)
         unit.use_savepoints()
         work.do(work.change, to=aggregate_id, fail=True)

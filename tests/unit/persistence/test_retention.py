@@ -11,14 +11,14 @@ from structlog.testing import capture_logs
 from persistence.engine import marks
 from persistence.engine.database import Database
 from persistence.messages.dead_letters import dead_letters
-from persistence.operations.audit import OLD_ENTRIES, audit
-from persistence.operations.processes import OLD_PROCESSES
+from persistence.operations.audit import AUDIT_RETENTION, audit
+from persistence.operations.processes import PROCESS_RETENTION
 from persistence.operations.replays import operation_commands, operations
-from persistence.operations.retention import OLD_LETTERS, OLD_OPERATIONS
-from persistence.operations.senders import OLD_SENDERS
+from persistence.operations.retention import DEAD_LETTER_RETENTION, OPERATION_RETENTION
+from persistence.operations.senders import SENDER_RETENTION
 from persistence.operations.states import RUNNING
 from persistence.relay import RelaySession
-from persistence.retention import Ending
+from persistence.retention import PurgeRule
 from persistence.tables import processes, senders
 from tests.support.component import component, rows, settings
 from tests.support.processes import SIGN
@@ -66,11 +66,11 @@ def add(database: Database, table: Table, *ages: float, component: str = "tests"
 EACH = pytest.mark.parametrize(
     ("table", "ending"),
     [
-        (audit, OLD_ENTRIES),
-        (dead_letters, OLD_LETTERS),
-        (operations, OLD_OPERATIONS),
-        (senders, OLD_SENDERS),
-        (processes, OLD_PROCESSES),
+        (audit, AUDIT_RETENTION),
+        (dead_letters, DEAD_LETTER_RETENTION),
+        (operations, OPERATION_RETENTION),
+        (senders, SENDER_RETENTION),
+        (processes, PROCESS_RETENTION),
     ],
     ids=lambda value: getattr(value, "name", ""),
 )
@@ -90,7 +90,11 @@ def test_what_is_old_goes_and_what_is_younger_or_another_component_s_stays(
 
 @pytest.mark.parametrize(
     ("table", "ending"),
-    [(audit, OLD_ENTRIES), (dead_letters, OLD_LETTERS), (operations, OLD_OPERATIONS)],
+    [
+        (audit, AUDIT_RETENTION),
+        (dead_letters, DEAD_LETTER_RETENTION),
+        (operations, OPERATION_RETENTION),
+    ],
 )
 def test_it_goes_in_bites(database, session, table, ending):
     add(database, table, *[31] * (ending.limit + 1))
@@ -103,14 +107,14 @@ def test_what_a_replay_had_sent_goes_with_it(database, session):
     sent = [{"operation_id": n, "command_id": uuid4(), "fingerprint": ""} for n in (old, young)]
     with database.engine.begin() as connection:
         connection.execute(operation_commands.insert(), sent)
-    assert session.purge(OLD_OPERATIONS, DAYS) == 1
+    assert session.purge(OPERATION_RETENTION, DAYS) == 1
     assert [row["operation_id"] for row in rows(database, operation_commands)] == [young]
 
 
 @pytest.mark.parametrize("state", [RUNNING, "done"])
 def test_an_operation_that_was_seen_lately_stays_whatever_the_setting(database, session, state):
     add(database, operations, 0, 1, state=state)
-    assert session.purge(OLD_OPERATIONS, 0) == 1
+    assert session.purge(OPERATION_RETENTION, 0) == 1
     (left,) = rows(database, operations)
     assert database.now() - left["seen_at"] < timedelta(minutes=2)
 
@@ -118,11 +122,11 @@ def test_an_operation_that_was_seen_lately_stays_whatever_the_setting(database, 
 def test_while_somebody_replays_letters_none_goes(database, session):
     add(database, dead_letters, 31)
     add(database, operations, 0, state=RUNNING)
-    assert session.purge(OLD_LETTERS, DAYS) == 0
+    assert session.purge(DEAD_LETTER_RETENTION, DAYS) == 0
     silent = database.now() - timedelta(minutes=3)  # its process has died
     with database.engine.begin() as connection:
         connection.execute(update(operations).values(seen_at=silent))
-    assert session.purge(OLD_LETTERS, DAYS) == 1
+    assert session.purge(DEAD_LETTER_RETENTION, DAYS) == 1
 
 
 def test_a_letter_that_is_being_sent_is_not_waited_for(postgresql, second_postgresql):
@@ -132,7 +136,7 @@ def test_a_letter_that_is_being_sent_is_not_waited_for(postgresql, second_postgr
         second_postgresql.engine.begin() as connection,
     ):
         connection.execute(text("SELECT id FROM dead_letters ORDER BY id LIMIT 1 FOR UPDATE"))
-        assert session.purge(OLD_LETTERS, DAYS) == 1
+        assert session.purge(DEAD_LETTER_RETENTION, DAYS) == 1
 
 
 def test_the_relay_ends_each_of_them_by_the_settings(database, session):
@@ -167,10 +171,10 @@ def test_what_cannot_be_deleted_costs_the_relay_and_the_rest_nothing(database, s
             relay._purge(session)
     assert (len(rows(database, dead_letters)), rows(database, audit)) == (1, [])
     assert [log["table"] for log in logs] == ["dead_letters", "senders"]
-    assert session.lowest() is None, "the session of the relay works"
+    assert session.lowest_outbox_id() is None, "the session of the relay works"
 
 
-def pages(session: RelaySession, ending: Ending, since: object) -> int:
+def pages(session: RelaySession, ending: PurgeRule, since: object) -> int:
     """Return how many pages the database looks at to find nothing to delete."""
     statement = ending.statements[0].compile(dialect=session._connection.dialect)
     now = session._database.now()
@@ -202,8 +206,8 @@ def test_to_purge_takes_no_longer_the_more_was_purged_and_is_kept(
     ):
         connection.execute(text("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ"))
         connection.execute(text("SELECT count(*) FROM audit"))
-        for ending in (OLD_ENTRIES, OLD_LETTERS):
+        for ending in (AUDIT_RETENTION, DEAD_LETTER_RETENTION):
             while session.purge(ending, DAYS) == ending.limit:
                 pass
-            everything = pages(session, ending, ending.lowest)
+            everything = pages(session, ending, ending.initial_mark)
             assert everything > 3 * pages(session, ending, session._purge_marks[ending].value)

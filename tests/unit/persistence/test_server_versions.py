@@ -3,7 +3,7 @@
 import pytest
 
 from persistence.engine.database_checks import check_database
-from persistence.engine.errors import Unsuitable
+from persistence.engine.errors import UnsuitableDatabase
 from tests.support.component import ping
 
 OLD = {
@@ -20,7 +20,7 @@ def test_a_version_that_lacks_what_we_need_is_refused_in_a_sentence(database, mo
     dialect = database.engine.dialect
     version, said = OLD[dialect.name]
     monkeypatch.setattr(dialect, "server_version_info", version)
-    with pytest.raises(Unsuitable) as error:
+    with pytest.raises(UnsuitableDatabase) as error:
         check_database(database)
     assert str(error.value) == said
 

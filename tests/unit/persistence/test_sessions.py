@@ -14,9 +14,13 @@ from sqlalchemy import text
 
 from persistence.engine import sessions
 from persistence.engine.database import Database
-from persistence.engine.errors import StorageUnavailable, Unsuitable, driver_errors
+from persistence.engine.errors import (
+    DatabaseUnavailable,
+    UnsuitableDatabase,
+    translate_driver_errors,
+)
 from persistence.schema.migrating import migrate
-from persistence.write_probe import require_write
+from persistence.write_probe import check_database_writable
 from tests.support.component import ping
 from tests.support.postgresql import connect
 from tests.support.project import PYTHON
@@ -170,7 +174,7 @@ def test_a_setting_that_is_not_ours_to_set_is_told_with_the_way_out(postgresql):
         administrator.execute(text(f"CREATE ROLE {role}"))
         try:
             said = r'"session_replication_role".*ALTER ROLE … RESET'
-            with Database(url) as database, pytest.raises(Unsuitable, match=said):
+            with Database(url) as database, pytest.raises(UnsuitableDatabase, match=said):
                 ping(database)
         finally:
             administrator.execute(text(f"DROP ROLE {role}"))
@@ -210,10 +214,13 @@ def test_a_file_that_is_not_there_any_more_takes_nothing_that_would_be_lost(sqli
     ping(sqlite)
     with sqlite.engine.connect() as held:
         change(Path(sqlite.url.database))
-        with pytest.raises(StorageUnavailable, match="not the file any more"), driver_errors():
+        with (
+            pytest.raises(DatabaseUnavailable, match="not the file any more"),
+            translate_driver_errors(),
+        ):
             held.execute(text("SELECT 1"))
-    with pytest.raises(StorageUnavailable):
-        require_write(sqlite)
+    with pytest.raises(DatabaseUnavailable):
+        check_database_writable(sqlite)
 
 
 def test_a_file_that_comes_back_to_its_log_has_all_that_was_committed(sqlite):
@@ -223,10 +230,10 @@ def test_a_file_that_comes_back_to_its_log_has_all_that_was_committed(sqlite):
         working.execute(text("CREATE TABLE committed (x)"))
         path.rename(away)
         for _ in range(2):
-            with pytest.raises(StorageUnavailable):
-                require_write(sqlite)
+            with pytest.raises(DatabaseUnavailable):
+                check_database_writable(sqlite)
         away.rename(path)
-        require_write(sqlite)
+        check_database_writable(sqlite)
         assert working.execute(text("SELECT x FROM committed")).all() == []
 
 
@@ -239,8 +246,8 @@ def test_a_file_that_was_replaced_is_opened_anew(sqlite, sqlite_template):
         connection.execute("CREATE TABLE restored (x)")
     connection.close()
     copy.replace(path)
-    with pytest.raises(StorageUnavailable):
-        require_write(sqlite)
-    require_write(sqlite)
+    with pytest.raises(DatabaseUnavailable):
+        check_database_writable(sqlite)
+    check_database_writable(sqlite)
     with sqlite.engine.connect() as connection:
         connection.execute(text("SELECT x FROM restored"))

@@ -15,7 +15,7 @@ from persistence.columns import metadata
 from persistence.config import project
 from persistence.engine.database import Database
 from persistence.schema.history import History
-from persistence.schema.writing import NextMigration, referring_to, tables_of
+from persistence.schema.writing import NextMigration, tables_of, tables_referring_to
 from tests.support.project import ROOT
 
 VERSIONS = ROOT / "persistence" / "migrations" / "versions"
@@ -70,8 +70,8 @@ def tables(database: Database) -> set[str]:
 
 
 def test_tables_are_made_and_dropped_in_the_order_of_their_keys(database, orders, tmp_path):
-    made = module(NextMigration("orders").creating(orders), tmp_path)
-    dropped = module(NextMigration("none").dropping(orders), tmp_path)
+    made = module(NextMigration("orders").source_creating(orders), tmp_path)
+    dropped = module(NextMigration("none").source_dropping(orders), tmp_path)
     names = {"sample_orders", "sample_lines"}
     for step, there in (
         (made.upgrade, names),
@@ -88,7 +88,7 @@ def test_tables_are_made_and_dropped_in_the_order_of_their_keys(database, orders
 
 
 def test_a_migration_makes_what_the_program_expects(database, orders, tmp_path):
-    made = module(NextMigration("orders").creating(orders), tmp_path)
+    made = module(NextMigration("orders").source_creating(orders), tmp_path)
     with (
         database.engine.begin() as connection,
         Operations.context(MigrationContext.configure(connection)),
@@ -108,7 +108,7 @@ def test_a_migration_makes_what_the_program_expects(database, orders, tmp_path):
 def test_a_type_of_our_own_is_written_as_what_it_is_in_the_database(tmp_path):
     notes = Table("notes", metadata, Column("paid", Money), Column("text", Notes))
     metadata.remove(notes)
-    text = NextMigration("notes").creating([notes])
+    text = NextMigration("notes").source_creating([notes])
     module(text, tmp_path)  # it has all that it names
     assert "sa.Numeric(precision=12, scale=2)" in text
     assert "from sqlalchemy.dialects import postgresql" in text
@@ -117,14 +117,14 @@ def test_a_type_of_our_own_is_written_as_what_it_is_in_the_database(tmp_path):
 def test_the_next_migration_comes_after_the_newest():
     newest, following = NextMigration("box", instead_of_newest=True), NextMigration("box")
     last = max(int(path.name[:4]) for path in VERSIONS.glob("[0-9]*") if path.name[4] == "_")
-    assert (following.after,) == History().before()
+    assert (following.down_revision,) == History().parents_of()
     assert following.path == f"persistence/migrations/versions/{last + 1:04}_box.py"
     assert newest.path == f"persistence/migrations/versions/{last:04}_box.py"
 
 
 def test_only_a_migration_that_drops_says_what_older_workers_need(orders):
-    assert "Workers of an older release need" in NextMigration("none").dropping(orders)
-    assert "older release" not in NextMigration("orders").creating(orders)
+    assert "Workers of an older release need" in NextMigration("none").source_dropping(orders)
+    assert "older release" not in NextMigration("orders").source_creating(orders)
 
 
 def test_the_tables_of_an_aggregate_are_its_own_and_those_that_its_modules_define(tmp_path):
@@ -136,5 +136,5 @@ def test_the_tables_of_an_aggregate_are_its_own_and_those_that_its_modules_defin
 
 
 def test_who_has_a_foreign_key_to_a_table_refers_to_it(orders):
-    assert referring_to(orders[:1]) == ["sample_lines"]
-    assert referring_to(orders) == []
+    assert tables_referring_to(orders[:1]) == ["sample_lines"]
+    assert tables_referring_to(orders) == []

@@ -9,11 +9,11 @@ import pytest
 
 from persistence.engine.database import Database
 from persistence.operations import paging
-from persistence.operations.groups import Groups
-from persistence.operations.letters import DeadLetterViews
+from persistence.operations.groups import DeadLetterGroups
+from persistence.operations.letters import DeadLetterReader
 from persistence.operations.purging import purge_in_batches
-from persistence.operations.selection import EVERY, Selection
-from persistence.operations.texts import Sought
+from persistence.operations.selection import ALL_DEAD_LETTERS, DeadLetterSelection
+from persistence.operations.texts import PersonSearch
 from persistence.tables import dead_letters
 
 SAME_TEXTS = [
@@ -70,17 +70,17 @@ def store(database: Database, body: bytes, fingerprint: str = "cause") -> int:
 
 @pytest.mark.parametrize(("searched", "written"), SAME_TEXTS)
 def test_a_person_is_found_in_every_form_of_the_name(searched, written):
-    assert [body for body in bodies_with(written) if not Sought(searched).is_in(body)] == []
+    assert [body for body in bodies_with(written) if not PersonSearch(searched).is_in(body)] == []
 
 
 def test_dead_letters_are_found_in_every_form_of_the_text(database):
-    reader = DeadLetterViews(database, "tests")
+    reader = DeadLetterReader(database, "tests")
     store(database, b'{"name": "nobody"}')
     for searched, written in SAME_TEXTS:
         last_id = reader.last()
         ids = [store(database, body) for body in bodies_with(written)]
         store(database, '{"name": "M\xfcller"}'.encode())
-        assert reader.in_order(Selection(text=searched, after=last_id)) == ids, searched
+        assert reader.in_order(DeadLetterSelection(text=searched, after=last_id)) == ids, searched
 
 
 @pytest.mark.parametrize(
@@ -98,12 +98,12 @@ def test_dead_letters_are_found_in_every_form_of_the_text(database):
     ],
 )
 def test_a_text_is_found_in_a_body_that_is_not_json_in_utf_8(searched, written):
-    assert Sought(searched).is_in(written)
+    assert PersonSearch(searched).is_in(written)
 
 
 @pytest.mark.parametrize(("searched", "written"), [("Muller", "Müller"), ("김민수", "김민숙")])
 def test_another_name_is_not_found(searched, written):
-    assert not Sought(searched).is_in(*bodies_with(written))
+    assert not PersonSearch(searched).is_in(*bodies_with(written))
 
 
 def test_every_query_applies_the_search(database):
@@ -112,17 +112,17 @@ def test_every_query_applies_the_search(database):
         matching.append(store(database, "\u0130nci".encode()))
         store(database, "\xd6mer".encode())
     store(database, b"Ann", fingerprint="another cause")
-    selection = Selection(text="inci")
-    reader = DeadLetterViews(database, "tests")
+    selection = DeadLetterSelection(text="inci")
+    reader = DeadLetterReader(database, "tests")
 
     assert reader.count(selection) == 3
     assert [letter.id for letter in reader.walk(selection)] == matching
     assert [letter.id for letter in reader.newest(selection, 1, matching[2])] == [matching[1]]
     assert [letter.id for letter in reader.oldest(selection, 1, matching[0])] == [matching[1]]
-    (group,) = Groups(database, "tests").largest(5, selection)
+    (group,) = DeadLetterGroups(database, "tests").largest(5, selection)
     assert (group.count, sum(group.trend), group.samples) == (3, 3, matching[::-1])
     assert sum(purge_in_batches(database, "tests", selection)) == 3
-    assert reader.count(EVERY) == 4
+    assert reader.count(ALL_DEAD_LETTERS) == 4
 
 
 def test_a_search_holds_few_bodies_in_memory(database, monkeypatch):
@@ -132,7 +132,7 @@ def test_a_search_holds_few_bodies_in_memory(database, monkeypatch):
     monkeypatch.setattr(paging, "BATCH_BYTES", 2 * len(body))
     tracemalloc.start()
     try:
-        assert DeadLetterViews(database, "tests").count(Selection(text="\xc9x")) == 100
+        assert DeadLetterReader(database, "tests").count(DeadLetterSelection(text="\xc9x")) == 100
         _, peak_bytes = tracemalloc.get_traced_memory()
     finally:
         tracemalloc.stop()

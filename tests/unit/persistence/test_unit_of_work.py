@@ -9,9 +9,14 @@ import psycopg
 import pytest
 from sqlalchemy import event, exc
 
-from persistence.engine.bulk import MANY
+from persistence.engine.bulk import MIN_ROWS_FOR_COPY
 from persistence.engine.database import Database
-from persistence.engine.errors import Collision, Conflict, Refused, StorageUnavailable
+from persistence.engine.errors import (
+    ConcurrentWrite,
+    DatabaseUnavailable,
+    StatementRefused,
+    TransactionConflict,
+)
 from persistence.messages.dead_letters import MAX_BODY_BYTES, dead_letters
 from persistence.messages.due_commands import DueCommands
 from persistence.messages.inbox import InboxEntry, inbox
@@ -19,11 +24,11 @@ from persistence.messages.models import DeadLetter, OutgoingMessage, StoredComma
 from persistence.messages.outbox import outbox
 from persistence.messages.results import APPLIED, FAILED, REJECTED, RETRYING
 from persistence.messages.retries import retries
-from persistence.operations.letters import DeadLetterViews
-from persistence.operations.selection import EVERY, Selection
+from persistence.operations.letters import DeadLetterReader
+from persistence.operations.selection import ALL_DEAD_LETTERS, DeadLetterSelection
 from persistence.relay import RelaySession
 from persistence.unit_of_work import UnitOfWork
-from tests.support.backends import COMPONENT
+from tests.support.backends import TEST_COMPONENT_NAME
 from tests.support.component import ping, rows
 from tests.support.retrying import LONG_AGO
 
@@ -40,7 +45,7 @@ NOW = datetime.now(UTC)
 
 @pytest.fixture
 def unit(database: Database) -> Iterator[UnitOfWork]:
-    with UnitOfWork(database, COMPONENT) as unit:
+    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
         yield unit
 
 
@@ -62,7 +67,7 @@ def entry(command_id: UUID, status: str = APPLIED, attempt: int = 1, **other: An
 
 
 def record(database: Database, *entries: InboxEntry) -> None:
-    with UnitOfWork(database, COMPONENT) as unit:
+    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
         for one in entries:
             unit.inbox.record(one)
         unit.commit()
@@ -105,17 +110,17 @@ def test_the_outcome_of_what_was_recorded_in_this_unit_is_not_read(unit, stateme
 @pytest.mark.parametrize("change", [{"status": RETRYING}, {"attempt": 2}, None])
 def test_an_outcome_is_only_told_of_an_entry_that_is_still_as_it_was_read(postgresql, change):
     record(postgresql, failed := entry(uuid4(), FAILED, outcome=EVENT))
-    with UnitOfWork(postgresql, COMPONENT) as unit:
+    with UnitOfWork(postgresql, TEST_COMPONENT_NAME) as unit:
         unit.inbox.read([failed.command_id])
         with postgresql.engine.begin() as connection:
             connection.execute(inbox.update().values(change) if change else inbox.delete())
-        with pytest.raises(Collision):
+        with pytest.raises(ConcurrentWrite):
             unit.inbox.outcome(unit.inbox.get(failed.command_id))
 
 
 def test_a_known_command_is_replaced(database):
     record(database, waiting := entry(uuid4(), RETRYING, 2))
-    with UnitOfWork(database, COMPONENT) as unit:
+    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
         unit.inbox.read([waiting.command_id])
         unit.inbox.record(entry(waiting.command_id, APPLIED, 2))
         unit.commit()
@@ -127,14 +132,17 @@ def test_a_known_command_is_replaced(database):
 def test_only_who_read_an_entry_as_it_still_is_may_change_it(postgresql, change):
     record(postgresql, waiting := entry(uuid4(), RETRYING, 2), neighbour := entry(uuid4()))
     other = Database(postgresql.url.render_as_string(hide_password=False))
-    with UnitOfWork(postgresql, COMPONENT) as slow, UnitOfWork(other, COMPONENT) as fast:
+    with (
+        UnitOfWork(postgresql, TEST_COMPONENT_NAME) as slow,
+        UnitOfWork(other, TEST_COMPONENT_NAME) as fast,
+    ):
         for unit in (slow, fast):
             unit.inbox.read([waiting.command_id, neighbour.command_id])
         fast.inbox.record(entry(waiting.command_id, *change))
         fast.commit()
         slow.inbox.record(entry(waiting.command_id, APPLIED, 2))
         slow.outbox.add(EVENT)
-        with pytest.raises(Collision):
+        with pytest.raises(ConcurrentWrite):
             slow.commit()
     other.dispose()
     assert (change, []) == (
@@ -145,12 +153,12 @@ def test_only_who_read_an_entry_as_it_still_is_may_change_it(postgresql, change)
 
 def test_an_entry_that_was_forgotten_meanwhile_is_not_changed(postgresql):
     record(postgresql, failed := entry(uuid4(), FAILED))
-    with UnitOfWork(postgresql, COMPONENT) as unit:
+    with UnitOfWork(postgresql, TEST_COMPONENT_NAME) as unit:
         unit.inbox.read([failed.command_id])
         with postgresql.engine.begin() as connection:
             assert connection.execute(inbox.delete()).rowcount == 1
         unit.inbox.record(entry(failed.command_id, RETRYING, 2))
-        with pytest.raises(Collision):
+        with pytest.raises(ConcurrentWrite):
             unit.commit()
 
 
@@ -169,14 +177,14 @@ def test_the_inbox_says_when_it_was_recorded(database):
 
 def test_a_status_that_does_not_exist_is_refused(unit):
     unit.inbox.record(entry(uuid4(), "perhaps"))
-    with pytest.raises(Refused):
+    with pytest.raises(StatementRefused):
         unit.commit()
 
 
 def test_two_units_that_record_the_same_command_collide(database, unit):
     unit.inbox.record(recorded := entry(uuid4()))
     record(database, recorded)
-    with pytest.raises(Collision):
+    with pytest.raises(ConcurrentWrite):
         unit.commit()
 
 
@@ -184,7 +192,7 @@ def test_after_a_collision_nothing_is_there(database, unit):
     unit.inbox.record(recorded := entry(uuid4()))
     unit.outbox.add(EVENT)
     record(database, recorded)
-    with pytest.raises(Collision):
+    with pytest.raises(ConcurrentWrite):
         unit.commit()
     unit.__exit__(None, None, None)
     assert rows(database, outbox) == []
@@ -201,14 +209,14 @@ def test_a_message_comes_out_as_it_was_added(database, unit):
     aggregate_id = uuid4()
     unit.outbox.add(EVENT, reply_to="sender", aggregate_id=aggregate_id)
     unit.commit()
-    with RelaySession(database, COMPONENT) as session:
-        (row,) = session.oldest(10, "reply")
+    with RelaySession(database, TEST_COMPONENT_NAME) as session:
+        (row,) = session.read_oldest(10, "reply")
     assert (row.message, row.reply_to, row.aggregate_id) == (EVENT, "sender", aggregate_id)
 
 
 def test_ids_of_messages_are_not_given_twice(database):
     def add() -> int:
-        with UnitOfWork(database, COMPONENT) as unit:
+        with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
             unit.outbox.add(EVENT)
             unit.commit()
         return rows(database, outbox)[-1]["id"]
@@ -223,7 +231,7 @@ def test_a_retry_comes_out_as_it_was_added(database, unit):
     command = StoredCommand(b"\x00\xff", {"type": "t", "headers": {"a": 1}})
     unit.retries.add(command, LONG_AGO)
     unit.commit()
-    commands = DueCommands(database, COMPONENT)
+    commands = DueCommands(database, TEST_COMPONENT_NAME)
     (due,) = commands.due_rows(database.now(), 10)
     assert commands.messages([due.row.id]) == {due.row.id: command}
 
@@ -241,7 +249,7 @@ def letter(**changes: Any) -> DeadLetter:
 
 
 def bury(database: Database, *letters: DeadLetter) -> None:
-    with UnitOfWork(database, COMPONENT) as unit:
+    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
         for one in letters:
             unit.dead_letters.add(one)
         unit.commit()
@@ -260,7 +268,7 @@ def test_a_dead_letter_comes_out_as_it_was_added(database):
             attempts=["2026-01-02"],
         ),
     )
-    (view,) = DeadLetterViews(database, COMPONENT).newest(EVERY, 10)
+    (view,) = DeadLetterReader(database, TEST_COMPONENT_NAME).newest(ALL_DEAD_LETTERS, 10)
     assert (view.kind, view.reason, view.command_id) == ("invalid", "No.", UUID(int=1))
     assert (view.type, view.errors, view.traceback) == ("t", {"a": ["b"]}, "Traceback")
     assert (view.attempts, view.body, view.properties) == (
@@ -273,7 +281,7 @@ def test_a_dead_letter_comes_out_as_it_was_added(database):
 def test_a_dead_letter_says_when_it_died(database):
     before = database.now()
     bury(database, letter())
-    (view,) = DeadLetterViews(database, COMPONENT).newest(EVERY, 1)
+    (view,) = DeadLetterReader(database, TEST_COMPONENT_NAME).newest(ALL_DEAD_LETTERS, 1)
     assert before <= view.died_at <= database.now()
 
 
@@ -281,15 +289,18 @@ def test_a_dead_letter_says_when_it_died(database):
 def test_a_body_is_cut_where_it_is_too_large_and_its_size_kept(database, is_too_large, kept):
     size = MAX_BODY_BYTES + 5
     bury(database, letter(command=StoredCommand(b"x" * size), is_too_large=is_too_large))
-    views = DeadLetterViews(database, COMPONENT)
-    (listed,), (view,) = views.newest(EVERY, 10), views.walk(EVERY)
+    views = DeadLetterReader(database, TEST_COMPONENT_NAME)
+    (listed,), (view,) = views.newest(ALL_DEAD_LETTERS, 10), views.walk(ALL_DEAD_LETTERS)
     assert (len(listed.body), listed.body_bytes) == (MAX_BODY_BYTES, size)
     assert (len(view.body), view.body_bytes) == (size + kept, size)
 
 
 def test_dead_letters_are_listed_the_newest_first(database):
     bury(database, letter(reason="1"), letter(reason="2"), letter(reason="3"))
-    assert [view.reason for view in DeadLetterViews(database, COMPONENT).newest(EVERY, 2)] == [
+    assert [
+        view.reason
+        for view in DeadLetterReader(database, TEST_COMPONENT_NAME).newest(ALL_DEAD_LETTERS, 2)
+    ] == [
         "3",
         "2",
     ]
@@ -299,38 +310,40 @@ def test_dead_letters_of_one_kind_can_be_listed(database):
     bury(database, letter(kind="crash"), letter(kind="failed"))
     assert [
         view.kind
-        for view in DeadLetterViews(database, COMPONENT).newest(Selection(kind="crash"), 9)
+        for view in DeadLetterReader(database, TEST_COMPONENT_NAME).newest(
+            DeadLetterSelection(kind="crash"), 9
+        )
     ] == ["crash"]
 
 
 def test_a_dead_letter_is_found_by_its_number(database):
     bury(database, letter(reason="1"), letter(reason="2"))
     number = rows(database, dead_letters)[0]["id"]
-    assert DeadLetterViews(database, COMPONENT).find(number).reason == "1"
+    assert DeadLetterReader(database, TEST_COMPONENT_NAME).find(number).reason == "1"
 
 
 def test_an_unknown_number_finds_no_dead_letter(database):
-    assert DeadLetterViews(database, COMPONENT).find(4711) is None
+    assert DeadLetterReader(database, TEST_COMPONENT_NAME).find(4711) is None
 
 
 @pytest.mark.parametrize("reason", ["\ud800"])
 def test_text_that_no_database_can_hold_is_refused(unit, reason):
     unit.dead_letters.add(letter(reason=reason))
-    with pytest.raises(Refused):
+    with pytest.raises(StatementRefused):
         unit.commit()
 
 
 def test_a_number_that_no_database_can_hold_is_refused(unit):
     unit.inbox.record(entry(uuid4(), attempt=2**70))
-    with pytest.raises(Refused):
+    with pytest.raises(StatementRefused):
         unit.commit()
 
 
-@pytest.mark.parametrize("number", [1, MANY])
+@pytest.mark.parametrize("number", [1, MIN_ROWS_FOR_COPY])
 def test_a_value_that_is_none_of_its_column_is_refused(unit, number):
     for _ in range(number):
         unit.outbox.add(EVENT._replace(headers={"id": b""}))
-    with pytest.raises(Refused, match=r"not JSON serial|bytes is not JSON"):
+    with pytest.raises(StatementRefused, match=r"not JSON serial|bytes is not JSON"):
         unit.commit()
 
 
@@ -338,7 +351,7 @@ class OtherUUID(UUID):
     """As libraries make them that know more versions."""
 
 
-@pytest.mark.parametrize("number", [1, MANY])
+@pytest.mark.parametrize("number", [1, MIN_ROWS_FOR_COPY])
 def test_ids_of_another_class_are_kept(database, unit, number):
     ids = {OtherUUID(int=uuid4().int) for _ in range(number)}
     for command_id in ids:
@@ -362,7 +375,7 @@ def test_one_refused_row_keeps_everything_else_away(database, unit):
     unit.outbox.add(EVENT)
     unit.retries.add(StoredCommand(b""), NOW)
     unit.dead_letters.add(letter(reason="\ud800"))
-    with pytest.raises(Refused):
+    with pytest.raises(StatementRefused):
         unit.commit()
     unit.__exit__(None, None, None)
     tables = (inbox, outbox, retries, dead_letters)
@@ -390,7 +403,7 @@ def test_two_components_may_know_the_same_command(database):
     with UnitOfWork(database, "another") as unit:
         unit.inbox.record(recorded)
         unit.commit()
-    assert {row["component"] for row in rows(database, inbox)} == {COMPONENT, "another"}
+    assert {row["component"] for row in rows(database, inbox)} == {TEST_COMPONENT_NAME, "another"}
 
 
 def test_a_command_is_replaced_for_its_own_component_only(database):
@@ -403,24 +416,24 @@ def test_a_command_is_replaced_for_its_own_component_only(database):
         unit.inbox.record(entry(waiting.command_id, APPLIED, 2))
         unit.commit()
     found = {row["component"]: row["status"] for row in rows(database, inbox)}
-    assert found == {COMPONENT: "retrying", "another": "applied"}
+    assert found == {TEST_COMPONENT_NAME: "retrying", "another": "applied"}
 
 
 def test_dead_letters_of_another_component_are_not_listed(database):
     bury(database, letter())
-    assert DeadLetterViews(database, "another").newest(EVERY, 10) == []
+    assert DeadLetterReader(database, "another").newest(ALL_DEAD_LETTERS, 10) == []
 
 
 def test_a_dead_letter_of_another_component_is_not_found(database):
     bury(database, letter())
     number = rows(database, dead_letters)[0]["id"]
-    assert DeadLetterViews(database, "another").find(number) is None
+    assert DeadLetterReader(database, "another").find(number) is None
 
 
 def test_what_is_recorded_has_the_database_s_time(database, monkeypatch):
     told = datetime(2026, 1, 2, tzinfo=UTC)
     monkeypatch.setattr(database, "now", lambda: told)
-    with UnitOfWork(database, COMPONENT) as unit:
+    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
         unit.inbox.record(InboxEntry(uuid4(), "d", APPLIED, 1, None))
         assert unit.now() == told
         unit.commit()
@@ -434,14 +447,14 @@ def leave(database: Database, monkeypatch: pytest.MonkeyPatch, error: BaseExcept
         cause = psycopg.OperationalError("the connection is lost")
         raise exc.OperationalError("ROLLBACK", {}, cause)
 
-    with UnitOfWork(database, COMPONENT) as unit:
+    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
         unit.inbox.read([uuid4()])
         monkeypatch.setattr(unit._transaction.connection, "close", refuse)
         if error:
             raise error
 
 
-@pytest.mark.parametrize("error", [KeyboardInterrupt(), Conflict("deadlock")])
+@pytest.mark.parametrize("error", [KeyboardInterrupt(), TransactionConflict("deadlock")])
 def test_what_is_under_way_is_not_hidden_by_a_session_that_cannot_be_closed(
     database, monkeypatch, error
 ):
@@ -452,6 +465,6 @@ def test_what_is_under_way_is_not_hidden_by_a_session_that_cannot_be_closed(
 
 
 def test_a_session_that_cannot_be_closed_is_told_where_nothing_else_is(database, monkeypatch):
-    with pytest.raises(StorageUnavailable):
+    with pytest.raises(DatabaseUnavailable):
         leave(database, monkeypatch, None)
     assert ping(database) == 1

@@ -8,13 +8,13 @@ from sqlalchemy import Connection, text
 from sqlalchemy.event import listen
 
 from persistence.engine.database import Database
-from persistence.engine.errors import Refused, StorageUnavailable
+from persistence.engine.errors import DatabaseUnavailable, StatementRefused
 from persistence.messages.inbox import inbox
 from persistence.messages.models import OutgoingMessage
 from persistence.messages.outbox import outbox
-from persistence.outbox_rows import require_relaying
+from persistence.outbox_rows import check_outbox_deletable
 from persistence.unit_of_work import UnitOfWork
-from persistence.write_probe import require_write
+from persistence.write_probe import check_database_writable
 from tests.support.component import rows
 from tests.support.postgresql import connect
 from tests.support.triggers import leave_out, refuse
@@ -35,30 +35,30 @@ def waiting(database: Database) -> Database:
 
 def test_a_relay_that_could_work_has_not_worked_yet(waiting):
     before = rows(waiting, outbox)
-    require_relaying(waiting, "tests")
+    check_outbox_deletable(waiting, "tests")
     assert rows(waiting, outbox) == before
 
 
 def test_a_relay_cannot_work_where_what_it_has_published_would_stay(waiting):
     refuse(waiting, "DELETE ON outbox")
-    with pytest.raises(Refused):
-        require_relaying(waiting, "tests")
-    require_relaying(waiting, "another")
+    with pytest.raises(StatementRefused):
+        check_outbox_deletable(waiting, "tests")
+    check_outbox_deletable(waiting, "another")
 
 
 def test_a_relay_cannot_work_where_nothing_is_deleted_in_silence(waiting):
     leave_out(waiting, "DELETE ON outbox")
-    with pytest.raises(Refused, match="stay"):
-        require_relaying(waiting, "tests")
+    with pytest.raises(StatementRefused, match="stay"):
+        check_outbox_deletable(waiting, "tests")
 
 
 @pytest.mark.parametrize("table", ["inbox", "outbox"])
 def test_a_database_that_keeps_nothing_of_what_it_takes_is_no_place_to_write(database, table):
-    require_write(database)
+    check_database_writable(database)
     assert rows(database, inbox) == rows(database, outbox) == []
     leave_out(database, f"INSERT ON {table}")
-    with pytest.raises(Refused, match="left out"):
-        require_write(database)
+    with pytest.raises(StatementRefused, match="left out"):
+        check_database_writable(database)
 
 
 def test_a_database_on_which_no_commit_ends_is_away(postgresql):
@@ -66,16 +66,16 @@ def test_a_database_on_which_no_commit_ends_is_away(postgresql):
 
         def is_away() -> bool:
             try:
-                require_write(database)
-            except StorageUnavailable:
+                check_database_writable(database)
+            except DatabaseUnavailable:
                 return True
             return False
 
         wait_for(lambda: not is_away(), "a database that writes")
         with standby_away(postgresql):  # the server takes a moment to learn it
             wait_for(is_away, "commits that do not end")
-            with pytest.raises(StorageUnavailable):
-                require_write(database)
+            with pytest.raises(DatabaseUnavailable):
+                check_database_writable(database)
         wait_for(lambda: not is_away(), "commits that end again")
 
 
@@ -101,5 +101,5 @@ def test_a_server_that_ends_while_it_is_asked_is_away(postgresql):
                 assert other.execute(text(ended)).all()
 
     listen(postgresql.engine, "before_cursor_execute", end)
-    with pytest.raises(StorageUnavailable):
-        require_write(postgresql)
+    with pytest.raises(DatabaseUnavailable):
+        check_database_writable(postgresql)

@@ -17,10 +17,10 @@ from domain.messages import Command, CommandFailed, CommandID, CommandRejected, 
 from schemas.base import CommandSchema
 from schemas.catalogue import Catalogue
 from schemas.codec import Codec, uuid_or_none
-from schemas.digests import digest
+from schemas.digests import command_digest
 from schemas.errors import Undecodable
 from schemas.fields import Text, Uuid
-from schemas.json_body import compact, parse
+from schemas.json_body import parse_json_body, to_compact_json
 from tests.sample.thing import Create, Created, ThingID, Updated, UpdateValue
 from tests.sample.thing_schemas import UpdateValue as UpdateValueSchema
 from tests.support.messages import CREATE, UPDATE, codec, create, update
@@ -65,14 +65,14 @@ def errors_of(type: str, content: dict) -> dict[str, list[str]]:
 @given(commands)
 def test_a_command_comes_back_from_the_wire_as_it_was_sent(command: Command):
     type_, version, body = CODEC.encode(command)
-    assert CODEC.decode(type_, parse(body.encode()), version) == command
+    assert CODEC.decode(type_, parse_json_body(body.encode()), version) == command
 
 
 @given(events)
 def test_an_event_comes_back_from_the_wire_as_it_was_published(event: Event):
     _, _, body = CODEC.encode(event)
     schema = CODEC._catalogue.by_class[type(event)]
-    assert schema.message(**schema.load(parse(body.encode()))) == event
+    assert schema.message(**schema.load(parse_json_body(body.encode()))) == event
 
 
 @pytest.mark.parametrize(
@@ -147,7 +147,7 @@ def test_the_component_picks_an_id_for_a_thing_without_one():
 @pytest.mark.parametrize("body", [b'{"a": 1, "a": 1}', b'{"a": {"b": 1, "b": 2}}'])
 def test_a_name_that_comes_twice_is_malformed(body):
     with pytest.raises(Undecodable, match="the same name twice"):
-        parse(body)
+        parse_json_body(body)
 
 
 def test_an_unknown_type_is_refused():
@@ -290,7 +290,7 @@ def test_text_that_cannot_be_stored_is_refused(value):
 
 
 def test_a_surrogate_pair_in_json_is_one_character():
-    content = parse(json.dumps(update(uuid4(), "🐎")).encode("ascii"))
+    content = parse_json_body(json.dumps(update(uuid4(), "🐎")).encode("ascii"))
     assert CODEC.decode(UPDATE, content).value == "🐎"
 
 
@@ -419,20 +419,20 @@ def test_what_is_no_rfc_3339_time_is_refused(value):
 )
 def test_a_body_that_is_no_json_object_is_malformed(body, why):
     with pytest.raises(Undecodable, match=why) as refusal:
-        parse(body)
+        parse_json_body(body)
     assert refusal.value.kind == "malformed"
 
 
 def test_a_byte_order_mark_before_the_body_is_read_over():
     content = create()
     body = json.dumps(content).encode("utf-8-sig")
-    assert parse(body) == content
+    assert parse_json_body(body) == content
 
 
 def kind_of(body: bytes) -> str:
     """Return "object", or the kind of the fault."""
     try:
-        return "object" if isinstance(parse(body), dict) else "something else"
+        return "object" if isinstance(parse_json_body(body), dict) else "something else"
     except Undecodable as fault:
         return fault.kind
 
@@ -446,45 +446,53 @@ def test_any_bytes_are_an_object_or_malformed(body):
 def test_no_depth_of_nesting_gets_past_parse_and_digest_as_another_error(depth):
     body = b'{"a":' * depth + b"1" + b"}" * depth
     try:
-        fingerprint = digest(CREATE, parse(body))
+        fingerprint = command_digest(CREATE, parse_json_body(body))
     except Undecodable as fault:
         fingerprint = fault.kind
     assert fingerprint == "malformed" or len(fingerprint) == 64
 
 
 def test_an_int_that_python_can_read_but_not_write_does_no_harm():
-    content = parse(b'{"a": ' + b"9" * 4300 + b"}")
-    assert len(digest(CREATE, content)) == 64
+    content = parse_json_body(b'{"a": ' + b"9" * 4300 + b"}")
+    assert len(command_digest(CREATE, content)) == 64
 
 
 @given(st.dictionaries(st.text(), json_values), st.text())
 def test_the_digest_ignores_the_timestamp(content, timestamp):
     content.pop("timestamp", None)
-    assert digest(CREATE, {**content, "timestamp": timestamp}) == digest(CREATE, content)
+    assert command_digest(CREATE, {**content, "timestamp": timestamp}) == command_digest(
+        CREATE, content
+    )
 
 
 @given(st.dictionaries(st.text(), json_values, min_size=2))
 def test_the_digest_ignores_the_order_of_keys(content):
-    assert digest(CREATE, dict(reversed(content.items()))) == digest(CREATE, content)
+    assert command_digest(CREATE, dict(reversed(content.items()))) == command_digest(
+        CREATE, content
+    )
 
 
 def test_the_digest_ignores_the_order_of_inner_keys():
-    assert digest(CREATE, {"a": {"b": 1, "c": 2}}) == digest(CREATE, {"a": {"c": 2, "b": 1}})
+    assert command_digest(CREATE, {"a": {"b": 1, "c": 2}}) == command_digest(
+        CREATE, {"a": {"c": 2, "b": 1}}
+    )
 
 
 def test_the_digest_ignores_how_the_json_was_written():
     spaced, escaped = b'{ "value" :\n"\xc5\xbe" }', b'{"value":"\\u017e"}'
-    assert digest(UPDATE, parse(spaced)) == digest(UPDATE, parse(escaped))
+    assert command_digest(UPDATE, parse_json_body(spaced)) == command_digest(
+        UPDATE, parse_json_body(escaped)
+    )
 
 
 def test_the_digest_depends_on_the_type():
-    assert digest(CREATE, {"a": 1}) != digest(UPDATE, {"a": 1})
+    assert command_digest(CREATE, {"a": 1}) != command_digest(UPDATE, {"a": 1})
 
 
 @given(st.dictionaries(st.text(), json_values), st.text().filter("timestamp".__ne__))
 def test_the_digest_depends_on_every_other_field(content, name):
     content.pop(name, None)
-    assert digest(CREATE, {**content, name: 1}) != digest(CREATE, content)
+    assert command_digest(CREATE, {**content, name: 1}) != command_digest(CREATE, content)
 
 
 @pytest.mark.parametrize(
@@ -501,7 +509,7 @@ def test_the_digest_depends_on_every_other_field(content, name):
     ],
 )
 def test_the_digest_depends_on_every_value(one, other):
-    assert digest(CREATE, one) != digest(CREATE, other)
+    assert command_digest(CREATE, one) != command_digest(CREATE, other)
 
 
 @pytest.mark.parametrize(
@@ -513,18 +521,18 @@ def test_the_digest_depends_on_every_value(one, other):
     ],
 )
 def test_the_digest_depends_neither_on_null_nor_on_the_case_of_uuids(one, other):
-    assert digest(CREATE, one) == digest(CREATE, other)
+    assert command_digest(CREATE, one) == command_digest(CREATE, other)
 
 
 def test_the_digest_is_the_same_in_every_release():
     content = {"command_id": str(UUID(int=1)), "entity_id": str(UUID(int=2)), "value": "ž"}
     expected = "08074bf2fe62d27376a3485d6349c4b80636742cc95f24f97fe7d2e57b1b32cb"
-    assert digest("entity.UpdateValue", content) == expected
+    assert command_digest("entity.UpdateValue", content) == expected
 
 
 def test_the_digest_tells_how_a_number_was_written_as_ever():
-    content = parse(b'{"quantity": 7.0, "large": 9007199254740993.0, "share": 0.1}')
-    assert digest("order.Place", content) == (
+    content = parse_json_body(b'{"quantity": 7.0, "large": 9007199254740993.0, "share": 0.1}')
+    assert command_digest("order.Place", content) == (
         "31d47cf20cbdb34982a799f92f83f494d6adb86591c302352927e3de616ad503"
     )
 
@@ -541,16 +549,19 @@ def test_what_is_no_uuid_reads_as_none(value):
 @pytest.mark.parametrize("value", [{1}, b"a", Decimal("1.0"), object()])
 def test_what_json_does_not_know_is_never_published(value):
     with pytest.raises(TypeError):
-        compact({"note": value, "id": uuid4()})
+        to_compact_json({"note": value, "id": uuid4()})
 
 
 @pytest.mark.parametrize("value", [float("nan"), float("inf"), [None, float("nan")]])
 @pytest.mark.parametrize("other", ["null", None, 2**70])
 def test_what_is_no_number_is_never_published(value, other):
     with pytest.raises(ValueError, match="not JSON compliant"):
-        compact({"note": value, "other": other})
+        to_compact_json({"note": value, "other": other})
 
 
 def test_a_large_number_is_published_whole():
     event_id = uuid4()
-    assert json.loads(compact({"n": 2**70, "id": event_id})) == {"n": 2**70, "id": str(event_id)}
+    assert json.loads(to_compact_json({"n": 2**70, "id": event_id})) == {
+        "n": 2**70,
+        "id": str(event_id),
+    }

@@ -18,15 +18,15 @@ from marshmallow import validate
 from domain.messages import Command, Event
 from schemas import fields
 from schemas.base import CommandSchema, EventSchema
-from schemas.builtin import SCHEMAS as OF_ALL
+from schemas.builtin import BUILTIN_SCHEMAS as OF_ALL
 from schemas.catalogue import Catalogue
 from schemas.codec import Codec
-from schemas.contract import describe
+from schemas.contract import describe_messages
 from schemas.errors import Undecodable
 from schemas.fields import PartSchema
 from schemas.fields.base import said
-from schemas.json_body import compact, parse
-from tests.support.generated import from_schema
+from schemas.json_body import parse_json_body, to_compact_json
+from tests.support.schema_strategies import from_schema
 
 
 class Status(Enum):
@@ -137,7 +137,7 @@ class DoneSchema(EventSchema):
 
 
 CATALOGUE = Catalogue((EverythingSchema, FillSchema, DoneSchema, *OF_ALL))
-CONTRACT = describe(CATALOGUE)
+CONTRACT = describe_messages(CATALOGUE)
 EVERYTHING, FILL, *_ = CONTRACT.commands
 DONE, REJECTED, FAILED, *_ = CONTRACT.events
 PROPERTIES: dict[str, Any] = EVERYTHING.payload["properties"]
@@ -276,7 +276,7 @@ def test_a_text_that_a_lenient_validator_accepts_is_accepted(name):
     ],
 )
 def test_a_number_without_fraction_is_whole_however_it_is_written(name, written, read):
-    value = parse(f'{{"value": {written}}}'.encode())["value"]
+    value = parse_json_body(f'{{"value": {written}}}'.encode())["value"]
     assert Draft7Validator(PROPERTIES[name]).is_valid(value)
     command = decode({**good(), name: value})
     assert repr(getattr(command, name)) == repr(read)
@@ -286,7 +286,7 @@ def test_a_number_without_fraction_is_whole_however_it_is_written(name, written,
     "written", ["7.5", "7.00000000000000000001", "9007199254740992.5", "1e-400", "1e999", "1e300"]
 )
 def test_a_number_that_is_not_whole_or_too_large_is_refused_by_name(written):
-    value = parse(f'{{"value": {written}}}'.encode())["value"]
+    value = parse_json_body(f'{{"value": {written}}}'.encode())["value"]
     assert refused({**good(), "number": value}) == {"number"}
 
 
@@ -339,7 +339,7 @@ def test_a_field_of_a_teams_own_that_says_nothing_may_be_anything():
     class Schema(FillSchema):
         box = Shouted(required=True)
 
-    (shout,) = describe(Catalogue([Schema])).commands
+    (shout,) = describe_messages(Catalogue([Schema])).commands
     assert shout.payload["properties"]["box"] == {}
     assert shout.examples == []
 
@@ -363,7 +363,7 @@ def test_events_are_open_and_their_parts_too():
 def test_an_event_is_as_the_contract_says():
     line = Line(product="x" * 100, price=Decimal("1.00"))
     event = Done(command_id=uuid4(), thing_id=uuid4(), name="\0" * 9, lines=(line, line))
-    written = parse(compact(CATALOGUE.by_class[Done].write(event)).encode())
+    written = parse_json_body(to_compact_json(CATALOGUE.by_class[Done].write(event)).encode())
     assert list(Draft7Validator(DONE.payload).iter_errors(written)) == []
     assert not Draft7Validator(DONE.payload).is_valid({**written, "lines": [{"product": "x"}]})
 
@@ -388,7 +388,7 @@ def test_openapis_own_words_are_left_out():
     class Schema(FillSchema):
         box = theirs.Raw(required=True, metadata={"deprecated": True, "nullable": True, "x-y": 1})
 
-    (message,) = describe(Catalogue([Schema])).commands
+    (message,) = describe_messages(Catalogue([Schema])).commands
     assert message.payload["properties"]["box"] == {"x-y": 1}
 
 
@@ -417,7 +417,7 @@ def test_a_pattern_that_only_python_knows_is_told_apart(pattern, word):
     class Schema(FillSchema):
         box = fields.Text(required=True, validate=validate.Regexp(pattern))
 
-    (message,) = describe(Catalogue([Schema])).commands
+    (message,) = describe_messages(Catalogue([Schema])).commands
     box = message.payload["properties"]["box"]
     assert {name: said for name, said in box.items() if "pattern" in name} == {word: pattern}
 
@@ -443,6 +443,7 @@ def test_the_title_of_a_later_version_is_another_one():
         version = 2
 
     titles = [
-        message.payload["title"] for message in describe(Catalogue([FillSchema, Later])).commands
+        message.payload["title"]
+        for message in describe_messages(Catalogue([FillSchema, Later])).commands
     ]
     assert titles == ["ThingFill", "ThingFillV2"]

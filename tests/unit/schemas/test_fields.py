@@ -19,7 +19,7 @@ from schemas import fields
 from schemas.base import CommandSchema
 from schemas.fields import PartSchema
 from schemas.fields.fast_schema import FastSchema
-from schemas.json_body import compact
+from schemas.json_body import to_compact_json
 
 
 class Status(Enum):
@@ -111,7 +111,7 @@ def test_every_field_is_tried_here():
 
 def published(schema: FastSchema, value: Any) -> Any:
     """Return what a subscriber reads in the JSON text."""
-    return json.loads(compact(schema.write(SimpleNamespace(field=value))))
+    return json.loads(to_compact_json(schema.write(SimpleNamespace(field=value))))
 
 
 @every_kind

@@ -12,7 +12,7 @@ from marshmallow import ValidationError, fields, post_dump, post_load, validate
 from domain.messages import Command, Event
 from schemas.base import CommandSchema, EventSchema
 from schemas.fields import Text, Timestamp, Uuid
-from schemas.json_body import compact, parse
+from schemas.json_body import parse_json_body, to_compact_json
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -93,7 +93,7 @@ def test_read_refuses_what_load_refuses_in_the_same_words(sent):
 @pytest.mark.parametrize("schema", [PlainEvent, HookedEvent, EventElsewhere])
 def test_write_is_dump(schema):
     event = Renamed(command_id=uuid4(), name="ann")
-    assert parse(compact(schema().write(event)).encode()) == schema().dump(event)
+    assert parse_json_body(to_compact_json(schema().write(event)).encode()) == schema().dump(event)
 
 
 class Parcel(EventSchema):
@@ -109,6 +109,6 @@ def test_nothing_is_published_as_null(name):
     parcel = SimpleNamespace(event_id=uuid4(), command_id=uuid4(), timestamp=None)
     parcel.__dict__.update(to=uuid4(), at=datetime.now(UTC), note="")
     setattr(parcel, name, None)
-    written = parse(compact(Parcel().write(parcel)).encode())
+    written = parse_json_body(to_compact_json(Parcel().write(parcel)).encode())
     assert written == Parcel().dump(parcel)
     assert [field for field in ("to", "at", "note") if written[field] is None] == [name]

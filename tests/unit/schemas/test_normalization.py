@@ -8,7 +8,7 @@ from marshmallow import Schema, fields
 from schemas import fields as wire
 from schemas.fields import Text, Uuid
 from schemas.fields.fast_schema import FastSchema, normalize_json
-from schemas.json_body import parse
+from schemas.json_body import parse_json_body
 
 ID = "00000000-0000-0000-0000-00000000000a"
 
@@ -62,5 +62,5 @@ def test_what_does_not_fit_the_schema_is_left_to_it(name, value):
 def test_a_whole_number_is_exact_in_a_field_of_marshmallow_inside_of_ours(number):
     inner = wire.List(wire.Mapping(fields.Integer()))
     schema = type("One", (FastSchema,), {"field": inner})()
-    content = parse(f'{{"field": [{{"a": {number}}}]}}'.encode())
+    content = parse_json_body(f'{{"field": [{{"a": {number}}}]}}'.encode())
     assert repr(schema.read(content)["field"]) == f"({{'a': {number[:-2]}}},)"

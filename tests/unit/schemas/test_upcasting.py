@@ -11,7 +11,7 @@ from domain.messages import Command, CommandID
 from schemas.base import CommandSchema
 from schemas.catalogue import Catalogue
 from schemas.codec import Codec
-from schemas.digests import digest
+from schemas.digests import command_digest
 from schemas.errors import CatalogueError, NotUpcast, Undecodable
 from schemas.fields import Integer, Uuid
 from tests.sample import thing
@@ -109,7 +109,7 @@ def test_what_an_upcaster_makes_wrong_is_no_fault_of_the_sender():
 def test_the_digest_is_of_the_content_as_it_was_sent():
     content = body(1)
     received = read(UPDATE, content)
-    assert received.digest == digest(UPDATE, content)
+    assert received.digest == command_digest(UPDATE, content)
 
 
 def test_a_way_that_leads_nowhere_is_told_at_the_start():
@@ -165,4 +165,4 @@ def test_a_renamed_key_is_found_behind_an_id_that_has_kept_its_name():
 
     content = {"command_id": str(uuid4()), "user_id": str(uuid4()), "wallet_id": str(THING_ID)}
     codec = Codec(Catalogue([Close1, Close2]))
-    assert codec.id_in("account.Close", 1, content, "account_id") == THING_ID
+    assert codec.read_uuid_field("account.Close", 1, content, "account_id") == THING_ID

@@ -11,7 +11,7 @@ import pytest
 from persistence.columns import metadata
 from tests.support.component import settings
 from tests.support.project import PYTHON, ROOT, environment
-from worker.cli.errors import sentence
+from worker.cli.errors import expected_error_message
 from worker.composition import compose
 from worker.runtime.schema_check import require_schema
 
@@ -27,12 +27,12 @@ SENTENCES = {
         " text."
     ),
     "A `Decimal` without its digits": (
-        "The message definitions are inconsistent: account.Deposited.balance has no form on the wire: say"
-        " `Annotated[Decimal, Meta(digits=18, places=2)]`, for instance."
+        "The message definitions are inconsistent: account.Deposited.balance has no form on the"
+        " wire: say `Annotated[Decimal, Meta(digits=18, places=2)]`, for instance."
     ),
     "A type that has no form on the wire": (
-        "The message definitions are inconsistent: account.Open.limit has no form on the wire: use str,"
-        " int, float, Decimal, bool, date, datetime, UUID, an Enum or a Literal of texts, a"
+        "The message definitions are inconsistent: account.Open.limit has no form on the wire: use"
+        " str, int, float, Decimal, bool, date, datetime, UUID, an Enum or a Literal of texts, a"
         " dataclass, tuple[X, ...], list[X], set[X], frozenset[X], dict[str, X] or X | None, or"
         " write a schema with this field."
     ),
@@ -43,23 +43,26 @@ SENTENCES = {
         " or a dataclass of them."
     ),
     "Two schemas for one event": (
-        "The message definitions are inconsistent: account.OpenedSchema and account.DepositedSchema are "
+        "The message definitions are inconsistent: account.OpenedSchema and account.DepositedSchema"
+        " are "
         "both schemas of the event account.Deposited, which can be published under one name only."
     ),
     "Two schemas of one name and version": (
         "The message definitions are inconsistent: two schemas are named account.Opened version 1."
     ),
-    "A command without handler": "The message definitions are inconsistent: account.Gift has no handler.",
+    "A command without handler": (
+        "The message definitions are inconsistent: account.Gift has no handler."
+    ),
     "A handler for a command of another module": (
         "The message definitions are inconsistent: tests.sample.thing.Create has no schema."
     ),
     "A command without the key": (
-        "The message definitions are inconsistent: account.Deposit has no field 'owner', its aggregate's "
-        "key."
+        "The message definitions are inconsistent: account.Deposit has no field 'owner', its"
+        " aggregate's key."
     ),
     "A key that no command has": (
-        "The message definitions are inconsistent: account names a key 'to_id', which is a field of none of"
-        " its commands."
+        "The message definitions are inconsistent: account names a key 'to_id', which is a field of"
+        " none of its commands."
     ),
     "An unknown kind in `others`": (
         "The message definitions are inconsistent: account names the unknown aggregate customer"
@@ -215,7 +218,7 @@ def said(source: str, database_url: str, monkeypatch: pytest.MonkeyPatch) -> str
         with (component := compose(settings(database_url))).database:
             require_schema(component.database)
     except Exception as error:
-        return sentence(error)
+        return expected_error_message(error)
     return None
 
 

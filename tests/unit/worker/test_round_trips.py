@@ -14,11 +14,11 @@ from sqlalchemy import Connection, text
 
 from persistence.engine import sessions
 from persistence.engine.database import Database
-from persistence.engine.errors import Conflict
+from persistence.engine.errors import TransactionConflict
 from persistence.relay import RelaySession
 from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
-from worker.amqp.publisher import Sending
+from worker.amqp.publisher import PublishStatus
 from worker.consumer.batch import BatchProcessor
 from worker.relay.outbox_source import event_source
 from worker.runtime.metrics import Metrics
@@ -78,14 +78,14 @@ def test_the_relay_reads_and_deletes_an_event_in_two_round_trips(postgresql: Dat
     parts = component(postgresql)
     created_thing(BatchProcessor(parts))
     source = event_source(parts, Metrics())
-    confirmed = Sending("events", "thing.Created", None)
+    confirmed = PublishStatus("events", "thing.Created", None)
     confirmed.confirmed = True
 
     with RelaySession(postgresql, "tests") as session:
         with round_trips(driver_of(session._connection)) as verbs:
             (row,) = source.read(session, 1000)
             source.settle(session, [(row, confirmed)], 0.0)
-        assert session.lowest() is None
+        assert session.lowest_outbox_id() is None
 
     assert verbs == ["SELECT", "DELETE"]
     assert source.next_read_at == inf
@@ -98,7 +98,7 @@ def test_a_table_with_a_rule_is_written_separately_when_the_batch_is_repeated(po
     keep_history = "DO ALSO INSERT INTO history VALUES (NEW.value)"
     postgresql.write(text(f"CREATE RULE keep AS ON UPDATE TO sample_things {keep_history}"))
 
-    with pytest.raises(Conflict):
+    with pytest.raises(TransactionConflict):
         processor.apply(batch)
 
     assert processor.apply(batch) == {"applied": 1}

@@ -15,7 +15,7 @@ from rich.console import Console
 from persistence.engine.database import Database
 from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
-from worker.cli import cli, common
+from worker.cli import cli, printing
 from worker.component import Component
 from worker.consumer.batch import BatchProcessor
 
@@ -85,7 +85,7 @@ def test_an_enumeration_is_shown_by_its_value_on_a_terminal(thing_id, monkeypatc
         status: Status = Status.PAID
 
     output = StringIO()
-    monkeypatch.setattr(common, "console", Console(file=output, force_terminal=True))
+    monkeypatch.setattr(printing, "console", Console(file=output, force_terminal=True))
     monkeypatch.setattr(Component, "queries", lambda *_: {thing_id: View(thing_id)})
     assert show("thing", str(thing_id)).exit_code == 0
     assert "paid" in output.getvalue()

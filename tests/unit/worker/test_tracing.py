@@ -15,14 +15,14 @@ from persistence.messages.outbox import outbox
 from persistence.relay import RelaySession
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, create, read
-from worker.amqp.publisher import Sending
+from worker.amqp.publisher import PublishStatus
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import Decoded
+from worker.consumer.decoding import DecodedMessage
 from worker.relay.outbox_source import event_source
 from worker.relay.policy import EVENT_POLICY
 from worker.relay.publisher import BatchPublisher
 from worker.runtime.metrics import Metrics
-from worker.runtime.tracing import MOST_LINKS, Tracing
+from worker.runtime.tracing import MAX_SPAN_LINKS, Tracing
 
 TRACE, SPAN = "0af7651916cd43dd8448eb211c80319c", "b7ad6b7169203331"
 SAMPLED, UNSAMPLED = f"00-{TRACE}-{SPAN}-01", f"00-{TRACE}-{SPAN}-00"
@@ -46,9 +46,9 @@ class TracedComponent:
         """Send what is stored, and return the headers of each message."""
         sent: list[dict[str, Any]] = []
 
-        def publish(exchange: str, routing_key: str, body: bytes, properties: Any) -> Sending:
+        def publish(exchange: str, routing_key: str, body: bytes, properties: Any) -> PublishStatus:
             sent.append(properties.headers)
-            return Sending(exchange, routing_key, properties.message_id)
+            return PublishStatus(exchange, routing_key, properties.message_id)
 
         parts, metrics = self._component, Metrics()
         source = event_source(parts, metrics)
@@ -66,7 +66,7 @@ class TracedComponent:
         return [span for span in self._exporter.get_finished_spans() if span.name == name]
 
 
-def command(traceparent: str | None) -> Decoded:
+def command(traceparent: str | None) -> DecodedMessage:
     headers = {"traceparent": traceparent} if traceparent else {}
     return read(CREATE, create(uuid4()), headers=headers)
 
@@ -129,9 +129,9 @@ def test_a_context_that_is_none_costs_nothing_but_itself(traced):
 
 
 def test_of_many_links_the_sampled_ones_are_kept(traced):
-    traced.consume(*[UNSAMPLED] * (MOST_LINKS + 5), SAMPLED)
+    traced.consume(*[UNSAMPLED] * (MAX_SPAN_LINKS + 5), SAMPLED)
     (batch,) = [span for span in traced.spans("process tests.commands") if not parent(span)]
-    assert len(batch.links) == MOST_LINKS
+    assert len(batch.links) == MAX_SPAN_LINKS
     assert [bool(link.context.trace_flags.sampled) for link in batch.links][:2] == [True, False]
 
 

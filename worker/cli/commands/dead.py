@@ -11,7 +11,7 @@ from worker.cli.commands.options import (
     LIMIT_OPTION,
     YES_OPTION,
 )
-from worker.runtime.time_options import MOMENT
+from worker.runtime.time_options import DURATION_OR_TIME_TYPE
 
 DEFAULT_PURGE_AGE_DAYS = 30
 
@@ -29,10 +29,14 @@ _FILTER_OPTIONS = (
     Option(["--group"], metavar="GROUP", help="Select by cause, as listed by `dead groups`."),
     Option(
         ["--since"],
-        type=MOMENT,
+        type=DURATION_OR_TIME_TYPE,
         help="Select dead letters stored since TIME: an age such as 1h or 2d, or a time in UTC.",
     ),
-    Option(["--until"], type=MOMENT, help="Select dead letters stored before TIME; see --since."),
+    Option(
+        ["--until"],
+        type=DURATION_OR_TIME_TYPE,
+        help="Select dead letters stored before TIME; see --since.",
+    ),
     Option(["--text"], help="Select dead letters with TEXT in their reason, traceback or body."),
 )
 
@@ -78,7 +82,7 @@ _group = lazy_command(
         Argument(["group_id"], metavar="GROUP"),
         Option(["--note"], help="Set the note about the cause. An empty text deletes it."),
         Option(["--owner"], help="Set the person responsible. An empty text deletes the name."),
-        Argument(["held_until"], type=MOMENT, required=False, metavar="[END]"),
+        Argument(["held_until"], type=DURATION_OR_TIME_TYPE, required=False, metavar="[END]"),
         Option(
             ["--hold/--release", "on_hold"],
             default=None,

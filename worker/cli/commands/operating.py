@@ -12,7 +12,7 @@ from worker.cli.commands.options import (
     LIMIT_OPTION,
     YES_OPTION,
 )
-from worker.runtime.time_options import PAST
+from worker.runtime.time_options import PAST_TIME_TYPE
 
 doctor = lazy_command(
     "doctor",
@@ -56,7 +56,7 @@ handover = lazy_command(
     params=[
         Option(
             ["--since"],
-            type=PAST,
+            type=PAST_TIME_TYPE,
             help="The start of the period: an age such as 8h, or a time in UTC such as 18:00."
             " Defaults to 12h.",
         ),
@@ -175,7 +175,7 @@ _audit_list = lazy_command(
         ),
         Option(
             ["--since"],
-            type=PAST,
+            type=PAST_TIME_TYPE,
             help="Select entries since TIME: an age such as 8h, or a time in UTC such as 18:00.",
         ),
         BEFORE_OPTION,

@@ -5,13 +5,13 @@ from click import Argument, Option
 
 from worker.cli.commands.lazy import OrderedGroup, lazy_command
 from worker.cli.commands.options import ACTOR_OPTION, JSON_OPTION, LIMIT_OPTION, YES_OPTION
-from worker.runtime.time_options import AGO, MOMENT
+from worker.runtime.time_options import DURATION_OR_TIME_TYPE, DURATION_TYPE
 
 _FILTER_OPTIONS = (
     Option(["--type"], help="Select by command type."),
     Option(
         ["--since"],
-        type=AGO,
+        type=DURATION_TYPE,
         help="Select commands that began to wait within this period, such as 1h.",
     ),
 )
@@ -66,7 +66,7 @@ _move = lazy_command(
     params=[
         Option(
             ["--to"],
-            type=MOMENT,
+            type=DURATION_OR_TIME_TYPE,
             required=True,
             help="The new due time: a delay such as 2h, or a time in UTC such as 2026-12-24T18:00.",
         ),

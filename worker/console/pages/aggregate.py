@@ -9,11 +9,11 @@ import click
 from starlette.responses import Response
 
 from domain.exceptions import NotFound
-from persistence.operations.commands import Commands
-from persistence.operations.selection import Selection
+from persistence.operations.commands import CommandReader
+from persistence.operations.selection import DeadLetterSelection
 from worker.console.errors import RequestError
 from worker.console.request import ConsoleRequest
-from worker.console.state import AppState
+from worker.console.state import ConsoleState
 from worker.operations import history, waiting
 
 # Every event has these fields, so the page's one-line summaries leave them out.
@@ -43,7 +43,9 @@ def show_aggregate(request: ConsoleRequest) -> Response:
     return request.render("aggregate.html", data, common_event_fields=COMMON_EVENT_FIELDS)
 
 
-def _read_query_view(state: AppState, type_name: str, aggregate_id: UUID) -> dict[str, Any] | None:
+def _read_query_view(
+    state: ConsoleState, type_name: str, aggregate_id: UUID
+) -> dict[str, Any] | None:
     """Return the fields that the aggregate's query handler gives, or None if it finds nothing."""
     with state.component.read_database() as database:
         try:
@@ -53,9 +55,9 @@ def _read_query_view(state: AppState, type_name: str, aggregate_id: UUID) -> dic
         return {field.name: getattr(view, field.name) for field in fields(view)}
 
 
-def _read_events(state: AppState, aggregate_id: UUID) -> list[dict[str, Any]]:
+def _read_events(state: ConsoleState, aggregate_id: UUID) -> list[dict[str, Any]]:
     """Return the aggregate's recent events, including those that still wait in the outbox."""
-    commands = Commands(state.read_database, state.component_name)
+    commands = CommandReader(state.read_database, state.component_name)
     return [
         {
             "type": event.type,
@@ -65,15 +67,20 @@ def _read_events(state: AppState, aggregate_id: UUID) -> list[dict[str, Any]]:
             "at": at,
             "is_waiting": at is None,
         }
-        for event, at in commands.events_of(aggregate_id, history.SHOWN)
+        for event, at in commands.events_of(aggregate_id, history.MAX_LISTED_ITEMS)
     ]
 
 
-def _read_dead_letters(state: AppState, aggregate_id: UUID) -> list[dict[str, Any]]:
-    letters = state.dead_letters.newest(Selection(aggregate=aggregate_id), history.SHOWN)
-    return [{name: getattr(letter, name) for name in history.OF_LETTERS} for letter in letters]
+def _read_dead_letters(state: ConsoleState, aggregate_id: UUID) -> list[dict[str, Any]]:
+    letters = state.dead_letters.newest(
+        DeadLetterSelection(aggregate=aggregate_id), history.MAX_LISTED_ITEMS
+    )
+    return [
+        {name: getattr(letter, name) for name in history.LISTED_DEAD_LETTER_FIELDS}
+        for letter in letters
+    ]
 
 
-def _read_waiting_commands(state: AppState, aggregate_id: UUID) -> list[dict[str, Any]]:
-    rows = state.waiting_commands.soonest(history.SHOWN, naming=str(aggregate_id))
-    return [waiting.described(state.component, row) for row in rows]
+def _read_waiting_commands(state: ConsoleState, aggregate_id: UUID) -> list[dict[str, Any]]:
+    rows = state.waiting_commands.due_next(history.MAX_LISTED_ITEMS, containing=str(aggregate_id))
+    return [waiting.describe_waiting_command(state.component, row) for row in rows]

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 from starlette.responses import Response
 
-from persistence.operations.audit import AuditEntries
+from persistence.operations.audit import AuditLogReader
 from worker.console.request import ConsoleRequest
-from worker.runtime.time_options import PAST, time_before
+from worker.runtime.time_options import PAST_TIME_TYPE, resolve_past_time
 
 AUDIT_ENTRIES_PER_PAGE = 50
 
@@ -16,10 +16,10 @@ def list_audit_entries(request: ConsoleRequest) -> Response:
     state = request.app_state
     actor = request.field("by")
     action = request.field("action")
-    since = request.parse_filter_field("since", PAST)
+    since = request.parse_filter_field("since", PAST_TIME_TYPE)
     if since:
-        since = time_before(state.read_database.now(), since)
-    audit_log = AuditEntries(state.read_database, state.component_name, actor, action, since)
+        since = resolve_past_time(state.read_database.now(), since)
+    audit_log = AuditLogReader(state.read_database, state.component_name, actor, action, since)
     rows, has_more = request.read_one_page(audit_log.newest, AUDIT_ENTRIES_PER_PAGE)
     redactor = request.redactor
     entries = [replace(row, parameters=redactor.redact_parameters(row.parameters)) for row in rows]

@@ -11,9 +11,9 @@ from starlette.responses import Response
 from worker.console.guard import CONTENT_SECURITY_POLICY
 from worker.console.request import JSON_MEDIA_TYPE, ConsoleRequest
 from worker.console.roles import READ
-from worker.console.state import AppState
+from worker.console.state import ConsoleState
 from worker.console.templating import TEMPLATES, prefix_links
-from worker.contract.page import page
+from worker.contract.page import render_catalogue_page
 
 
 def show_catalogue(request: ConsoleRequest) -> Response:
@@ -32,10 +32,10 @@ def show_catalogue_json(request: ConsoleRequest) -> Response:
 
 
 @lru_cache(maxsize=8)  # A public catalogue can be requested without a token, at any rate.
-def _render_catalogue(state: AppState, menu_html: str) -> tuple[str, str]:
+def _render_catalogue(state: ConsoleState, menu_html: str) -> tuple[str, str]:
     """Return the catalogue's HTML, and the Content Security Policy that goes with it."""
     home_link = "/" if menu_html else "#main"
-    html = page(state.catalogue, home_link, menu_html, "/catalogue.json")
+    html = render_catalogue_page(state.catalogue, home_link, menu_html, "/catalogue.json")
     html = prefix_links(state.console.path_prefix, html)
     return html, _policy_allowing_inline_code(html)
 

@@ -4,14 +4,14 @@ from typing import Any
 
 from starlette.responses import Response
 
-from persistence.messages.dead_letters import fill_in
-from persistence.operations.selection import Selection
+from persistence.messages.dead_letters import fill_missing_fingerprints
+from persistence.operations.selection import DeadLetterSelection
 from worker.console.errors import RequestError
 from worker.console.pages.letter_filters import parse_letter_filter_form
 from worker.console.request import ConsoleRequest
 from worker.console.roles import BODIES
-from worker.operations.letters import hit_by
-from worker.runtime.time_options import MOMENT
+from worker.operations.letters import measure_impact
+from worker.runtime.time_options import DURATION_OR_TIME_TYPE
 
 MAX_CAUSES_LISTED = 200
 LETTERS_SHOWN_PER_CAUSE = 10
@@ -23,7 +23,7 @@ def list_causes(request: ConsoleRequest) -> Response:
     """List the largest groups of dead letters that match the filter."""
     state = request.app_state
     filters = parse_letter_filter_form(request)
-    fill_in(state.component.database, state.component_name)
+    fill_missing_fingerprints(state.component.database, state.component_name)
     groups = state.dead_letter_groups.largest(MAX_CAUSES_LISTED, filters.selection)
     causes = [request.redactor.redact_group(group) for group in groups]
     return request.render(
@@ -40,7 +40,9 @@ def show_cause(request: ConsoleRequest) -> Response:
     state = request.app_state
     group_id = request.path_params["id"]
     group = state.dead_letter_groups.find(group_id)
-    letters = state.dead_letters.newest(Selection(group=group_id), LETTERS_ANALYSED_PER_CAUSE)
+    letters = state.dead_letters.newest(
+        DeadLetterSelection(group=group_id), LETTERS_ANALYSED_PER_CAUSE
+    )
     if group is None or not letters:
         raise RequestError(404, f"There are no letters of the cause {group_id}.")
     shown_letters = letters[:LETTERS_SHOWN_PER_CAUSE]
@@ -49,7 +51,7 @@ def show_cause(request: ConsoleRequest) -> Response:
         "cause": request.redactor.redact_group(group),
         "letters": [request.redactor.redact_dead_letter(letter) for letter in shown_letters],
         "looked_at": len(letters),
-        **hit_by(state.component, letters)._asdict(),
+        **measure_impact(state.component, letters)._asdict(),
     }
     if not request.has_role(BODIES):
         data |= {"most_hit": [], "senders": []}
@@ -64,8 +66,8 @@ def annotate_cause(request: ConsoleRequest) -> Response:
     if "on_hold" in fields:
         changes["on_hold"] = fields["on_hold"] == "true"
     if changes.get("on_hold"):
-        held_until = request.parse_field("held_until", MOMENT)
+        held_until = request.parse_field("held_until", DURATION_OR_TIME_TYPE)
         if held_until:
             changes["held_until"] = held_until
-    request.audited_actions().say_of_group(group_id, changes)
+    request.audited_actions().annotate_group(group_id, changes)
     return request.redirect_or_json(f"/groups/{group_id}", group=group_id, **changes)

@@ -4,7 +4,7 @@ from typing import Any
 
 from starlette.responses import Response
 
-from persistence.operations.commands import SEARCHED
+from persistence.operations.commands import MAX_SEARCHED_ROWS
 from schemas.codec import uuid_or_none
 from worker.console.redaction import Redactor, redact_event
 from worker.console.request import ConsoleRequest
@@ -19,9 +19,9 @@ def show_command(request: ConsoleRequest) -> Response:
     return request.render(
         "command.html",
         data,
-        unknown_command_hint=history.why_unknown(request.app_state.settings),
-        max_searched=SEARCHED,
-        max_shown=history.SHOWN,
+        unknown_command_hint=history.unknown_command_message(request.app_state.settings),
+        max_searched=MAX_SEARCHED_ROWS,
+        max_shown=history.MAX_LISTED_ITEMS,
     )
 
 
@@ -31,7 +31,7 @@ def _look_up_command(request: ConsoleRequest, search_text: str) -> dict[str, Any
     if uuid_or_none(search_text) is None:
         # The text cannot be a command id, so this searches text that senders have written.
         request.require_roles(BODIES)
-    result = history.what_became(state.component, state.read_database, search_text)
+    result = history.command_report(state.component, state.read_database, search_text)
     found_ids = [command["id"] for command in (result, *result["commands"]) if command["at"]]
     request.audit_body_access(commands=found_ids)
     if request.has_role(BODIES):

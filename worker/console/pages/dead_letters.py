@@ -9,11 +9,11 @@ from typing import Any
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response, StreamingResponse
 
-from persistence.operations.selection import Selection
+from persistence.operations.selection import DeadLetterSelection
 from worker.console.pages.letter_filters import parse_letter_filter, parse_letter_filter_form
 from worker.console.request import ConsoleRequest
 from worker.console.roles import BODIES, PURGE, REPLAY, SEND
-from worker.operations.decoding import owner_of
+from worker.operations.decoding import aggregate_key_of
 from worker.operations.letters import find_letter
 
 LETTERS_PER_PAGE = 100
@@ -61,13 +61,13 @@ def show_letter(request: ConsoleRequest) -> Response:
         "error": None,
     }
     # A tuple is the aggregate's type and id. The id comes from the body.
-    aggregate = owner_of(state.component, letter)
+    aggregate = aggregate_key_of(state.component, letter)
     if not isinstance(aggregate, tuple) or not request.has_role(BODIES):
         aggregate = None
     neighbours: dict[str, Any] = {"previous": [], "next": []}
     if letter.fingerprint:
         # Lists show the newest letter first, so "previous" is the next newer one.
-        same_cause = Selection(group=letter.fingerprint)
+        same_cause = DeadLetterSelection(group=letter.fingerprint)
         neighbours["previous"] = state.dead_letters.oldest(same_cause, 1, letter.id)
         neighbours["next"] = state.dead_letters.newest(same_cause, 1, letter.id)
     return request.render("letter.html", data, aggregate=aggregate, **neighbours)

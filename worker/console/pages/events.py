@@ -10,13 +10,13 @@ from sse_starlette import EventSourceResponse
 from starlette.responses import Response
 
 from persistence.engine.errors import PersistenceError
-from persistence.operations.commands import Commands
+from persistence.operations.commands import CommandReader
 from worker.console.errors import RequestError
-from worker.console.live_events import Listener, Live
+from worker.console.live_events import EventListener, LiveEventFeed
 from worker.console.redaction import redact_event
 from worker.console.request import ConsoleRequest
 from worker.console.roles import BODIES, READ
-from worker.console.state import AppState
+from worker.console.state import ConsoleState
 from worker.console.tokens import Token
 from worker.operations import events as events_module
 from worker.runtime.showing import json_text
@@ -35,22 +35,22 @@ def show_live_events(request: ConsoleRequest) -> Response:
 def stream_events(request: ConsoleRequest) -> Response:
     """Stream the published events that match the request's filter, as server-sent events."""
     state = request.app_state
-    listener = Listener(
+    listener = EventListener(
         types=tuple(request.parse_field_list("type", click.STRING)),
         aggregate=request.parse_field("aggregate", click.UUID),
         correlation=request.field("correlation"),
     )
     _preload_recent_outcomes(state, listener)
-    if not state.event_feed.join(listener):
+    if not state.event_feed.add_listener(listener):
         raise RequestError(503, "Too many pages look at events.")
     request.audit_body_access(events=[*listener.types, listener.aggregate or "all"])
     updates = _generate_updates(state.event_feed, listener, request.state.reauthenticate)
     return EventSourceResponse(updates)
 
 
-def _preload_recent_outcomes(state: AppState, listener: Listener) -> None:
+def _preload_recent_outcomes(state: ConsoleState, listener: EventListener) -> None:
     """Buffer the outcomes of the latest commands, so that the page does not start empty."""
-    commands = Commands(state.read_database, state.component_name)
+    commands = CommandReader(state.read_database, state.component_name)
     with suppress(PersistenceError):  # Live events need only the broker.
         for command in reversed(commands.newest(PRELOADED_COMMANDS)):
             if command.outcome:
@@ -59,7 +59,7 @@ def _preload_recent_outcomes(state: AppState, listener: Listener) -> None:
 
 
 async def _generate_updates(
-    feed: Live, listener: Listener, reauthenticate: Callable[[], Token | None]
+    feed: LiveEventFeed, listener: EventListener, reauthenticate: Callable[[], Token | None]
 ) -> AsyncIterator[dict[str, str]]:
     """Yield server-sent events until the console stops, or the user loses the role `read`."""
     try:
@@ -75,18 +75,20 @@ async def _generate_updates(
         feed.remove_listener(listener)
 
 
-def _take_buffered_events(listener: Listener, *, may_see_bodies: bool) -> dict[str, Any]:
+def _take_buffered_events(listener: EventListener, *, may_see_bodies: bool) -> dict[str, Any]:
     """Empty a listener's buffer into one update for the browser.
 
     The update is empty if there is neither an event nor a broker error to report.
     """
     # The feed's thread may append meanwhile, so do not iterate over the buffer.
     buffered_count = len(listener.events)
-    events = [events_module.content_of(listener.events.popleft()) for _ in range(buffered_count)]
+    events = [
+        events_module.describe_message(listener.events.popleft()) for _ in range(buffered_count)
+    ]
     dropped_count = listener.dropped_count
     listener.dropped_count = 0
-    if not events and not listener.trouble:
+    if not events and not listener.broker_error:
         return {}
     if not may_see_bodies:
         events = [redact_event(event) for event in events]
-    return {"events": events, "missed": dropped_count, "trouble": listener.trouble}
+    return {"events": events, "missed": dropped_count, "trouble": listener.broker_error}

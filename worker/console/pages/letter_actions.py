@@ -8,17 +8,17 @@ from starlette.responses import Response
 
 from domain.messages import CancelCommand
 from persistence.engine.errors import PersistenceError
-from persistence.messages.dead_letters import fill_in
-from persistence.operations.selection import Selection
+from persistence.messages.dead_letters import fill_missing_fingerprints
+from persistence.operations.selection import DeadLetterSelection
 from worker.console.errors import RequestError, invalid_field_error
 from worker.console.pages.letter_filters import parse_letter_filter
 from worker.console.request import ConsoleRequest
 from worker.console.roles import PURGE
 from worker.console.state import BackgroundReplay
-from worker.operations.actions import Actions
-from worker.operations.correcting import corrected
-from worker.operations.letters import find_letter, preview
-from worker.runtime.exceptions import NotReplayable, Stopped
+from worker.operations.actions import OperatorActions
+from worker.operations.correcting import with_corrected_body
+from worker.operations.letters import find_letter, preview_replay
+from worker.runtime.exceptions import NotReplayable, StopRequested
 from worker.runtime.logger import log
 
 MAX_PREVIEWED_LETTERS = 2000
@@ -33,9 +33,11 @@ def show_replay_preview(request: ConsoleRequest) -> Response:
     state = request.app_state
     filters = parse_letter_filter(request)
     max_letter_id = request.parse_int_field("up_to")
-    selection, letter_ids = request.audited_actions().replayable(filters.selection, max_letter_id)
+    selection, letter_ids = request.audited_actions().select_for_replay(
+        filters.selection, max_letter_id
+    )
     previewed_ids = letter_ids[:MAX_PREVIEWED_LETTERS]
-    result = preview(state.component, state.dead_letters, previewed_ids)
+    result = preview_replay(state.component, state.dead_letters, previewed_ids)
     reasons = [
         (request.redactor.redact_details(reason), count)
         for reason, count in result.reasons[:MAX_PREVIEWED_REASONS]
@@ -58,9 +60,9 @@ def replay_letters(request: ConsoleRequest) -> Response:
     rate = request.parse_field("rate", click.FLOAT)
     if rate is not None and not MIN_LETTERS_PER_SECOND <= rate <= MAX_LETTERS_PER_SECOND:
         raise invalid_field_error("rate", "Enter a number from 0.1 to 1,000,000.")
-    fill_in(state.component.database, state.component_name)
+    fill_missing_fingerprints(state.component.database, state.component_name)
     max_letter_id = request.parse_int_field("up_to")
-    selection, letter_ids = request.audited_actions().replayable(selection, max_letter_id)
+    selection, letter_ids = request.audited_actions().select_for_replay(selection, max_letter_id)
     limit = request.parse_int_field("first", minimum=1)
     _require_confirmed_selection(request, len(letter_ids), limit)
     letter_ids = letter_ids[:limit]
@@ -71,7 +73,10 @@ def replay_letters(request: ConsoleRequest) -> Response:
 
 
 def _start_background_replay(
-    request: ConsoleRequest, selection: Selection, letter_ids: list[int], rate: float | None
+    request: ConsoleRequest,
+    selection: DeadLetterSelection,
+    letter_ids: list[int],
+    rate: float | None,
 ) -> int:
     """Start a replay in a thread with its own database connections. Return its operation id."""
     state = request.app_state
@@ -87,10 +92,10 @@ def _start_background_replay(
 
     def raise_if_stop_requested(*_progress: object) -> None:
         if stop_requested.is_set():
-            raise Stopped
+            raise StopRequested
 
     try:
-        actions = Actions(component, request.actor_name)
+        actions = OperatorActions(component, request.actor_name)
         operation_id, replay = actions.replay(selection, letter_ids, raise_if_stop_requested, rate)
     except PersistenceError:
         component.database.dispose()
@@ -132,9 +137,9 @@ def correct_letter(request: ConsoleRequest) -> Response:
     if letter.type == CancelCommand.__name__:
         request.require_roles(PURGE)
     if request.field("check"):
-        corrected(state.component, letter, body)  # Raises if the body is invalid.
+        with_corrected_body(state.component, letter, body)  # Raises if the body is invalid.
         return request.redirect_or_json(f"/letters/{letter.id}", fits=True)
-    command_id = str(request.audited_actions().correct(letter, body))
+    command_id = str(request.audited_actions().replay_corrected(letter, body))
     return request.redirect_or_json(f"/command?id={command_id}", command_id=command_id)
 
 

@@ -4,10 +4,10 @@ from typing import Any, NamedTuple
 
 import click
 
-from persistence.operations.selection import Selection
+from persistence.operations.selection import DeadLetterSelection
 from worker.console.request import MAX_DATABASE_INTEGER, ConsoleRequest
-from worker.operations.actions import chosen
-from worker.runtime.time_options import MOMENT
+from worker.operations.actions import selection_from_options
+from worker.runtime.time_options import DURATION_OR_TIME_TYPE
 
 FILTER_FIELD_TYPES: dict[str, click.ParamType[Any]] = {
     "kind": click.STRING,
@@ -15,8 +15,8 @@ FILTER_FIELD_TYPES: dict[str, click.ParamType[Any]] = {
     "group": click.STRING,
     "text": click.STRING,
     "aggregate": click.UUID,
-    "since": MOMENT,
-    "until": MOMENT,
+    "since": DURATION_OR_TIME_TYPE,
+    "until": DURATION_OR_TIME_TYPE,
 }
 
 
@@ -29,7 +29,7 @@ class DeadLetterFilter(NamedTuple):
         fields: The non-empty fields as pairs of name and text, for links that keep the filter.
     """
 
-    selection: Selection
+    selection: DeadLetterSelection
     texts: dict[str, str]
     fields: list[tuple[str, str]]
 
@@ -54,7 +54,7 @@ def parse_letter_filter_form(request: ConsoleRequest) -> DeadLetterFilter:
 
 def _build_filter(request: ConsoleRequest, values: dict[str, Any]) -> DeadLetterFilter:
     letter_ids = tuple(request.parse_field_list("id", click.IntRange(0, MAX_DATABASE_INTEGER)))
-    selection = chosen(request.app_state.read_database, letter_ids, **values)
+    selection = selection_from_options(request.app_state.read_database, letter_ids, **values)
     texts = {name: request.field(name) or "" for name in FILTER_FIELD_TYPES}
     fields = [(name, text) for name, text in texts.items() if text]
     fields += [("id", str(letter_id)) for letter_id in letter_ids]

@@ -5,7 +5,7 @@ from dataclasses import replace
 import click
 from starlette.responses import Response
 
-from persistence.operations.replays import Operation, Operations, settle_all
+from persistence.operations.replays import Operation, OperationStore, update_replay_counts
 from persistence.operations.states import RUNNING
 from worker.console.errors import RequestError, invalid_field_error
 from worker.console.redaction import Redactor
@@ -19,7 +19,7 @@ SORTABLE_COLUMNS = ("id", "state", "asked", "applied", "failed_again", "actor")
 def list_operations(request: ConsoleRequest) -> Response:
     """List the replays and snapshots, newest first."""
     state = request.app_state
-    settle_all(state.component.database, state.component_name)
+    update_replay_counts(state.component.database, state.component_name)
     rows, has_more = request.read_one_page(state.operations.latest, OPERATIONS_PER_PAGE)
     operations = [_redact_operation(request.redactor, row) for row in rows]
     data = {"operations": request.sort_rows(operations, SORTABLE_COLUMNS), "more": has_more}
@@ -30,7 +30,7 @@ def show_operation(request: ConsoleRequest) -> Response:
     """Show the progress of one replay or snapshot."""
     state = request.app_state
     operation_id = request.id_from_path()
-    settle_all(state.component.database, state.component_name)
+    update_replay_counts(state.component.database, state.component_name)
     rows = state.operations.latest(1, operation_id + 1)  # The newest one below that bound.
     if not rows or rows[0].id != operation_id:
         raise RequestError(404, f"There is no operation {operation_id}.")
@@ -63,7 +63,7 @@ def stop_operation(request: ConsoleRequest) -> Response:
         replay.stop_requested.set()
     else:
         # Only a snapshot can be stopped through the database.
-        operations = Operations(state.component.database, state.component_name)
+        operations = OperationStore(state.component.database, state.component_name)
         was_stopped = operations.stop(operation_id)
         if not was_stopped:
             message = "It does not go on here; who has begun it elsewhere can stop it."

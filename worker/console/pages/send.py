@@ -5,17 +5,17 @@ from typing import Any
 from starlette.responses import Response
 
 from domain.messages import CancelCommand
-from schemas.json_body import parse
+from schemas.json_body import parse_json_body
 from worker.amqp.url import first_node
 from worker.console.errors import RequestError
 from worker.console.request import ConsoleRequest
 from worker.console.roles import PURGE, SEND
-from worker.console.schema_forms import content_of, fields_of
+from worker.console.schema_forms import body_from_form, form_fields_for_schema
 from worker.contract.messages import EXAMPLE_ID
-from worker.contract.page import command_id_name, publishing
-from worker.operations.actions import record_if_reachable
-from worker.operations.drafts import Draft, draft
-from worker.operations.sending import FULL, Sender
+from worker.contract.page import command_id_name, publisher_programs
+from worker.operations.actions import audit_if_database_reachable
+from worker.operations.drafts import CommandDraft, draft_command
+from worker.operations.sending import QUEUE_FULL_MESSAGE, CommandSender
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.settings import Settings
 
@@ -36,7 +36,7 @@ def show_send_form(request: ConsoleRequest) -> Response:
         "type": command_type,
         "about": entry.get("summary", ""),
         "schema": entry["payload"],
-        "fields": fields_of(entry["payload"], id_name),
+        "fields": form_fields_for_schema(entry["payload"], id_name),
         "example": {name: value for name, value in example_body.items() if name != id_name},
         "programs": _example_programs(request.app_state.settings, entry, example_body),
         "may": {"send": request.has_role(SEND)},
@@ -52,21 +52,21 @@ def send_command(request: ConsoleRequest) -> Response:
     if entry["name"] == CancelCommand.__name__:
         request.require_roles(PURGE)
     if "body" in fields:
-        body = parse(fields["body"].encode(errors="surrogatepass"))
+        body = parse_json_body(fields["body"].encode(errors="surrogatepass"))
     else:
-        body = content_of(entry["payload"], fields)
-    command = draft(request.app_state.component.codec, entry["name"], body)
+        body = body_from_form(entry["payload"], fields)
+    command = draft_command(request.app_state.component.codec, entry["name"], body)
     programs = _example_programs(settings, entry, command.content)
     result = {"command_id": command.command_id, "programs": programs}
     if request.field("check"):
         return request.redirect_or_json(f"/send?type={entry['name']}", fits=True, **result)
     audit_parameters = {"type": command.type, "command_id": command.command_id}
-    record_if_reachable(settings, "send", audit_parameters, request.actor_name)
+    audit_if_database_reachable(settings, "send", audit_parameters, request.actor_name)
     _publish_and_confirm(settings, command)
     return request.redirect_or_json(f"/command?id={command.command_id}", sent=True, **result)
 
 
-def _publish_and_confirm(settings: Settings, command: Draft) -> None:
+def _publish_and_confirm(settings: Settings, command: CommandDraft) -> None:
     """Publish a command, and raise `BrokerUnavailable` unless the broker confirms it."""
     confirmations: list[bool] = []
 
@@ -74,11 +74,11 @@ def _publish_and_confirm(settings: Settings, command: Draft) -> None:
         confirmations.append(is_accepted)
 
     with settings.open_broker("send") as broker:
-        sender = Sender(broker, settings.command_queue, on_confirmation)
+        sender = CommandSender(broker, settings.command_queue, on_confirmation)
         sender.send(command)
         sender.finish()
     if confirmations != [True]:
-        raise BrokerUnavailable(FULL)
+        raise BrokerUnavailable(QUEUE_FULL_MESSAGE)
 
 
 def _example_programs(
@@ -86,8 +86,8 @@ def _example_programs(
 ) -> dict[str, str]:
     """Return source code that publishes this command body, by programming language."""
     node = first_node(settings.amqp_url)
-    url = f"{node.scheme}://guest:guest@{node.place}"  # Never show the real credentials.
-    return publishing(entry, settings.command_queue, body, url)
+    url = f"{node.scheme}://guest:guest@{node.host_and_port}"  # Never show the real credentials.
+    return publisher_programs(entry, settings.command_queue, body, url)
 
 
 def _find_catalogue_entry(request: ConsoleRequest, command_type: str) -> CatalogueEntry:

@@ -6,7 +6,7 @@ from typing import Any
 
 from starlette.responses import Response
 
-from persistence.operations.processes import processes
+from persistence.operations.processes import list_processes
 from worker.console.errors import RequestError
 from worker.console.plots import build_plots
 from worker.console.redaction import Redactor
@@ -15,8 +15,8 @@ from worker.console.sampling import POINTS_PER_PLOT, Sample
 from worker.doctor import examine
 from worker.doctor.findings import OK, PROCESSES
 from worker.operations import handover, process_status
-from worker.runtime.time_options import PAST, time_before
-from worker.runtime.units import length
+from worker.runtime.time_options import PAST_TIME_TYPE, resolve_past_time
+from worker.runtime.units import format_duration
 
 STALE_SAMPLE_SECONDS = 60.0  # If the latest sample is older, the component's state is unknown.
 
@@ -44,7 +44,7 @@ def show_overview(request: ConsoleRequest) -> Response:
 def show_processes(request: ConsoleRequest) -> Response:
     """List the consumer and relay processes that run, or have run recently."""
     state = request.app_state
-    rows = processes(state.read_database, state.component_name)
+    rows = list_processes(state.read_database, state.component_name)
     data = {"processes": [process_status.describe_process(row) for row in rows]}
     return request.render("processes.html", data)
 
@@ -53,9 +53,11 @@ def show_shift_handover(request: ConsoleRequest) -> Response:
     """Show the open problems and the recent incidents, for the next person on call."""
     state = request.app_state
     now = state.read_database.now()
-    since = time_before(now, request.parse_filter_field("since", PAST) or handover.SHIFT)
+    since = resolve_past_time(
+        now, request.parse_filter_field("since", PAST_TIME_TYPE) or handover.DEFAULT_HANDOVER_PERIOD
+    )
     incidents = []
-    for incident in handover.handover(state.read_database, state.component_name, since):
+    for incident in handover.list_incidents(state.read_database, state.component_name, since):
         reason = request.redactor.redact_reason(incident.reason, kind="")
         incidents.append(incident._asdict() | {"reason": reason})
     problems = [finding for finding in _current_findings(request) if finding["state"] != OK]
@@ -84,7 +86,7 @@ def _current_findings(request: ConsoleRequest) -> list[dict[str, Any]]:
     age_seconds = (datetime.now(UTC) - sampler.latest.at).total_seconds() if sampler.latest else 0
     if age_seconds > STALE_SAMPLE_SECONDS:
         stale_finding = PROCESSES.unknown(
-            f"This console has looked at nothing for {length(age_seconds)}.",
+            f"This console has looked at nothing for {format_duration(age_seconds)}.",
             "Start it again; its log may say why.",
         )
         findings.insert(0, redactor.redact_finding(stale_finding) | {"since": None})

@@ -9,11 +9,11 @@ from uuid import UUID
 import click
 from starlette.responses import Response
 
-from persistence.operations.waiting import Waiting
+from persistence.operations.waiting import WaitingCommands
 from worker.console.errors import RequestError, invalid_field_error
 from worker.console.request import ConsoleRequest
-from worker.operations.waiting import described, why_left
-from worker.runtime.time_options import AGO, MOMENT
+from worker.operations.waiting import describe_waiting_command, explain_unchanged_command
+from worker.runtime.time_options import DURATION_OR_TIME_TYPE, DURATION_TYPE
 
 COMMANDS_PER_PAGE = 100
 MAX_CAUSES_LISTED = 200
@@ -25,10 +25,10 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
     state = request.app_state
     offset = request.parse_int_field("skip") or 0
     command_type = request.field("type")
-    since = request.parse_filter_field("since", AGO)
-    waiting = Waiting(state.read_database, state.component_name, command_type, since)
-    rows = waiting.soonest(COMMANDS_PER_PAGE, skip=offset)
-    commands = [described(state.component, row) for row in rows]
+    since = request.parse_filter_field("since", DURATION_TYPE)
+    waiting = WaitingCommands(state.read_database, state.component_name, command_type, since)
+    rows = waiting.due_next(COMMANDS_PER_PAGE, skip=offset)
+    commands = [describe_waiting_command(state.component, row) for row in rows]
     # The page shows no bodies, but an error message may quote one.
     ids_with_error = [str(command["id"]) for command in commands if command["error"]]
     request.audit_body_access(commands=ids_with_error)
@@ -53,15 +53,15 @@ def _redact_error(request: ConsoleRequest, row: dict[str, Any]) -> dict[str, Any
 
 def make_commands_due_now(request: ConsoleRequest) -> Response:
     """Make the selected waiting commands due immediately."""
-    return _change_selected_commands(request, "hurried", request.audited_actions().hurry)
+    return _change_selected_commands(request, "hurried", request.audited_actions().reschedule)
 
 
 def reschedule_commands(request: ConsoleRequest) -> Response:
     """Make the selected waiting commands due at the time in the field `to`."""
-    due_at = request.parse_field("to", MOMENT)
+    due_at = request.parse_field("to", DURATION_OR_TIME_TYPE)
     if not due_at:
         raise invalid_field_error("to", "Enter a time.")
-    reschedule = partial(request.audited_actions().hurry, to=due_at)
+    reschedule = partial(request.audited_actions().reschedule, to=due_at)
     return _change_selected_commands(request, "moved", reschedule)
 
 
@@ -89,7 +89,7 @@ def _change_selected_commands(
         command_ids = [command_id for command_id in waiting.ids() if command_id in requested_ids]
     else:
         filters["type"] = request.field("type")
-        filters["since"] = request.parse_field("since", AGO)
+        filters["since"] = request.parse_field("since", DURATION_TYPE)
         filters["cause"] = request.field("cause")
         matching = replace(waiting, type=filters["type"], within=filters["since"])
         command_ids = matching.ids(filters["cause"])
@@ -98,7 +98,7 @@ def _change_selected_commands(
     changed_count = len(command_ids) - len(unchanged_ids)
     # For a single command, the redirect to its own page explains why nothing has changed.
     if requested_ids and len(command_ids) > 1 and not changed_count and not request.wants_json:
-        reason = why_left(waiting.find(unchanged_ids[0]))
+        reason = explain_unchanged_command(waiting.find(unchanged_ids[0]))
         raise RequestError(409, f"Nothing was changed: the first {reason}.")
     location = f"/command?id={command_ids[0]}" if len(command_ids) == 1 else "/waiting"
     return request.redirect_or_json(location, **{result_key: changed_count})

@@ -16,7 +16,7 @@ from worker.contract.page.markup import backticks_to_html, highlight_syntax, pyt
 from worker.runtime.showing import json_text
 
 
-def templates_of(package: str, *filters: Callable[..., Any]) -> Environment:
+def create_template_environment(package: str, *filters: Callable[..., Any]) -> Environment:
     """Create a Jinja environment for a package's templates, with filters under their own names."""
     templates = Environment(
         loader=PackageLoader(package),
@@ -30,7 +30,9 @@ def templates_of(package: str, *filters: Callable[..., Any]) -> Environment:
     return templates
 
 
-def page(document: Json, home: str = "#main", menu: str = "", address: str = "") -> str:
+def render_catalogue_page(
+    document: Json, home: str = "#main", menu: str = "", address: str = ""
+) -> str:
     """Render the message catalogue as an HTML page without external resources.
 
     Args:
@@ -43,7 +45,7 @@ def page(document: Json, home: str = "#main", menu: str = "", address: str = "")
         encoded = b64encode(json_text(document, indent=2).encode()).decode()
         address = f"data:application/json;base64,{encoded}"
     return TEMPLATES.get_template("page.html").render(
-        document, home=home, menu=menu, subscribing=subscribing(document), address=address
+        document, home=home, menu=menu, subscribing=subscriber_programs(document), address=address
     )
 
 
@@ -55,7 +57,10 @@ def snippets(message: Json, queue: str) -> dict[str, str]:
     bodies = [example["payload"] for example in message["examples"]]
     if not bodies:
         return {}
-    return {"JSON": json_text(bodies[0], indent=2), **publishing(message, queue, bodies[-1])}
+    return {
+        "JSON": json_text(bodies[0], indent=2),
+        **publisher_programs(message, queue, bodies[-1]),
+    }
 
 
 def command_id_name(message: Json) -> str:
@@ -63,7 +68,7 @@ def command_id_name(message: Json) -> str:
     return str(message.get("x-command-id-field", "command_id"))
 
 
-def publishing(
+def publisher_programs(
     message: Json, queue: str, body: Json, url: str = "amqp://guest:guest@localhost:5672"
 ) -> dict[str, str]:
     """Generate example programs that publish a command, by language.
@@ -79,7 +84,7 @@ def publishing(
     return {name: _render_program(f"publish.{name}", values) for name in ("Python", "Node", "curl")}
 
 
-def subscribing(document: Json) -> dict[str, str]:
+def subscriber_programs(document: Json) -> dict[str, str]:
     """Generate example programs that subscribe to the component's events, by language."""
     return {name: _render_program(f"subscribe.{name}", document) for name in ("Python", "Node")}
 
@@ -97,5 +102,5 @@ _SCHEMA_FILTERS = (
     reference_name,
 )
 _TEXT_FILTERS = highlight_syntax, dumps, backticks_to_html, python_literal, quote, snippets
-TEMPLATES = templates_of("worker.contract.page", *_SCHEMA_FILTERS, *_TEXT_FILTERS)
+TEMPLATES = create_template_environment("worker.contract.page", *_SCHEMA_FILTERS, *_TEXT_FILTERS)
 TEMPLATES.filters["json"] = partial(json_text, indent=2)

@@ -18,8 +18,8 @@ from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption,
 from tests.support.certificates import Authority
 from tests.support.component import settings
 from worker.amqp.broker import Broker
-from worker.amqp.management import Management
-from worker.runtime.exceptions import BrokerUnavailable, NotAnswered
+from worker.amqp.management import ManagementClient
+from worker.runtime.exceptions import BrokerUnavailable, ManagementApiError
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -55,17 +55,17 @@ def test_the_management_api_is_known_by_the_broker_s_authority(authority, tmp_pa
     with served(tmp_path / "server.pem", tmp_path / "server.key") as port:
         url = f"https://127.0.0.1:{port}"
         known = f"amqps://127.0.0.1/?cacertfile={authority.file}"
-        management = Management(settings(amqp_url=known, management_url=url))
+        management = ManagementClient(settings(amqp_url=known, management_url=url))
         assert management.get("overview") == {"is": "there"}
-        stranger = Management(settings(amqp_url="amqps://127.0.0.1/", management_url=url))
-        with pytest.raises(NotAnswered, match="certificate verify failed"):
+        stranger = ManagementClient(settings(amqp_url="amqps://127.0.0.1/", management_url=url))
+        with pytest.raises(ManagementApiError, match="certificate verify failed"):
             stranger.get("overview")
 
 
 def test_files_that_are_gone_are_told_as_why_the_management_api_does_not_answer(tmp_path):
     gone = f"amqps://127.0.0.1/?cacertfile={tmp_path}/gone.pem"
-    with pytest.raises(NotAnswered, match=r"gone\.pem cannot be read"):
-        Management(settings(amqp_url=gone)).get("overview")
+    with pytest.raises(ManagementApiError, match=r"gone\.pem cannot be read"):
+        ManagementClient(settings(amqp_url=gone)).get("overview")
 
 
 def issue_as_old_guides_do(folder: Path) -> None:

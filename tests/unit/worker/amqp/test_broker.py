@@ -40,8 +40,8 @@ def test_who_has_a_connection_beside_it_does_not_wait_long_for_that_one(amqp_url
     def alive() -> None:
         signs.append(None)
 
-    with closing(Proxy(port)) as proxy, Broker(amqp_url, "main", 60, alive=alive) as main:
-        guest = Broker(amqp_url.replace(str(port), str(proxy.port)), "guest", 60, beside=main)
+    with closing(Proxy(port)) as proxy, Broker(amqp_url, "main", 60, while_waiting=alive) as main:
+        guest = Broker(amqp_url.replace(str(port), str(proxy.port)), "guest", 60, primary=main)
 
         def is_open() -> bool:
             main.step(0.05)

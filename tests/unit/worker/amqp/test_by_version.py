@@ -6,7 +6,7 @@ from pika import BasicProperties
 from tests.support.fake_channels import FakeBroker, IntakeHarness
 from worker.amqp.intake import SUSPECTED_POISON_REDELIVERIES
 from worker.amqp.publisher import Publisher
-from worker.amqp.wire import MAX_HEADERS, received
+from worker.amqp.wire import MAX_HEADERS, message_from_pika
 
 
 @pytest.mark.parametrize(
@@ -28,7 +28,7 @@ def test_only_failed_deliveries_are_a_sign_of_poison(headers, maybe_poison):
 def test_the_count_is_read_of_a_message_with_too_many_headers():
     headers = {f"theirs-{number}": 1 for number in range(MAX_HEADERS + 1)}
     properties = BasicProperties(headers={**headers, "x-acquired-count": 9})
-    assert received(properties, b"").headers["x-acquired-count"] == 9
+    assert message_from_pika(properties, b"").headers["x-acquired-count"] == 9
 
 
 def test_a_direct_reply_is_not_asked_back():

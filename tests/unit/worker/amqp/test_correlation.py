@@ -2,40 +2,50 @@
 
 import pytest
 
-from worker.amqp.correlation import MAX_CORRELATION_HEADERS, carried, header_names
-from worker.amqp.wire import NEW_HEADER
+from worker.amqp.correlation import (
+    MAX_CORRELATION_HEADERS,
+    parse_correlation_header_names,
+    select_correlation_headers,
+)
+from worker.amqp.wire import NEW_VERSION_HEADER
 
 
 def test_text_and_integers_are_carried():
     headers = {"user-id": "u-1", "session-id": 7, "other": "x"}
-    assert carried(headers, ["user-id", "session-id"]) == {"user-id": "u-1", "session-id": 7}
+    assert select_correlation_headers(headers, ["user-id", "session-id"]) == {
+        "user-id": "u-1",
+        "session-id": 7,
+    }
 
 
 @pytest.mark.parametrize("value", [True, None, 1.5, b"\xff", ["u"], {"u": 1}])
 def test_other_values_are_not(value):
-    assert carried({"user-id": value}, ["user-id"]) == {}
+    assert select_correlation_headers({"user-id": value}, ["user-id"]) == {}
 
 
 def test_what_a_database_cannot_hold_is_carried_as_text_that_it_can():
     headers = {"user-id": "a\0b", "session-id": 2**64}
-    assert carried(headers, ["user-id", "session-id"]) == {
+    assert select_correlation_headers(headers, ["user-id", "session-id"]) == {
         "user-id": "a\\x00b",
         "session-id": str(2**64),
     }
 
 
 def test_names_are_parted_by_commas():
-    assert header_names(" user-id , session_id,user-id") == ("user-id", "session_id")
+    assert parse_correlation_header_names(" user-id , session_id,user-id") == (
+        "user-id",
+        "session_id",
+    )
 
 
 def test_no_name_is_a_choice():
-    assert header_names("") == ()
+    assert parse_correlation_header_names("") == ()
 
 
 @pytest.mark.parametrize("text", ["a,,b", "two words", "ž", "a" * 129, ",", "-a"])
 def test_what_is_no_name_of_a_header_is_refused(text):
     with pytest.raises(ValueError, match="Must be names of headers"):
-        header_names(text)
+        parse_correlation_header_names(text)
 
 
 @pytest.mark.parametrize(
@@ -44,14 +54,16 @@ def test_what_is_no_name_of_a_header_is_refused(text):
 )
 def test_a_header_that_means_something_else_is_refused(name):
     with pytest.raises(ValueError, match="a meaning of its own"):
-        header_names(f"user-id,{name}")
+        parse_correlation_header_names(f"user-id,{name}")
 
 
 def test_a_sender_cannot_have_its_own_new_version_copied_to_events():
     with pytest.raises(ValueError, match="a meaning of its own"):
-        header_names(f"user-id,{NEW_HEADER}")
+        parse_correlation_header_names(f"user-id,{NEW_VERSION_HEADER}")
 
 
 def test_there_are_not_more_than_fit_into_every_event():
     with pytest.raises(ValueError, match="at most"):
-        header_names(",".join(f"h{i}" for i in range(MAX_CORRELATION_HEADERS + 1)))
+        parse_correlation_header_names(
+            ",".join(f"h{i}" for i in range(MAX_CORRELATION_HEADERS + 1))
+        )

@@ -56,11 +56,11 @@ def test_one_is_taken_however_large(harness):
 def test_the_bytes_count_until_they_are_settled(harness):
     harness.deliver(40)
     harness.deliver(70)
-    assert harness.intake.bytes == 110
+    assert harness.intake.unacknowledged_bytes == 110
     taken = harness.intake.take(1)
-    assert harness.intake.bytes == 110
+    assert harness.intake.unacknowledged_bytes == 110
     harness.intake.acknowledge(tags(taken))
-    assert harness.intake.bytes == 70
+    assert harness.intake.unacknowledged_bytes == 70
 
 
 def test_what_a_message_brings_besides_its_body_counts(harness):
@@ -69,9 +69,9 @@ def test_what_a_message_brings_besides_its_body_counts(harness):
     for tag in (1, 2):
         method = SimpleNamespace(delivery_tag=tag, redelivered=False)
         harness.channel.on_message(None, method, properties, b"")
-    assert harness.intake.bytes == 180
+    assert harness.intake.unacknowledged_bytes == 180
     harness.intake.acknowledge(tags(harness.intake.take(1)))
-    assert harness.intake.bytes == 90
+    assert harness.intake.unacknowledged_bytes == 90
 
 
 def test_it_takes_the_full_prefetch_from_the_start(harness):
@@ -128,5 +128,5 @@ def test_what_is_settled_out_of_its_order_is_acknowledged_together(harness):
 def test_the_queue_is_asked_at_the_end_behind_the_last_acknowledgement(harness):
     harness.deliver(1, redelivered=True)
     harness.settle()
-    harness.intake.finish()
+    harness.intake.flush_acknowledgements()
     assert harness.calls[-2:] == [("ack up to", 1), ("ask", "q")]

@@ -9,10 +9,10 @@ from threading import Thread
 import pytest
 
 from tests.support.component import settings
-from worker.amqp.management import Management
+from worker.amqp.management import ManagementClient
 from worker.dev.ports import free_port
-from worker.doctor.management import reachable
-from worker.runtime.exceptions import NotAnswered
+from worker.doctor.management import connect_to_management_api
+from worker.runtime.exceptions import ManagementApiError
 
 Answer = tuple[int, dict[str, str], bytes]
 
@@ -68,13 +68,15 @@ def make() -> Iterator[Callable[[], Api]]:
     ],
 )
 def test_it_is_looked_for_where_the_broker_is(amqp_url, address):
-    assert Management(settings(amqp_url=amqp_url)).address == address
+    assert ManagementClient(settings(amqp_url=amqp_url)).address == address
 
 
 def test_it_is_asked_as_the_user_of_the_broker_and_for_our_virtual_host(make):
     api = make()
     amqp_url = "amqp://me:p%40ss@127.0.0.1/a%2Fb"
-    Management(settings(amqp_url=amqp_url, management_url=api.url)).ours("queue", "q/1")
+    ManagementClient(settings(amqp_url=amqp_url, management_url=api.url)).get_in_vhost(
+        "queue", "q/1"
+    )
     ((path, authorization),) = api.asked
     assert path == "/api/queues/a%2Fb/q%2F1"
     assert b64decode(authorization.removeprefix("Basic ")) == b"me:p@ss"
@@ -83,7 +85,7 @@ def test_it_is_asked_as_the_user_of_the_broker_and_for_our_virtual_host(make):
 def test_its_own_user_may_be_named(make):
     api = make()
     url = api.url.replace("//", "//watcher:secret@")
-    management = Management(settings(management_url=url))
+    management = ManagementClient(settings(management_url=url))
     management.get("overview")
     assert b64decode(api.asked[0][1].removeprefix("Basic ")) == b"watcher:secret"
     assert "secret" not in management.address
@@ -92,7 +94,7 @@ def test_its_own_user_may_be_named(make):
 def test_a_host_to_which_it_sends_us_does_not_hear_the_password(make):
     api, other = make(), make()
     api.answer = 302, {"Location": f"{other.url}/elsewhere"}, b""
-    Management(settings(management_url=api.url)).get("overview")
+    ManagementClient(settings(management_url=api.url)).get("overview")
     assert other.asked == [("/elsewhere", None)]
 
 
@@ -100,21 +102,21 @@ def test_a_host_to_which_it_sends_us_does_not_hear_the_password(make):
 def test_what_is_no_management_api_is_told_as_such(make, answer):
     api = make()
     api.answer = answer
-    with pytest.raises(NotAnswered):
-        Management(settings(management_url=api.url)).get("overview")
+    with pytest.raises(ManagementApiError):
+        ManagementClient(settings(management_url=api.url)).get("overview")
 
 
 def test_a_user_who_may_not_ask_is_told_which_tag_he_needs(make):
     api = make()
     api.answer = 401, {}, json.dumps({"error": "not_authorized"}).encode()
-    management, finding = reachable(settings(management_url=api.url))
+    management, finding = connect_to_management_api(settings(management_url=api.url))
     assert management is None
-    assert "set_user_tags" in finding.way_out
+    assert "set_user_tags" in finding.remedy
 
 
 @pytest.mark.parametrize(("is_set", "state"), [(True, "unknown"), (False, "warning")])
 def test_one_that_is_away_is_missed_where_it_was_named(is_set, state):
     port = free_port()
     url = f"http://127.0.0.1:{port}" if is_set else None
-    _, finding = reachable(settings(management_url=url))
-    assert (finding.state, "MANAGEMENT_URL" in finding.way_out) == (state, True)
+    _, finding = connect_to_management_api(settings(management_url=url))
+    assert (finding.state, "MANAGEMENT_URL" in finding.remedy) == (state, True)

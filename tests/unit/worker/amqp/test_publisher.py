@@ -10,7 +10,7 @@ from pika.exceptions import ChannelWrongStateError, ShortStringTooLong
 
 from tests.support.fake_channels import FakeBroker
 from worker.amqp import publisher as module
-from worker.amqp.publisher import Publisher, Sending
+from worker.amqp.publisher import Publisher, PublishStatus
 from worker.runtime.exceptions import BrokerUnavailable, Unsendable
 
 
@@ -24,11 +24,11 @@ def publisher(broker: FakeBroker) -> Publisher:
     return Publisher(broker)
 
 
-def publish(publisher: Publisher, message_id: str | None = None, key: str = "key") -> Sending:
+def publish(publisher: Publisher, message_id: str | None = None, key: str = "key") -> PublishStatus:
     return publisher.publish("events", key, b"body", BasicProperties(message_id=message_id))
 
 
-def numbers(sent: list[Sending], fate: str) -> set[int]:
+def numbers(sent: list[PublishStatus], fate: str) -> set[int]:
     """Return the numbers, as the broker counts them, of those that have met this fate."""
     return {number for number, sending in enumerate(sent, start=1) if getattr(sending, fate)}
 

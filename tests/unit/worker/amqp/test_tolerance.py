@@ -9,7 +9,7 @@ from pika import BasicProperties, data
 
 from tests.support.messages import CREATE, create, read
 from worker.amqp.pika_patches import tolerate_bad_headers
-from worker.amqp.wire import UNREADABLE, Message, received
+from worker.amqp.wire import UNREADABLE_HEADER_MARKER, Message, message_from_pika
 
 
 @pytest.fixture
@@ -49,7 +49,7 @@ BAD = {
 @pytest.mark.usefixtures("_tolerant")
 @pytest.mark.parametrize("value", BAD.values(), ids=BAD)
 def test_a_header_that_cannot_be_decoded_does_not_cost_the_connection(value):
-    assert UNREADABLE in str(decoded(value).headers)
+    assert UNREADABLE_HEADER_MARKER in str(decoded(value).headers)
 
 
 @pytest.mark.usefixtures("_tolerant")
@@ -67,7 +67,7 @@ SIZED = {name: value for name, value in BAD.items() if name != "unknown kind"}
 def test_a_header_that_cannot_be_decoded_costs_the_others_nothing(value):
     in_a_list = b"\x01lA" + struct.pack(">I", len(value)) + value
     headers = decoded(value + in_a_list + b"\x01nl" + struct.pack(">q", 7)).headers
-    assert (headers["n"], UNREADABLE in headers) == (7, False)
+    assert (headers["n"], UNREADABLE_HEADER_MARKER in headers) == (7, False)
 
 
 UNFIT = {
@@ -85,7 +85,7 @@ UNFIT = {
 def test_properties_that_cannot_be_decoded_do_not_cost_the_connection(encoded):
     properties = BasicProperties(type="left from before")
     properties.decode(encoded)
-    assert UNREADABLE in properties.headers or properties.headers == {}
+    assert UNREADABLE_HEADER_MARKER in properties.headers or properties.headers == {}
     assert properties.type is None
 
 
@@ -93,7 +93,7 @@ def test_properties_that_cannot_be_decoded_do_not_cost_the_connection(encoded):
 @settings(suppress_health_check=[HealthCheck.function_scoped_fixture])
 @given(st.binary(max_size=60))
 def test_no_bytes_of_properties_cost_the_connection(encoded):
-    assert isinstance(received(BasicProperties().decode(encoded), b"{}"), Message)
+    assert isinstance(message_from_pika(BasicProperties().decode(encoded), b"{}"), Message)
 
 
 @pytest.mark.usefixtures("_tolerant")
@@ -120,7 +120,7 @@ def test_a_number_with_a_fraction_keeps_it(sent, heard):
 @pytest.mark.usefixtures("_tolerant")
 def test_a_version_of_a_schema_with_a_fraction_is_refused():
     headers = decoded(b"d" + struct.pack(">d", 1.9)).headers
-    fault = read(CREATE, create(), headers={"schema-version": headers["h"]}).fault
+    fault = read(CREATE, create(), headers={"schema-version": headers["h"]}).error
     assert fault.reason == "The schema-version is not an integer, such as 1."
 
 
@@ -130,8 +130,8 @@ def test_other_headers_are_decoded_as_ever():
 
 
 def test_a_command_with_headers_that_cannot_be_decoded_is_malformed():
-    received = read(CREATE, create(), headers={UNREADABLE: True})
-    assert (received.fault.kind, received.fault.reason) == (
+    received = read(CREATE, create(), headers={UNREADABLE_HEADER_MARKER: True})
+    assert (received.error.kind, received.error.reason) == (
         "malformed",
         "The headers cannot be decoded.",
     )
@@ -139,5 +139,5 @@ def test_a_command_with_headers_that_cannot_be_decoded_is_malformed():
 
 def test_such_a_command_is_identified_by_its_body():
     content = create()
-    received = read(CREATE, content, headers={UNREADABLE: True})
+    received = read(CREATE, content, headers={UNREADABLE_HEADER_MARKER: True})
     assert str(received.command_id) == content["command_id"]

@@ -13,14 +13,14 @@ from cryptography.hazmat.primitives.serialization import (
     load_pem_private_key,
 )
 
-from persistence.config.reloadable_url import ReloadableUrl, latest
+from persistence.config.reloadable_url import ReloadableUrl, current_url
 from tests.support.certificates import Authority
 from worker.amqp.url import (
     ParameterError,
     build_connection_parameters,
-    nodes,
-    parameters_of,
-    reachable,
+    choose_reachable_node,
+    pika_parameters_from_url,
+    split_node_urls,
 )
 from worker.runtime.exceptions import BrokerUnavailable
 
@@ -42,21 +42,21 @@ def dead() -> str:
 
 
 def test_a_comma_parts_urls_and_not_a_password(alive: list[str]) -> None:
-    assert nodes(",".join(alive)) == alive
-    assert nodes(", ".join(alive)) == alive
+    assert split_node_urls(",".join(alive)) == alive
+    assert split_node_urls(", ".join(alive)) == alive
 
 
 def test_a_dead_node_is_passed_over(alive: list[str], dead: str) -> None:
-    assert {reachable(f"{dead},{alive[0]}") for _ in range(20)} == {alive[0]}
+    assert {choose_reachable_node(f"{dead},{alive[0]}") for _ in range(20)} == {alive[0]}
 
 
 def test_each_node_has_its_turn(alive: list[str]) -> None:
-    assert {reachable(",".join(alive)) for _ in range(50)} == set(alive)
+    assert {choose_reachable_node(",".join(alive)) for _ in range(50)} == set(alive)
 
 
 def test_where_no_node_is_there_the_error_is_of_one_of_them(dead: str) -> None:
-    assert reachable(f"{dead},{dead}") == dead
-    assert reachable(dead) == dead
+    assert choose_reachable_node(f"{dead},{dead}") == dead
+    assert choose_reachable_node(dead) == dead
 
 
 def test_a_further_connection_to_a_node_is_made_with_what_the_file_says_then(
@@ -64,13 +64,13 @@ def test_a_further_connection_to_a_node_is_made_with_what_the_file_says_then(
 ) -> None:
     path = tmp_path / "urls"
     path.write_text(", ".join(alive))
-    node = reachable(ReloadableUrl.read_by(path.read_text))
+    node = choose_reachable_node(ReloadableUrl.from_loader(path.read_text))
     assert node in alive
     path.write_text(", ".join(alive).replace("u:p,w", "u:new"))
-    assert reachable(node) == latest(node) == node.replace("u:p,w", "u:new")
+    assert choose_reachable_node(node) == current_url(node) == node.replace("u:p,w", "u:new")
     (other,) = {*alive} - {node}
     path.write_text(other)
-    assert latest(node) == other
+    assert current_url(node) == other
 
 
 @pytest.fixture
@@ -84,27 +84,30 @@ def folder(tmp_path: Path) -> Path:
 
 def said(url: str) -> str:
     with pytest.raises(ParameterError) as error:
-        parameters_of(url)
+        pika_parameters_from_url(url)
     return str(error.value)
 
 
 def test_certificate_and_host_are_always_verified(folder: Path) -> None:
     for url in ("amqps://h/", f"amqps://h/?cacertfile={folder}/ca.pem"):
-        options = parameters_of(url).ssl_options
+        options = pika_parameters_from_url(url).ssl_options
         assert options
         assert options.context.verify_mode == ssl.CERT_REQUIRED
         assert options.context.check_hostname
 
 
 def test_only_the_authority_that_is_named_is_trusted(folder: Path) -> None:
-    options = parameters_of(f"amqps://h/?cacertfile={folder}/ca.pem").ssl_options
+    options = pika_parameters_from_url(f"amqps://h/?cacertfile={folder}/ca.pem").ssl_options
     assert options
     assert len(options.context.get_ca_certs()) == 1
 
 
 def test_the_rest_of_the_url_means_what_it_did(folder: Path) -> None:
     url = f"amqps://u%40:p%2F@h:1/v%2F?cacertfile={folder}/ca.pem&heartbeat=7&retry_delay=3"
-    found, expected = parameters_of(url), parameters_of("amqps://u%40:p%2F@h:1/v%2F?retry_delay=3")
+    found, expected = (
+        pika_parameters_from_url(url),
+        pika_parameters_from_url("amqps://u%40:p%2F@h:1/v%2F?retry_delay=3"),
+    )
     assert found.credentials == expected.credentials
     assert (found.host, found.port, found.virtual_host) == ("h", 1, "v/")
     assert (found.heartbeat, found.retry_delay) == (7, 3)
@@ -113,11 +116,11 @@ def test_the_rest_of_the_url_means_what_it_did(folder: Path) -> None:
 def test_what_rabbitmq_s_own_uris_say_is_obeyed(folder: Path) -> None:
     name = "verify=verify_peer&server_name_indication=broker.example"
     for query in (name, f"{name}&cacertfile={folder}/ca.pem"):
-        options = parameters_of(f"amqps://10.0.0.1/?{query}").ssl_options
+        options = pika_parameters_from_url(f"amqps://10.0.0.1/?{query}").ssl_options
         assert options
         assert options.server_hostname == "broker.example"
         assert options.context.check_hostname
-    found = parameters_of("amqp://h/?auth_mechanism=plain&channel_max=7")
+    found = pika_parameters_from_url("amqp://h/?auth_mechanism=plain&channel_max=7")
     assert found.channel_max == 7
 
 

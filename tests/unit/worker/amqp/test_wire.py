@@ -12,15 +12,15 @@ from pika import BasicProperties, data
 from persistence.messages.models import OutgoingMessage, StoredCommand
 from tests.support.messages import message
 from worker.amqp.pika_patches import tolerate_bad_headers
-from worker.amqp.storable import printable
+from worker.amqp.storable import to_storable_text
 from worker.amqp.wire import (
     MAX_HEADERS,
     Message,
-    from_store,
-    now_text,
+    message_from_pika,
+    message_from_stored_command,
     properties_of_message,
     properties_of_new_command,
-    received,
+    utc_now_iso,
 )
 
 EVERYTHING = {
@@ -52,7 +52,7 @@ def over_the_wire(properties: BasicProperties) -> BasicProperties:
 
 @pytest.mark.parametrize("name", EVERYTHING)
 def test_a_property_is_received(name):
-    assert getattr(received(BasicProperties(**EVERYTHING), b""), name) == EVERYTHING[name]
+    assert getattr(message_from_pika(BasicProperties(**EVERYTHING), b""), name) == EVERYTHING[name]
 
 
 @pytest.mark.parametrize(
@@ -67,92 +67,100 @@ def test_a_property_is_received(name):
     ],
 )
 def test_the_address_of_a_queue_is_its_name(sent, queue):
-    assert received(BasicProperties(reply_to=sent), b"").reply_to == queue
+    assert message_from_pika(BasicProperties(reply_to=sent), b"").reply_to == queue
 
 
 @pytest.mark.parametrize("name", EVERYTHING)
 def test_an_absent_property_is_none(name):
-    assert getattr(received(BasicProperties(), b""), name) is None
+    assert getattr(message_from_pika(BasicProperties(), b""), name) is None
 
 
 def test_the_body_is_received_as_it_is():
-    assert received(BasicProperties(), b"\x00\xff").body == b"\x00\xff"
+    assert message_from_pika(BasicProperties(), b"\x00\xff").body == b"\x00\xff"
 
 
 def test_absent_headers_are_empty():
-    assert received(BasicProperties(), b"").headers == {}
+    assert message_from_pika(BasicProperties(), b"").headers == {}
 
 
 @pytest.mark.parametrize("name", EVERYTHING)
 def test_a_property_that_is_not_utf_8_becomes_readable_text(name):
     # pika returns bytes where a property is not UTF-8.
     raw = BasicProperties(**{name: b"caf\xe9"})
-    assert getattr(received(raw, b""), name) == "caf\\xe9"
+    assert getattr(message_from_pika(raw, b""), name) == "caf\\xe9"
 
 
 def test_a_property_with_a_nul_becomes_readable_text():
-    assert received(BasicProperties(type="a\0b"), b"").type == "a\\x00b"
+    assert message_from_pika(BasicProperties(type="a\0b"), b"").type == "a\\x00b"
 
 
 @pytest.mark.parametrize("name", EVERYTHING)
 def test_a_stored_command_is_read_again_with_its_properties(name):
-    stored = message(body=b"", **EVERYTHING).stored()
-    assert getattr(from_store(stored), name) == EVERYTHING[name]
+    stored = message(body=b"", **EVERYTHING).to_stored_command()
+    assert getattr(message_from_stored_command(stored), name) == EVERYTHING[name]
 
 
 def test_a_stored_command_keeps_the_user_for_those_who_look_into_it():
-    assert message(body=b"", **EVERYTHING).stored().properties["user_id"] == "u"
+    assert message(body=b"", **EVERYTHING).to_stored_command().properties["user_id"] == "u"
 
 
 def test_a_stored_command_is_read_again_with_its_body():
-    assert from_store(message("t", b"\x00\xff").stored()).body == b"\x00\xff"
+    assert (
+        message_from_stored_command(message("t", b"\x00\xff").to_stored_command()).body
+        == b"\x00\xff"
+    )
 
 
 def test_absent_properties_are_not_stored():
-    assert message("t", b"").stored().properties == {"type": "t", "headers": {}}
+    assert message("t", b"").to_stored_command().properties == {"type": "t", "headers": {}}
 
 
 def test_the_headers_of_the_sender_are_kept():
-    stored = message("t", b"", headers={"traceparent": "00-1", "tenant": 7}).stored()
+    stored = message("t", b"", headers={"traceparent": "00-1", "tenant": 7}).to_stored_command()
     assert stored.properties["headers"] == {"traceparent": "00-1", "tenant": 7}
 
 
 def test_our_headers_are_added():
-    stored = message("t", b"", headers={"tenant": 7}).stored(attempt=2)
+    stored = message("t", b"", headers={"tenant": 7}).to_stored_command(attempt=2)
     assert stored.properties["headers"] == {"tenant": 7, "attempt": 2}
 
 
 def test_our_headers_win_over_the_senders():
-    stored = message("t", b"", headers={"attempt": 99}).stored(attempt=2)
+    stored = message("t", b"", headers={"attempt": 99}).to_stored_command(attempt=2)
     assert stored.properties["headers"] == {"attempt": 2}
 
 
 def test_the_headers_of_the_broker_are_left_out():
-    stored = message("t", b"", headers={"x-death": [{}], "x-delivery-count": 3, "xy": 1}).stored()
+    stored = message(
+        "t", b"", headers={"x-death": [{}], "x-delivery-count": 3, "xy": 1}
+    ).to_stored_command()
     assert stored.properties["headers"] == {"xy": 1}
 
 
 def test_no_more_than_so_many_headers_are_kept():
     headers = {f"h{i:03}": i for i in range(MAX_HEADERS + 20)}
-    kept = message("t", b"", headers=headers).stored().properties["headers"]
+    kept = message("t", b"", headers=headers).to_stored_command().properties["headers"]
     assert list(kept) == list(headers)[:MAX_HEADERS]
 
 
 def test_a_trace_is_kept_behind_however_many_headers():
     headers = {f"h{i:03}": i for i in range(MAX_HEADERS)} | {"traceparent": "00-1"}
-    assert "traceparent" in message("t", b"", headers=headers).stored().properties["headers"]
+    assert (
+        "traceparent"
+        in message("t", b"", headers=headers).to_stored_command().properties["headers"]
+    )
 
 
 def test_our_headers_come_on_top_of_the_limit():
     headers = {f"h{i:03}": i for i in range(MAX_HEADERS)}
-    kept = message("t", b"", headers=headers).stored(attempt=2).properties["headers"]
+    kept = message("t", b"", headers=headers).to_stored_command(attempt=2).properties["headers"]
     assert kept["attempt"] == 2
 
 
 def arriving(headers: dict[str, Any], **properties: Any) -> Message:
     """Return the message as it comes from the broker."""
     tolerate_bad_headers()
-    return received(over_the_wire(BasicProperties(headers=headers, **properties)), b"body")
+    return message_from_pika(over_the_wire(BasicProperties(headers=headers, **properties)), b"body")
 
 
 LARGE = {
@@ -205,12 +213,12 @@ def _tolerant(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_a_long_header_is_cut():
-    kept = message("t", b"", headers={"h": "x" * 5000}).stored().properties["headers"]
+    kept = message("t", b"", headers={"h": "x" * 5000}).to_stored_command().properties["headers"]
     assert kept == {"h": "x" * 1024}
 
 
 def test_a_long_header_name_is_cut():
-    kept = message("t", b"", headers={"x" * 10 + "h" * 200: 1, "h" * 200: 2}).stored()
+    kept = message("t", b"", headers={"x" * 10 + "h" * 200: 1, "h" * 200: 2}).to_stored_command()
     assert [len(name) for name in kept.properties["headers"]] == [128, 128]
 
 
@@ -233,7 +241,9 @@ def test_a_long_header_name_is_cut():
     ids=str,
 )
 def test_a_header_is_kept_as_a_scalar(value, kept):
-    assert message("t", b"", headers={"h": value}).stored().properties["headers"] == {"h": kept}
+    assert message("t", b"", headers={"h": value}).to_stored_command().properties["headers"] == {
+        "h": kept
+    }
 
 
 header_values = (
@@ -252,21 +262,21 @@ header_values = (
 )
 def test_a_number_that_amqp_cannot_carry_becomes_text(value):
     # pika turns a double into an int of any size.
-    stored = message("t", b"", headers={"h": value}).stored()
-    assert from_store(stored).headers == {"h": str(value)}
+    stored = message("t", b"", headers={"h": value}).to_stored_command()
+    assert message_from_stored_command(stored).headers == {"h": str(value)}
 
 
 @given(st.dictionaries(st.text("abcx-", min_size=1, max_size=20), header_values, max_size=5))
 def test_whatever_was_received_can_be_stored_and_read_again(headers):
-    stored = message("t", b"", headers=headers).stored()
+    stored = message("t", b"", headers=headers).to_stored_command()
     restored = StoredCommand(b"", json.loads(json.dumps(stored.properties)))
-    assert from_store(restored).headers == stored.properties["headers"]
+    assert message_from_stored_command(restored).headers == stored.properties["headers"]
 
 
 def test_a_command_is_read_again_without_what_only_a_newer_release_knows():
-    stored = message("t", b"", app_id="shop").stored()
+    stored = message("t", b"", app_id="shop").to_stored_command()
     newer = StoredCommand(b"", {**stored.properties, "shard": 7})
-    assert from_store(newer) == from_store(stored)
+    assert message_from_stored_command(newer) == message_from_stored_command(stored)
 
 
 @pytest.mark.parametrize(
@@ -288,7 +298,7 @@ def test_an_event_has_its_public_properties(name, value):
 
 
 def test_text_stays_as_it_is():
-    assert printable("žluť 🐎\n") == "žluť 🐎\n"
+    assert to_storable_text("žluť 🐎\n") == "žluť 🐎\n"
 
 
 @pytest.mark.parametrize(
@@ -302,26 +312,26 @@ def test_text_stays_as_it_is():
     ],
 )
 def test_what_is_no_storable_text_becomes_some(value, text):
-    assert printable(value) == text
+    assert to_storable_text(value) == text
 
 
 def test_text_is_cut_at_a_number_of_bytes():
-    assert printable("x" * 20, 8) == "x" * 8
+    assert to_storable_text("x" * 20, 8) == "x" * 8
 
 
 def test_text_is_not_cut_within_a_character():
-    assert printable("ž" * 20, 5) == "žž"
+    assert to_storable_text("ž" * 20, 5) == "žž"
 
 
 @given(st.one_of(st.text(), st.binary()), st.integers(1, 50))
 def test_any_value_becomes_text_that_can_be_stored(value, limit):
-    data = printable(value, limit).encode()
+    data = to_storable_text(value, limit).encode()
     assert b"\0" not in data
     assert len(data) <= limit
 
 
 def test_times_in_headers_have_milliseconds_and_an_offset():
-    text = now_text()
+    text = utc_now_iso()
     assert datetime.fromisoformat(text).utcoffset().total_seconds() == 0
     assert len(text) == len("2026-01-02T03:04:05.678+00:00")
 

@@ -6,7 +6,7 @@ from types import SimpleNamespace
 import pytest
 
 from persistence.engine.database import Database
-from persistence.operations.audit import AuditEntries, record
+from persistence.operations.audit import AuditLogReader, add_audit_entry
 from tests.support.command_line import worker
 from worker.cli import actor, cli
 
@@ -20,13 +20,13 @@ AUDITED_COMMANDS = [
 def service_account_database(monkeypatch, migrated_sqlite_url):
     monkeypatch.setenv("DATABASE_URL", migrated_sqlite_url)
     monkeypatch.setenv("COMPONENT_NAME", "tests")
-    monkeypatch.setattr(actor, "user", lambda: "component")
+    monkeypatch.setattr(actor, "os_user_name", lambda: "component")
     return migrated_sqlite_url
 
 
 def actors(url: str) -> list[str]:
     with Database(url) as database:
-        return [entry.actor for entry in AuditEntries(database, "tests").all()]
+        return [entry.actor for entry in AuditLogReader(database, "tests").all()]
 
 
 @pytest.mark.parametrize("words", AUDITED_COMMANDS)
@@ -41,7 +41,7 @@ def test_the_name_that_was_said_stands_in_the_audit(service_account_database):
     assert worker("dead", "purge", "--all", "--yes", "--as", " ann ").exit_code == 0
     assert worker("waiting", "now", "--all", "--as", "bob").exit_code == 0
     with Database(service_account_database) as database:
-        record(database, "tests", "eve", "dead purge", {"text": "Max Müller"})
+        add_audit_entry(database, "tests", "eve", "dead purge", {"text": "Max Müller"})
     assert worker("forget", "Max Müller", "--yes", "--as", "cat").exit_code == 0
     assert actors(service_account_database) == ["ann", "bob", "eve", "cat"]
     assert "--as must not be empty" in worker("dead", "purge", "--all", "--as", " ").output
@@ -51,7 +51,7 @@ def test_the_name_that_was_said_stands_in_the_audit(service_account_database):
 def test_a_person_whose_user_is_everybodys_is_asked_for_a_name(
     service_account_database, monkeypatch, everybody
 ):
-    monkeypatch.setattr(actor, "user", lambda: everybody)
+    monkeypatch.setattr(actor, "os_user_name", lambda: everybody)
     terminal = SimpleNamespace(isatty=lambda: True)
     monkeypatch.setattr(actor, "sys", SimpleNamespace(stderr=terminal))
     result = worker("dead", "purge", "--all", "--yes")

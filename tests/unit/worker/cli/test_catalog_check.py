@@ -16,9 +16,9 @@ from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.cli import cli
 from worker.composition import compose
 from worker.consumer.batch import BatchProcessor
-from worker.contract.document import document
-from worker.contract.stored_commands import unreadable
-from worker.runtime.exceptions import Unusable
+from worker.contract.document import build_asyncapi_document
+from worker.contract.stored_commands import count_undecodable_commands
+from worker.runtime.exceptions import InvalidInput
 
 
 @pytest.fixture
@@ -33,7 +33,7 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 def release(folder: Path, name: str = "1.json") -> Path:
     path = folder / "contract" / name
-    path.write_text(json.dumps(document(compose(settings(), [THING]), "1")))
+    path.write_text(json.dumps(build_asyncapi_document(compose(settings(), [THING]), "1")))
     return path
 
 
@@ -85,7 +85,7 @@ def test_a_project_without_a_released_contract_is_told_how_to_record_one(folder,
 def test_a_file_that_is_no_contract_is_named(folder, monkeypatch, content):
     (folder / "contract" / "1.json").write_text(content)
     error = check(monkeypatch, "tests.sample.things").exception
-    assert isinstance(error, Unusable)
+    assert isinstance(error, InvalidInput)
     assert str(error) == (
         "contract/1.json is no AsyncAPI 3 document that `worker catalog` has written."
     )
@@ -144,7 +144,7 @@ def test_an_exception_that_is_not_whole_is_refused(folder, monkeypatch, change, 
     release(folder)
     write_exception(folder, **change)
     error = check(monkeypatch, "tests.sample.things").exception
-    assert isinstance(error, Unusable)
+    assert isinstance(error, InvalidInput)
     assert said in str(error)
 
 
@@ -161,9 +161,9 @@ def test_what_waits_and_cannot_be_read_is_counted(database: Database):
     BatchProcessor(dying).apply([read(CREATE, create())])
     BatchProcessor(dying).apply([read("thing.Odd", create()), read(CREATE, {"a": 1})])
     today = component(database)
-    assert unreadable(today, database) == {}
+    assert count_undecodable_commands(today, database) == {}
     del today.codec._catalogue.commands[CREATE, 1]  # as a release that has dropped it
-    found = unreadable(today, database)
+    found = count_undecodable_commands(today, database)
     assert {what.partition(" 'thing.Cre")[0]: count for what, count in found.items()} == {
         f"retries of {CREATE} version 1 cannot be read: There is no command": 2,
         f"dead letters of {CREATE} version 1 cannot be read: There is no command": 1,

@@ -17,9 +17,9 @@ from persistence.tables import inbox
 from tests.support.command_line import worker
 from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
-from worker.cli import common
+from worker.cli import printing
 from worker.consumer.batch import BatchProcessor
-from worker.operations.actions import Actions
+from worker.operations.actions import OperatorActions
 
 
 @pytest.fixture
@@ -84,7 +84,7 @@ def test_one_that_has_failed_names_its_dead_letter(database):
 def test_one_that_was_cancelled_has_failed(database):
     command_id = failed(database, create(), attempts=3)
     own = component(database)
-    assert Actions(own, "ann").cancel([UUID(command_id)]) == []
+    assert OperatorActions(own, "ann").cancel([UUID(command_id)]) == []
     known = told(command_id)
     assert (known["state"], known["outcome"]["body"]["code"]) == ("failed", "cancelled")
 
@@ -130,7 +130,7 @@ def test_the_search_by_other_ids_ends_with_the_latest_commands(database, monkeyp
 def screen(monkeypatch: pytest.MonkeyPatch) -> StringIO:
     shown = StringIO()
     terminal = Console(file=shown, force_terminal=True, width=80, no_color=True)
-    monkeypatch.setattr(common, "console", terminal)
+    monkeypatch.setattr(printing, "console", terminal)
     return shown
 
 

@@ -23,17 +23,17 @@ from persistence.engine.database import Database
 from persistence.messages.causes import fingerprint
 from persistence.messages.dead_letters import dead_letters
 from persistence.messages.retries import retries
-from persistence.operations.audit import AuditEntries
+from persistence.operations.audit import AuditLogReader
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.project import PYTHON, ROOT, environment
 from tests.support.triggers import refuse
-from worker.cli import cli, common
+from worker.cli import cli, printing
 from worker.cli import dead as commands
 from worker.cli.dead_groups import sparkline
 from worker.cli.operations import operation_progress
 from worker.consumer.batch import BatchProcessor
-from worker.runtime.exceptions import Stopped
+from worker.runtime.exceptions import StopRequested
 
 THING = uuid4()
 
@@ -78,7 +78,7 @@ def ids(database: Database) -> list[int]:
 
 
 def audited(database: Database) -> list[tuple[str, dict[str, Any]]]:
-    entries = AuditEntries(database, "tests").newest(10)
+    entries = AuditLogReader(database, "tests").newest(10)
     return [(entry.action, entry.parameters) for entry in entries if entry.action != "read"]
 
 
@@ -182,7 +182,7 @@ def test_a_time_that_is_none_is_refused():
 @pytest.mark.usefixtures("database")
 def test_people_see_the_body_in_its_layout_and_every_part(monkeypatch):
     shown = StringIO()
-    monkeypatch.setattr(common, "console", Console(file=shown, force_terminal=True, width=150))
+    monkeypatch.setattr(printing, "console", Console(file=shown, force_terminal=True, width=150))
     said("show", "4")
     assert '\n  "value": 7\n' in shown.getvalue()
     said("show", "1")
@@ -195,7 +195,7 @@ def test_people_see_the_body_in_its_layout_and_every_part(monkeypatch):
 def screen(monkeypatch: pytest.MonkeyPatch) -> StringIO:
     """What a terminal of 80 columns shows."""
     shown = StringIO()
-    monkeypatch.setattr(common, "console", Console(file=shown, force_terminal=True, width=80))
+    monkeypatch.setattr(printing, "console", Console(file=shown, force_terminal=True, width=80))
     return shown
 
 
@@ -476,6 +476,6 @@ def test_a_ctrl_c_whose_exception_is_lost_ends_the_operation_all_the_same():
     with operation_progress() as watch:
         with suppress(KeyboardInterrupt):  # as Python does while it tidies up
             signal.raise_signal(signal.SIGINT)
-        with pytest.raises(Stopped):
+        with pytest.raises(StopRequested):
             watch(operation, 0)
     assert signal.getsignal(signal.SIGINT) == before

@@ -9,8 +9,8 @@ from click.testing import Result
 from tests.support.command_line import worker
 from tests.support.component import settings
 from worker.amqp.declarations import declarations
-from worker.cli import common
 from worker.cli import doctor as cli
+from worker.cli import printing
 from worker.doctor.findings import WORK
 from worker.doctor.report import Report
 
@@ -24,8 +24,8 @@ def mock_findings(monkeypatch):
     def set_findings(*findings, missing=0, declare=True):
         mine = settings(declare=declare)
         report = Report()
-        report.take(WORK, findings)
-        report.missing = declarations(mine)[:missing]
+        report.add_findings(WORK, findings)
+        report.missing_declarations = declarations(mine)[:missing]
         monkeypatch.setattr(cli, "load_settings_and_logging", lambda: mine)
         monkeypatch.setattr(cli, "examine", lambda _: report)
 
@@ -71,9 +71,9 @@ def test_neither_secrets_nor_what_steers_a_terminal_is_shown(mock_findings, opti
 
 
 def test_a_terminal_gets_a_table_and_one_line_for_what_is_well(mock_findings, monkeypatch):
-    monkeypatch.setattr(common.console, "_force_terminal", True)
+    monkeypatch.setattr(printing.console, "_force_terminal", True)
     mock_findings(WORK.wrong(f"[red]It stands {ESCAPE}.", "Push it."), *[WORK.ok("It flows.")] * 3)
-    with common.console.capture() as printed:
+    with printing.console.capture() as printed:
         assert doctor().output == "1 wrong, 3 ok.\n"
     assert "[red]It stands \\x1b[31m. " in printed.get()
     assert "3 ok: work\n" in printed.get()

@@ -17,16 +17,22 @@ from persistence.engine.database import Database
 from persistence.messages.inbox import inbox
 from persistence.messages.outbox import outbox
 from persistence.messages.retries import retries
-from persistence.operations.audit import PAGE, AuditEntries, AuditEntry, audit, record
-from persistence.operations.replays import Operations, operations
-from persistence.operations.senders import Sender, add_senders
-from persistence.operations.texts import Sought
+from persistence.operations.audit import (
+    AUDIT_ENTRIES_PER_PAGE,
+    AuditEntry,
+    AuditLogReader,
+    add_audit_entry,
+    audit,
+)
+from persistence.operations.replays import OperationStore, operations
+from persistence.operations.senders import SenderKey, add_sender_counts
+from persistence.operations.texts import PersonSearch
 from persistence.tables import dead_letter_groups, dead_letters, senders
 from tests.support.command_line import worker
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import Decoded
+from worker.consumer.decoding import DecodedMessage
 from worker.operations import actions
 
 NAME, OTHER = "Max Müller", "Erika Müller"
@@ -45,7 +51,7 @@ def fail(command: Command) -> None:
         raise RuntimeError(f"no {command.value}")
 
 
-def work(database: Database, name: str) -> list[Decoded]:
+def work(database: Database, name: str) -> list[DecodedMessage]:
     """Leave an outcome, a waiting command, two dead letters and remarks that have the name."""
     thing = uuid4()
     headers = {"headers": {"user-id": name}}
@@ -57,9 +63,9 @@ def work(database: Database, name: str) -> list[Decoded]:
         read(UPDATE, update(thing, None), **headers),  # only its header says who it was
     ]
     BatchProcessor(component(database, fail)).apply(commands)
-    add_senders(database, "tests", {Sender(UPDATE, 1, name): 1}, database.now())
-    Operations(database, "tests").begin(name, {"text": name.upper(), "kind": "failed"}, 1)
-    record(database, "tests", name, "dead purge", {"text": name, "letters": 7})
+    add_sender_counts(database, "tests", {SenderKey(UPDATE, 1, name): 1}, database.now())
+    OperationStore(database, "tests").begin(name, {"text": name.upper(), "kind": "failed"}, 1)
+    add_audit_entry(database, "tests", name, "dead purge", {"text": name, "letters": 7})
     said = {"component": "tests", "fingerprint": name[:4], "note": f"call {name}", "owner": "ann"}
     with database.engine.begin() as connection:
         connection.execute(dead_letter_groups.insert(), said)
@@ -97,7 +103,7 @@ def tables_that_say(database: Database, name: str) -> set[str]:
 
 def entries(database: Database) -> list[AuditEntry]:
     """Return the audit without what PostgreSQL adds for each entry that is masked."""
-    return [entry for entry in AuditEntries(database, "tests").all() if entry.action != "mask"]
+    return [entry for entry in AuditLogReader(database, "tests").all() if entry.action != "mask"]
 
 
 def test_a_person_is_forgotten_and_repeats_of_each_command_are_known(database):
@@ -185,19 +191,19 @@ def friends(database: Database) -> Iterator[Table]:
 
 
 def test_a_table_without_a_primary_key_is_searched_whole(database, friends):
-    names = [None, NAME, OTHER] * PAGE + [NAME]
+    names = [None, NAME, OTHER] * AUDIT_ENTRIES_PER_PAGE + [NAME]
     with database.engine.begin() as connection:
         connection.execute(friends.insert(), [{"thing_id": None, "name": n} for n in names])
     result = forget(database, NAME, "--dry-run", "--json")
-    assert json.loads(result.stdout)["aggregates"] == {"sample_friends": PAGE + 1}
+    assert json.loads(result.stdout)["aggregates"] == {"sample_friends": AUDIT_ENTRIES_PER_PAGE + 1}
 
 
 def test_numbers_and_names_of_remarks_stay_and_are_not_counted(database):
-    record(database, "tests", "ann", "dead purge", {"ids": [4711], "letters": 1})
-    Operations(database, "tests").begin("ann", {"ids": [4711]}, 1)
+    add_audit_entry(database, "tests", "ann", "dead purge", {"ids": [4711], "letters": 1})
+    OperationStore(database, "tests").begin("ann", {"ids": [4711]}, 1)
     for text in ("4711", "letters"):
         assert forget(database, text, "--yes").stdout == "Nothing to forget.\n"
-    record(database, "tests", "ann", "dead purge", {"ids": [4711], "text": "no. 4711"})
+    add_audit_entry(database, "tests", "ann", "dead purge", {"ids": [4711], "text": "no. 4711"})
     assert "audit: 1 (the text is erased)" in forget(database, "4711", "--yes").stdout
     *_, purge, _ = entries(database)
     assert purge.parameters == {"ids": [4711], "text": "[forgotten]"}
@@ -250,25 +256,25 @@ def in_json(text: Any, times: int) -> str:
 def test_a_text_is_found_in_any_case_and_however_often_it_was_escaped(text, times):
     written = in_json(f"CORP\\{text}\n{text.upper()}", times)
     for sought in (text, text.upper()):
-        assert Sought(sought).is_in(written)
-        assert Sought(sought).is_in(None, written.encode())
+        assert PersonSearch(sought).is_in(written)
+        assert PersonSearch(sought).is_in(None, written.encode())
 
 
 @pytest.mark.parametrize("encoding", ["latin-1", "utf-16", "utf-8"])
 def test_a_text_is_found_in_a_body_of_another_encoding(encoding):
-    assert Sought("müller").is_in("Herr MÜLLER".encode(encoding))
+    assert PersonSearch("müller").is_in("Herr MÜLLER".encode(encoding))
 
 
 @pytest.mark.parametrize("text", ["14711", "47112", "a4711", "0000-4711a"])
 def test_a_number_is_not_found_in_a_longer_one(text):
-    assert not Sought("4711").is_in(text)
-    assert Sought("4711").is_in("no. 4711.")
+    assert not PersonSearch("4711").is_in(text)
+    assert PersonSearch("4711").is_in("no. 4711.")
 
 
 def test_an_id_is_found_as_every_database_writes_it():
     one = UUID(int=7 << 64)
     for text in (str(one), one.hex, str(one).upper()):
-        assert Sought(str(one)).is_in(text)
+        assert PersonSearch(str(one)).is_in(text)
 
 
 @pytest.mark.parametrize(
@@ -292,12 +298,12 @@ def test_an_id_is_found_as_every_database_writes_it():
 )
 @pytest.mark.parametrize("times", range(3))
 def test_a_text_is_found_as_other_people_and_programs_write_it(sought, written, times):
-    assert Sought(sought).is_in(in_json(written, times))
-    assert Sought(written).is_in(in_json(sought, times).encode())
+    assert PersonSearch(sought).is_in(in_json(written, times))
+    assert PersonSearch(written).is_in(in_json(sought, times).encode())
 
 
 @pytest.mark.timeout(120)  # a search that is quadratic in the length takes hours
 def test_a_body_of_one_character_is_searched_in_a_moment():
     for character in "\\\\ m0":
-        assert not Sought("01701234567 m").is_in(character * 2**20)
-        assert not Sought('"mm"').is_in(character * 2**20)
+        assert not PersonSearch("01701234567 m").is_in(character * 2**20)
+        assert not PersonSearch('"mm"').is_in(character * 2**20)

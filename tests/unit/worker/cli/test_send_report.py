@@ -8,7 +8,7 @@ from schemas.errors import Undecodable
 from tests.support.messages import CREATE, codec, message
 from worker.amqp.wire import Message
 from worker.cli.send_report import SendReport
-from worker.operations.drafts import Draft, draft
+from worker.operations.drafts import CommandDraft, draft_command
 from worker.runtime.exceptions import BrokerUnavailable
 
 
@@ -16,8 +16,8 @@ def report(*, many: bool = False, wait: bool = False, as_json: bool = False) -> 
     return SendReport(reads_stdin=many, waits_for_outcomes=wait, as_json=as_json)
 
 
-def command(line: int = 1) -> Draft:
-    return draft(codec(), CREATE, {})._replace(line=line)
+def command(line: int = 1) -> CommandDraft:
+    return draft_command(codec(), CREATE, {})._replace(line=line)
 
 
 def failure(reason: str = "No.") -> Message:

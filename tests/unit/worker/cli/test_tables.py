@@ -6,7 +6,7 @@ from unittest.mock import patch
 
 from rich.console import Console
 
-from worker.cli import common
+from worker.cli import printing
 
 NOW = datetime.now(UTC)
 
@@ -15,9 +15,9 @@ def shown(*items: dict[str, object], width: int = 100) -> str:
     """Return what a terminal shows of the items."""
     screen = StringIO()
     terminal = Console(file=screen, force_terminal=True, width=width, color_system=None)
-    with patch.object(common, "console", terminal):
+    with patch.object(printing, "console", terminal):
         columns = [name for name in ("id", "other_id", "what") if not items or name in items[0]]
-        common.print_list(items, columns, "There is nothing.")
+        printing.print_list(items, columns, "There is nothing.")
     return screen.getvalue()
 
 

@@ -97,7 +97,9 @@ def test_the_doctor_checks_a_page_of_each_kind_even_without_time(customers, monk
     (firm,) = customers.create("firm")
     store(customers.database, "firms.seat", firm, {})
 
-    first, second = stored_aggregates.examine(settings(customers.url), customers.database)
+    first, second = stored_aggregates.examine_stored_aggregates(
+        settings(customers.url), customers.database
+    )
 
     assert first.state == second.state == "warning"
     assert "(address.zip) in 4 of 4 aggregates checked" in first.sentence

@@ -15,12 +15,12 @@ from domain.messages import Command
 from persistence.engine.database import Database
 from persistence.messages.dead_letters import dead_letters
 from persistence.messages.inbox import inbox
-from persistence.operations.audit import AuditEntries
+from persistence.operations.audit import AuditLogReader
 from tests.support.command_line import worker
 from tests.support.component import component, rows
 from tests.support.deferring import defer
 from tests.support.messages import CREATE, UPDATE, create, read, update
-from worker.cli import common
+from worker.cli import printing
 from worker.consumer.batch import BatchProcessor
 
 
@@ -50,7 +50,7 @@ def statuses(database: Database) -> list[str]:
 
 
 def audited(database: Database) -> list[tuple[str, dict[str, Any]]]:
-    entries = AuditEntries(database, "tests").all()
+    entries = AuditLogReader(database, "tests").all()
     return [(entry.action, entry.parameters) for entry in entries if entry.action != "read"]
 
 
@@ -185,7 +185,7 @@ def test_who_waits_for_a_turn_is_listed_without_a_time_and_is_not_moved(database
     ]
     screen = StringIO()
     terminal = Console(file=screen, force_terminal=True, width=160, no_color=True)
-    with patch.object(common, "console", terminal):
+    with patch.object(printing, "console", terminal):
         worker("waiting", "list")
     assert "its turn" in screen.getvalue()
     for verb in (["now"], ["move", "--to", "2h"]):

@@ -13,21 +13,21 @@ from persistence.engine.database import Database
 from persistence.messages.inbox import inbox
 from persistence.messages.retries import retries
 from persistence.operations.audit import audit
-from persistence.operations.letters import DeadLetterViews
+from persistence.operations.letters import DeadLetterReader
 from persistence.operations.replays import operations
-from persistence.operations.selection import EVERY
+from persistence.operations.selection import ALL_DEAD_LETTERS
 from persistence.tables import dead_letter_groups, dead_letters
 from tests.support.component import component, rows
-from tests.support.console import TestClient, bury, console, wrong
+from tests.support.console import TestClient, console, store_dead_letter, wrong
 from tests.support.console_data import create_waiting_command
 from tests.support.deferring import defer
 from tests.support.messages import CREATE, UPDATE, create, read, update
-from tests.support.replay_scenario import World
+from tests.support.replay_scenario import ReplayScenario
 from tests.support.waiting import wait_for
 from worker.console.roles import ALL_ROLES
 from worker.console.tokens import Token
 from worker.consumer.batch import BatchProcessor
-from worker.operations.letters import content
+from worker.operations.letters import describe_dead_letter
 
 REPLAYER = Token("ann", frozenset({"read", "replay"}), "token-of-ann-0123456789")
 
@@ -39,11 +39,11 @@ def client(database: Database) -> Iterator[TestClient]:
 
 
 def letters(database: Database) -> int:
-    return DeadLetterViews(database, "tests").count(EVERY)
+    return DeadLetterReader(database, "tests").count(ALL_DEAD_LETTERS)
 
 
 def test_one_letter_is_sent_again_and_it_is_written_down(client, database):
-    (letter,) = World(database).failed(1)
+    (letter,) = ReplayScenario(database).failed(1)
     (command_id,) = (str(row["command_id"]) for row in rows(database, dead_letters))
     said = client.post(f"/letters/{letter}/replay").json()
     assert said == {"letters": 1, "command_id": command_id}
@@ -53,14 +53,14 @@ def test_one_letter_is_sent_again_and_it_is_written_down(client, database):
 
 
 def test_what_cannot_be_sent_again_is_refused_in_a_sentence(client, database):
-    letter = bury(database, wrong())
+    letter = store_dead_letter(database, wrong())
     answer = client.post(f"/letters/{letter}/replay")
     assert (answer.status_code, letters(database)) == (409, 1)
     assert "still cannot be read" in answer.json()["error"]
 
 
 def test_many_are_replayed_as_an_operation_that_can_be_stopped(client, database):
-    World(database).failed(3)
+    ReplayScenario(database).failed(3)
     begun = client.post("/letters/replay", data={"kind": "failed", "count": 3}).json()
     assert client.post(f"/operations/{begun['operation']}/stop").status_code == 200
 
@@ -89,7 +89,7 @@ def test_a_snapshot_is_begun_and_stopped_as_a_replay_is(client, database):
 
 
 def test_a_replay_that_stopped_shows_what_was_applied_and_what_was_not_sent(client, database):
-    world = World(database)
+    world = ReplayScenario(database)
     world.failed(3)
     (group,) = client.get("/groups").json()["groups"]
     begun = client.post("/letters/replay", data={"group": group["id"], "count": 3}).json()
@@ -108,10 +108,10 @@ def test_a_replay_that_stopped_shows_what_was_applied_and_what_was_not_sent(clie
 
 
 def test_a_replay_of_another_number_than_was_seen_is_refused(client, database):
-    World(database).failed(2)
+    ReplayScenario(database).failed(2)
     seen = client.get("/letters/chosen").json()
     assert (seen["count"], seen["readable"]) == (2, 2)
-    World(database).failed(1)
+    ReplayScenario(database).failed(1)
     frozen = {"up_to": seen["up_to"], "count": 2}
     assert client.post("/letters/purge", data={"count": 2}).status_code == 422
     assert client.post("/letters/replay", data={"count": 2}).status_code == 409
@@ -123,7 +123,7 @@ def test_more_than_a_hundred_need_their_number_typed(client, database):
     processor = BatchProcessor(component(database))
     for _ in range(101):  # a slow machine leaves a part of a large batch for later
         processor.apply([read(UPDATE, b"{")])
-    frozen = {"up_to": DeadLetterViews(database, "tests").last(), "count": 101}
+    frozen = {"up_to": DeadLetterReader(database, "tests").last(), "count": 101}
     assert client.post("/letters/replay", data=frozen | {"first": 100}).json()["letters"] == 100
     for typed in ({}, {"typed": 100}):
         answer = client.post("/letters/purge", data=frozen | typed)
@@ -134,7 +134,7 @@ def test_more_than_a_hundred_need_their_number_typed(client, database):
 def test_a_corrected_body_is_checked_first_and_the_audit_names_what_changed(client, database):
     thing = create()
     BatchProcessor(component(database)).apply([read(CREATE, thing)])
-    letter = bury(database, wrong(thing_id=thing["thing_id"]))
+    letter = store_dead_letter(database, wrong(thing_id=thing["thing_id"]))
     place, good = f"/letters/{letter}/correct", json.dumps(update(UUID(thing["thing_id"]), "x"))
     assert client.post(place, data={"body": "{}", "check": 1}).status_code == 409
     assert client.post(place, data={"body": good, "check": 1}).json() == {"fits": True}
@@ -146,7 +146,7 @@ def test_a_corrected_body_is_checked_first_and_the_audit_names_what_changed(clie
 
 
 def test_a_group_is_put_on_hold_and_what_is_said_of_it_stays(client, database):
-    bury(database, wrong())
+    store_dead_letter(database, wrong())
     (group,) = client.get("/groups").json()["groups"]
     place = f"/groups/{group['id']}"
     assert client.post(place, data={"note": "asked the shop", "owner": "ann"}).is_success
@@ -156,12 +156,12 @@ def test_a_group_is_put_on_hold_and_what_is_said_of_it_stays(client, database):
 
 
 def test_a_hold_ends_by_itself_and_tells_that_the_group_has_grown(client, database):
-    bury(database, wrong())
+    store_dead_letter(database, wrong())
     (group,) = client.get("/groups").json()["groups"]
     place = f"/groups/{group['id']}"
     held = {"owner": "ann", "note": "asked the shop", "on_hold": "true", "held_until": "8h"}
     assert client.post(place, data=held).is_success
-    bury(database, wrong())
+    store_dead_letter(database, wrong())
     page = client.get("/groups", headers={"accept": "text/html"}).text
     assert re.search(r"on hold until [\d-]+ [\d:]+ UTC, grown from 1<", page)
     (group,) = client.get("/groups").json()["groups"]
@@ -177,7 +177,7 @@ def test_a_hold_ends_by_itself_and_tells_that_the_group_has_grown(client, databa
 
 
 def test_a_cause_tells_whom_it_hits_and_where_it_was_raised(client, database):
-    world = World(database)
+    world = ReplayScenario(database)
     (thing,) = world.things(1)
     first, second = world.fail([update(thing, "x"), update(thing, "y")])
     (group,) = client.get("/groups").json()["groups"]
@@ -193,7 +193,7 @@ def test_a_cause_tells_whom_it_hits_and_where_it_was_raised(client, database):
 
 
 def test_a_hold_does_not_end_in_the_past(client, database):
-    bury(database, wrong())
+    store_dead_letter(database, wrong())
     (group,) = client.get("/groups").json()["groups"]
     held = {"on_hold": "true", "held_until": "2020-01-01"}
     answer = client.post(f"/groups/{group['id']}", data=held)
@@ -299,14 +299,14 @@ def test_ids_of_commands_that_do_not_wait_leave_nothing_in_the_audit(client, dat
 
 
 def test_letters_are_exported_as_the_command_line_does(client, database):
-    bury(database, wrong(value=41))
+    store_dead_letter(database, wrong(value=41))
     (line,) = client.get("/letters/export").text.splitlines()
     assert json.loads(json.loads(line)["body"])["value"] == 41
 
 
 @pytest.mark.parametrize("filter", ["since=soon", "aggregate=7", "id=x", "before=x", "text=%00"])
 def test_a_filter_that_nobody_can_mean_is_told_in_a_sentence(filter, client, database):
-    bury(database, wrong())
+    store_dead_letter(database, wrong())
     assert client.get(f"/letters?{filter}").status_code == 422
 
 
@@ -323,7 +323,7 @@ def test_a_filter_that_nobody_can_mean_is_told_in_a_sentence(filter, client, dat
 def test_a_page_says_beside_the_field_what_is_wrong_and_keeps_what_was_typed(
     path, said, client, database
 ):
-    bury(database, wrong())
+    store_dead_letter(database, wrong())
     create_waiting_command(database)
     answer = client.get(path, headers={"accept": "text/html"})
     assert answer.status_code == 422
@@ -333,7 +333,7 @@ def test_a_page_says_beside_the_field_what_is_wrong_and_keeps_what_was_typed(
 
 
 def test_a_wrong_filter_chooses_nothing_to_replay_or_export(client, database):
-    bury(database, wrong())
+    store_dead_letter(database, wrong())
     for path in ("/letters/chosen", "/letters/export"):
         answer = client.get(f"{path}?since=soon", headers={"accept": "text/html"})
         assert answer.status_code == 422
@@ -342,14 +342,14 @@ def test_a_wrong_filter_chooses_nothing_to_replay_or_export(client, database):
 
 @pytest.mark.parametrize("filter", ["kind=invalid", "type=thing.UpdateValue", "since=1h", "id={}"])
 def test_the_filter_is_the_address(filter, client, database):
-    letter = bury(database, wrong())
+    letter = store_dead_letter(database, wrong())
     assert client.get(f"/letters?{filter.format(letter)}").json()["count"] == 1
     assert client.get("/letters?kind=failed").json()["count"] == 0
 
 
 def test_a_filter_that_is_set_can_be_seen_and_taken_away(client, database):
-    bury(database, wrong())
-    bury(database, b"{")
+    store_dead_letter(database, wrong())
+    store_dead_letter(database, b"{")
     path = "/groups?kind=invalid&since=1h&type=thing.Gone"
     page = client.get(path, headers={"accept": "text/html"}).text
     assert "0 of 2 causes" in page
@@ -366,7 +366,7 @@ def test_an_aggregate_is_shown_with_all_that_happened_to_it(client, database):
     thing = create()
     thing_id = thing["thing_id"]
     BatchProcessor(component(database)).apply([read(CREATE, thing)])
-    letter = bury(database, wrong(thing_id=thing_id))
+    letter = store_dead_letter(database, wrong(thing_id=thing_id))
     waiting = update(UUID(thing_id))
     BatchProcessor(component(database, fail)).apply([read(UPDATE, waiting)])
     found = client.get(f"/aggregate?id={thing_id}").json()
@@ -409,7 +409,7 @@ def test_a_form_is_checked_field_by_field_and_becomes_programs(client, database)
 
 
 def test_nothing_in_json_is_as_if_nobody_had_said_it(client, database):
-    bury(database, wrong())
+    store_dead_letter(database, wrong())
     (group,) = client.get("/groups").json()["groups"]
     place = f"/groups/{group['id']}"
     assert client.post(place, json={"note": "known", "on_hold": True}).is_success
@@ -428,7 +428,7 @@ def test_what_waits_comes_in_pages(client, database, monkeypatch):
 
 
 def test_texts_that_were_searched_for_are_for_who_may_see_bodies(database):
-    World(database).failed(1)
+    ReplayScenario(database).failed(1)
     with console(database) as client:
         begun = client.post("/letters/replay", data={"text": "a bug", "count": 1}).json()
         page = f"/operations/{begun['operation']}"
@@ -462,7 +462,7 @@ def test_no_number_is_too_large_for_a_sentence(place, client):
 
 def test_a_reader_sees_no_word_of_a_sender_s_as_the_class_of_an_error(database):
     account = "DE89370400440532013000"
-    letter = bury(database, wrong(value="x", **{account: 1}))
+    letter = store_dead_letter(database, wrong(value="x", **{account: 1}))
     with console(database, REPLAYER) as client:
         head = {"authorization": f"Bearer {REPLAYER.secret}"}
         for path in ("/letters", f"/letters/{letter}", "/groups"):
@@ -471,9 +471,12 @@ def test_a_reader_sees_no_word_of_a_sender_s_as_the_class_of_an_error(database):
 
 def test_a_reader_sees_of_a_letter_what_its_page_names(database, monkeypatch):
     """A field that a later release adds is hidden until somebody decides about it."""
-    letter = bury(database, wrong())
+    letter = store_dead_letter(database, wrong())
     more = {"novel": "said by a sender"}
-    monkeypatch.setattr("worker.console.redaction.content", lambda letter: content(letter) | more)
+    monkeypatch.setattr(
+        "worker.console.redaction.describe_dead_letter",
+        lambda letter: describe_dead_letter(letter) | more,
+    )
     with console(database, REPLAYER) as client:
         head = {"authorization": f"Bearer {REPLAYER.secret}"}
         for path in ("/letters", f"/letters/{letter}"):
@@ -502,7 +505,7 @@ def test_who_may_not_purge_cancels_nothing_by_a_command(database):
 
 
 def test_the_audit_names_the_first_of_many_letters(client, database):
-    (letter,) = World(database).failed(1)
+    (letter,) = ReplayScenario(database).failed(1)
     begun = {"id": [letter, *range(10_000, 11_900)], "count": 1, "up_to": letter}
     assert client.post("/letters/purge", data=begun).json() == {"purged": 1}
     (entry,) = rows(database, audit)

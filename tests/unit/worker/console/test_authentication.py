@@ -14,11 +14,19 @@ from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
 from tests.support.component import settings
-from tests.support.console import PORT, TestClient, bury, console, console_of, serving, wrong
+from tests.support.console import (
+    PORT,
+    TestClient,
+    console,
+    console_of,
+    serving,
+    store_dead_letter,
+    wrong,
+)
 from tests.support.project import ROOT
 from worker.console import authentication
 from worker.console.authentication import Authenticator
-from worker.console.live_events import Listener, Live
+from worker.console.live_events import EventListener, LiveEventFeed
 from worker.console.pages import events as events_pages
 from worker.console.roles import ALL_ROLES
 from worker.console.server import TRUSTED_PROXIES_VARIABLE, warn_about_insecure_settings
@@ -180,7 +188,7 @@ def test_the_log_names_who_comes_and_goes_and_what_is_refused(client):
 
 def test_the_log_names_whose_bodies_were_read_and_by_whom(client, sqlite):
     aggregate = "6f1c2d3e-0000-4000-8000-000000000001"
-    letter = bury(sqlite, wrong(value={"secret": "s3cr3t"}))
+    letter = store_dead_letter(sqlite, wrong(value={"secret": "s3cr3t"}))
     pages = ["/letters", f"/letters/{letter}", "/letters/export", f"/aggregate?id={aggregate}"]
     with capture_logs() as logs:
         for page in pages:
@@ -210,15 +218,20 @@ def test_events_end_with_the_session_that_listens(sqlite: Database):
 
 def test_what_events_show_follows_the_roles_as_they_are_now():
     roles: list[Any] = [ALL_ROLES, frozenset({"read"}), frozenset({"send"})]
-    listener = Listener()
+    listener = EventListener()
 
     def ask() -> Token | None:
-        listener.trouble = "so that each look has news"
+        listener.broker_error = "so that each look has news"
         return Token("ann", roles.pop(0))
 
     async def seen() -> int:
         return len(
-            [news async for news in events_pages._generate_updates(Live(settings()), listener, ask)]
+            [
+                news
+                async for news in events_pages._generate_updates(
+                    LiveEventFeed(settings()), listener, ask
+                )
+            ]
         )
 
     assert asyncio.run(seen()) == 2
@@ -286,7 +299,7 @@ def test_the_start_warns_of_whoever_else_can_come(told, warning):
 
 @pytest.mark.parametrize("in_dev", [True, False])
 def test_only_under_dev_a_login_outlasts_the_console(monkeypatch, in_dev):
-    monkeypatch.setattr("worker.console.authentication.IN_DEV", in_dev)
+    monkeypatch.setattr("worker.console.authentication.IS_STARTED_BY_DEV", in_dev)
     session = Authenticator(ConsoleSettings(tokens=(ANN,))).start_session(ANN.secret)
     assert Authenticator(ConsoleSettings(tokens=(ANN, BOB))).user_for_session(session) == (
         ANN if in_dev else None

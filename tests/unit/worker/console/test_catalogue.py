@@ -8,13 +8,13 @@ from persistence.engine.database import Database
 from tests.support.console import TestClient, console
 from tests.support.messages import CREATE
 from worker.console.roles import CATALOGUE, READ
-from worker.console.routes import PAGES
+from worker.console.routes import ROUTES
 from worker.console.tokens import Token
 
 SHOP = Token("shop", frozenset({CATALOGUE}), "token-of-the-shop-0123")
 BEARER = {"authorization": f"Bearer {SHOP.secret}"}
 PLACES = ("/catalogue", "/catalogue.json")
-OTHERS = sorted({p.path for p in PAGES if p.method == "GET" and p.roles[:1] == (READ,)})
+OTHERS = sorted({p.path for p in ROUTES if p.method == "GET" and p.roles[:1] == (READ,)})
 PAGE = {"accept": "text/html"}
 
 

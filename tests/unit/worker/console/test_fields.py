@@ -2,7 +2,7 @@
 
 import pytest
 
-from worker.console.schema_forms import content_of, fields_of
+from worker.console.schema_forms import body_from_form, form_fields_for_schema
 
 SCHEMA = {
     "properties": {
@@ -19,7 +19,9 @@ SCHEMA = {
 
 
 def test_each_property_but_the_id_has_a_field_of_its_kind() -> None:
-    kinds = {field["name"]: (field["kind"], field["choices"]) for field in fields_of(SCHEMA)}
+    kinds = {
+        field["name"]: (field["kind"], field["choices"]) for field in form_fields_for_schema(SCHEMA)
+    }
     assert kinds == {
         "name": ("text", []),
         "size": ("text", []),
@@ -31,7 +33,7 @@ def test_each_property_but_the_id_has_a_field_of_its_kind() -> None:
 
 
 def test_a_field_says_what_it_is_for() -> None:
-    name, size, *_ = fields_of(SCHEMA)
+    name, size, *_ = form_fields_for_schema(SCHEMA)
     told = name["example"], name["about"], name["is_required"]
     assert told == ("chair", "What it is called.", True)
     assert (size["example"], size["is_required"]) == ("3", False)
@@ -52,8 +54,8 @@ def test_a_field_says_what_it_is_for() -> None:
     ],
 )
 def test_what_is_filled_in_becomes_the_value_that_the_schema_means(name, text, value) -> None:
-    assert content_of(SCHEMA, {f"field.{name}": text, "check": "1"}) == {name: value}
+    assert body_from_form(SCHEMA, {f"field.{name}": text, "check": "1"}) == {name: value}
 
 
 def test_what_is_left_empty_is_left_out_and_so_is_what_no_schema_names() -> None:
-    assert content_of(SCHEMA, {"field.name": "", "field.other": "x"}) == {}
+    assert body_from_form(SCHEMA, {"field.name": "", "field.other": "x"}) == {}

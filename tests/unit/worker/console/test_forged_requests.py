@@ -12,7 +12,7 @@ from persistence.operations.audit import audit
 from persistence.operations.replays import operations
 from persistence.tables import dead_letter_groups, dead_letters
 from tests.support.component import rows
-from tests.support.console import HOST, ORIGIN, PORT, TestClient, bury, console, wrong
+from tests.support.console import HOST, ORIGIN, PORT, TestClient, console, store_dead_letter, wrong
 from tests.support.waiting import wait_for
 from worker.console.roles import ALL_ROLES
 from worker.console.tokens import Token
@@ -181,7 +181,7 @@ FORGED = {
 
 @pytest.fixture
 def client(sqlite: Database) -> Iterator[TestClient]:
-    bury(sqlite, wrong(value={"secret": SECRET}))
+    store_dead_letter(sqlite, wrong(value={"secret": SECRET}))
     with console(sqlite, *TOKENS) as client:
         yield client
 
@@ -221,7 +221,7 @@ def test_each_page_is_shown_to_who_may_read_without_what_senders_have_written(cl
 
 
 def test_the_overview_names_causes_without_what_senders_have_written(client, sqlite):
-    bury(sqlite, wrong(**{SECRET: 1}))  # the reason names the field
+    store_dead_letter(sqlite, wrong(**{SECRET: 1}))  # the reason names the field
     told = {}
     with client:  # its samples are taken while it is served
         for token in TOKENS[1:3]:
@@ -270,7 +270,7 @@ def test_a_program_with_a_token_needs_no_origin_and_the_audit_names_the_token(cl
 
 
 def test_on_this_machine_alone_no_token_is_needed_but_an_origin_for_acting(sqlite):
-    letter = bury(sqlite, wrong())
+    letter = store_dead_letter(sqlite, wrong())
     with console(sqlite) as client:
         assert client.get("/letters").json()["count"] == 1
         del client.headers["origin"]
@@ -279,8 +279,8 @@ def test_on_this_machine_alone_no_token_is_needed_but_an_origin_for_acting(sqlit
 
 def test_markup_and_escape_sequences_of_a_sender_are_text(sqlite):
     evil = "<script>alert(1)</script>\x1b[2J\u202e\"'><img src=x onerror=alert(1)>"
-    bury(sqlite, wrong(**{evil: 1, "value": evil}))
-    bury(sqlite, wrong(), type=evil)
+    store_dead_letter(sqlite, wrong(**{evil: 1, "value": evil}))
+    store_dead_letter(sqlite, wrong(), type=evil)
     with console(sqlite) as client:
         for path in ("/groups", "/letters", "/letters/1", "/letters/2", "/letters/chosen"):
             page = client.get(path, headers={"accept": "text/html"}).text

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 import pytest
 
 from persistence.engine.database import Database
-from tests.support.console import TestClient, bury, console, wrong
+from tests.support.console import TestClient, console, store_dead_letter, wrong
 from tests.support.messages import CREATE
 from worker.console.request import MAX_REQUEST_FIELDS
 
@@ -51,7 +51,7 @@ SENT = {
 
 @pytest.fixture
 def client(sqlite: Database) -> Iterator[TestClient]:
-    bury(sqlite, wrong())
+    store_dead_letter(sqlite, wrong())
     with console(sqlite) as client:
         yield client
 

@@ -8,11 +8,11 @@ from uuid import UUID
 import pytest
 
 from persistence.engine.database import Database
-from persistence.operations.groups import Groups
-from persistence.operations.processes import say
+from persistence.operations.groups import DeadLetterGroups
+from persistence.operations.processes import store_status_report
 from persistence.relay import RelaySession
 from tests.support.component import component, settings
-from tests.support.console import bury, console, wrong
+from tests.support.console import console, store_dead_letter, wrong
 from tests.support.messages import CREATE, create, read
 from tests.support.processes import SIGN
 from tests.support.waiting import wait_for
@@ -20,7 +20,7 @@ from worker.console import sampling
 from worker.console.tokens import Token
 from worker.consumer.batch import BatchProcessor
 from worker.doctor.report import Report
-from worker.operations.waiting import cancel
+from worker.operations.waiting import cancel_waiting_command
 
 READER = Token("reader", frozenset({"read"}), "token-of-reader-0123456789")
 Verdict = Callable[..., tuple[str, str]]
@@ -61,7 +61,9 @@ def test_who_works_and_who_stands_by_is_shown(at_work, sqlite, monkeypatch):
 
     monkeypatch.setattr(sampling.Sampler, "_measure_broker", look)
     for number, is_active in enumerate([True, False]):
-        say(sqlite, "tests", replace(SIGN, id=UUID(int=number), is_active=is_active))
+        store_status_report(
+            sqlite, "tests", replace(SIGN, id=UUID(int=number), is_active=is_active)
+        )
     with console(sqlite) as client, client:
         wait_for(lambda: client.get("/").json()["now"], "a look")
         page = client.get("/", headers={"accept": "text/html"}).text
@@ -70,8 +72,8 @@ def test_who_works_and_who_stands_by_is_shown(at_work, sqlite, monkeypatch):
 
 
 def test_new_dead_letters_are_red_and_lead_to_their_cause(at_work, sqlite, verdict: Verdict):
-    bury(sqlite, wrong())
-    (group,) = Groups(sqlite, "tests").largest(1)
+    store_dead_letter(sqlite, wrong())
+    (group,) = DeadLetterGroups(sqlite, "tests").largest(1)
     colour, sentence = verdict()
     assert colour == "bad"
     assert f'<a href="/groups/{group.id}">Dead letters of one cause: 1 invalid' in sentence
@@ -80,7 +82,7 @@ def test_new_dead_letters_are_red_and_lead_to_their_cause(at_work, sqlite, verdi
     assert colour == "bad"
     assert "Dead letters of one cause: 1 invalid" in sentence
     assert "Not a valid string" not in sentence
-    Groups(sqlite, "tests").say(group.id, on_hold=True)
+    DeadLetterGroups(sqlite, "tests").say(group.id, on_hold=True)
     assert verdict()[0] == "good"
 
 
@@ -108,7 +110,7 @@ def test_what_hits_more_commands_comes_first(at_work, sqlite, verdict, invalid, 
 
     BatchProcessor(component(sqlite, fail)).apply([read(CREATE, create()) for _ in range(failing)])
     for _ in range(invalid):
-        bury(sqlite, wrong())
+        store_dead_letter(sqlite, wrong())
     assert first in verdict()[1]
 
 
@@ -126,7 +128,7 @@ def test_what_somebody_has_cancelled_is_no_cause_to_mend(at_work, sqlite, verdic
     body = create()
     own = component(sqlite, fail)
     BatchProcessor(own).apply([read(CREATE, body)])
-    assert cancel(own, UUID(body["command_id"]))
+    assert cancel_waiting_command(own, UUID(body["command_id"]))
     assert verdict()[0] == "good"
 
 

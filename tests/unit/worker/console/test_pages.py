@@ -11,13 +11,13 @@ import pytest
 from persistence.engine.database import Database
 from persistence.operations.audit import audit
 from tests.support.component import rows
-from tests.support.console import TestClient, bury, console, wrong
+from tests.support.console import TestClient, console, store_dead_letter, wrong
 from tests.support.console_data import create_waiting_command
 from tests.support.messages import CREATE, update
 from tests.support.project import ROOT
-from tests.support.replay_scenario import World
+from tests.support.replay_scenario import ReplayScenario
 from worker.console.roles import ALL_ROLES, BODIES
-from worker.console.routes import PAGES, ConsoleRoute
+from worker.console.routes import ROUTES, ConsoleRoute
 from worker.console.tokens import Token
 
 IDS = {"{id:int}": "1", "{id}": "x"}
@@ -38,7 +38,7 @@ ACTIONS = {
     "/waiting/cancel": "waiting cancel",
     "/send": "send",
 }
-CASES = [pytest.param(page, id=f"{page.method} {page.path}") for page in PAGES]
+CASES = [pytest.param(page, id=f"{page.method} {page.path}") for page in ROUTES]
 
 
 @pytest.fixture
@@ -47,7 +47,7 @@ def client(sqlite: Database) -> Iterator[TestClient]:
         Token("all", ALL_ROLES, secret_of(ALL_ROLES)),
         Token("none", frozenset(), secret_of(())),
     ]
-    for roles in {needed(page, name) for page in PAGES for name in ("", *page.search_fields)}:
+    for roles in {needed(page, name) for page in ROUTES for name in ("", *page.search_fields)}:
         tokens.append(Token("exactly", frozenset(roles), secret_of(roles)))
         tokens += [
             Token("lacks", ALL_ROLES - {role}, secret_of(ALL_ROLES - {role})) for role in roles
@@ -92,8 +92,8 @@ def test_the_documentation_has_each_page_with_its_roles_and_its_action():
     text = (ROOT / "docs" / "console.md").read_text()
     lines = text.partition("| Request | Roles |")[2].partition("\n\n")[0].splitlines()[2:]
     told = {tuple(cell.strip() for cell in line.split("|")[1:4]) for line in lines}
-    assert told == {(f"`{name(page)}`", roles(page), action(page)) for page in PAGES}
-    assert len(lines) == len(PAGES)
+    assert told == {(f"`{name(page)}`", roles(page), action(page)) for page in ROUTES}
+    assert len(lines) == len(ROUTES)
 
 
 def test_what_people_do_names_the_same_actions():
@@ -103,7 +103,7 @@ def test_what_people_do_names_the_same_actions():
     ids = {"/groups/ID": "/groups/GROUP"}
     named = {
         (f"`{' '.join(ids.get(word, word) for word in name(page).split())}`", action(page))
-        for page in PAGES
+        for page in ROUTES
         if action(page) != NONE
     }
     assert told == named | {(NONE, "`dead import`")}
@@ -126,9 +126,9 @@ def action(page: ConsoleRoute) -> str:
 
 
 def test_each_action_leaves_the_row_that_the_table_tells(sqlite: Database):
-    world = World(sqlite)
+    world = ReplayScenario(sqlite)
     first, second, third = world.failed(3)
-    last = bury(sqlite, wrong())
+    last = store_dead_letter(sqlite, wrong())
     waiting = create_waiting_command(sqlite)
     corrected = json.dumps(update(uuid4(), "x"))
     with console(sqlite) as client:

@@ -12,7 +12,7 @@ from persistence.engine.database import Database
 from persistence.messages.inbox import inbox
 from persistence.tables import dead_letters
 from tests.support.component import component, settings
-from tests.support.console import bury, console, console_of, serving, wrong
+from tests.support.console import console, console_of, serving, store_dead_letter, wrong
 from tests.support.messages import CREATE, create, read
 from worker.console.plots import svg_path
 from worker.console.sampling import SAMPLES_PER_DAY_PLOT_POINT, Sample, Sampler
@@ -24,7 +24,7 @@ def test_a_sample_tells_what_ended_what_was_given_up_and_what_is_away(database: 
     sampler = Sampler(settings(url))
     sampler.take_sample()
     BatchProcessor(component(database)).apply([read(CREATE, create()) for _ in range(3)])
-    bury(database, wrong())
+    store_dead_letter(database, wrong())
     sampler.take_sample()
     last = sampler.latest
     sampler._database.dispose()
@@ -57,7 +57,7 @@ def test_a_sample_tells_how_long_the_oldest_command_waits(database: Database):
 
 
 def test_the_plots_begin_with_what_the_tables_know_of_the_past(database: Database):
-    bury(database, wrong())
+    store_dead_letter(database, wrong())
     BatchProcessor(component(database)).apply([read(CREATE, create()) for _ in range(3)])
     now = database.now()
     with database.engine.begin() as connection:
@@ -100,7 +100,7 @@ def test_a_plot_has_a_gap_where_nothing_was_seen():
 
 
 def test_a_sparkline_shows_each_hour_in_which_a_letter_died(sqlite: Database):
-    bury(sqlite, wrong())
+    store_dead_letter(sqlite, wrong())
     with console(sqlite) as client:
         page = client.get("/groups", headers={"accept": "text/html"}).text
     assert page.count("<rect") == 1
@@ -110,7 +110,7 @@ def test_a_sparkline_shows_each_hour_in_which_a_letter_died(sqlite: Database):
 def test_live_events_begin_with_those_that_are_still_kept(sqlite: Database):
     thing = create()
     BatchProcessor(component(sqlite)).apply([read(CREATE, body) for body in (create(), thing)])
-    bury(sqlite, wrong())
+    store_dead_letter(sqlite, wrong())
     heard = {}
     with serving(console_of(settings(sqlite.url.render_as_string(hide_password=False)))) as address:
         for filter in ("", f"?aggregate={thing['thing_id']}"):

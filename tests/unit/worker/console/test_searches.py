@@ -13,7 +13,7 @@ from sqlalchemy import text
 
 from persistence.engine.database import Database
 from tests.support.component import settings
-from tests.support.console import bury, console, console_of, serving, wrong
+from tests.support.console import console, console_of, serving, store_dead_letter, wrong
 from tests.support.waiting import wait_for
 from worker.console.application import MAX_PENDING_SEARCHES, run_slow_handler
 from worker.console.errors import RequestError
@@ -42,7 +42,7 @@ def test_other_pages_are_answered_while_searches_wait(postgresql: Database, monk
     monkeypatch.setattr(
         "worker.console.state.PAGE_QUERY_TIMEOUT_SECONDS", 120.0
     )  # a third of it for a lock
-    bury(postgresql, wrong())
+    store_dead_letter(postgresql, wrong())
     url = postgresql.url.render_as_string(hide_password=False)
     state = console_of(settings(url, amqp_url="amqp://127.0.0.1:1/?heartbeat=240"))
     with serving(state) as address, ThreadPoolExecutor(3) as others:

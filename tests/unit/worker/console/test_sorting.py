@@ -7,7 +7,7 @@ import pytest
 
 from persistence.engine.database import Database
 from tests.support.component import component
-from tests.support.console import TestClient, bury, console, wrong
+from tests.support.console import TestClient, console, store_dead_letter, wrong
 from tests.support.console_data import create_waiting_command
 from tests.support.messages import CREATE, UPDATE, read
 from worker.consumer.batch import BatchProcessor
@@ -23,7 +23,7 @@ def client(sqlite: Database) -> Iterator[TestClient]:
 
 def test_causes_are_sorted_by_what_the_heading_says(client, sqlite):
     for body in (b"{", b"{", wrong()):
-        bury(sqlite, body)
+        store_dead_letter(sqlite, body)
     kinds = {
         sort: [one["kind"] for one in client.get(f"/groups?sort={sort}").json()["groups"]]
         for sort in ("", "count", "-count", "kind", "-last_at")
@@ -38,7 +38,7 @@ def test_causes_are_sorted_by_what_the_heading_says(client, sqlite):
 
 
 def test_a_heading_turns_the_order_round_and_keeps_the_filter(client, sqlite):
-    bury(sqlite, wrong())
+    store_dead_letter(sqlite, wrong())
     page = client.get("/groups?kind=invalid&sort=-count", headers=HTML).text
     heading = 'aria-sort="descending"><a href="?kind=invalid&amp;sort=count">Letters</a>'
     assert heading in page
@@ -74,7 +74,7 @@ def test_a_page_says_so_if_only_its_own_rows_are_sorted(client, sqlite):
 
 def test_what_has_no_value_comes_last(client, sqlite):
     for type in (None, UPDATE, None):
-        bury(sqlite, b"{", type)
+        store_dead_letter(sqlite, b"{", type)
     letters = client.get("/letters?sort=type").json()["letters"]
     assert [letter["type"] for letter in letters] == [UPDATE, None, None]
 

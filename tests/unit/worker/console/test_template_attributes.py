@@ -9,28 +9,28 @@ import pytest
 
 from persistence.messages.dead_letters import DeadLetterView
 from persistence.operations.audit import AuditEntry
-from persistence.operations.groups import Group
-from persistence.operations.lock_waits import LockedLine
-from persistence.operations.processes import Process, Span
+from persistence.operations.groups import DeadLetterGroup
+from persistence.operations.lock_waits import BlockedWaitList
+from persistence.operations.processes import ConditionPeriod, ProcessStatus
 from persistence.operations.replays import Operation
-from persistence.operations.waiting import WaitingCause, WaitingRow
-from persistence.operations.work_status import Work
+from persistence.operations.waiting import WaitingCause, WaitingCommand
+from persistence.operations.work_status import WorkStatus
 from worker.console.templating import TEMPLATES
 from worker.operations.handover import Incident
 
 ATTRIBUTES_BY_CLASS = {
     AuditEntry: "id action parameters actor os_user at",
     DeadLetterView: "id",
-    Group: "id count kind type reason first_at last_at trend on_hold hold owner note",
+    DeadLetterGroup: "id count kind type reason first_at last_at trend on_hold hold owner note",
     Incident: "kind page what reason at",
-    LockedLine: "aggregate_id commands since",
+    BlockedWaitList: "aggregate_id commands since",
     Operation: "id state selection reason actor began_at asked sent applied rejected failed_again"
     " waiting skipped cancelled",
-    Process: "name role state is_active held trouble",
-    Span: "what",
+    ProcessStatus: "name role state is_active held trouble",
+    ConditionPeriod: "what",
     WaitingCause: "id commands type error reason since",
-    WaitingRow: "id error reason attempt since due_at",
-    Work: "outbox oldest_event retries overdue dead_letters alerting new_letters"
+    WaitingCommand: "id error reason attempt since due_at",
+    WorkStatus: "outbox oldest_event retries overdue dead_letters alerting new_letters"
     " newest_dead_letter failing locked processes",
 }
 

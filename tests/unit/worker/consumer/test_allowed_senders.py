@@ -8,22 +8,22 @@ import pytest
 
 from domain.messages import Command
 from persistence.engine.database import Database
-from persistence.engine.errors import Refused
+from persistence.engine.errors import StatementRefused
 from persistence.messages.dead_letters import dead_letters
 from persistence.messages.inbox import inbox
 from persistence.messages.outbox import outbox
 from persistence.messages.retries import retries
-from persistence.operations.letters import DeadLetterViews
-from persistence.operations.selection import EVERY
+from persistence.operations.letters import DeadLetterReader
+from persistence.operations.selection import ALL_DEAD_LETTERS
 from tests.sample.thing_table import things
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.dead_letters import letter
+from worker.consumer.dead_letters import build_dead_letter
 from worker.consumer.decisions import wait_after_error
-from worker.consumer.decoding import Decoded
-from worker.operations.replaying import replay_one
+from worker.consumer.decoding import DecodedMessage
+from worker.operations.replaying import replay_dead_letter
 from worker.permissions import allowed_senders
 from worker.runtime.exceptions import NotReplayable
 
@@ -44,7 +44,7 @@ class World:
         if self.bug:
             raise RuntimeError("a bug")
 
-    def next_attempt(self) -> Decoded:
+    def next_attempt(self) -> DecodedMessage:
         """Return the waiting command as relays of older releases leave it: they drop its user."""
         make_due(self.database)
         (received,) = read_due(self.database)
@@ -183,18 +183,18 @@ def test_a_sender_does_not_say_which_letter_is_replayed_first(world):
     headers = {"retry-origin": "2000-01-01T00:00:00+00:00 1"}
     for each in ({}, headers):
         world.processor.apply([read(CREATE, b"{", user_id="shop", headers=each)])
-    letters = DeadLetterViews(world.database, "tests")
-    assert letters.in_order(EVERY) == [letter["id"] for letter in world.letters()]
+    letters = DeadLetterReader(world.database, "tests")
+    assert letters.in_order(ALL_DEAD_LETTERS) == [letter["id"] for letter in world.letters()]
 
 
 # Cancellations
 
 
-def later(type: str, body: dict[str, Any], user: str | None) -> Decoded:
+def later(type: str, body: dict[str, Any], user: str | None) -> DecodedMessage:
     return read(type, body, user_id=user, headers={"x-delay": 90_000})
 
 
-def cancel(command: Decoded, **more: Any) -> dict[str, str]:
+def cancel(command: DecodedMessage, **more: Any) -> dict[str, str]:
     return {"command_id": str(uuid4()), "cancels": str(command.command_id), **more}
 
 
@@ -240,7 +240,7 @@ def test_without_rules_everybody_cancels_a_cancellation(database):
 def test_it_is_refused_also_where_it_could_not_be_tried(world, way):
     command = read(CREATE, create(), user_id="stranger")
     wait = wait_after_error("no", world.database.now())
-    arguments = {"fail_attempt": [Refused("no")], "defer": [wait], "fail": []}[way]
+    arguments = {"fail_attempt": [StatementRefused("no")], "defer": [wait], "fail": []}[way]
     assert getattr(world.processor, way)([command], *arguments) == {"dead": 1}
     assert [letter["kind"] for letter in world.letters()] == ["not-allowed"]
     assert rows(world.database, retries) == []
@@ -257,7 +257,7 @@ def test_a_type_without_a_rule_is_everybody_s(database):
 def test_a_replay_does_not_make_it_allowed(world):
     world.processor.apply([read(CREATE, create(), user_id="stranger")])
     with pytest.raises(NotReplayable, match="The user 'stranger' may not send"):
-        replay_one(world.component, world.letters()[0]["id"], "ann")
+        replay_dead_letter(world.component, world.letters()[0]["id"], "ann")
     assert rows(world.database, inbox) == []
 
 
@@ -285,7 +285,7 @@ def test_a_replay_asks_who_may_send_it_by_now(database, kind, user):
     ruled = component(database, allowed_senders=RULES)
     for corrected in (None, json.dumps(create()).encode()):
         with pytest.raises(NotReplayable, match="ALLOWED_SENDERS"):
-            replay_one(ruled, letter["id"], "ann", corrected)
+            replay_dead_letter(ruled, letter["id"], "ann", corrected)
     assert rows(database, retries) == []
 
 
@@ -296,23 +296,25 @@ def test_a_refused_cancellation_is_not_replayed(world):
     some = component(world.database, allowed_senders=rules)
     BatchProcessor(some).apply([waiting, read(CANCEL, cancel(waiting), user_id="office")])
     with pytest.raises(NotReplayable, match="waiting cancel"):
-        replay_one(some, world.letters()[0]["id"], "ann")
+        replay_dead_letter(some, world.letters()[0]["id"], "ann")
 
 
 def test_a_replay_begins_no_snapshot_for_who_may_not_have_one(world):
     """An older release did not know the command, and has kept it."""
     wish = read("SendSnapshot", {"command_id": str(uuid4())}, user_id="stranger", reply_to="r")
     with world.component.unit_of_work() as unit:
-        unit.dead_letters.add(letter(wish, "unknown-type", "There is no command 'SendSnapshot'."))
+        unit.dead_letters.add(
+            build_dead_letter(wish, "unknown-type", "There is no command 'SendSnapshot'.")
+        )
         unit.commit()
     with pytest.raises(NotReplayable, match="ALLOWED_SENDERS"):
-        replay_one(world.component, world.letters()[0]["id"], "ann")
+        replay_dead_letter(world.component, world.letters()[0]["id"], "ann")
 
 
 def test_it_can_be_replayed_once_its_sender_may_send_it(world):
     world.processor.apply([read(CREATE, create(), user_id="new")])
     changed = component(world.database, allowed_senders=allowed_senders("thing.Create=new"))
-    replay_one(changed, world.letters()[0]["id"], "ann")
+    replay_dead_letter(changed, world.letters()[0]["id"], "ann")
     assert BatchProcessor(changed).apply([world.next_attempt()]) == {"applied": 1}
 
 
@@ -321,6 +323,6 @@ def test_what_was_allowed_and_failed_can_be_replayed_although_a_retry_names_no_u
     world.processor.apply([read(CREATE, create(), user_id="shop")])
     for _ in range(2):
         world.processor.apply([world.next_attempt()])
-    replay_one(world.component, world.letters()[0]["id"], "ann")
+    replay_dead_letter(world.component, world.letters()[0]["id"], "ann")
     world.bug = False
     assert world.processor.apply([world.next_attempt()]) == {"applied": 1}

@@ -8,14 +8,14 @@ from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
 from persistence.messages.outbox import outbox
+from tests.support.batch_harness import BatchHarness
 from tests.support.component import rows
 from tests.support.messages import CREATE, UPDATE, create, message, read, update
-from tests.support.settling import World
 
 
 @pytest.fixture
-def world(sqlite: Database) -> World:
-    return World(sqlite)
+def world(sqlite: Database) -> BatchHarness:
+    return BatchHarness(sqlite)
 
 
 def test_a_command_is_applied(world):

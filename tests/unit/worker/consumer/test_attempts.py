@@ -10,21 +10,21 @@ import pytest
 from domain.exceptions import DomainError
 from domain.messages import Command
 from persistence.engine.database import Database
-from persistence.engine.errors import StorageUnavailable
+from persistence.engine.errors import DatabaseUnavailable
 from persistence.messages.dead_letters import dead_letters
-from persistence.tables import NEVER, retries
+from persistence.tables import NEVER_DUE, retries
 from persistence.unit_of_work import UnitOfWork
 from tests.sample.thing_table import things
+from tests.support.batch_harness import BatchHarness, Bug, NotToday, failing, unwritable, waiting
 from tests.support.component import rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
-from tests.support.settling import Bug, NotToday, World, failing, unwritable, waiting
-from worker.amqp.wire import HISTORY_HEADER
-from worker.consumer.decoding import Decoded
+from worker.amqp.wire import RETRY_HISTORY_HEADER
+from worker.consumer.decoding import DecodedMessage
 
 
 @pytest.fixture
-def world(sqlite: Database) -> World:
-    return World(sqlite)
+def world(sqlite: Database) -> BatchHarness:
+    return BatchHarness(sqlite)
 
 
 @pytest.mark.parametrize(
@@ -131,9 +131,9 @@ def test_an_exception_that_cannot_say_what_it_is_is_a_bug_too(world, says):
     assert world.apply(read(CREATE, create())) == {"failed": 1}
 
 
-def unbuilt(error: Exception) -> Decoded:
+def unbuilt(error: Exception) -> DecodedMessage:
     """Return a command that its own class would not build."""
-    return read(CREATE, create())._replace(command=None, fault=error)
+    return read(CREATE, create())._replace(command=None, error=error)
 
 
 def test_a_refusal_by_the_class_of_the_command_is_a_rejection(world):
@@ -154,11 +154,11 @@ def test_a_bug_in_the_class_of_the_command_is_tried_again(world):
 
 def test_a_storage_that_is_away_is_no_fault_of_the_command(world):
     def sabotage(command: Command) -> None:
-        raise StorageUnavailable("gone")
+        raise DatabaseUnavailable("gone")
 
     received = read(CREATE, create())
     world.sabotage(sabotage)
-    with pytest.raises(StorageUnavailable):
+    with pytest.raises(DatabaseUnavailable):
         world.apply(received)
     assert world.known(received) is None
 
@@ -183,7 +183,7 @@ def test_retries_do_not_all_come_at_once(world):
     world.sabotage(failing("bug"))
     world.apply(*(read(UPDATE, update(thing_id, "bug")) for thing_id in thing_ids))
     due = [row["due_at"] for row in rows(world.database, retries)]
-    assert NEVER not in due
+    assert NEVER_DUE not in due
     assert max(due) - min(due) > timedelta(milliseconds=100)
 
 
@@ -219,7 +219,7 @@ def test_attempts_are_counted(world):
 
 def test_the_row_stays_until_its_attempt_has_ended(world):
     waiting(world)
-    with patch.object(UnitOfWork, "write", unwritable), pytest.raises(StorageUnavailable):
+    with patch.object(UnitOfWork, "write", unwritable), pytest.raises(DatabaseUnavailable):
         world.apply(world.next_attempt())
     assert world.apply(world.next_attempt()) == {"applied": 1}
     assert rows(world.database, retries) == []
@@ -261,7 +261,7 @@ def test_the_history_of_a_retry_has_the_first_and_the_last_few_attempts(world):
     for _ in range(15):
         world.apply(received)
         received = world.next_attempt()
-        history = received.message.headers[HISTORY_HEADER].split()
+        history = received.message.headers[RETRY_HISTORY_HEADER].split()
         lengths.append(len(history))
         first.add(history[0])
     assert lengths == [*range(1, 11), *[10] * 5]

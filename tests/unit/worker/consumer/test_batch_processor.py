@@ -14,7 +14,7 @@ from tests.support.retrying import make_due, read_due
 from worker.consumer import batch as module
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.decisions import wait_after_error
-from worker.consumer.decoding import Decoded, Decoder
+from worker.consumer.decoding import DecodedMessage, Decoder
 from worker.consumer.locks import LockPolicy
 from worker.runtime.exceptions import BrokerUnavailable
 
@@ -45,7 +45,7 @@ def processor(database: Database, clock: Clock) -> BatchProcessor:
     return BatchProcessor(component(database, clock.tick))
 
 
-def commands(count: int) -> Sequence[Decoded]:
+def commands(count: int) -> Sequence[DecodedMessage]:
     reader = Decoder(codec(), 10_000)
     messages = [message(CREATE, create(uuid4())) for _ in range(count)]
     return [reader.decode(one) for one in messages]

@@ -10,28 +10,28 @@ from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
 from persistence.engine.errors import (
-    Conflict,
+    DatabaseUnavailable,
     PersistenceError,
-    StorageUnavailable,
-    Unsuitable,
+    TransactionConflict,
+    UnsuitableDatabase,
 )
-from persistence.messages.results import Ending
-from persistence.operations.senders import seen_senders
+from persistence.messages.results import CommandResult
+from persistence.operations.senders import read_sender_counts
 from tests.support.component import component
 from tests.support.intake import FakeIntake
 from tests.support.messages import CREATE, create, read
-from worker.amqp.intake import BATCH_BYTES
+from worker.amqp.intake import MAX_BATCH_BYTES
 from worker.consumer import batch_runner
 from worker.consumer import consumer as module
 from worker.consumer.active import NotActive
 from worker.consumer.batch import BatchResult
 from worker.consumer.consumer import Consumer
-from worker.runtime.exceptions import BrokerUnavailable, Stopped
+from worker.runtime.exceptions import BrokerUnavailable, StopRequested
 from worker.runtime.health import Health
 from worker.runtime.metrics import Metrics
 from worker.runtime.stop import StopFlag
 
-GONE = StorageUnavailable("gone")
+GONE = DatabaseUnavailable("gone")
 
 
 class FakeBatches:
@@ -109,7 +109,7 @@ def world(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> Iterator[World]:
     world.consumer._lock.release()
 
 
-def endings(*kinds: Ending, type: str = "thing.Create", **properties: Any) -> BatchResult:
+def endings(*kinds: CommandResult, type: str = "thing.Create", **properties: Any) -> BatchResult:
     return BatchResult([(read(type, {}, **properties), ending) for ending in kinds])
 
 
@@ -120,23 +120,23 @@ def test_who_has_sent_what_is_written_beside_the_work(world):
     world.consumer._senders.count([read(CREATE, create(), app_id="shop")])
     world.consumer._senders._due = 0
     world.work(FakeBatches(APPLIED))
-    assert [seen.sender for seen in seen_senders(world.database, "tests")] == ["shop"]
+    assert [seen.sender for seen in read_sender_counts(world.database, "tests")] == ["shop"]
 
 
 def test_who_has_sent_what_is_written_when_nothing_more_comes(world):
     world.consumer._senders.count([read(CREATE, create(), app_id="shop")])
     world.work(FakeBatches(APPLIED))
-    assert seen_senders(world.database, "tests") == []  # it is not yet time
+    assert read_sender_counts(world.database, "tests") == []  # it is not yet time
     world.consumer._senders._due = 0
     world.work(FakeBatches(BatchResult()))
-    assert [seen.sender for seen in seen_senders(world.database, "tests")] == ["shop"]
+    assert [seen.sender for seen in read_sender_counts(world.database, "tests")] == ["shop"]
 
 
 def test_nothing_is_written_of_senders_while_the_database_is_away(world):
     world.consumer._senders.count([read(CREATE, create(), app_id="shop")])
     world.consumer._senders._due = 0
     world.work(FakeBatches(GONE, BatchResult(), APPLIED), 2)
-    assert seen_senders(world.database, "tests") == []
+    assert read_sender_counts(world.database, "tests") == []
 
 
 def test_what_was_settled_is_counted(world):
@@ -150,7 +150,9 @@ def test_a_line_for_each_batch_is_for_debugging_only(world):
     assert [(log["event"], log["log_level"]) for log in logs] == [("batch", "debug")]
 
 
-@pytest.mark.parametrize("error", [GONE, Conflict("locked"), Unsuitable("SQL_ASCII")])
+@pytest.mark.parametrize(
+    "error", [GONE, TransactionConflict("locked"), UnsuitableDatabase("SQL_ASCII")]
+)
 def test_the_broker_is_served_while_the_database_is_away(world, error):
     assert world.work(FakeBatches(error, APPLIED), 2) == [False, True]
     assert world.broker.steps > 0
@@ -159,7 +161,7 @@ def test_the_broker_is_served_while_the_database_is_away(world, error):
 def gathered(world: World, monkeypatch: pytest.MonkeyPatch, held: int) -> tuple[Any, Any]:
     """Gather while every read brings one more; return what waits then, and the longest wait."""
     intake: Any = FakeIntake()
-    intake.bytes = held
+    intake.unacknowledged_bytes = held
     waits: list[float] = []
 
     def step(timeout: float = 0) -> None:
@@ -176,25 +178,25 @@ def gathered(world: World, monkeypatch: pytest.MonkeyPatch, held: int) -> tuple[
 
 
 def test_while_too_much_is_held_little_is_read_and_what_comes_is_still_taken(world, monkeypatch):
-    waiting, waits = gathered(world, monkeypatch, held=BATCH_BYTES)
+    waiting, waits = gathered(world, monkeypatch, held=MAX_BATCH_BYTES)
     assert (len(waiting), waits) == (1, [module.THROTTLED_READ_SECONDS])
 
 
 def test_while_little_is_held_all_that_has_arrived_is_read(world, monkeypatch):
-    waiting, waits = gathered(world, monkeypatch, held=BATCH_BYTES - 1)
+    waiting, waits = gathered(world, monkeypatch, held=MAX_BATCH_BYTES - 1)
     assert (len(waiting), waits) == (world.consumer._sizer.size, [inf])
 
 
 def test_an_outage_is_told_once_a_reason_and_ends_with_the_first_success(world):
     with capture_logs() as logs:
-        world.work(FakeBatches(GONE, Conflict("locked"), GONE, APPLIED), 4)
+        world.work(FakeBatches(GONE, TransactionConflict("locked"), GONE, APPLIED), 4)
     told = [log["event"] for log in logs if log["log_level"] != "debug"]
     assert told == ["the database is away", "the database still is away", "the database is back"]
 
 
 def test_during_an_outage_it_is_not_ready_and_says_why(world, monkeypatch):
     seen = []
-    world.health.working(True)
+    world.health.set_serving(True)
     monkeypatch.setattr(
         world.broker, "step", lambda timeout=0: seen.append(world.health.why_not_ready())
     )
@@ -233,7 +235,7 @@ def test_nothing_is_taken_again_before_the_work_that_failed_would_pass(world, mo
         order.append("subscribed")
         raise BrokerUnavailable("gone")
 
-    world.consumer._database_outage.lost(GONE)
+    world.consumer._database_outage.record_failure(GONE)
     monkeypatch.setattr(
         world.consumer._database_outage, "_become_active", lambda: order.append("dry run")
     )
@@ -246,7 +248,7 @@ def test_nothing_is_taken_again_before_the_work_that_failed_would_pass(world, mo
 
 def test_a_stop_during_an_outage_waits_no_longer_than_there_is_time_to_drain(world):
     world.stop.set()
-    with pytest.raises(Stopped):
+    with pytest.raises(StopRequested):
         world.work(FakeBatches(GONE))
 
 
@@ -255,11 +257,11 @@ def told(world: World, monkeypatch: pytest.MonkeyPatch, *, held: bool) -> list[s
     batches = FakeBatches(*[APPLIED] * held)
 
     def never_enough_time(*arguments: object) -> None:
-        raise Stopped
+        raise StopRequested
 
     monkeypatch.setattr(world.consumer, "_wait_for_work", never_enough_time)
     monkeypatch.setattr(world.consumer, "_new_batch_loop", lambda *_: batches)
-    with capture_logs() as logs, pytest.raises(Stopped):
+    with capture_logs() as logs, pytest.raises(StopRequested):
         world.consumer._consume_and_drain(world.broker, None)
     return [log["event"] for log in logs]
 

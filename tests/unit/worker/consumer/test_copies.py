@@ -9,14 +9,14 @@ from sqlalchemy import event
 from persistence.engine.database import Database
 from persistence.messages.outbox import outbox
 from persistence.tables import retries
+from tests.support.batch_harness import BatchHarness, copy, failing, waiting
 from tests.support.component import rows
 from tests.support.messages import UPDATE, read, update
-from tests.support.settling import World, copy, failing, waiting
 
 
 @pytest.fixture
-def world(sqlite: Database) -> World:
-    return World(sqlite)
+def world(sqlite: Database) -> BatchHarness:
+    return BatchHarness(sqlite)
 
 
 def test_a_copy_in_the_batch_in_which_a_command_begins_to_wait_is_a_duplicate(world):
@@ -49,7 +49,7 @@ def test_other_content_with_the_number_of_the_attempt_is_a_dead_letter(world):
     assert (world.status(received), rows(world.database, retries)) == ("retrying", before)
 
 
-def told(world: World) -> list[tuple[str, str | None]]:
+def told(world: BatchHarness) -> list[tuple[str, str | None]]:
     """Return (reply_to, correlation_id) of each reply."""
     return [
         (row["reply_to"], row["correlation_id"])
@@ -59,7 +59,7 @@ def told(world: World) -> list[tuple[str, str | None]]:
 
 
 def test_everybody_who_asks_hears_how_a_waiting_command_ends(database):
-    world = World(database)
+    world = BatchHarness(database)
     received = waiting(world, reply_to="sender", correlation_id="1")
     world.apply(copy(received, reply_to="another", correlation_id="1"))
     world.apply(copy(received, reply_to="sender", correlation_id="2"))

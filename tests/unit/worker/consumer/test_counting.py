@@ -6,12 +6,12 @@ from typing import Any
 import pytest
 
 from persistence.engine.database import Database
-from persistence.messages.results import Ending
+from persistence.messages.results import CommandResult
 from tests.support.messages import codec, message, read
 from worker.amqp.intake import Delivery
 from worker.consumer import counting as module
 from worker.consumer.batch import BatchResult
-from worker.consumer.counting import Counting
+from worker.consumer.counting import ConsumerMetrics
 from worker.runtime.health import Health
 from worker.runtime.metrics import Metrics
 
@@ -22,14 +22,14 @@ class World:
         metrics = Metrics("tests", codec().command_types())
         self.registry = metrics.registry
         self.health = Health(database, 30, metrics)
-        self.counting = Counting(database, self.health)
+        self.counting = ConsumerMetrics(database, self.health)
         monkeypatch.setattr(module, "monotonic", lambda: 1000.0)
         monkeypatch.setattr("worker.runtime.activity.monotonic", lambda: 1000.0)
 
-    def settle(self, ending: Ending, age: int | None = None, times: int = 1) -> None:
+    def settle(self, ending: CommandResult, age: int | None = None, times: int = 1) -> None:
         timestamp = None if age is None else self.now - age
         settled = (read("thing.Create", {}, timestamp=timestamp), ending)
-        self.counting.settled(BatchResult([settled] * times), 0.02)
+        self.counting.count_settled(BatchResult([settled] * times), 0.02)
 
     def has(self, *deliveries: Delivery) -> None:
         intake: Any = SimpleNamespace(oldest=next(iter(deliveries), None))
@@ -101,18 +101,18 @@ def test_without_a_queue_nothing_is_known_of_it(world):
 
 @pytest.mark.parametrize("working", [True, False])
 def test_a_consumer_is_attached_while_it_consumes(world, working):
-    world.health.working(working)
+    world.health.set_serving(working)
     assert world.shown("consumer_attached") == working
 
 
 def test_a_consumer_whose_loop_hangs_is_not_attached(world):
-    world.health.working(True)
+    world.health.set_serving(True)
     world.health.last_tick_at -= 31
     assert world.shown("consumer_attached") == 0
 
 
 def test_a_consumer_that_holds_messages_and_settles_none_says_so(world):
-    world.health.working(True)
+    world.health.set_serving(True)
     world.has(Delivery(1, False, message("thing.Create", {}), arrived=980.0))
     assert world.health.states() == {"active": 0, "holding messages without settling any": 20}
     world.health.activity.note_batch(0.02, 0.01)

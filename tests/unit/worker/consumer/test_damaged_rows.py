@@ -7,18 +7,18 @@ import pytest
 from persistence.engine.database import Database
 from persistence.tables import retries
 from persistence.unit_of_work import UnitOfWork
+from tests.support.batch_harness import BatchHarness, copy, waiting
 from tests.support.component import rows
 from tests.support.messages import UPDATE, read, update
 from tests.support.retrying import LONG_AGO, read_due
-from tests.support.settling import World, copy, waiting
 
 
 @pytest.fixture
-def world(sqlite: Database) -> World:
-    return World(sqlite)
+def world(sqlite: Database) -> BatchHarness:
+    return BatchHarness(sqlite)
 
 
-def change(world: World, **values: Any) -> None:
+def change(world: BatchHarness, **values: Any) -> None:
     """Change the one row that waits."""
     with world.database.engine.begin() as connection:
         assert connection.execute(retries.update().values(values)).rowcount == 1
@@ -47,7 +47,7 @@ def test_a_row_that_is_brought_back_is_not_overtaken(world):
 
 def test_a_row_of_an_attempt_that_is_not_awaited_is_deleted(world):
     received = waiting(world)
-    stray = received.message.stored(**{"retry-attempt": 1})
+    stray = received.message.to_stored_command(**{"retry-attempt": 1})
     with UnitOfWork(world.database, "tests") as unit:
         unit.retries.add(stray, LONG_AGO, received.command_id, 1)
         unit.commit()

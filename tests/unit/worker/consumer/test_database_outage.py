@@ -9,14 +9,14 @@ from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
 from persistence.engine.errors import (
-    Conflict,
-    DatabaseBehind,
+    DatabaseTimeout,
+    DatabaseUnavailable,
     PersistenceError,
-    Refused,
-    Silent,
-    StorageUnavailable,
-    TooSlow,
-    Unsuitable,
+    SchemaOutdated,
+    StatementRefused,
+    StatementTimeout,
+    TransactionConflict,
+    UnsuitableDatabase,
 )
 from persistence.messages.inbox import inbox
 from tests.support.component import component, rows
@@ -24,13 +24,13 @@ from tests.support.messages import CREATE, codec, create, message
 from worker.consumer import database_outage as module
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.database_outage import DatabaseOutage
-from worker.consumer.decoding import Decoded, Decoder
+from worker.consumer.decoding import DecodedMessage, Decoder
 from worker.runtime.health import Health
 
-GONE = StorageUnavailable("gone")
+GONE = DatabaseUnavailable("gone")
 
 
-def commands(count: int) -> list[Decoded]:
+def commands(count: int) -> list[DecodedMessage]:
     reader = Decoder(codec(), 10_000)
     return [reader.decode(message(CREATE, create(uuid4()))) for _ in range(count)]
 
@@ -43,7 +43,7 @@ class World:
             database,
             BatchProcessor(component(database)),
             self.health,
-            lambda _: self.pauses.append(self.health.trouble),
+            lambda _: self.pauses.append(self.health.not_ready_reason),
             SimpleNamespace(acquire=lambda: True),  # type: ignore[arg-type]  # always active
         )
         self.dry_run_sizes: list[int] = []
@@ -52,7 +52,7 @@ class World:
         """Let the first dry runs fail with these errors."""
         left = list(errors)
 
-        def dry_run(work: Sequence[Decoded]) -> None:
+        def dry_run(work: Sequence[DecodedMessage]) -> None:
             self.dry_run_sizes.append(len(work))
             if left:
                 raise left.pop(0)
@@ -76,7 +76,7 @@ def failing(times: int, error: Exception) -> Callable[[Database], None]:
 
 
 @pytest.mark.parametrize("question", ["require_schema", "check_database_writable"])
-@pytest.mark.parametrize("error", [GONE, Conflict("locked"), Refused("no")])
+@pytest.mark.parametrize("error", [GONE, TransactionConflict("locked"), StatementRefused("no")])
 def test_work_does_not_begin_while_it_takes_no_writes(world, monkeypatch, question, error):
     monkeypatch.setattr(module, question, failing(3, error))
     world.outage.wait_until_usable()
@@ -86,7 +86,13 @@ def test_work_does_not_begin_while_it_takes_no_writes(world, monkeypatch, questi
 
 @pytest.mark.parametrize(
     "error",
-    [GONE, Conflict("locked"), Refused("no"), Unsuitable("SQL_ASCII"), DatabaseBehind("0001")],
+    [
+        GONE,
+        TransactionConflict("locked"),
+        StatementRefused("no"),
+        UnsuitableDatabase("SQL_ASCII"),
+        SchemaOutdated("0001"),
+    ],
 )
 def test_it_is_away_while_it_takes_no_writes(world, monkeypatch, error):
     monkeypatch.setattr(module, "check_database_writable", failing(3, error))
@@ -96,20 +102,20 @@ def test_it_is_away_while_it_takes_no_writes(world, monkeypatch, error):
 
 
 def test_a_schema_that_is_behind_is_not_waited_for(world, monkeypatch):
-    monkeypatch.setattr(module, "require_schema", failing(1, DatabaseBehind("behind")))
-    with pytest.raises(DatabaseBehind):
+    monkeypatch.setattr(module, "require_schema", failing(1, SchemaOutdated("behind")))
+    with pytest.raises(SchemaOutdated):
         world.outage.wait_until_usable()
 
 
 def test_in_an_outage_the_question_of_the_start_is_not_asked(world, monkeypatch):
-    monkeypatch.setattr(module, "require_schema", failing(1, DatabaseBehind("disk I/O error")))
+    monkeypatch.setattr(module, "require_schema", failing(1, SchemaOutdated("disk I/O error")))
     world.outage.note_failure(GONE, "worker")
     world.outage.wait_until_active()
     assert world.outage.seconds == 0
 
 
 def test_it_is_away_while_what_failed_would_fail_again(world):
-    world.fail_dry_runs_with(GONE, Conflict("locked"), Silent("no answer"))
+    world.fail_dry_runs_with(GONE, TransactionConflict("locked"), DatabaseTimeout("no answer"))
     world.outage.note_failure(GONE, "worker", commands(1))
     world.outage.wait_until_active()
     assert world.dry_run_sizes == [1, 1, 1, 1]
@@ -122,14 +128,16 @@ def test_a_dry_run_is_rolled_back(world, sqlite):
 
 
 def test_the_failed_batches_take_turns_in_dry_runs(world):
-    world.fail_dry_runs_with(*[Conflict("locked")] * 3)
+    world.fail_dry_runs_with(*[TransactionConflict("locked")] * 3)
     for count in (1, 2):
         world.outage.note_failure(GONE, "worker", commands(count))
     world.outage.wait_until_active()
     assert world.dry_run_sizes == [1, 2, 1, 2]
 
 
-@pytest.mark.parametrize("error", [Refused("value"), TooSlow("statement timeout")])
+@pytest.mark.parametrize(
+    "error", [StatementRefused("value"), StatementTimeout("statement timeout")]
+)
 def test_an_answer_to_one_command_ends_the_outage(world, error):
     world.fail_dry_runs_with(error)
     world.outage.note_failure(GONE, "worker", commands(1))
@@ -141,7 +149,7 @@ def test_who_is_asked_meanwhile_hears_why(world, monkeypatch):
     monkeypatch.setattr(module, "check_database_writable", failing(1, GONE))
     world.outage.wait_until_active()
     assert world.pauses == ["the database does not take our work: gone"]
-    assert world.health.trouble is None
+    assert world.health.not_ready_reason is None
 
 
 def test_an_outage_is_told_once_and_so_is_its_end(world):
@@ -149,7 +157,7 @@ def test_an_outage_is_told_once_and_so_is_its_end(world):
     world.fail_dry_runs_with(GONE, GONE)
     with capture_logs() as logs:
         world.outage.note_failure(GONE, *someone)
-        world.outage.note_failure(StorageUnavailable(str(GONE)), *someone)
+        world.outage.note_failure(DatabaseUnavailable(str(GONE)), *someone)
         world.outage.wait_until_active()
     told = [log["event"] for log in logs if log["log_level"] != "debug"]
     assert told == ["the database is away", "the database is back"]
@@ -163,4 +171,4 @@ def test_it_is_back_when_everybody_who_failed_could_work(world):
     assert world.outage.seconds > 0
     world.outage.note_success(other)
     assert world.outage.seconds == 0
-    assert world.health.trouble is None
+    assert world.health.not_ready_reason is None

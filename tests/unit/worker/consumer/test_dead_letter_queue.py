@@ -8,7 +8,7 @@ from sqlalchemy import event
 from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
-from persistence.engine.errors import Refused, TooSlow
+from persistence.engine.errors import StatementRefused, StatementTimeout
 from persistence.messages.dead_letters import dead_letters
 from persistence.tables import retries
 from tests.sample.thing_table import things
@@ -20,7 +20,7 @@ from worker.amqp.intake import Delivery
 from worker.consumer import dead_letter_queue as module
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.dead_letter_queue import MAX_RECONNECT_SECONDS, DeadLetterQueue
-from worker.consumer.decoding import Decoded, Decoder
+from worker.consumer.decoding import DecodedMessage, Decoder
 from worker.consumer.deliveries import Deliveries
 from worker.dispatch import no_heartbeat
 from worker.runtime.activity import Activity
@@ -153,7 +153,9 @@ def test_after_a_stop_it_is_not_opened_again(world):
 def test_what_takes_too_long_to_give_up_gets_no_attempt(world, sqlite):
     world.live(2)
     world.intake.waiting.append(Delivery(7, False, message(CREATE, create())))
-    too_slow = patch.object(BatchProcessor, "fail", side_effect=TooSlow("statement timeout"))
+    too_slow = patch.object(
+        BatchProcessor, "fail", side_effect=StatementTimeout("statement timeout")
+    )
     with too_slow:
         world.live(1)
     world.live(1)
@@ -217,7 +219,7 @@ def test_each_period_of_refusals_is_logged(world):
     with capture_logs() as logs:
         for tag in (1, 2):
             world.intake.waiting.append(expired(tag))
-            with patch.object(BatchProcessor, "fail", side_effect=Refused("no")):
+            with patch.object(BatchProcessor, "fail", side_effect=StatementRefused("no")):
                 world.live(3)
             world.live(3)
     assert [log["event"] for log in logs].count("cannot store a dead letter") == 2
@@ -227,7 +229,7 @@ def test_a_message_of_a_connection_that_was_lost_during_decoding_is_dropped(worl
     """The broker delivers it again, and its tag would mean another message on the next channel."""
     take = Deliveries.take
 
-    def take_and_lose(deliveries: Deliveries, limit: int) -> list[Decoded]:
+    def take_and_lose(deliveries: Deliveries, limit: int) -> list[DecodedMessage]:
         batch = take(deliveries, limit)
         world.brokers[-1].lost = BrokerUnavailable("reset")
         world.queue.serve(FakeBroker())  # as the heartbeat does
@@ -236,7 +238,7 @@ def test_a_message_of_a_connection_that_was_lost_during_decoding_is_dropped(worl
     world.live(2)
     world.intake.waiting.append(expired(7))
     monkeypatch.setattr(Deliveries, "take", take_and_lose)
-    with patch.object(BatchProcessor, "fail", side_effect=Refused("no")):
+    with patch.object(BatchProcessor, "fail", side_effect=StatementRefused("no")):
         world.live(1)
     world.live(10)
     assert [intake.settled for intake in world.intakes] == [[], []]

@@ -8,14 +8,14 @@ import pytest
 from persistence.engine.database import Database
 from persistence.messages.dead_letters import dead_letters
 from persistence.messages.outbox import outbox
+from tests.support.batch_harness import BatchHarness
 from tests.support.component import rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
-from tests.support.settling import World
 
 
 @pytest.fixture
-def world(sqlite: Database) -> World:
-    return World(sqlite)
+def world(sqlite: Database) -> BatchHarness:
+    return BatchHarness(sqlite)
 
 
 def test_a_command_that_killed_every_worker_is_a_dead_letter(world):

@@ -8,13 +8,19 @@ import pytest
 
 from domain.exceptions import DomainError
 from persistence.messages.inbox import InboxEntry
-from persistence.messages.retries import ATTEMPT, DATE, LOCK, TURN, RetryRow
-from persistence.tables import NEVER
-from schemas.digests import digest
+from persistence.messages.retries import (
+    WAITS_FOR_ATTEMPT,
+    WAITS_FOR_DATE,
+    WAITS_FOR_LOCK,
+    WAITS_FOR_TURN,
+    WaitingRow,
+)
+from persistence.tables import NEVER_DUE
+from schemas.digests import command_digest
 from tests.support.messages import UPDATE, read, update
 from worker.consumer.decisions import (
     LOCK_RETRY_DELAY,
-    Context,
+    BatchContext,
     Decision,
     Duplicate,
     Fail,
@@ -30,7 +36,7 @@ from worker.consumer.decisions import (
     wait_after_crashes,
     wait_after_error,
 )
-from worker.consumer.decoding import Decoded
+from worker.consumer.decoding import DecodedMessage
 
 NOW = datetime(2030, 1, 1, tzinfo=UTC)
 IN_A_MINUTE = NOW + timedelta(minutes=1)
@@ -41,7 +47,7 @@ COMMAND_ID = UUID(BODY["command_id"])
 BUG = RuntimeError("a bug")
 REFUSAL = DomainError("The class refuses this value.")
 
-CONTEXT = Context(
+CONTEXT = BatchContext(
     NOW,
     max_attempts=3,
     keeps_order=True,
@@ -54,27 +60,29 @@ BLOCKED_LIST = WaitListState(has_earlier_commands=True)
 READY_LIST = WaitListState(has_earlier_commands=True, is_ready=True)
 LOCKED_LIST = WaitListState(has_earlier_commands=True, is_locked=True)
 
-FOR_DATE = Wait(DATE, IN_A_MINUTE)
-FOR_TURN = Wait(TURN, NEVER)
-FOR_LOCK = Wait(LOCK, NOW + LOCK_RETRY_DELAY)
+FOR_DATE = Wait(WAITS_FOR_DATE, IN_A_MINUTE)
+FOR_TURN = Wait(WAITS_FOR_TURN, NEVER_DUE)
+FOR_LOCK = Wait(WAITS_FOR_LOCK, NOW + LOCK_RETRY_DELAY)
 
 
-def with_headers(headers: dict[str, Any]) -> Decoded:
+def with_headers(headers: dict[str, Any]) -> DecodedMessage:
     return read(UPDATE, BODY, headers=headers)
 
 
-def raising(item: Decoded, error: Exception) -> Decoded:
+def raising(item: DecodedMessage, error: Exception) -> DecodedMessage:
     """Return the message as it is decoded if the project's classes raise an exception."""
-    return item._replace(command=None, fault=error)
+    return item._replace(command=None, error=error)
 
 
-def stored(item: Decoded, attempt: int = 2, crashes: int = 0) -> Decoded:
+def stored(item: DecodedMessage, attempt: int = 2, crashes: int = 0) -> DecodedMessage:
     """Return the message as it comes from the table of waiting commands."""
-    row = RetryRow(1, COMMAND_ID, attempt, THING_ID, None, 1, ATTEMPT, None, crashes, NOW, [])
+    row = WaitingRow(
+        1, COMMAND_ID, attempt, THING_ID, None, 1, WAITS_FOR_ATTEMPT, None, crashes, NOW, []
+    )
     return item._replace(message=item.message._replace(is_stored=True), row=row)
 
 
-def known(status: str, item: Decoded | None = None) -> InboxEntry:
+def known(status: str, item: DecodedMessage | None = None) -> InboxEntry:
     return InboxEntry(COMMAND_ID, (item or VALID).digest, status, attempt=2)
 
 
@@ -92,14 +100,14 @@ WAITING = known("retrying")
 
 UPPER_CASE_BODY = {**BODY, "thing_id": "ABCDEF00-0000-4000-8000-000000000000"}
 FIRST_RELEASE_ENTRY = InboxEntry(
-    COMMAND_ID, digest(UPDATE, UPPER_CASE_BODY, as_written=True), "applied", 1
+    COMMAND_ID, command_digest(UPDATE, UPPER_CASE_BODY, skip_normalization=True), "applied", 1
 )
 
 # In these tables, a text stands for a `Fail` of that kind.
 Expected = Decision | str
 
 # The cases that all three functions decide alike: message, inbox entry, decision.
-FROM_INBOX: dict[str, tuple[Decoded, InboxEntry | None, Expected]] = {
+FROM_INBOX: dict[str, tuple[DecodedMessage, InboxEntry | None, Expected]] = {
     "event": (EVENT, None, Ignore()),
     "stranger": (FROM_STRANGER, None, "not-allowed"),
     "stranger's invalid message": (read(UPDATE, b"{", user_id="stranger"), None, "not-allowed"),
@@ -126,7 +134,7 @@ FROM_INBOX: dict[str, tuple[Decoded, InboxEntry | None, Expected]] = {
 }
 
 # The cases that do not depend on the wait list, whether the batch is applied or deferred.
-FROM_MESSAGE: dict[str, tuple[Decoded, InboxEntry | None, Expected]] = {
+FROM_MESSAGE: dict[str, tuple[DecodedMessage, InboxEntry | None, Expected]] = {
     "invalid": (INVALID, None, "invalid"),
     "malformed": (COMPRESSED, None, "malformed"),
     "unknown type": (UNKNOWN_TYPE, None, "unknown-type"),
@@ -144,7 +152,7 @@ FROM_MESSAGE: dict[str, tuple[Decoded, InboxEntry | None, Expected]] = {
 }
 
 # The commands that get as far as an attempt if nothing is in their way.
-ATTEMPTS: dict[str, tuple[Decoded, InboxEntry | None, Expected]] = {
+ATTEMPTS: dict[str, tuple[DecodedMessage, InboxEntry | None, Expected]] = {
     "new": (VALID, None, Run()),
     "expected version": (with_headers({"expected-version": 3}), None, Run(3)),
     "expected version 0": (with_headers({"expected-version": 0}), None, Run(0)),
@@ -156,16 +164,18 @@ ATTEMPTS: dict[str, tuple[Decoded, InboxEntry | None, Expected]] = {
     "few crashes": (stored(VALID, crashes=2), WAITING, Run()),
     "too many crashes": (stored(VALID, crashes=3), WAITING, "crash"),
     "its class raises": (raising(VALID, BUG), None, FailAttempt(BUG)),
-    "stored, of an unknown type": (stored(UNKNOWN_TYPE), WAITING, FailAttempt(UNKNOWN_TYPE.fault)),
+    "stored, of an unknown type": (stored(UNKNOWN_TYPE), WAITING, FailAttempt(UNKNOWN_TYPE.error)),
     "stored, of an unknown version": (
         stored(UNKNOWN_VERSION),
         WAITING,
-        FailAttempt(UNKNOWN_VERSION.fault),
+        FailAttempt(UNKNOWN_VERSION.error),
     ),
 }
 
 
-def cases(table: dict[str, tuple[Decoded, InboxEntry | None, Expected]]) -> pytest.MarkDecorator:
+def cases(
+    table: dict[str, tuple[DecodedMessage, InboxEntry | None, Expected]],
+) -> pytest.MarkDecorator:
     return pytest.mark.parametrize(("item", "entry", "expected"), table.values(), ids=list(table))
 
 
@@ -225,7 +235,7 @@ def test_a_deferred_command_waits_instead_of_its_attempt(case, wait):
     assert decide_deferred(item, entry, FREE, CONTEXT, wait) == wait
     for wait_list in (BLOCKED_LIST, READY_LIST):
         decision = decide_deferred(item, entry, wait_list, CONTEXT, wait)
-        assert decision == Wait(TURN, NEVER, wait.error)
+        assert decision == Wait(WAITS_FOR_TURN, NEVER_DUE, wait.error)
 
 
 @cases(FROM_INBOX)

@@ -9,14 +9,14 @@ from sqlalchemy import event
 from persistence.engine.database import Database
 from persistence.messages.inbox import inbox
 from persistence.messages.outbox import outbox
+from tests.support.batch_harness import BatchHarness
 from tests.support.component import rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
-from tests.support.settling import World
 
 
 @pytest.fixture
-def world(sqlite: Database) -> World:
-    return World(sqlite)
+def world(sqlite: Database) -> BatchHarness:
+    return BatchHarness(sqlite)
 
 
 def test_a_duplicate_changes_nothing(world):

@@ -11,14 +11,14 @@ from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
 from persistence.engine.errors import (
-    Collision,
-    Conflict,
-    Doubtful,
-    Locked,
+    AmbiguousDatabaseError,
+    ConcurrentWrite,
+    DatabaseTimeout,
+    DatabaseUnavailable,
+    LockTimeout,
     PersistenceError,
-    Silent,
-    StorageUnavailable,
-    TooSlow,
+    StatementTimeout,
+    TransactionConflict,
 )
 from persistence.tables import retries
 from tests.sample.thing_table import things
@@ -27,7 +27,7 @@ from tests.support.failing_batches import (
     IN_AN_HOUR,
     LOCKED,
     REFUSED,
-    World,
+    FailingBatchLoop,
     fine,
     larger_than,
     objecting,
@@ -40,32 +40,36 @@ from worker.consumer.recovery import MIN_CONFLICTS_FOR_OUTAGE
 
 
 @pytest.fixture
-def world(sqlite: Database) -> World:
-    return World(sqlite)
+def world(sqlite: Database) -> FailingBatchLoop:
+    return FailingBatchLoop(sqlite)
 
 
 @pytest.mark.parametrize(
     ("error", "several", "one"),  # what it means for several commands, and for one alone
     [
-        (Collision("c"), "fewer", "attempt"),
-        (Conflict("c"), "fewer", "lock"),
+        (ConcurrentWrite("c"), "fewer", "attempt"),
+        (TransactionConflict("c"), "fewer", "lock"),
         (LOCKED, "fewer", "lock"),
-        (Doubtful("d"), "fewer", "lock"),
+        (AmbiguousDatabaseError("d"), "fewer", "lock"),
         (REFUSED, "fewer", "attempt"),
-        (TooSlow("t"), "fewer", "attempt"),
-        (Silent("s"), "fewer", "an outage"),
-        (StorageUnavailable("away"), "an outage", "an outage"),
+        (StatementTimeout("t"), "fewer", "attempt"),
+        (DatabaseTimeout("s"), "fewer", "an outage"),
+        (DatabaseUnavailable("away"), "an outage", "an outage"),
     ],
     ids=lambda value: type(value).__name__ if isinstance(value, Exception) else value,
 )
 def test_each_error_means_something_for_several_commands_and_for_one(sqlite, error, several, one):
     try:
-        meant = "fewer" if World(sqlite).settle(4, larger_than(1, error))["applied"] == 4 else ""
+        meant = (
+            "fewer"
+            if FailingBatchLoop(sqlite).settle(4, larger_than(1, error))["applied"] == 4
+            else ""
+        )
     except PersistenceError:
         meant = "an outage"
     assert meant == several
     try:
-        World(sqlite).settle(1, objecting(error, 1))
+        FailingBatchLoop(sqlite).settle(1, objecting(error, 1))
         (meant,) = [row["reason"] for row in rows(sqlite, retries)]
     except PersistenceError:
         meant = "an outage"
@@ -83,17 +87,19 @@ def test_nothing_is_acknowledged_before_the_commit(world):
 
 
 def test_a_collision_repeats_the_whole_batch(world):
-    world.settle(4, raising(Collision("other"), 1))
+    world.settle(4, raising(ConcurrentWrite("other"), 1))
     assert world.tried == [[1, 2, 3, 4], [1, 2, 3, 4]]
 
 
 def test_a_second_collision_splits_the_batch(world):
-    world.settle(4, raising(Collision("other"), 2))
+    world.settle(4, raising(ConcurrentWrite("other"), 2))
     assert world.tried == [[1, 2, 3, 4], [1, 2, 3, 4], [1, 2], [3, 4]]
 
 
 @pytest.mark.parametrize("bad", range(1, 8))
-@pytest.mark.parametrize("error", [REFUSED, TooSlow("statement timeout"), Collision("other")])
+@pytest.mark.parametrize(
+    "error", [REFUSED, StatementTimeout("statement timeout"), ConcurrentWrite("other")]
+)
 def test_one_command_that_does_not_pass_costs_its_neighbours_nothing(world, bad, error):
     assert world.settle(7, objecting(error, bad)) == {"applied": 6, "retrying": 1}
     assert world.intake.settled == [1, 2, 3, 4, 5, 6, 7]
@@ -111,7 +117,7 @@ def test_a_batch_is_isolated_in_few_steps(world):
 def test_a_command_that_was_too_slow_is_tried_alone_when_it_comes_again(world):
     slow = create(uuid4())
     world.deliver(slow)
-    assert world.go_on(raising(TooSlow("statement timeout"), 1)) == {"retrying": 1}
+    assert world.go_on(raising(StatementTimeout("statement timeout"), 1)) == {"retrying": 1}
     world.deliver(create(uuid4()))
     world.deliver(slow)
     world.deliver(create(uuid4()))
@@ -120,39 +126,41 @@ def test_a_command_that_was_too_slow_is_tried_alone_when_it_comes_again(world):
 
 
 def test_a_conflict_is_tried_again_whole(world):
-    assert world.settle(2, raising(Conflict("deadlock"), 1)) == {"applied": 2}
+    assert world.settle(2, raising(TransactionConflict("deadlock"), 1)) == {"applied": 2}
     assert world.tried == [[1, 2]] * 2
 
 
 def test_what_all_have_to_wait_for_is_told_and_the_batch_is_kept(world):
-    with pytest.raises(StorageUnavailable):
-        world.settle(3, objecting(StorageUnavailable("gone"), 1, 2, 3))
+    with pytest.raises(DatabaseUnavailable):
+        world.settle(3, objecting(DatabaseUnavailable("gone"), 1, 2, 3))
     assert world.intake.settled == []
     assert world.go_on(fine) == {"applied": 3}
 
 
 def test_only_what_fails_although_a_write_works_gets_a_dry_run(world):
     """Else one command that has to wait would keep the consumer from the queue for ever."""
-    gone = objecting(StorageUnavailable("gone"), *range(1, 21))
-    with pytest.raises(StorageUnavailable):
+    gone = objecting(DatabaseUnavailable("gone"), *range(1, 21))
+    with pytest.raises(DatabaseUnavailable):
         world.settle(20, gone)
     assert not world.loop.batch_for_dry_run
-    with pytest.raises(StorageUnavailable):
+    with pytest.raises(DatabaseUnavailable):
         world.go_on(gone)
     assert world.loop.batch_for_dry_run
     world.go_on(fine)
     assert not world.loop.batch_for_dry_run
 
 
-@pytest.mark.parametrize("error", [TooSlow("statement timeout"), Silent("no answer")])
+@pytest.mark.parametrize(
+    "error", [StatementTimeout("statement timeout"), DatabaseTimeout("no answer")]
+)
 def test_a_batch_that_is_too_slow_becomes_smaller_until_it_passes(world, error):
     assert world.settle(50, larger_than(5, error)) == {"applied": 50}
     assert world.intake.settled == list(range(1, 51))
 
 
 def test_a_single_command_that_is_not_answered_waits(world):
-    with pytest.raises(Silent):
-        world.settle(1, objecting(Silent("no answer"), 1))
+    with pytest.raises(DatabaseTimeout):
+        world.settle(1, objecting(DatabaseTimeout("no answer"), 1))
     assert world.loop.unsettled
 
 
@@ -164,7 +172,11 @@ def test_a_bug_of_ours_acknowledges_nothing(world):
 
 @pytest.mark.parametrize(
     "error",
-    [Conflict("serialization"), Doubtful("no such function"), TooSlow("cancelled by somebody")],
+    [
+        TransactionConflict("serialization"),
+        AmbiguousDatabaseError("no such function"),
+        StatementTimeout("cancelled by somebody"),
+    ],
     ids=lambda error: type(error).__name__,
 )
 def test_what_the_database_refuses_one_command_delays_no_other(world, error):
@@ -172,21 +184,23 @@ def test_what_the_database_refuses_one_command_delays_no_other(world, error):
     assert world.settle(20, objecting(error, 7), 60) == {"applied": 19, "retrying": 1}
 
 
-@pytest.mark.parametrize("error", [StorageUnavailable("no such server"), Silent("no answer")])
+@pytest.mark.parametrize(
+    "error", [DatabaseUnavailable("no such server"), DatabaseTimeout("no answer")]
+)
 def test_one_command_for_which_the_database_seems_away_delays_no_other(world, error):
-    with suppress(StorageUnavailable):  # nobody knows yet that it is one command's affair
+    with suppress(DatabaseUnavailable):  # nobody knows yet that it is one command's affair
         world.settle(20, objecting(error, 7))
     assert world.go_on(objecting(error, 7), 60) == {"applied": 19, "retrying": 1}
 
 
 def test_while_no_write_passes_nothing_is_tried_and_nobody_blamed(world, monkeypatch):
     def no_write(database: Database) -> None:
-        raise StorageUnavailable("read-only")
+        raise DatabaseUnavailable("read-only")
 
-    gone = StorageUnavailable("gone")
+    gone = DatabaseUnavailable("gone")
     monkeypatch.setattr(batch_loop, "check_database_writable", no_write)
     for _ in range(3):
-        with pytest.raises(StorageUnavailable):
+        with pytest.raises(DatabaseUnavailable):
             world.settle(2, objecting(gone, 1))
     assert world.tried == [[1, 2]]
     monkeypatch.undo()
@@ -195,15 +209,15 @@ def test_while_no_write_passes_nothing_is_tried_and_nobody_blamed(world, monkeyp
 
 def test_a_lock_on_our_own_tables_holds_nobody_but_all(world, monkeypatch):
     def no_write(database: Database) -> None:
-        raise Locked("lock timeout")
+        raise LockTimeout("lock timeout")
 
     monkeypatch.setattr(batch_loop, "check_database_writable", no_write)
-    with pytest.raises(StorageUnavailable):
+    with pytest.raises(DatabaseUnavailable):
         world.settle(1, objecting(LOCKED, 1))
     assert world.loop.batch_for_dry_run
 
 
-@pytest.mark.parametrize("error", [LOCKED, Doubtful("permission denied")])
+@pytest.mark.parametrize("error", [LOCKED, AmbiguousDatabaseError("permission denied")])
 def test_the_line_about_a_command_that_waits_names_it(world, error):
     body = create(uuid4())
     world.deliver(body)
@@ -217,7 +231,7 @@ def test_the_line_about_a_command_that_waits_names_it(world, error):
 
 
 def test_a_column_that_changes_its_type_under_a_worker_costs_no_attempt(postgresql):
-    world = World(postgresql)
+    world = FailingBatchLoop(postgresql)
     world.deliver(create(thing_id := uuid4()))
     for value in range(10):  # by then the driver has prepared its statements
         world.deliver(update(thing_id, f"{value}"))
@@ -239,23 +253,23 @@ def test_whichever_statement_fails_every_delivery_is_applied_in_its_order(world,
     @event.listens_for(world.component.database.engine, "before_cursor_execute")
     def fail_once(*_: object) -> None:
         if next(count) == statement:
-            raise StorageUnavailable("away")
+            raise DatabaseUnavailable("away")
 
-    with pytest.raises(StorageUnavailable):
+    with pytest.raises(DatabaseUnavailable):
         world.go_on(fine)
     world.go_on(fine)
     assert world.intake.settled == [1, 2, 3]
     assert [row["value"] for row in rows(world.component.database, things)] == ["blue"]
 
 
-@pytest.mark.parametrize("error", [REFUSED, TooSlow("statement timeout")])
+@pytest.mark.parametrize("error", [REFUSED, StatementTimeout("statement timeout")])
 def test_a_command_keeps_its_date_when_its_batch_fails(world, error):
     world.deliver(create(uuid4()), headers=IN_AN_HOUR)
     world.go_on(raising(error, 1), steps=1)
     assert world.reasons() == ["date"]
 
 
-@pytest.mark.parametrize("error", [LOCKED, Doubtful("no such function")])
+@pytest.mark.parametrize("error", [LOCKED, AmbiguousDatabaseError("no such function")])
 def test_a_command_that_waits_again_and_again_stops_no_other(world, error):
     world.settle(1, objecting(error, 1))
     for _ in range(MIN_CONFLICTS_FOR_OUTAGE + 1):
@@ -269,7 +283,7 @@ def test_a_command_that_has_a_place_in_its_list_tells_why_it_is_deferred(world):
     world.settle(1, objecting(REFUSED, 1))
     world.make_all_due()
     with capture_logs() as logs:
-        world.go_on(objecting(Doubtful("no such function"), 1), steps=3)
+        world.go_on(objecting(AmbiguousDatabaseError("no such function"), 1), steps=3)
     (row,) = rows(world.component.database, retries)
     assert (row["reason"], row["error"]) == ("lock", "AmbiguousDatabaseError: no such function")
     assert [line["error"] for line in logs if line["log_level"] == "warning"] == [row["error"]]

@@ -8,18 +8,18 @@ from structlog.testing import capture_logs
 
 from domain.messages import Command
 from persistence.engine.database import Database
-from persistence.engine.errors import Refused, StorageUnavailable
+from persistence.engine.errors import DatabaseUnavailable, StatementRefused
 from persistence.messages.outbox import outbox
 from persistence.tables import retries
 from persistence.unit_of_work import UnitOfWork
+from tests.support.batch_harness import BatchHarness, Bug, failing, unwritable
 from tests.support.component import rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
-from tests.support.settling import Bug, World, failing, unwritable
 
 
 @pytest.fixture
-def world(sqlite: Database) -> World:
-    return World(sqlite)
+def world(sqlite: Database) -> BatchHarness:
+    return BatchHarness(sqlite)
 
 
 def test_a_failed_attempt_is_a_warning(world):
@@ -56,7 +56,7 @@ def test_who_writes_the_handler_is_told_at_once_what_is_wrong_and_where(world, m
     def sabotage(command: Command) -> None:
         raise Bug("what a sender wrote")
 
-    monkeypatch.setattr("worker.consumer.log_lines.IN_DEV", True)
+    monkeypatch.setattr("worker.consumer.log_lines.IS_STARTED_BY_DEV", True)
     world.sabotage(sabotage)
     with capture_logs() as logs:
         world.apply(read(UPDATE, update(world.thing(), "bug")))
@@ -108,7 +108,7 @@ def test_what_is_not_committed_is_not_said(world):
     with (
         capture_logs() as logs,
         patch.object(UnitOfWork, "write", unwritable),
-        pytest.raises(StorageUnavailable),
+        pytest.raises(DatabaseUnavailable),
     ):
         world.apply(received)
     assert [line for line in logs if line["log_level"] == "warning"] == []
@@ -140,6 +140,6 @@ def test_the_world_is_told_nothing_of_the_inside_of_a_bug(world, raised, reply_t
 
 def test_the_world_is_told_nothing_of_the_words_of_the_database(world):
     world.sabotage(failing(), max_attempts=1)
-    world.processor.fail_attempt([read(CREATE, create())], Refused(SECRETS))
+    world.processor.fail_attempt([read(CREATE, create())], StatementRefused(SECRETS))
     assert world.letter().reason == f"StatementRefused: {KEPT}"
     assert [body["reason"] for body in world.bodies()] == ["It could not be applied; attempts: 1."]

@@ -2,6 +2,7 @@
 
 import inspect
 import json
+import sys
 from collections.abc import Callable
 from pathlib import Path
 from types import FrameType, SimpleNamespace
@@ -84,7 +85,7 @@ def test_a_command_makes_sixteen_named_hops_from_the_callback_to_the_aggregate(
     sqlite: Database, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     way: list[str] = []
-    read, make = intake_module.received, Thing.create
+    read, make = intake_module.message_from_pika, Thing.create
 
     def received(*arguments: Any) -> Any:
         way.extend(named_hops())

@@ -11,17 +11,17 @@ from persistence.messages.dead_letters import dead_letters
 from persistence.messages.inbox import inbox
 from persistence.messages.models import OutgoingMessage
 from persistence.messages.outbox import outbox
+from tests.support.batch_harness import BatchHarness
 from tests.support.component import rows
 from tests.support.messages import CREATE, MAX_BYTES, UPDATE, codec, create, read, update
-from tests.support.settling import World
 from worker.amqp import wire
 from worker.amqp.wire import properties_of_message
-from worker.consumer.decoding import Decoded, Decoder
+from worker.consumer.decoding import DecodedMessage, Decoder
 
 
 @pytest.fixture
-def world(sqlite: Database) -> World:
-    return World(sqlite)
+def world(sqlite: Database) -> BatchHarness:
+    return BatchHarness(sqlite)
 
 
 @pytest.mark.parametrize(
@@ -108,14 +108,14 @@ def test_nobody_has_answers_sent_to_our_own_queues(world, queue):
     assert world.sent() == [(None, "thing.Created")]
 
 
-def outcome_of(world: World, *received: Decoded) -> Decoded:
+def outcome_of(world: BatchHarness, *received: DecodedMessage) -> DecodedMessage:
     """Return the last outcome as it comes to a queue that somebody named as `reply_to`."""
     world.apply(*received)
     row = rows(world.database, outbox)[-1]
     outgoing = OutgoingMessage(**{name: row[name] for name in OutgoingMessage._fields})
     world.forget(outbox)
     encoded = b"".join(properties_of_message(outgoing, "other").encode())
-    arrived = wire.received(BasicProperties().decode(encoded), outgoing.body.encode())
+    arrived = wire.message_from_pika(BasicProperties().decode(encoded), outgoing.body.encode())
     return Decoder(codec(), MAX_BYTES).decode(arrived)
 
 
@@ -142,19 +142,19 @@ def test_an_unreadable_message_costs_its_neighbours_nothing(world):
 
 @pytest.mark.parametrize("name", ["\0", "\ud800", "a\0b\udfff"])
 def test_a_field_name_that_cannot_be_stored_still_makes_a_dead_letter(database, name):
-    world = World(database)
+    world = BatchHarness(database)
     assert world.apply(read(CREATE, create(**{name: 1}))) == {"failed": 1}
     assert world.letter().kind == "invalid"
 
 
 @pytest.mark.parametrize("type", ["\0", b"\xff", "x" * 255])
 def test_a_type_that_cannot_be_stored_still_makes_a_dead_letter(database, type):
-    world = World(database)
+    world = BatchHarness(database)
     assert world.apply(read(type, create())) == {"failed": 1}
     assert world.letter().kind == "unknown-type"
 
 
 def test_properties_that_cannot_be_stored_do_no_harm(database):
-    world = World(database)
+    world = BatchHarness(database)
     odd = {"correlation_id": "a\0b", "headers": {"a\0b": "\0", "tracestate": "\0"}}
     assert world.apply(read(CREATE, create(), **odd)) == {"applied": 1}

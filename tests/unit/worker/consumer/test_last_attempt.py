@@ -8,18 +8,18 @@ import pytest
 from domain.messages import Command
 from persistence.engine.database import Database
 from persistence.tables import retries
+from tests.support.batch_harness import BatchHarness, Bug, failing
 from tests.support.component import rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
-from tests.support.settling import Bug, World, failing
-from worker.consumer.decoding import Decoded
+from worker.consumer.decoding import DecodedMessage
 
 
 @pytest.fixture
-def world(sqlite: Database) -> World:
-    return World(sqlite)
+def world(sqlite: Database) -> BatchHarness:
+    return BatchHarness(sqlite)
 
 
-def exhausted(world: World, **properties: Any) -> Decoded:
+def exhausted(world: BatchHarness, **properties: Any) -> DecodedMessage:
     """Let a command fail as often as it may, three times."""
     received = read(UPDATE, update(world.thing(), "bug"), **properties)
     world.sabotage(failing("bug"))
@@ -100,7 +100,7 @@ def test_a_failed_command_is_not_tried_again(world):
 
 
 def test_a_bug_whose_message_cannot_be_stored_still_makes_a_dead_letter(database):
-    world = World(database)
+    world = BatchHarness(database)
 
     def sabotage(command: Command) -> None:
         raise Bug("a\0b\ud800")

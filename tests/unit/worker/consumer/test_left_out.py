@@ -5,28 +5,28 @@ from uuid import uuid4
 
 import pytest
 
-from persistence.engine.bulk import MANY
+from persistence.engine.bulk import MIN_ROWS_FOR_COPY
 from persistence.engine.database import Database
-from persistence.engine.errors import StorageUnavailable
+from persistence.engine.errors import DatabaseUnavailable
 from persistence.messages.inbox import inbox
 from persistence.messages.outbox import outbox
 from tests.sample.thing_table import things
 from tests.support.component import rows
 from tests.support.messages import CREATE, UPDATE, create, message, update
-from tests.support.orders import World, add, close, drop, place
+from tests.support.orders import OrdersHarness, add, close, drop, place
 from tests.support.triggers import leave_out
 
 ONE_FAILED = {"applied": 2, "retrying": 1}
 
 
 @pytest.fixture
-def world(database: Database) -> Iterator[World]:
-    world = World(database)
+def world(database: Database) -> Iterator[OrdersHarness]:
+    world = OrdersHarness(database)
     yield world
     world.close()
 
 
-@pytest.mark.parametrize("count", [3, MANY + 1])
+@pytest.mark.parametrize("count", [3, MIN_ROWS_FOR_COPY + 1])
 def test_a_new_row_that_is_left_out_costs_its_command_alone(world, count):
     first, *others = (uuid4() for _ in range(count))
     key = first if world.database.is_postgresql else first.hex
@@ -67,6 +67,6 @@ def test_what_the_orm_writes_is_counted_too(world, change, when, command):
 
 def test_a_command_that_cannot_be_recorded_is_held(world):
     leave_out(world.database, "INSERT ON inbox")
-    with pytest.raises(StorageUnavailable, match="cannot be stored: 1 of 1 rows of inbox"):
+    with pytest.raises(DatabaseUnavailable, match="cannot be stored: 1 of 1 rows of inbox"):
         world.apply(message(CREATE, create(uuid4())))
     assert rows(world.database, inbox) == rows(world.database, things) == []

@@ -21,7 +21,7 @@ from persistence.messages.dead_letters import dead_letters
 from persistence.messages.due_commands import DueCommands
 from persistence.messages.inbox import inbox
 from persistence.messages.outbox import outbox
-from persistence.messages.retries import RetryRow
+from persistence.messages.retries import WaitingRow
 from persistence.tables import retries
 from persistence.unit_of_work import UnitOfWork
 from tests.sample.thing_table import things
@@ -30,16 +30,16 @@ from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, message, read, update
 from tests.support.retrying import make_due
 from tests.support.triggers import leave_out
-from worker.aggregate_entry import Named
+from worker.aggregate_entry import KindAndId
 from worker.amqp.intake import Delivery
 from worker.amqp.wire import Message
 from worker.consumer import scheduler
 from worker.consumer.builtin import BuiltinHandlers, NotWaiting
 from worker.consumer.decisions import wait_after_error
-from worker.consumer.decoding import Decoded
+from worker.consumer.decoding import DecodedMessage
 from worker.consumer.wait_lists import WaitLists
-from worker.dispatch import Handlers
-from worker.operations.replaying import replay_one
+from worker.dispatch import CommandDispatcher
+from worker.operations.replaying import replay_dead_letter
 
 THINGS = [UUID(int=2**100 + i) for i in range(3)]
 MAX_STEPS = 500
@@ -113,13 +113,13 @@ class World:
 
     def _work(self, consumer: LoopParts) -> None:
         """Let a consumer do all that it can now; things that others have locked are left out."""
-        lock = Handlers.lock
+        lock = CommandDispatcher.lock
 
-        def leave_out(handlers: Handlers, commands: Any, **options: Any) -> set[Named]:
+        def leave_out(handlers: CommandDispatcher, commands: Any, **options: Any) -> set[KindAndId]:
             taken = {("thing", thing) for thing in self.locked}
             return taken | lock(handlers, commands, **options)
 
-        with patch.object(Handlers, "lock", leave_out):
+        with patch.object(CommandDispatcher, "lock", leave_out):
             for _ in range(MAX_STEPS):
                 if consumer.loop.seconds_until_work:
                     return
@@ -314,13 +314,13 @@ def test_one_that_ends_its_processes_is_applied_alone_and_the_others_soon(empty)
     world.take()
     world.locked.clear()
 
-    def handle(handlers: Handlers, command: Command) -> Any:
+    def handle(handlers: CommandDispatcher, command: Command) -> Any:
         if str(command.command_id) == bad:
             world.end_process()
         return applied(handlers, command)
 
-    applied, deaths = Handlers.handle, 0
-    with patch.object(Handlers, "handle", handle):
+    applied, deaths = CommandDispatcher.handle, 0
+    with patch.object(CommandDispatcher, "handle", handle):
         while world.waiting():
             with suppress(Crash):
                 world.take_due()
@@ -398,7 +398,7 @@ def test_a_replayed_dead_letter_joins_the_end_of_the_line(empty):
     others = [world.send(thing) for _ in range(3)]
     world.take()
     (letter,) = rows(world.database, dead_letters)
-    replay_one(world.component, letter["id"], "ann")
+    replay_dead_letter(world.component, letter["id"], "ann")
     world.take_due()
     assert [row["reason"] for row in world.waiting()] == ["lock", "turn", "turn", "turn"]
     world.end()
@@ -514,12 +514,12 @@ def test_a_line_that_others_have_locked_is_not_begun(empty):
 find_waiting = BuiltinHandlers._find_waiting
 
 
-def careless(handlers: BuiltinHandlers, command_id: UUID) -> Decoded:
+def careless(handlers: BuiltinHandlers, command_id: UUID) -> DecodedMessage:
     """Cancel whatever has become of the command."""
     try:
         return find_waiting(handlers, command_id)
     except NotWaiting:
-        row = RetryRow(0, command_id, 1, None, None, 0, None, None, 0, datetime.now(UTC), [])
+        row = WaitingRow(0, command_id, 1, None, None, 0, None, None, 0, datetime.now(UTC), [])
         return read(UPDATE, update(THINGS[0]))._replace(command_id=CommandID(command_id), row=row)
 
 

@@ -11,7 +11,7 @@ import pytest
 
 from persistence.engine.database import Database
 from persistence.engine.errors import (
-    Locked,
+    LockTimeout,
 )
 from persistence.tables import retries
 from tests.sample.thing import UpdateValue
@@ -20,22 +20,22 @@ from tests.support.component import rows
 from tests.support.failing_batches import (
     LOCKED,
     REFUSED,
-    World,
+    FailingBatchLoop,
     fine,
     locked_table,
     objecting,
 )
 from tests.support.messages import create, update
-from worker.aggregate_entry import Named
+from worker.aggregate_entry import KindAndId
 from worker.consumer import locks, settlement
 from worker.consumer.locks import LOCKED_TABLE_RETRY_SECONDS
 from worker.consumer.recovery import MIN_CONFLICTS_FOR_OUTAGE
-from worker.dispatch import Handlers
+from worker.dispatch import CommandDispatcher
 
 
 @pytest.fixture
-def world(sqlite: Database) -> World:
-    return World(sqlite)
+def world(sqlite: Database) -> FailingBatchLoop:
+    return FailingBatchLoop(sqlite)
 
 
 def test_only_the_command_that_needs_the_lock_waits(world):
@@ -63,14 +63,14 @@ def test_later_commands_for_the_same_aggregate_stay_behind_it(world):
 
 
 def test_a_lock_on_everything_is_an_outage_in_which_all_are_kept(world):
-    with pytest.raises(Locked):
+    with pytest.raises(LockTimeout):
         world.settle(50, objecting(LOCKED, *range(1, 51)))
     assert len(world.intake.settled) <= MIN_CONFLICTS_FOR_OUTAGE
     assert world.loop.unsettled
 
 
 def test_after_a_lock_on_everything_all_are_applied_in_their_order(world):
-    with pytest.raises(Locked):
+    with pytest.raises(LockTimeout):
         world.settle(50, objecting(LOCKED, *range(1, 51)))
     waiting = len(world.intake.settled)
     assert world.go_on(fine) == {"applied": 50 - waiting, "retrying": waiting}
@@ -83,13 +83,13 @@ def test_however_many_rows_are_locked_the_others_go_on(world):
 
 
 def test_nobody_waits_again_for_a_row_that_stays_locked(world, monkeypatch):
-    passed, thing, lock = [0.0], uuid4(), Handlers.lock
+    passed, thing, lock = [0.0], uuid4(), CommandDispatcher.lock
     monkeypatch.setattr(locks, "monotonic", lambda: monotonic() + passed[0])
     monkeypatch.setattr(settlement, "LONG_LOCK_MICROSECONDS", 0)
     world.deliver(create(thing))
     world.go_on(fine)
     locked = lambda *given, **how: {("thing", thing)} | lock(*given, **how)  # noqa: E731 - once
-    monkeypatch.setattr(Handlers, "lock", locked)
+    monkeypatch.setattr(CommandDispatcher, "lock", locked)
     world.locks.note_long_lock()
     world.deliver(update(thing, "a"))
     world.go_on(fine)
@@ -102,7 +102,7 @@ def test_nobody_waits_again_for_a_row_that_stays_locked(world, monkeypatch):
 
 def test_a_locked_table_moves_no_backlog_into_ours(world):
     for _ in range(3):
-        with suppress(Locked):
+        with suppress(LockTimeout):
             world.settle(20, locked_table("thing"))
     assert world.loop.is_blocked_by_locked_tables
     assert world.intake.settled == rows(world.component.database, retries) == []
@@ -110,7 +110,7 @@ def test_a_locked_table_moves_no_backlog_into_ours(world):
 
 
 def test_what_a_locked_table_kept_is_applied_in_its_order(world, monkeypatch):
-    with pytest.raises(Locked):
+    with pytest.raises(LockTimeout):
         world.settle(20, locked_table("thing"))
     monkeypatch.setattr(locks, "monotonic", lambda: monotonic() + LOCKED_TABLE_RETRY_SECONDS)
     assert world.go_on(fine) == {"applied": 20}
@@ -123,7 +123,7 @@ def test_a_command_whose_class_raises_stays_behind_those_that_a_locked_table_kee
     monkeypatch.setattr(locks, "monotonic", lambda: 0.0)
     thing = uuid4()
     world.deliver(create(thing))
-    with pytest.raises(Locked):
+    with pytest.raises(LockTimeout):
         world.go_on(locked_table("thing"))
     monkeypatch.setattr(UpdateValue, "__init__", Mock(side_effect=RuntimeError("a bug")))
     world.deliver(update(thing, "second"))
@@ -139,7 +139,7 @@ def test_a_command_that_waits_for_a_lock_is_tried_without_new_ones(world):
 
 
 def test_a_locked_table_is_tried_again_with_one_of_the_commands_that_wait_for_it(world):
-    with pytest.raises(Locked):
+    with pytest.raises(LockTimeout):
         world.settle(20, locked_table("thing"))
     assert len(world.loop.batch_for_dry_run) == 1
 
@@ -154,11 +154,11 @@ def test_what_waited_before_a_table_was_locked_comes_first(world, monkeypatch):
     assert world.reasons() == ["attempt"]
     world.deliver(update(thing, "second"))
     for _ in range(9):
-        with suppress(Locked):
+        with suppress(LockTimeout):
             world.go_on(locked_table("thing"), steps=1)
     world.make_all_due()
     for _ in range(9):
-        with suppress(Locked):
+        with suppress(LockTimeout):
             world.go_on(locked_table("thing"), steps=1)
     passed[0] += 60
     world.go_on(fine)
@@ -167,13 +167,15 @@ def test_what_waited_before_a_table_was_locked_comes_first(world, monkeypatch):
 
 def test_a_line_that_cannot_go_on_has_one_turn_before_a_new_command(world, monkeypatch):
     """Its first command waits for a second aggregate, which the new one does not name."""
-    thing, lock = uuid4(), Handlers.lock
+    thing, lock = uuid4(), CommandDispatcher.lock
 
-    def second_is_locked(handlers: Handlers, commands: Any, **policy: Any) -> set[Named]:
+    def second_is_locked(
+        handlers: CommandDispatcher, commands: Any, **policy: Any
+    ) -> set[KindAndId]:
         needs_it = any(getattr(command, "value", None) == "first" for command in commands)
         return lock(handlers, commands, **policy) | ({("thing", thing)} if needs_it else set())
 
-    monkeypatch.setattr(Handlers, "lock", second_is_locked)
+    monkeypatch.setattr(CommandDispatcher, "lock", second_is_locked)
     world.takes_waiting = True
     world.deliver(create(thing))
     world.deliver(update(thing, "first"))
@@ -190,7 +192,7 @@ def test_whenever_a_locked_table_is_tried_again_its_first_command_is_first(
     world, monkeypatch, looks
 ):
     monkeypatch.setattr(locks, "monotonic", lambda: 0.0)
-    with pytest.raises(Locked):
+    with pytest.raises(LockTimeout):
         world.settle(4, locked_table("thing"))
     clock = itertools.chain([0.0] * looks, itertools.repeat(2 * LOCKED_TABLE_RETRY_SECONDS))
     monkeypatch.setattr(locks, "monotonic", lambda: next(clock))

@@ -10,7 +10,7 @@ from uuid import uuid4
 import pytest
 
 from persistence.engine.database import Database
-from persistence.engine.errors import PersistenceError, StorageUnavailable
+from persistence.engine.errors import DatabaseUnavailable, PersistenceError
 from tests.support.component import Sabotage, component
 from tests.support.messages import UPDATE, codec, create, message, update
 from worker.consumer import batch as memory
@@ -122,11 +122,11 @@ def test_a_batch_that_cannot_be_stored_counts_each_time(sqlite, monkeypatch):
 
     def away(heartbeat: object) -> None:
         counted.append(worker._bytes_since_collection - sum(counted))
-        raise StorageUnavailable("away")
+        raise DatabaseUnavailable("away")
 
     monkeypatch.setattr(worker._component, "unit_of_work", away)
     for _ in range(2):
-        with pytest.raises(StorageUnavailable):
+        with pytest.raises(DatabaseUnavailable):
             apply(worker, update(THING, LARGE))
     assert len(counted) == 2
     assert all(size > 2**20 for size in counted)

@@ -10,13 +10,13 @@ from tests.support.component import component, rows
 from tests.support.messages import read
 from tests.support.mistakes import MISTAKES, REPLY_TO, Mistake
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import Decoded
+from worker.consumer.decoding import DecodedMessage
 
 # What only somebody who knows Python, its libraries or our program would understand.
 OF_PYTHON = ("codec", "Traceback", "Error", "dict", "<class", "'utf-8' can't", "marshmallow")
 
 
-def of(mistake: Mistake) -> Decoded:
+def of(mistake: Mistake) -> DecodedMessage:
     return read(
         body=mistake.body, reply_to=REPLY_TO, correlation_id=mistake.name, **mistake.properties
     )
@@ -24,7 +24,7 @@ def of(mistake: Mistake) -> Decoded:
 
 @pytest.mark.parametrize("mistake", MISTAKES, ids=lambda mistake: mistake.name)
 def test_a_usual_mistake_has_a_reason_that_says_what_to_change(mistake: Mistake) -> None:
-    fault = of(mistake).fault
+    fault = of(mistake).error
     assert (fault and fault.kind) == mistake.code
     assert mistake.words in (fault.reason if fault else "")
     assert not [word for word in OF_PYTHON if fault and word in fault.reason]

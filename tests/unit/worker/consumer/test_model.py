@@ -24,11 +24,11 @@ from sqlalchemy import Table, event
 from domain.messages import Command
 from persistence.columns import metadata
 from persistence.engine.database import Database
-from persistence.engine.errors import Collision, Conflict
+from persistence.engine.errors import ConcurrentWrite, TransactionConflict
 from persistence.messages.dead_letters import dead_letters
 from persistence.messages.inbox import inbox
 from persistence.messages.outbox import outbox
-from persistence.messages.retries import ATTEMPT
+from persistence.messages.retries import WAITS_FOR_ATTEMPT
 from persistence.tables import retries
 from persistence.unit_of_work import UnitOfWork
 from tests.sample.thing import Create
@@ -39,10 +39,10 @@ from tests.support.retrying import read_due
 from worker.amqp.wire import Message
 from worker.consumer import attempts
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import Decoded, Decoder
+from worker.consumer.decoding import DecodedMessage, Decoder
 from worker.consumer.scheduler import Scheduler
-from worker.operations.replaying import replay_one
-from worker.operations.waiting import cancel_at_once
+from worker.operations.replaying import replay_dead_letter
+from worker.operations.waiting import cancel_in_one_transaction
 from worker.runtime.exceptions import NotReplayable
 
 IDS = [UUID(int=2**100 + i) for i in range(3)]
@@ -107,7 +107,7 @@ class Model:
     def has_ready_list(self) -> bool:
         return any(ids and ids[0] not in self.in_backoff for ids in self.wait_lists.values())
 
-    def deliver(self, item: Decoded) -> None:
+    def deliver(self, item: DecodedMessage) -> None:
         """Take a message from the queue. A new command never overtakes a waiting one."""
         known, thing_id = self.commands[item.command_id], item.command.thing_id
         if known.status != "new":
@@ -121,7 +121,7 @@ class Model:
         else:
             self._run(item, thing_id)
 
-    def take_row(self, item: Decoded) -> None:
+    def take_row(self, item: DecodedMessage) -> None:
         """Take a waiting command. It runs only if it is first in its list, and is due."""
         key = item.row.list_key
         assert item.command_id in self.wait_lists[key]
@@ -129,7 +129,7 @@ class Model:
         if self.wait_lists[key][0] == item.command_id:
             self._run(item, key)
 
-    def dead_letter(self, item: Decoded) -> None:
+    def dead_letter(self, item: DecodedMessage) -> None:
         if self.commands[item.command_id].status == "new":
             self.fail(item.command_id)
         else:
@@ -159,7 +159,7 @@ class Model:
             if command_id in ids:
                 ids.remove(command_id)
 
-    def _run(self, item: Decoded, key: UUID) -> None:
+    def _run(self, item: DecodedMessage, key: UUID) -> None:
         command, known = item.command, self.commands[item.command_id]
         present = self.things.get(command.thing_id)
         self.remove_row(item.command_id)
@@ -172,7 +172,7 @@ class Model:
             version = present[1] + 1 if present else 1
             self.things[command.thing_id] = getattr(command, "value", None), version
 
-    def _fail_attempt(self, item: Decoded, key: UUID) -> None:
+    def _fail_attempt(self, item: DecodedMessage, key: UUID) -> None:
         known = self.commands[item.command_id]
         first = item.message.headers.get("retry-first", 1)
         if known.attempt - first + 1 >= MAX_ATTEMPTS:
@@ -185,7 +185,7 @@ class Model:
         else:
             self.dated.append((BACKOFF_SECONDS, key, item.command_id))
 
-    def _take_copy(self, item: Decoded) -> None:
+    def _take_copy(self, item: DecodedMessage) -> None:
         """Let any copy bring back the row that an older release has deleted.
 
         Only the one that the relay has sent knows of a replay. With another, all attempts count:
@@ -299,7 +299,7 @@ class Interleavings(RuleBasedStateMachine):
         with self._before_the_end(lambda: self._be_faster(self._read(messages))):
             try:
                 self._processor.apply(batch)
-            except Collision:
+            except ConcurrentWrite:
                 again = True
             else:
                 again = False
@@ -353,7 +353,7 @@ class Interleavings(RuleBasedStateMachine):
         """The oldest relays published the attempts that were due, and deleted their rows."""
         self.let_time_pass()
         for item in read_due(self.database):
-            if item.row.reason == ATTEMPT:
+            if item.row.reason == WAITS_FOR_ATTEMPT:
                 with self.database.engine.begin() as connection:
                     connection.execute(retries.delete().where(retries.c.id == item.row.id))
                 self._model.remove_row(item.command_id)
@@ -367,7 +367,7 @@ class Interleavings(RuleBasedStateMachine):
         waiting = [command_id for command_id, known in commands if known.status == "retrying"]
         command_id = data.draw(strategies.sampled_from(waiting))
         has_row = command_id not in self._model.rowless
-        assert bool(cancel_at_once(self._component, [command_id])) == has_row
+        assert bool(cancel_in_one_transaction(self._component, [command_id])) == has_row
         if has_row:
             self._model.fail(command_id)
 
@@ -380,13 +380,13 @@ class Interleavings(RuleBasedStateMachine):
     @rule(data=strategies.data())
     def replay(self, data: strategies.DataObject) -> None:
         letter = data.draw(strategies.sampled_from(self._rows(dead_letters)))
-        replay_one(self._component, letter["id"], "ann")
+        replay_dead_letter(self._component, letter["id"], "ann")
         (row,) = [row for row in self._rows(retries) if row["command_id"] == letter["command_id"]]
         # A `Create` that names no thing gets a new id each time that it is decoded.
         key = json.loads(letter["body"]).get("thing_id") or str(row["joins"])
         self._model.replay(letter["command_id"], UUID(key))
         with pytest.raises(NotReplayable):
-            replay_one(self._component, letter["id"], "ann")
+            replay_dead_letter(self._component, letter["id"], "ann")
 
     @invariant()
     def the_tables_are_what_the_model_says(self) -> None:
@@ -465,17 +465,17 @@ class Interleavings(RuleBasedStateMachine):
         self._sent.append(one)
         self._queue.append(one)
 
-    def _read(self, messages: Sequence[Message]) -> list[Decoded]:
+    def _read(self, messages: Sequence[Message]) -> list[DecodedMessage]:
         return [self._decoder.decode(one) for one in messages]
 
-    def _applied(self, batch: Sequence[Decoded]) -> None:
+    def _applied(self, batch: Sequence[DecodedMessage]) -> None:
         for item in batch:
             self._model.deliver(item)
 
-    def _be_faster(self, batch: Sequence[Decoded]) -> None:
+    def _be_faster(self, batch: Sequence[DecodedMessage]) -> None:
         try:
             self._elsewhere.apply(batch)
-        except Conflict:  # the first has locked a thing
+        except TransactionConflict:  # the first has locked a thing
             return
         self._applied(batch)
 

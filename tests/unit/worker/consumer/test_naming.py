@@ -19,8 +19,8 @@ from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
 from worker.component import Component
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import Decoded
-from worker.consumer.log_lines import line_about, line_about_outgoing
+from worker.consumer.decoding import DecodedMessage
+from worker.consumer.log_lines import command_log_line, outgoing_log_line
 from worker.relay.unsendable import give_up_message
 
 TRACE = "4bf92f3577b34da6a3ce929d0e0e4736"
@@ -42,7 +42,7 @@ def failing(sqlite: Database) -> Component:
     return component(sqlite, fail, max_attempts=2)
 
 
-def named(received: Decoded) -> dict[str, Any]:
+def named(received: DecodedMessage) -> dict[str, Any]:
     """Return what a line about this create command has to have."""
     assert received.command_id is not None
     return {
@@ -54,7 +54,7 @@ def named(received: Decoded) -> dict[str, Any]:
     }
 
 
-def creating() -> Decoded:
+def creating() -> DecodedMessage:
     return read(CREATE, create(), correlation_id="order-7", headers=HEADERS)
 
 
@@ -65,19 +65,19 @@ def has(line: dict[str, Any], named: dict[str, Any]) -> bool:
 def test_a_command_is_named_by_its_ids(parts):
     received = creating()
     expected = {"event": "it", **named(received), "more": 1}
-    assert line_about(parts, received, "it", more=1) == expected
+    assert command_log_line(parts, received, "it", more=1) == expected
 
 
 def test_a_command_without_correlation_id_has_that_of_its_events(parts):
     received = read(CREATE, create())
-    assert line_about(parts, received, "it")["correlation_id"] == received.command_id
+    assert command_log_line(parts, received, "it")["correlation_id"] == received.command_id
 
 
 def test_a_header_that_is_copied_takes_the_place_of_nothing(sqlite):
     copying = component(sqlite, correlation_headers=("command_id", "event", "user-id"))
     headers = {"command_id": "forged", "event": "forged", "user-id": "ann"}
     received = read(CREATE, create(), headers=headers)
-    line = line_about(copying, received, "it")
+    line = command_log_line(copying, received, "it")
     assert (line["command_id"], line["event"], line["user-id"]) == (
         received.command_id,
         "it",
@@ -88,18 +88,18 @@ def test_a_header_that_is_copied_takes_the_place_of_nothing(sqlite):
 @pytest.mark.parametrize("parent", ["", "x", f"00-{'0' * 32}-00f067aa0ba902b7-01", 7])
 def test_what_is_no_trace_has_no_id(parts, parent):
     received = read(CREATE, create(), headers={"traceparent": parent})
-    assert "trace_id" not in line_about(parts, received, "it")
+    assert "trace_id" not in command_log_line(parts, received, "it")
 
 
 def test_what_there_is_not_is_not_said(parts):
-    assert line_about(parts, read(None, b"{"), "it") == {"event": "it"}
+    assert command_log_line(parts, read(None, b"{"), "it") == {"event": "it"}
 
 
 def test_an_event_is_named_by_its_own_id_and_those_of_its_command(parts):
     cause = str(uuid4())
     headers = {"causation-id": cause, "aggregate-version": 7, **HEADERS}
     event = OutgoingMessage("thing.Updated", "{}", "m", "c", 0, headers)
-    assert line_about_outgoing(parts, OutboxRow(1, None, UUID(int=7), event), "it") == {
+    assert outgoing_log_line(parts, OutboxRow(1, None, UUID(int=7), event), "it") == {
         "event": "it",
         "type": "thing.Updated",
         "message_id": "m",
@@ -170,7 +170,7 @@ def test_nothing_of_a_body_is_ever_logged(failing, parts):
             unit.outbox.add(event, aggregate_id=thing_id)
             unit.commit()
         with RelaySession(parts.database, "tests") as session:
-            for row in session.oldest(100):
+            for row in session.read_oldest(100):
                 give_up_message(parts, row, "event", "why")
     assert len(rows(parts.database, dead_letters)) > 5
     assert len(logs) > 20

@@ -11,7 +11,7 @@ import pytest
 from marshmallow import pre_load
 
 from persistence.engine.database import Database
-from persistence.operations.waiting import Waiting
+from persistence.operations.waiting import WaitingCommands
 from persistence.tables import dead_letters, outbox, retries
 from schemas.fields import Text, Uuid
 from tests.sample import thing, thing_schemas
@@ -23,7 +23,7 @@ from worker.amqp.intake import Delivery
 from worker.amqp.wire import Message
 from worker.component import Aggregate, Component
 from worker.composition import compose
-from worker.operations.replaying import replay_one
+from worker.operations.replaying import replay_dead_letter
 
 THING_ID = uuid4()
 START = datetime(2100, 1, 1, tzinfo=UTC)
@@ -152,7 +152,7 @@ class World:
 
     def replay(self) -> None:
         (dead_letter,) = rows(self.database, dead_letters)
-        replay_one(self.component, dead_letter["id"], "ann")
+        replay_dead_letter(self.component, dead_letter["id"], "ann")
 
 
 @pytest.fixture
@@ -221,7 +221,7 @@ def test_a_due_command_keeps_its_place_if_an_operator_has_it_applied_now(world):
     world.deliver(set_to("second"), set_to("third"))
     command_ids = [row["command_id"] for row in rows(world.database, retries)]
     for command_id in reversed(command_ids):
-        assert Waiting(world.database, "tests").move([command_id]) == {command_id}
+        assert WaitingCommands(world.database, "tests").reschedule([command_id]) == {command_id}
     world.deploy(world.component)
     world.pass_time(0)
     assert world.values() == ["dated", "second", "third"]

@@ -7,7 +7,7 @@ import pytest
 
 from persistence.engine.database import Database
 from persistence.engine.errors import (
-    StorageUnavailable,
+    DatabaseUnavailable,
 )
 from persistence.messages import crash_counts
 from persistence.tables import dead_letters, retries
@@ -16,7 +16,7 @@ from tests.sample.thing_table import things
 from tests.support.component import rows
 from tests.support.failing_batches import (
     REFUSED,
-    World,
+    FailingBatchLoop,
     fine,
     objecting,
 )
@@ -26,8 +26,8 @@ from worker.consumer.batch import BatchProcessor
 
 
 @pytest.fixture
-def world(sqlite: Database) -> World:
-    return World(sqlite)
+def world(sqlite: Database) -> FailingBatchLoop:
+    return FailingBatchLoop(sqlite)
 
 
 def test_what_has_returned_twice_is_set_aside_in_its_order_before_anything_is_applied(world):
@@ -80,7 +80,7 @@ def test_a_start_is_counted_until_the_process_has_survived_it(world, monkeypatch
         return row["starts"], row["due_at"] > world.component.database.now()
 
     def write(unit: UnitOfWork) -> None:
-        raise StorageUnavailable("gone")
+        raise DatabaseUnavailable("gone")
 
     def look_and_survive(processor: BatchProcessor) -> None:
         during.append(waiting())
@@ -92,7 +92,7 @@ def test_a_start_is_counted_until_the_process_has_survived_it(world, monkeypatch
     world.make_all_due(starts)
     monkeypatch.setattr(UnitOfWork, "write", write)
     monkeypatch.setattr(BatchProcessor, "lower_crash_counts", look_and_survive)
-    with pytest.raises(StorageUnavailable):
+    with pytest.raises(DatabaseUnavailable):
         world.go_on(fine)
     assert during[-1] == (starts + 1, starts > 0)
     assert waiting()[0] == starts
@@ -103,15 +103,15 @@ def test_a_start_that_an_outage_has_left_is_taken_for_no_death(world, monkeypatc
 
     def only_raise(database: Database, row_ids: set[int], addend: int) -> set[int]:
         if addend < 0:
-            raise StorageUnavailable("gone")
+            raise DatabaseUnavailable("gone")
         return add_to_counts(database, row_ids, addend)
 
     world.settle(1, objecting(REFUSED, 1))
     world.make_all_due(starts=world.component.settings.max_attempts - 1)
     with monkeypatch.context() as outage:
         outage.setattr(crash_counts, "_add_to_counts", only_raise)
-        outage.setattr(UnitOfWork, "write", Mock(side_effect=StorageUnavailable("gone")))
-        with pytest.raises(StorageUnavailable):
+        outage.setattr(UnitOfWork, "write", Mock(side_effect=DatabaseUnavailable("gone")))
+        with pytest.raises(DatabaseUnavailable):
             world.go_on(fine)
     world.make_all_due(starts=world.component.settings.max_attempts)  # as it is, but due
     world.connect()

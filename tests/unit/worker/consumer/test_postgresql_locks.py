@@ -18,8 +18,8 @@ from structlog.testing import capture_logs
 from domain.handling import Change, CommandHandler, handles
 from domain.messages import Command
 from persistence.engine.database import Database
-from persistence.engine.errors import Locked
-from persistence.tables import NEVER, inbox, outbox, retries
+from persistence.engine.errors import LockTimeout
+from persistence.tables import NEVER_DUE, inbox, outbox, retries
 from tests.sample import firms
 from tests.sample.things import THING
 from tests.support.batch_loops import LoopParts
@@ -145,7 +145,7 @@ class World:
         in_line = {"line": retries.c.joins, "joins": None, "place": retries.c.id, "reason": "turn"}
         self.database.write(retries.update().values(in_line))
         later = retries.update().where(retries.c.command_id != command_ids[0])
-        self.database.write(later.values(due_at=NEVER))
+        self.database.write(later.values(due_at=NEVER_DUE))
         return command_ids
 
     def _a_moment_ago(self) -> Any:
@@ -214,7 +214,7 @@ def test_due_commands_go_on_while_all_new_ones_need_a_locked_table(world):
         world.send(command("customer.Register", uuid4()))
         for _ in range(4):
             locks.monotonic.return_value += 2 * locks.LOCKED_TABLE_RETRY_SECONDS
-            with suppress(Locked):
+            with suppress(LockTimeout):
                 world.parts.loop.step()
         assert world.statuses(due) == ["applied"]
 

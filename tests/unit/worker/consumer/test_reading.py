@@ -14,18 +14,18 @@ from domain.messages import Command
 from schemas import fields
 from schemas.catalogue import Catalogue
 from schemas.codec import Codec
-from schemas.digests import digest
+from schemas.digests import command_digest
 from schemas.message import CommandSchema
 from tests.sample.thing import Create, UpdateValue
 from tests.support.messages import CREATE, MAX_BYTES, UPDATE, create, message, read, update
-from worker.consumer.decoding import Decoded, Decoder
+from worker.consumer.decoding import DecodedMessage, Decoder
 from worker.consumer.older_releases import has_digest
 
 
 def fault_of(type: str | None, body: object, **properties: object) -> tuple[str, str]:
     received = read(type, body, **properties)
     assert received.command is None
-    return received.fault.kind, received.fault.reason
+    return received.error.kind, received.error.reason
 
 
 def test_a_create_command_is_read():
@@ -42,7 +42,7 @@ def test_an_update_command_is_read():
 
 
 def test_a_command_that_can_be_read_has_no_fault():
-    assert read(CREATE, create()).fault is None
+    assert read(CREATE, create()).error is None
 
 
 def test_the_command_id_is_known_of_what_was_read():
@@ -52,7 +52,7 @@ def test_the_command_id_is_known_of_what_was_read():
 
 def test_the_digest_is_that_of_type_and_content():
     content = create()
-    assert read(CREATE, content).digest == digest(CREATE, content)
+    assert read(CREATE, content).digest == command_digest(CREATE, content)
 
 
 def test_the_message_is_kept():
@@ -232,7 +232,7 @@ def test_a_command_with_what_a_library_sends_by_itself_is_read(properties):
     content = create(correlation=None)
     sent = {"type": None, **properties}
     assert read(body=content, **sent).command_id == UUID(content["command_id"])
-    assert read(body=content, **sent).fault is None
+    assert read(body=content, **sent).error is None
 
 
 @pytest.mark.parametrize("version", [1, 1.0, "1"])
@@ -260,7 +260,7 @@ def test_a_schema_error_is_invalid():
 
 
 def test_a_schema_error_names_its_fields():
-    assert read(UPDATE, update(uuid4(), 7)).fault.errors == {"value": ["Not a valid string."]}
+    assert read(UPDATE, update(uuid4(), 7)).error.errors == {"value": ["Not a valid string."]}
 
 
 def test_a_message_id_may_repeat_the_command_id():
@@ -279,7 +279,7 @@ def test_a_message_id_may_be_written_in_capitals():
 def test_a_message_id_is_the_senders_own(message_id):
     content = create()
     received = read(CREATE, content, message_id=message_id)
-    assert (received.fault, received.command_id) == (None, UUID(content["command_id"]))
+    assert (received.error, received.command_id) == (None, UUID(content["command_id"]))
 
 
 def test_a_broken_body_is_identified_by_the_uuid_of_an_amqp_1_0_sender():
@@ -292,7 +292,7 @@ def test_null_in_an_optional_field_is_as_absent(name):
     content = create()
     content.pop(name, None)
     received = read(CREATE, {**content, name: None})
-    assert received.fault is None
+    assert received.error is None
     assert received.digest == read(CREATE, content).digest
 
 
@@ -316,13 +316,15 @@ def test_a_release_that_does_not_know_a_command_finds_the_same_digest(type, head
     shouted = {**content, "command_id": content["command_id"].upper(), "note": None}
     shouted["lines"] = [{"id": str(UUID(int=0xABC)).upper(), "note": None}]
     unknown = read(type, shouted, headers=headers)
-    assert unknown.fault.kind == "unknown-type"
-    assert unknown.digest == digest(type, content)
+    assert unknown.error.kind == "unknown-type"
+    assert unknown.digest == command_digest(type, content)
 
 
 def test_the_digest_of_an_older_release_is_known_as_that_of_the_same_command():
     content = {n: v.upper() for n, v in update(uuid4(), "BLUE").items()}
-    assert has_digest(read(UPDATE, content), digest(UPDATE, content, as_written=True))
+    assert has_digest(
+        read(UPDATE, content), command_digest(UPDATE, content, skip_normalization=True)
+    )
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -339,7 +341,7 @@ class NumbersSchema(CommandSchema):
     b = fields.Mapping(fields.List(fields.Integer()), required=True)
 
 
-def numbers(a: str, b: str, c: str) -> Decoded:
+def numbers(a: str, b: str, c: str) -> DecodedMessage:
     """Return what is read of a message with these numbers, as they are written."""
     body = f'{{"command_id": "{UUID(int=1)}", "a": {a}, "b": {{"b": [{b}], "c": [{c}]}}}}'
     reader = Decoder(Codec(Catalogue([NumbersSchema])), 10**6)
@@ -383,7 +385,7 @@ class DeepSchema(CommandSchema):
 def test_a_deep_repeat_with_another_content_is_told_from_the_first(depth):
     reader = Decoder(Codec(Catalogue([DeepSchema])), MAX_BYTES)
 
-    def deep(number: int) -> Decoded:
+    def deep(number: int) -> DecodedMessage:
         anything = f"{'[' * depth}{number}{']' * depth}"
         body = f'{{"command_id": "{UUID(int=1)}", "anything": {anything}}}'
         return reader.decode(message("thing.Deep", body.encode()))
@@ -395,8 +397,10 @@ def test_a_deep_repeat_with_another_content_is_told_from_the_first(depth):
 def test_the_digest_of_another_content_is_not():
     content = update(uuid4(), "blue")
     other = {**content, "value": "green"}
-    assert not has_digest(read(UPDATE, content), digest(UPDATE, other))
-    assert not has_digest(read(UPDATE, content), digest(UPDATE, other, as_written=True))
+    assert not has_digest(read(UPDATE, content), command_digest(UPDATE, other))
+    assert not has_digest(
+        read(UPDATE, content), command_digest(UPDATE, other, skip_normalization=True)
+    )
 
 
 def event(**fields: object) -> tuple[dict, dict]:
@@ -411,7 +415,7 @@ def event(**fields: object) -> tuple[dict, dict]:
 def test_an_event_is_neither_a_command_nor_a_fault(type, fields):
     body, properties = event(**fields)
     received = read(type, body, **properties)
-    assert (received.is_event, received.command, received.fault, received.command_id) == (
+    assert (received.is_event, received.command, received.error, received.command_id) == (
         True,
         None,
         None,
@@ -456,7 +460,7 @@ def test_a_body_that_is_too_large_is_identified_all_the_same():
 
 def test_a_body_that_is_far_too_large_is_not_read_at_all():
     received = read(CREATE, padded(4 * MAX_BYTES + 1))
-    assert (received.command_id, received.fault.kind) == (None, "too-large")
+    assert (received.command_id, received.error.kind) == (None, "too-large")
 
 
 def test_a_body_that_is_far_too_large_is_identified_by_its_message_id():
@@ -513,7 +517,7 @@ bodies = st.one_of(
 @given(types, bodies, texts, texts, headers)
 def test_whatever_comes_is_a_command_or_a_fault(type, body, content_type, message_id, headers):
     received = read(type, body, content_type=content_type, message_id=message_id, headers=headers)
-    assert [received.command is not None, received.fault is not None, received.is_event].count(
+    assert [received.command is not None, received.error is not None, received.is_event].count(
         True
     ) == 1
 
@@ -546,7 +550,7 @@ class Bug(Exception):
 def test_what_a_command_class_raises_is_the_fault():
     received = reader_of_even().decode(message("number.Even", {**ID, "number": 1}))
     assert received.command_id == UUID(ID["command_id"])
-    assert isinstance(received.fault, Bug)
+    assert isinstance(received.error, Bug)
 
 
 def test_what_breaks_without_a_command_id_is_invalid():
@@ -556,7 +560,7 @@ def test_what_breaks_without_a_command_id_is_invalid():
             raise Bug("cannot\0look")
 
     reader = Decoder(Codec(Catalogue([Broken])), MAX_BYTES)
-    fault = reader.decode(message("number.Even", {"number": 1})).fault
+    fault = reader.decode(message("number.Even", {"number": 1})).error
     assert (fault.kind, fault.reason) == ("invalid", "The program could make no command of it.")
     assert isinstance(fault.bug, Bug)
 
@@ -567,7 +571,7 @@ def test_an_invalid_command_is_identified_by_its_renamed_command_id():
 
     decoder = Decoder(Codec(Catalogue([Renamed])), MAX_BYTES)
     item = decoder.decode(message("number.Even", {"Id": ID["command_id"], "number": "two"}))
-    assert (item.fault.kind, item.command_id) == ("invalid", UUID(ID["command_id"]))
+    assert (item.error.kind, item.command_id) == ("invalid", UUID(ID["command_id"]))
 
 
 ID = {"command_id": str(uuid4())}

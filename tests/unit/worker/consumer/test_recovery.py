@@ -13,36 +13,36 @@ from worker.consumer.recovery import (
     FailCommand,
     FailedBatch,
     Outage,
+    RecoveryState,
     Repeat,
     RepeatWithoutWaiting,
     Split,
-    Tried,
     recover,
 )
 
-WORKING, AWAY, WRITABLE = DatabaseState.WORKING, DatabaseState.AWAY, DatabaseState.WRITABLE
-REPEATED = Tried(was_repeated=True)
+WORKING, AWAY, WRITABLE = DatabaseState.WORKING, DatabaseState.UNAVAILABLE, DatabaseState.WRITABLE
+REPEATED = RecoveryState(was_repeated=True)
 HALVES = Split()
 PARTS = Split(was_too_slow=True)
-CONFLICT = errors.Conflict("deadlock")
+CONFLICT = errors.TransactionConflict("deadlock")
 
 # The error, whether the batch is first repeated, and then the decision for several and for one.
 TABLE = [
-    (errors.Collision, True, HALVES, FailCommand),
-    (errors.Conflict, True, HALVES, Defer),
-    (errors.Stale, True, HALVES, Defer),
-    (errors.Locked, False, HALVES, Defer),
-    (errors.Doubtful, False, HALVES, Defer),
-    (errors.Refused, False, HALVES, FailCommand),
-    (errors.TooSlow, False, PARTS, FailCommand),
-    (errors.Silent, False, PARTS, Outage),
-    (errors.StorageUnavailable, False, Outage, Outage),
-    (errors.Unsuitable, False, Outage, Outage),
+    (errors.ConcurrentWrite, True, HALVES, FailCommand),
+    (errors.TransactionConflict, True, HALVES, Defer),
+    (errors.StaleSession, True, HALVES, Defer),
+    (errors.LockTimeout, False, HALVES, Defer),
+    (errors.AmbiguousDatabaseError, False, HALVES, Defer),
+    (errors.StatementRefused, False, HALVES, FailCommand),
+    (errors.StatementTimeout, False, PARTS, FailCommand),
+    (errors.DatabaseTimeout, False, PARTS, Outage),
+    (errors.DatabaseUnavailable, False, Outage, Outage),
+    (errors.UnsuitableDatabase, False, Outage, Outage),
 ]
 
 
 def test_the_table_has_every_error_that_the_database_reports():
-    assert set(errors.ERRORS) <= {error_class for error_class, *_ in TABLE}
+    assert set(errors.COUNTED_ERROR_CLASSES) <= {error_class for error_class, *_ in TABLE}
 
 
 @pytest.mark.parametrize("size", [1, 4])
@@ -50,7 +50,7 @@ def test_the_table_has_every_error_that_the_database_reports():
 def test_each_error_has_its_decision(error_class, is_repeated, for_several, for_one, size):
     error = error_class("failed")
     batch = FailedBatch(error, size, waited_for_locks=False)
-    decision, tried = recover(batch, Tried())
+    decision, tried = recover(batch, RecoveryState())
     if is_repeated:
         assert (decision, tried) == (Repeat(), REPEATED)
         decision, tried = recover(batch, tried)
@@ -60,7 +60,7 @@ def test_each_error_has_its_decision(error_class, is_repeated, for_several, for_
     assert tried.database is (AWAY if expected is Outage else WORKING)
 
 
-@pytest.mark.parametrize("tried", [Tried(), REPEATED])
+@pytest.mark.parametrize("tried", [RecoveryState(), REPEATED])
 @pytest.mark.parametrize("size", [1, 4])
 @pytest.mark.parametrize(
     ("waited", "kind", "skipped_kind"),
@@ -68,8 +68,8 @@ def test_each_error_has_its_decision(error_class, is_repeated, for_several, for_
     ids=["another lock", "a row or a table of aggregates", "a table of aggregates"],
 )
 def test_a_lock_timeout_ends_the_waiting_for_locks(tried, size, waited, kind, skipped_kind):
-    error = errors.Locked("lock timeout")
-    error.kind = kind
+    error = errors.LockTimeout("lock timeout")
+    error.aggregate_type = kind
     batch = FailedBatch(error, size, waited_for_locks=waited)
     assert recover(batch, tried) == (RepeatWithoutWaiting(skipped_kind), REPEATED)
 
@@ -77,23 +77,27 @@ def test_a_lock_timeout_ends_the_waiting_for_locks(tried, size, waited, kind, sk
 @pytest.mark.parametrize(
     ("error_class", "size", "decision_class"),
     [
-        (errors.StorageUnavailable, 4, Split),
-        (errors.StorageUnavailable, 1, Defer),
-        (errors.Silent, 4, Split),
-        (errors.Silent, 1, Defer),
-        (errors.TooSlow, 1, FailCommand),
+        (errors.DatabaseUnavailable, 4, Split),
+        (errors.DatabaseUnavailable, 1, Defer),
+        (errors.DatabaseTimeout, 4, Split),
+        (errors.DatabaseTimeout, 1, Defer),
+        (errors.StatementTimeout, 1, FailCommand),
     ],
 )
 def test_after_a_test_write_a_command_is_taken_for_the_cause(error_class, size, decision_class):
-    decision, tried = recover(FailedBatch(error_class("away"), size), Tried(database=WRITABLE))
+    decision, tried = recover(
+        FailedBatch(error_class("away"), size), RecoveryState(database=WRITABLE)
+    )
     assert type(decision) is decision_class
     assert tried.database is WRITABLE
 
 
 def test_a_statement_that_somebody_cancelled_costs_no_attempt():
-    error = errors.TooSlow("cancelled")
-    assert recover(FailedBatch(error, 1, ended_before_deadline=True), Tried())[0] == Defer(error)
-    assert recover(FailedBatch(error, 4, ended_before_deadline=True), Tried())[0] == PARTS
+    error = errors.StatementTimeout("cancelled")
+    assert recover(FailedBatch(error, 1, ended_before_deadline=True), RecoveryState())[0] == Defer(
+        error
+    )
+    assert recover(FailedBatch(error, 4, ended_before_deadline=True), RecoveryState())[0] == PARTS
 
 
 @pytest.mark.parametrize(("size", "allowed"), [(1, 8), (16, 8), (50, 11), (1024, 20)])
@@ -134,14 +138,14 @@ def test_too_many_successive_conflicts_of_new_commands_are_an_outage(
 def test_a_commit_resets_the_conflicts_and_a_deferral_keeps_them(
     before, has_pending, after_commit, after_deferral
 ):
-    tried = Tried(was_repeated=True, database=before, conflicts=3, max_conflicts=20)
+    tried = RecoveryState(was_repeated=True, database=before, conflicts=3, max_conflicts=20)
     committed = recovery.after_commit(tried, has_pending_commands=has_pending)
     deferred = recovery.after_deferral(tried, has_pending_commands=has_pending)
-    assert committed == Tried(database=after_commit)
-    assert deferred == Tried(database=after_deferral, conflicts=3, max_conflicts=20)
+    assert committed == RecoveryState(database=after_commit)
+    assert deferred == RecoveryState(database=after_deferral, conflicts=3, max_conflicts=20)
 
 
 def test_an_outage_and_its_test_write_keep_the_conflicts():
-    away = recovery.after_outage(Tried(conflicts=9))
-    assert away == Tried(database=AWAY, conflicts=9)
-    assert recovery.after_test_write(away) == Tried(database=WRITABLE, conflicts=9)
+    away = recovery.after_outage(RecoveryState(conflicts=9))
+    assert away == RecoveryState(database=AWAY, conflicts=9)
+    assert recovery.after_test_write(away) == RecoveryState(database=WRITABLE, conflicts=9)

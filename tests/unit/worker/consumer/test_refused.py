@@ -4,24 +4,24 @@ import pytest
 from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
-from persistence.engine.errors import Refused
+from persistence.engine.errors import StatementRefused
 from persistence.tables import retries
+from tests.support.batch_harness import BatchHarness, failing
 from tests.support.component import rows
 from tests.support.messages import CREATE, UPDATE, read, update
-from tests.support.settling import World, failing
 from tests.support.triggers import refuse
 
 
 @pytest.fixture
-def world(sqlite: Database) -> World:
-    return World(sqlite)
+def world(sqlite: Database) -> BatchHarness:
+    return BatchHarness(sqlite)
 
 
 def test_the_letter_says_what_the_database_said_and_the_log_does_not(world):
     refuse(world.database, "UPDATE ON sample_things")  # its trigger says: no
     received = read(UPDATE, update(world.thing(), "blue"))
     world.sabotage(failing(), max_attempts=1)
-    with pytest.raises(Refused) as refused:
+    with pytest.raises(StatementRefused) as refused:
         world.apply(received)
     with capture_logs() as logs:
         world.processor.fail_attempt([received], refused.value)
@@ -31,22 +31,26 @@ def test_the_letter_says_what_the_database_said_and_the_log_does_not(world):
 
 def test_a_command_that_the_database_refuses_is_tried_again(world):
     received = read(UPDATE, update(world.thing(), "blue"))
-    assert world.processor.fail_attempt([received], Refused("too long")) == {"retrying": 1}
+    assert world.processor.fail_attempt([received], StatementRefused("too long")) == {"retrying": 1}
     assert len(rows(world.database, retries)) == 1
 
 
 def test_a_command_that_the_database_refuses_at_last_is_a_dead_letter(world):
     received = read(UPDATE, update(world.thing(), "blue"))
     world.sabotage(failing(), max_attempts=1)
-    assert world.processor.fail_attempt([received], Refused("too long")) == {"failed": 1}
+    assert world.processor.fail_attempt([received], StatementRefused("too long")) == {"failed": 1}
     assert world.letter().reason == "StatementRefused: too long"
 
 
 def test_a_duplicate_that_the_database_refused_stays_a_duplicate(world):
     received = read(UPDATE, update(world.thing(), "blue"))
     world.apply(received)
-    assert world.processor.fail_attempt([received], Refused("too long")) == {"duplicate": 1}
+    assert world.processor.fail_attempt([received], StatementRefused("too long")) == {
+        "duplicate": 1
+    }
 
 
 def test_an_unreadable_message_that_the_database_refused_is_a_dead_letter(world):
-    assert world.processor.fail_attempt([read(CREATE, b"{")], Refused("too long")) == {"dead": 1}
+    assert world.processor.fail_attempt([read(CREATE, b"{")], StatementRefused("too long")) == {
+        "dead": 1
+    }

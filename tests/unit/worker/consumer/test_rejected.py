@@ -7,14 +7,14 @@ import pytest
 from domain.messages import Command
 from persistence.engine.database import Database
 from persistence.messages.dead_letters import dead_letters
+from tests.support.batch_harness import BatchHarness, NotToday
 from tests.support.component import rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
-from tests.support.settling import NotToday, World
 
 
 @pytest.fixture
-def world(sqlite: Database) -> World:
-    return World(sqlite)
+def world(sqlite: Database) -> BatchHarness:
+    return BatchHarness(sqlite)
 
 
 def test_a_refused_command_is_rejected(world):
@@ -78,7 +78,7 @@ def test_a_rejection_costs_its_neighbours_nothing(world):
 
 
 def test_a_reason_that_cannot_be_stored_is_made_readable(database):
-    world = World(database)
+    world = BatchHarness(database)
 
     def refuse(command: Command) -> None:
         raise NotToday("a\0b\ud800")

@@ -13,7 +13,7 @@ from prometheus_client import generate_latest
 from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
-from persistence.operations.senders import Sender, add_senders, seen_senders
+from persistence.operations.senders import SenderKey, add_sender_counts, read_sender_counts
 from persistence.tables import senders
 from tests.support.batch_loops import LoopParts
 from tests.support.component import component
@@ -23,7 +23,7 @@ from worker.amqp.intake import Delivery
 from worker.amqp.wire import ATTEMPT_HEADER
 from worker.cli import cli
 from worker.consumer.consumer import Consumer
-from worker.consumer.counting import MAX_NAME_BYTES, MAX_SENDERS, Senders
+from worker.consumer.counting import MAX_NAME_BYTES, MAX_SENDERS, SenderCounter
 from worker.runtime.health import Health
 from worker.runtime.metrics import Metrics
 from worker.runtime.stop import StopFlag
@@ -34,14 +34,14 @@ class World:
         self.database = database
         self.component = component(database)
         self.metrics = Metrics()
-        self.senders = Senders(database, "tests", self.metrics)
+        self.senders = SenderCounter(database, "tests", self.metrics)
 
     def hear(self, **properties: Any) -> None:
         self.senders.count([read(CREATE, create(), **properties)])
 
     def seen(self) -> Any:
         self.senders.write()
-        return seen_senders(self.database, "tests")
+        return read_sender_counts(self.database, "tests")
 
     def counted(self) -> dict[tuple[int, str], int]:
         return {(one.version, one.sender): one.commands for one in self.seen()}
@@ -69,8 +69,8 @@ def test_a_version_that_came_as_a_float_is_the_same(world):
 def test_what_several_processes_count_is_added(world):
     first, later = datetime(2026, 1, 1, tzinfo=UTC), datetime(2026, 1, 2, tzinfo=UTC)
     for commands, at in ((2, first), (3, later)):
-        add_senders(world.database, "tests", {Sender(CREATE, 1, "shop"): commands}, at)
-    add_senders(world.database, "other", {Sender(CREATE, 1, "shop"): 9}, later)
+        add_sender_counts(world.database, "tests", {SenderKey(CREATE, 1, "shop"): commands}, at)
+    add_sender_counts(world.database, "other", {SenderKey(CREATE, 1, "shop"): 9}, later)
     assert world.seen() == [(CREATE, 1, "shop", first, later, 5)]
 
 
@@ -119,10 +119,10 @@ def test_what_cannot_be_written_is_kept_for_the_next_time(world):
 def test_it_is_written_when_it_is_time_and_not_before(world):
     world.hear(app_id="shop")
     world.senders.write_if_due()
-    assert seen_senders(world.database, "tests") == []
+    assert read_sender_counts(world.database, "tests") == []
     world.senders._due = 0
     world.senders.write_if_due()
-    assert len(seen_senders(world.database, "tests")) == 1
+    assert len(read_sender_counts(world.database, "tests")) == 1
 
 
 def test_the_metric_has_type_version_and_sender(world):

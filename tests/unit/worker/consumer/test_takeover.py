@@ -12,22 +12,22 @@ from sqlalchemy import text
 from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
-from persistence.operations.processes import last_token, record_token, say
+from persistence.operations.processes import last_token, record_token, store_status_report
 from tests.support.component import settings
 from tests.support.processes import SIGN
 from worker.amqp.declarations import Declaration
-from worker.amqp.token import Token
-from worker.amqp.topology import Seen
+from worker.amqp.token import TokenClaimResult
+from worker.amqp.topology import DeclarationStatus
 from worker.consumer import takeover as module
 from worker.consumer.active import ActiveLock, NotActive
 from worker.consumer.takeover import (
     NODE_TIMEOUT_SECONDS,
     REQUEUE_SECONDS,
-    Observation,
     Predecessors,
+    QueueObservation,
+    QueueVerdict,
     Takeover,
-    Verdict,
-    judge,
+    judge_queue,
 )
 from worker.runtime.health import Health
 
@@ -41,34 +41,34 @@ HEARTBEAT_SECONDS = settings().heartbeat
     ("token", "consumers", "ready", "predecessors", "verdict"),
     [
         # The previous consumer is connected, whatever the queue reports.
-        (Token.TAKEN, 1, 5, WITH_TOKENS, Verdict.TOKEN_IS_TAKEN),
-        (Token.TAKEN, 0, 0, WITH_TOKENS, Verdict.TOKEN_IS_TAKEN),
-        (Token.TAKEN, 0, 5, NONE, Verdict.TOKEN_IS_TAKEN),
-        (Token.TAKEN, None, 0, WITH_TOKENS, Verdict.TOKEN_IS_TAKEN),
+        (TokenClaimResult.TAKEN, 1, 5, WITH_TOKENS, QueueVerdict.TOKEN_IS_TAKEN),
+        (TokenClaimResult.TAKEN, 0, 0, WITH_TOKENS, QueueVerdict.TOKEN_IS_TAKEN),
+        (TokenClaimResult.TAKEN, 0, 5, NONE, QueueVerdict.TOKEN_IS_TAKEN),
+        (TokenClaimResult.TAKEN, None, 0, WITH_TOKENS, QueueVerdict.TOKEN_IS_TAKEN),
         # The leader answers, and has no consumer.
-        (Token.OURS, 0, 5, WITH_TOKENS, Verdict.FREE),
-        (Token.REFUSED, 0, 5, WITHOUT_TOKEN, Verdict.FREE),
+        (TokenClaimResult.OURS, 0, 5, WITH_TOKENS, QueueVerdict.FREE),
+        (TokenClaimResult.REFUSED, 0, 5, WITHOUT_TOKEN, QueueVerdict.FREE),
         # The queue is empty, or has no leader.
-        (Token.OURS, 0, 0, NONE, Verdict.FREE),
-        (Token.OURS, 0, 0, WITH_TOKENS, Verdict.PROBABLY_FREE),
-        (Token.REFUSED, 0, 0, WITHOUT_TOKEN, Verdict.PROBABLY_FREE),
+        (TokenClaimResult.OURS, 0, 0, NONE, QueueVerdict.FREE),
+        (TokenClaimResult.OURS, 0, 0, WITH_TOKENS, QueueVerdict.PROBABLY_FREE),
+        (TokenClaimResult.REFUSED, 0, 0, WITHOUT_TOKEN, QueueVerdict.PROBABLY_FREE),
         # The broker does not show the queue.
-        (Token.REFUSED, None, 0, NONE, Verdict.PROBABLY_FREE),
+        (TokenClaimResult.REFUSED, None, 0, NONE, QueueVerdict.PROBABLY_FREE),
         # A consumer is counted that would have the token if it were connected.
-        (Token.OURS, 1, 5, WITH_TOKENS, Verdict.PROBABLY_FREE),
-        (Token.OURS, 1, 0, WITH_TOKENS, Verdict.PROBABLY_FREE),
-        (Token.OURS, 1, 0, NONE, Verdict.PROBABLY_FREE),
+        (TokenClaimResult.OURS, 1, 5, WITH_TOKENS, QueueVerdict.PROBABLY_FREE),
+        (TokenClaimResult.OURS, 1, 0, WITH_TOKENS, QueueVerdict.PROBABLY_FREE),
+        (TokenClaimResult.OURS, 1, 0, NONE, QueueVerdict.PROBABLY_FREE),
         # A consumer is counted that may be frozen with messages.
-        (Token.OURS, 1, 5, WITHOUT_TOKEN, Verdict.HAS_CONSUMER),
-        (Token.REFUSED, 1, 5, WITH_TOKENS, Verdict.HAS_CONSUMER),
-        (Token.REFUSED, 1, 0, NONE, Verdict.HAS_CONSUMER),
+        (TokenClaimResult.OURS, 1, 5, WITHOUT_TOKEN, QueueVerdict.HAS_CONSUMER),
+        (TokenClaimResult.REFUSED, 1, 5, WITH_TOKENS, QueueVerdict.HAS_CONSUMER),
+        (TokenClaimResult.REFUSED, 1, 0, NONE, QueueVerdict.HAS_CONSUMER),
     ],
 )
 def test_the_rule(token, consumers, ready, predecessors, verdict):
-    seen = Observation(
+    seen = QueueObservation(
         token=token, consumers=consumers, ready_messages=ready, predecessors=predecessors
     )
-    assert judge(seen) is verdict
+    assert judge_queue(seen) is verdict
 
 
 class Simulation:
@@ -86,17 +86,17 @@ class Simulation:
         self.may_declare = True
         self.lock = create_autospec(ActiveLock, instance=True)
         self.health = Health(database, HEARTBEAT_SECONDS)
-        self.health.standing_by()
+        self.health.set_standby()
         pause: Any = self._pause
         own_settings = settings(single_active_consumer=True)
         self.takeover = Takeover(own_settings, database, self.lock, self.health, pause)
-        say(database, "tests", replace(SIGN, id=self.health.activity.process_id))
+        store_status_report(database, "tests", replace(SIGN, id=self.health.activity.process_id))
         monkeypatch.setattr(module, "monotonic", lambda: self.now)
-        monkeypatch.setattr(module, "see", self._see)
+        monkeypatch.setattr(module, "inspect_declaration", self._see)
         monkeypatch.setattr(module, "claim_token", self._claim_token)
 
     def add_predecessor(self, **fields: Any) -> None:
-        say(self.database, "tests", replace(SIGN, **fields))
+        store_status_report(self.database, "tests", replace(SIGN, **fields))
 
     def wait(self, *, after_outage: bool = False) -> list[str]:
         """Take over, and return the events that were logged."""
@@ -112,16 +112,20 @@ class Simulation:
         self.pauses.append(seconds)
         self.now += seconds
         self.health.tick()
-        self.reasons_not_ready.add(self.health.trouble)
+        self.reasons_not_ready.add(self.health.not_ready_reason)
         self.states.update(self.health.states())
 
-    def _see(self, broker: object, queue: Declaration) -> Seen:
-        return Seen(queue, True, self.ready, self.consumers())
+    def _see(self, broker: object, queue: Declaration) -> DeclarationStatus:
+        return DeclarationStatus(queue, True, self.ready, self.consumers())
 
-    def _claim_token(self, broker: object, name: str) -> Token:
+    def _claim_token(self, broker: object, name: str) -> TokenClaimResult:
         if not self.may_declare:
-            return Token.REFUSED
-        return Token.TAKEN if self.now < self.taken_until.get(name, 0) else Token.OURS
+            return TokenClaimResult.REFUSED
+        return (
+            TokenClaimResult.TAKEN
+            if self.now < self.taken_until.get(name, 0)
+            else TokenClaimResult.OURS
+        )
 
 
 @pytest.fixture
@@ -182,7 +186,7 @@ def test_a_long_wait_is_reported_while_it_lasts(simulation):
     reason = "waiting to take over the queue: the previous consumer still has the token"
     assert simulation.reasons_not_ready == {None, reason}
     assert simulation.states == {"waiting to take over the queue"}
-    assert simulation.health.trouble is None
+    assert simulation.health.not_ready_reason is None
 
 
 def test_a_token_that_stays_is_replaced_by_a_spare(simulation):
@@ -216,17 +220,17 @@ def test_the_wait_ends_when_the_lock_is_lost(simulation):
     with pytest.raises(NotActive):
         simulation.wait()
     assert len(simulation.reasons_not_ready) == 2
-    assert simulation.health.trouble is None
+    assert simulation.health.not_ready_reason is None
 
 
 def test_recording_a_token_replaces_only_that_of_the_same_queue(database):
     signs = [replace(SIGN, id=UUID(int=number)) for number in range(3)]
     for sign in signs:
-        say(database, "tests", sign)
+        store_status_report(database, "tests", sign)
     record_token(database, signs[0].id, "other.lock1", ["other.lock1"])
     record_token(database, signs[1].id, TOKENS[0], TOKENS)
     record_token(database, signs[2].id, TOKENS[1], TOKENS)
-    say(database, "tests", signs[2])
+    store_status_report(database, "tests", signs[2])
     assert last_token(database, "tests", TOKENS[:1]) is None
     assert last_token(database, "tests", TOKENS) == TOKENS[1]
     assert last_token(database, "tests", ["other.lock1"]) == "other.lock1"

@@ -6,17 +6,17 @@ import pytest
 
 from persistence.engine.database import Database
 from persistence.engine.errors import (
-    Conflict,
-    Refused,
+    StatementRefused,
+    TransactionConflict,
 )
-from persistence.engine.queries import PAGE_BYTES
+from persistence.engine.queries import MAX_PAGE_BYTES
 from persistence.messages.models import StoredCommand
 from tests.sample.thing_table import things
 from tests.support.component import rows
 from tests.support.failing_batches import (
     IN_AN_HOUR,
     REFUSED,
-    World,
+    FailingBatchLoop,
     fine,
     objecting,
 )
@@ -28,8 +28,8 @@ from worker.consumer.scheduler import Scheduler
 
 
 @pytest.fixture
-def world(sqlite: Database) -> World:
-    return World(sqlite)
+def world(sqlite: Database) -> FailingBatchLoop:
+    return FailingBatchLoop(sqlite)
 
 
 def test_a_due_command_that_a_new_one_has_to_follow_is_tried_once(world):
@@ -51,7 +51,7 @@ def test_a_new_command_comes_behind_a_date_for_which_a_batch_had_no_room(world):
     world.make_all_due()
     with world.component.unit_of_work() as unit:
         for _ in range(2):
-            unit.retries.add(StoredCommand(b" " * PAGE_BYTES), LONG_AGO)
+            unit.retries.add(StoredCommand(b" " * MAX_PAGE_BYTES), LONG_AGO)
         unit.commit()
     world.deliver(update(thing, "new"))
     world.go_on(fine)
@@ -75,7 +75,7 @@ def clock(monkeypatch: pytest.MonkeyPatch) -> Clock:
     return clock
 
 
-def store_due_commands(world: World, count: int) -> None:
+def store_due_commands(world: FailingBatchLoop, count: int) -> None:
     for _ in range(count):
         world.deliver(create(uuid4()), headers=IN_AN_HOUR)
     world.go_on(fine)
@@ -150,7 +150,7 @@ def test_batches_from_a_few_long_lists_grow_again_after_a_slow_one(world, clock)
 
 
 def test_a_long_timeout_of_the_queue_gives_the_table_no_long_turn(world, clock, monkeypatch):
-    timeouts = [Conflict("deadlock")]
+    timeouts = [TransactionConflict("deadlock")]
 
     def take_time(tags: list[int]) -> None:
         if timeouts and tags[0] > 10:
@@ -175,7 +175,7 @@ def test_new_commands_go_on_while_waiting_commands_cannot_be_read(world, clock, 
     monkeypatch.setattr(Scheduler, "take_due", fail)
     monkeypatch.setattr(BatchSizer, "size", 1)
     for _ in range(3):
-        with pytest.raises(Refused):
+        with pytest.raises(StatementRefused):
             world.settle(1, take_time)
     assert world.results == {"applied": 3}
 

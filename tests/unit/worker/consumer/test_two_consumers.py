@@ -9,7 +9,7 @@ import pytest
 
 from domain.messages import Command
 from persistence.engine.database import Database
-from persistence.engine.errors import Collision
+from persistence.engine.errors import ConcurrentWrite
 from persistence.messages.dead_letters import dead_letters
 from persistence.messages.outbox import outbox
 from persistence.messages.retries import retries
@@ -50,7 +50,7 @@ class World:
                 self.endings = [self.two.apply([received])]
             write(unit)
 
-        with patch.object(UnitOfWork, "write", after_the_other), pytest.raises(Collision):
+        with patch.object(UnitOfWork, "write", after_the_other), pytest.raises(ConcurrentWrite):
             self.one.apply([received])
         self.endings.append(self.one.apply([received]))  # as the consumer does then
 

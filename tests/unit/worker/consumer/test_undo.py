@@ -11,14 +11,14 @@ from sqlalchemy.orm import Session, registry
 from domain.exceptions import DomainError
 from domain.messages import Command
 from persistence.engine.database import Database
-from persistence.engine.errors import StorageUnavailable
+from persistence.engine.errors import DatabaseUnavailable
 from persistence.messages.dead_letters import dead_letters
 from persistence.messages.retries import retries
 from tests.sample.sales import sales
 from tests.sample.thing_table import things
 from tests.support.component import rows
 from tests.support.messages import CREATE, UPDATE, create, message, update
-from tests.support.orders import World, add, close, drop, place
+from tests.support.orders import OrdersHarness, add, close, drop, place
 from worker.amqp.wire import Message
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.decoding import Decoder
@@ -53,16 +53,16 @@ def mischief(command: Command, session: Session) -> None:
 
 
 @pytest.fixture
-def world(database: Database) -> Iterator[World]:
+def world(database: Database) -> Iterator[OrdersHarness]:
     # With ordered retries no command would run behind a failed one, and see what that has left.
-    world = World(database, ordered_retries=False)
+    world = OrdersHarness(database, ordered_retries=False)
     world.mischief = mischief
     yield world
     world.close()
 
 
 @pytest.fixture
-def thing_id(world: World) -> UUID:
+def thing_id(world: OrdersHarness) -> UUID:
     thing_id = uuid4()
     world.apply(message(CREATE, create(thing_id)))
     return thing_id
@@ -196,7 +196,7 @@ def test_a_line_that_was_removed_by_a_failed_command_is_still_there(world):
 
 
 def test_with_ordered_retries_a_failed_command_is_undone_and_later_ones_wait(database):
-    world = World(database)
+    world = OrdersHarness(database)
     world.mischief = mischief
     order_id, other_id = world.place("tea"), world.place("salt")
     batch = add(order_id, "milk"), add(order_id, "bug"), close(order_id), add(other_id, "pepper")
@@ -324,7 +324,7 @@ def test_a_connection_that_is_lost_under_a_handler_s_sql_is_an_outage(world, thi
 
     world.mischief = lose
     reader = Decoder(world.component.codec, 10_000)
-    with pytest.raises(StorageUnavailable):
+    with pytest.raises(DatabaseUnavailable):
         BatchProcessor(world.component).apply([reader.decode(value(thing_id, "1"))])
 
 

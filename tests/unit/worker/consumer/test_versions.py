@@ -17,9 +17,9 @@ from tests.support.messages import CREATE, UPDATE, create, message, read, update
 from tests.support.retrying import make_due, read_due
 from worker.composition import compose
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import Decoded, Decoder
+from worker.consumer.decoding import DecodedMessage, Decoder
 from worker.consumer.scheduler import Scheduler
-from worker.operations.replaying import replay_one
+from worker.operations.replaying import replay_dead_letter
 
 THING_ID = uuid4()
 
@@ -40,13 +40,13 @@ class Deploy:
         self.today.database.dispose()
         self.today.database = database
 
-    def read(self, type: str | None, body: Any, **properties: Any) -> Decoded:
+    def read(self, type: str | None, body: Any, **properties: Any) -> DecodedMessage:
         return Decoder(self.today.codec, 10_000).decode(message(type, body, **properties))
 
-    def apply(self, *received: Decoded) -> dict[str, int]:
+    def apply(self, *received: DecodedMessage) -> dict[str, int]:
         return dict(BatchProcessor(self.today).apply(received))
 
-    def next_attempt(self) -> Decoded:
+    def next_attempt(self) -> DecodedMessage:
         """Let the time of the one waiting command have come, and read it as today's release."""
         make_due(self.database)
         decoder = Decoder(self.today.codec, 10_000)
@@ -80,7 +80,7 @@ def test_a_command_of_version_1_among_the_dead_letters_is_applied(deploy):
     make_due(deploy.database)
     assert deploy.before.apply(read_due(deploy.database)) == {"failed": 1}
     (letter,) = rows(deploy.database, dead_letters)
-    replay_one(deploy.today, letter["id"], "ann")
+    replay_dead_letter(deploy.today, letter["id"], "ann")
     assert deploy.apply(deploy.next_attempt()) == {"applied": 1}
     assert deploy.value() == "dead"
 

@@ -13,27 +13,27 @@ import pytest
 from click.testing import CliRunner
 from jsonschema import Draft7Validator
 
-from persistence.messages.dead_letters import KINDS
-from schemas.builtin import SCHEMAS as OF_ALL
+from persistence.messages.dead_letters import DEAD_LETTER_KINDS
+from schemas.builtin import BUILTIN_SCHEMAS as OF_ALL
 from schemas.errors import Undecodable
 from tests.sample.aggregates import ORDER
 from tests.support.component import settings
 from tests.support.project import ROOT
 from worker.cli import cli
 from worker.composition import compose
-from worker.consumer.headers import date_of
-from worker.contract.document import document
-from worker.contract.page import page, snippets, subscribing
+from worker.consumer.headers import future_date_in
+from worker.contract.document import build_asyncapi_document
+from worker.contract.page import render_catalogue_page, snippets, subscriber_programs
 
 COMPONENT = compose(settings(), [ORDER])
-DOCUMENT = document(COMPONENT, "1.2.0")
+DOCUMENT = build_asyncapi_document(COMPONENT, "1.2.0")
 MESSAGES: dict[str, Any] = DOCUMENT["components"]["messages"]
 OPERATIONS: dict[str, Any] = DOCUMENT["operations"]
 COMMANDS = [name for name in MESSAGES if name in OPERATIONS]
 EVENTS = [name for name in MESSAGES if name not in OPERATIONS]
 OF_SNAPSHOTS = {"order.Snapshot", "SnapshotSent"}  # which go to one queue alone
 OF_ORDERS = {name for name in EVENTS if name.startswith("order.")} - OF_SNAPSHOTS
-PAGE = page(DOCUMENT)
+PAGE = render_catalogue_page(DOCUMENT)
 
 
 def test_every_message_of_the_component_is_there():
@@ -47,18 +47,18 @@ def test_every_message_of_the_component_is_there():
 @pytest.mark.parametrize(("active", "words"), [(None, "in the order in"), (False, "no guaranteed")])
 def test_it_says_whether_commands_keep_their_order(active, words):
     given = compose(settings(single_active_consumer=active), [ORDER])
-    assert words in document(given, "1.2.0")["channels"]["commands"]["description"]
+    assert words in build_asyncapi_document(given, "1.2.0")["channels"]["commands"]["description"]
 
 
 def test_it_says_what_holds_in_this_installation():
     given = settings(
         single_active_consumer=False, inbox_retention_days=7.5, max_message_bytes=20_000
     )
-    told = document(compose(given, [ORDER]), "1.2.0")
+    told = build_asyncapi_document(compose(given, [ORDER]), "1.2.0")
     queue = told["channels"]["commands"]
     assert (queue["x-keeps-order"], queue["x-command-id-days"]) == (False, 7.5)
     assert (queue["x-max-message-bytes"], queue["x-max-delay-days"]) == (20_000, 3653)
-    facts = dict(re.findall("<dt>(.*?)</dt><dd>(.*?)</dd>", page(told)))
+    facts = dict(re.findall("<dt>(.*?)</dt><dd>(.*?)</dd>", render_catalogue_page(told)))
     assert facts["Order of commands"] == "not kept"
     assert facts["A <code>command_id</code> is known for"] == "7.5 days"
     assert facts["Largest command"] == "20,000 bytes"
@@ -68,9 +68,9 @@ def test_it_says_what_holds_in_this_installation():
 def test_the_latest_date_is_the_one_that_the_worker_takes():
     longest = timedelta(days=DOCUMENT["channels"]["commands"]["x-max-delay-days"])
     now = datetime(2026, 1, 31, tzinfo=UTC)
-    assert date_of({"deliver-at": (now + longest).isoformat()}, now) == now + longest
+    assert future_date_in({"deliver-at": (now + longest).isoformat()}, now) == now + longest
     with pytest.raises(Undecodable, match="More than ten years"):
-        date_of({"deliver-at": (now + longest * 1.01).isoformat()}, now)
+        future_date_in({"deliver-at": (now + longest * 1.01).isoformat()}, now)
 
 
 def test_every_reference_leads_somewhere():
@@ -128,12 +128,12 @@ def test_the_codes_of_failures_are_those_of_the_wire_format():
     rows = (ROOT / "docs" / "wire-format.md").read_text().splitlines()
     named = [row.split("|")[1] for row in rows if "| `CommandFailed`" in row]
     assert named
-    assert [f"`{code}`" for code in KINDS] == [cell.strip() for cell in named]
+    assert [f"`{code}`" for code in DEAD_LETTER_KINDS] == [cell.strip() for cell in named]
 
 
 def test_headers_that_are_kept_are_on_commands_and_events():
     given = settings(correlation_headers=("tenant",))
-    messages = document(compose(given, [ORDER]), "1")["components"]["messages"]
+    messages = build_asyncapi_document(compose(given, [ORDER]), "1")["components"]["messages"]
     for message in messages.values():
         assert "tenant" in message["headers"]["properties"]
         assert "user-id" not in message["headers"]["properties"]
@@ -141,7 +141,7 @@ def test_headers_that_are_kept_are_on_commands_and_events():
 
 def test_what_happens_on_failure_is_as_the_settings_say():
     given = settings(max_attempts=3, retry_delays=(1.0, 2.5, 9.0), command_queue="q")
-    operation = document(compose(given, [ORDER]), "1")["operations"]["order.Place"]
+    operation = build_asyncapi_document(compose(given, [ORDER]), "1")["operations"]["order.Place"]
     assert operation["x-retry"]["maxAttempts"] == 3
     assert operation["x-retry"]["delays"] == ["PT1S", "PT2.5S"]  # there is no fourth attempt
     assert operation["x-dead-letter"]["x-backstop"]["queue"] == "q.dead"
@@ -215,13 +215,13 @@ def test_the_page_shows_each_field_and_code():
 
 def test_what_authors_write_is_no_html():
     strange = json.loads(json.dumps(DOCUMENT).replace("too-much", "<b>&too"))
-    assert "<b>&too" not in page(strange)
-    assert "&lt;b&gt;&amp;too" in page(strange)
+    assert "<b>&too" not in render_catalogue_page(strange)
+    assert "&lt;b&gt;&amp;too" in render_catalogue_page(strange)
 
 
 def test_the_programs_in_python_are_python():
     made = [snippets(MESSAGES[name], "q") for name in COMMANDS]
-    programs = [by_language["Python"] for by_language in (*made, subscribing(DOCUMENT))]
+    programs = [by_language["Python"] for by_language in (*made, subscriber_programs(DOCUMENT))]
     assert len(programs) == len(COMMANDS) + 1
     for program in programs:
         ast.parse(program)

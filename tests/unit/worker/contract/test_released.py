@@ -14,14 +14,14 @@ from schemas.codec import Codec
 from tests.sample.things import THING
 from tests.sample.versions import LATER
 from tests.support.component import settings
-from tests.support.generated import from_schema
 from tests.support.messages import message
 from tests.support.project import ROOT
+from tests.support.schema_strategies import from_schema
 from worker.amqp.wire import Message
 from worker.component import Aggregate
-from worker.composition import aggregates_of_environment, catalogue, compose
+from worker.composition import catalogue, compose, load_aggregates
 from worker.consumer.decoding import Decoder
-from worker.contract.document import document
+from worker.contract.document import build_asyncapi_document
 
 Said = dict[str, Any]
 CONTRACT = ROOT / "contract"
@@ -29,10 +29,10 @@ CONTRACT = ROOT / "contract"
 
 def released() -> dict[str, tuple[Said, tuple[Aggregate, ...]]]:
     """Return documents by name, and the aggregates of today that are held to them."""
-    ours = aggregates_of_environment()
+    ours = load_aggregates()
     real = {path.name: (json.loads(path.read_text()), ours) for path in CONTRACT.glob("*.json")}
-    things = json.loads(json.dumps(document(compose(settings(), [THING]), "1")))
-    later = json.loads(json.dumps(document(compose(settings(), [LATER]), "2")))
+    things = json.loads(json.dumps(build_asyncapi_document(compose(settings(), [THING]), "1")))
+    later = json.loads(json.dumps(build_asyncapi_document(compose(settings(), [LATER]), "2")))
     return real | {"things 1": (things, (LATER,)), "things 2": (later, (LATER,))}
 
 
@@ -54,7 +54,7 @@ def test_whatever_a_released_contract_says_is_read_by_the_codec_of_today(said, a
     def read(body: Said) -> None:
         headers = {"schema-version": said["x-schema-version"]}
         received = reader.decode(message(said["name"], body, headers=headers))
-        assert received.fault is None
+        assert received.error is None
         assert received.command is not None
 
     read()
@@ -65,17 +65,17 @@ def test_whatever_a_released_contract_says_is_read_by_the_codec_of_today(said, a
 )
 def test_a_message_of_a_released_version_is_what_it_was(path: Path):
     sample = json.loads(path.read_text())
-    aggregates = aggregates_of_environment()
+    aggregates = load_aggregates()
     if sample["channel"] == "commands":
         sent: Message = message(sample["type"], sample["body"], headers=sample["headers"])
         received = Decoder(Codec(catalogue(aggregates)), 10_000).decode(sent)
-        assert (received.fault, str(received.command_id)) == (None, sample["body"]["command_id"])
+        assert (received.error, str(received.command_id)) == (None, sample["body"]["command_id"])
     else:
         (said,) = [
             one
-            for one in document(compose(settings(), aggregates), "now")["components"][
-                "messages"
-            ].values()
+            for one in build_asyncapi_document(compose(settings(), aggregates), "now")[
+                "components"
+            ]["messages"].values()
             if (one["name"], one["x-schema-version"])
             == (sample["type"], sample["headers"]["schema-version"])
         ]
@@ -107,7 +107,7 @@ def test_a_generated_command_finds_what_the_codec_does_not_read():
     @given(from_schema(payload))
     def read(body: Said) -> None:
         headers = {"schema-version": 2}
-        faults.append(broken.decode(message("thing.UpdateValue", body, headers=headers)).fault)
+        faults.append(broken.decode(message("thing.UpdateValue", body, headers=headers)).error)
 
     read()
     assert all(faults)

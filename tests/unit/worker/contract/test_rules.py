@@ -15,9 +15,9 @@ from tests.support.component import settings
 from tests.support.project import ROOT
 from worker.composition import compose
 from worker.contract.accepted import AcceptedChange
-from worker.contract.check import check
+from worker.contract.check import check_compatibility
 from worker.contract.comparison import compare_documents
-from worker.contract.document import document
+from worker.contract.document import build_asyncapi_document
 from worker.contract.rules import ERROR, INFO, RULES, WARNING
 
 Said = dict[str, Any]
@@ -37,7 +37,7 @@ TODAY = date(2030, 1, 1)
 
 def described() -> Said:
     """Return a contract whose messages have fields of every kind."""
-    now = json.loads(json.dumps(document(compose(settings(), [THING]), "1")))
+    now = json.loads(json.dumps(build_asyncapi_document(compose(settings(), [THING]), "1")))
     for key in ("thing.UpdateValue", "thing.Updated"):
         now["components"]["messages"][key]["payload"]["properties"] |= deepcopy(
             {
@@ -177,12 +177,12 @@ def test_a_rule_finds_its_change_and_says_who_breaks(rule):
 @pytest.mark.parametrize("rule", CHANGES)
 def test_the_check_fails_for_an_error_and_for_nothing_else(rule):
     old, new = documents(rule)
-    report = check(new, {"1.json": old}, [], TODAY)
-    assert any(f"[{rule}]" in sentence for sentence in (*report.broken, *report.told))
-    is_broken = any(f"[{rule}]" in sentence for sentence in report.broken)
+    report = check_compatibility(new, {"1.json": old}, [], TODAY)
+    assert any(f"[{rule}]" in sentence for sentence in (*report.errors, *report.notes))
+    is_broken = any(f"[{rule}]" in sentence for sentence in report.errors)
     assert is_broken == (RULES[rule].level == ERROR)
     if RULES[rule].level == INFO and not rule.endswith("version-added"):
-        assert report.broken == []
+        assert report.errors == []
 
 
 @pytest.mark.parametrize("rule", RULES.values(), ids=lambda rule: rule.id)
@@ -260,25 +260,25 @@ def accepted(rule: str, until: date) -> AcceptedChange:
 def test_an_exception_lets_its_change_pass_and_is_told_with_its_reason():
     rule = "event-field-removed"
     old, new = documents(rule)
-    report = check(new, {"1.json": old}, [accepted(rule, TODAY)], TODAY)
-    assert report.broken == []
-    assert report.told[0].startswith("accepted until 2030-01-01 (All read version 2.): error: ")
+    report = check_compatibility(new, {"1.json": old}, [accepted(rule, TODAY)], TODAY)
+    assert report.errors == []
+    assert report.notes[0].startswith("accepted until 2030-01-01 (All read version 2.): error: ")
 
 
 def test_an_exception_ends():
     rule = "event-field-removed"
     old, new = documents(rule)
-    report = check(new, {"1.json": old}, [accepted(rule, date(2029, 12, 31))], TODAY)
-    assert len(report.broken) == 1
-    assert "ended on 2029-12-31" in report.told[0]
+    report = check_compatibility(new, {"1.json": old}, [accepted(rule, date(2029, 12, 31))], TODAY)
+    assert len(report.errors) == 1
+    assert "ended on 2029-12-31" in report.notes[0]
 
 
 def test_an_exception_for_another_place_or_rule_excuses_nothing():
     old, new = documents("event-field-removed")
     other = accepted("command-field-removed", TODAY)
-    report = check(new, {"1.json": old}, [other], TODAY)
-    assert len(report.broken) == 1
-    assert report.told == [
+    report = check_compatibility(new, {"1.json": old}, [other], TODAY)
+    assert len(report.errors) == 1
+    assert report.notes == [
         f"warning: the exception for {other.rule} at {other.where} matches no change: remove it."
     ]
 

@@ -12,7 +12,7 @@ from worker.console.tokens import Token
 from worker.dev import addresses
 from worker.dev.errors import ServerFailed
 from worker.dev.ports import free_port
-from worker.dev.servers import rabbitmq
+from worker.dev.servers import provide_rabbitmq
 from worker.settings import read_settings
 
 
@@ -87,7 +87,7 @@ def test_the_broker_of_another_start_that_runs_is_used(taken, started, monkeypat
 @pytest.mark.usefixtures("unset")
 def test_an_old_export_of_a_broker_that_has_gone_comes_with_the_way_out(monkeypatch):
     monkeypatch.setenv("AMQP_URL", f"amqp://app:geheim@127.0.0.1:{free_port()}/%2F")
-    with pytest.raises(ServerFailed, match="unset AMQP_URL") as raised, rabbitmq(print):
+    with pytest.raises(ServerFailed, match="unset AMQP_URL") as raised, provide_rabbitmq(print):
         pass
     assert "geheim" not in str(raised.value)
 

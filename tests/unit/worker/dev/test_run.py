@@ -46,7 +46,7 @@ class FakeSystem:
         monkeypatch.setattr(processes, "run_worker_command", self._try)
         monkeypatch.setattr(processes, "start_worker_process", self._start)
         monkeypatch.setattr(reloading, "_is_ready", lambda _: next(self._ready, True))
-        monkeypatch.setattr(reloading, "revisions", lambda _: self.revisions)
+        monkeypatch.setattr(reloading, "applied_revisions", lambda _: self.revisions)
 
     def keep_running(self):
         with pytest.raises(KeyboardInterrupt):

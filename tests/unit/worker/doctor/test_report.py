@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from persistence.engine.errors import StorageUnavailable
+from persistence.engine.errors import DatabaseUnavailable
 from worker.doctor.findings import DATABASE, SETTINGS, WORK, Finding
 from worker.doctor.report import Report
 from worker.runtime.exceptions import BrokerUnavailable
@@ -19,15 +19,15 @@ ILL, UNSEEN = WORK.wrong("Ill.", "So."), WORK.unknown("Dark.", "So.")
 )
 def test_the_exit_code_is_that_of_the_worst(findings, code):
     report = Report()
-    report.take(WORK, findings)
+    report.add_findings(WORK, findings)
     assert report.exit_code == code
 
 
 def test_the_worst_comes_first_and_then_the_order_of_the_subjects():
     report = Report()
     for subject in (WORK, SETTINGS, DATABASE):
-        report.take(subject, [subject.ok("Well.")])
-    report.take(WORK, [KNOW, UNSEEN, ILL])
+        report.add_findings(subject, [subject.ok("Well.")])
+    report.add_findings(WORK, [KNOW, UNSEEN, ILL])
     assert [f.state for f in report.findings[:4]] == ["wrong", "unknown", "warning", "ok"]
     assert [f.subject for f in report.findings[3:]] == ["settings", "database", "work"]
 
@@ -42,18 +42,18 @@ def test_the_worst_comes_first_and_then_the_order_of_the_subjects():
 )
 def test_the_summary_counts_them(findings, summary):
     report = Report()
-    report.take(WORK, findings)
+    report.add_findings(WORK, findings)
     assert report.summary == summary
 
 
-@pytest.mark.parametrize("error", [StorageUnavailable("it ended"), BrokerUnavailable("it ended")])
+@pytest.mark.parametrize("error", [DatabaseUnavailable("it ended"), BrokerUnavailable("it ended")])
 def test_what_is_lost_on_the_way_is_said_beside_what_was_seen(error):
     def look() -> Iterator[Finding]:
         yield WELL
         raise error
 
     report = Report()
-    report.take(WORK, look())
+    report.add_findings(WORK, look())
     assert [f.sentence for f in report.findings] == [
         "It could not be looked at further: it ended.",
         "Well.",
@@ -63,8 +63,8 @@ def test_what_is_lost_on_the_way_is_said_beside_what_was_seen(error):
 
 def test_a_bug_of_the_doctor_hides_nothing_of_the_rest():
     report = Report()
-    report.take(WORK, (1 // 0 for _ in range(1)))
-    report.take(SETTINGS, [SETTINGS.ok("Well.")])
+    report.add_findings(WORK, (1 // 0 for _ in range(1)))
+    report.add_findings(SETTINGS, [SETTINGS.ok("Well.")])
     work, settings = report.findings
     assert settings.sentence == "Well."
     assert "ZeroDivisionError" in work.sentence

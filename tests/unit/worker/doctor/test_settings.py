@@ -6,7 +6,7 @@ from schemas.errors import CatalogueError
 from tests.support.component import settings
 from worker.doctor.configuration import examine_settings
 from worker.doctor.findings import OK, WARNING, WRONG
-from worker.runtime.units import length
+from worker.runtime.units import format_duration
 
 
 def states(**changes: object) -> list[str]:
@@ -43,4 +43,4 @@ def test_aggregates_that_do_not_fit_are_told(monkeypatch):
     ],
 )
 def test_a_length_of_time_is_said_in_its_largest_unit(seconds, words):
-    assert length(seconds) == words
+    assert format_duration(seconds) == words

@@ -6,13 +6,13 @@ import pytest
 
 from tests.support.component import settings
 from worker.amqp.declarations import declarations
-from worker.amqp.topology import Seen
+from worker.amqp.topology import DeclarationStatus
 from worker.doctor import broker as broker_checks
 from worker.doctor import policies as policies_checks
 from worker.doctor import queues as queues_checks
 from worker.doctor import topology
 from worker.doctor.findings import Finding
-from worker.runtime.exceptions import NotAnswered
+from worker.runtime.exceptions import ManagementApiError
 
 OURS = settings()
 _, _, COMMANDS = declarations(OURS)
@@ -41,7 +41,7 @@ class Pages:
 
     def _said(self) -> dict[str, Any]:
         if self._code:
-            raise NotAnswered("it says no", self._code)
+            raise ManagementApiError("it says no", self._code)
         return self._more
 
 
@@ -49,13 +49,17 @@ class Pages:
 def blind(monkeypatch):
     """Nothing may be looked at, as on RabbitMQ 4.3 without the configure right."""
     monkeypatch.setattr(
-        topology.topology, "inspect_declaration", lambda _, declaration: Seen(declaration, None)
+        topology.topology,
+        "inspect_declaration",
+        lambda _, declaration: DeclarationStatus(declaration, None),
     )
 
 
 def test_the_management_api_tells_it(blind):
     pages = Pages(messages_ready=3, consumers=2)
-    assert topology.read_declared_state(None, COMMANDS, pages) == Seen(COMMANDS, True, 3, 2)
+    assert topology.read_declared_state(None, COMMANDS, pages) == DeclarationStatus(
+        COMMANDS, True, 3, 2
+    )
 
 
 def test_what_the_management_api_does_not_know_is_missing(blind):
@@ -63,7 +67,7 @@ def test_what_the_management_api_does_not_know_is_missing(blind):
 
 
 def test_any_other_answer_is_none(blind):
-    with pytest.raises(NotAnswered):
+    with pytest.raises(ManagementApiError):
         topology.read_declared_state(None, COMMANDS, Pages(500))
 
 

@@ -7,11 +7,11 @@ from typing import Any
 import pytest
 
 from persistence.engine.database import Database
-from persistence.operations.groups import Groups
-from persistence.operations.processes import Process, Span
-from persistence.operations.work_status import look_at_work
+from persistence.operations.groups import DeadLetterGroups
+from persistence.operations.processes import ConditionPeriod, ProcessStatus
+from persistence.operations.work_status import read_work_status
 from tests.support.component import component, settings
-from tests.support.console import bury, wrong
+from tests.support.console import store_dead_letter, wrong
 from tests.support.processes import SIGN
 from worker.dev.ports import free_port
 from worker.doctor.dead_letters import examine_causes_on_hold
@@ -24,12 +24,12 @@ from worker.doctor.processes import (
 )
 from worker.doctor.queue_status import QueueStatus
 from worker.doctor.readiness import examine_readiness
-from worker.operations.actions import Actions
-from worker.runtime.health_server import HealthServer, serve
+from worker.operations.actions import OperatorActions
+from worker.runtime.health_server import HealthServer, start_health_server
 from worker.settings import Settings
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
-STANDBY = Process(**vars(SIGN), began_at=NOW, seen_at=NOW, hung_command=None, silent=1)
+STANDBY = ProcessStatus(**vars(SIGN), began_at=NOW, seen_at=NOW, hung_command=None, silent=1)
 ACTIVE = replace(STANDBY, is_active=True)
 RELAY = replace(ACTIVE, role="relay", name="relay")
 WAITS = replace(ACTIVE, busy=0.95, waiting=0.6)
@@ -37,11 +37,11 @@ ONE = settings(single_active_consumer=True)
 ALL = settings(single_active_consumer=False)
 
 
-def found(*known: Process, queued: int | None = None, own: Settings = ONE) -> list[Finding]:
+def found(*known: ProcessStatus, queued: int | None = None, own: Settings = ONE) -> list[Finding]:
     return list(examine_processes(known, queued, own))
 
 
-def bad(*known: Process, **more: Any) -> list[str]:
+def bad(*known: ProcessStatus, **more: Any) -> list[str]:
     return [finding.state for finding in found(*known, **more) if finding.state != "ok"]
 
 
@@ -80,7 +80,7 @@ def test_an_active_consumer_whose_handlers_wait_while_commands_do_may_have_compa
     (_, finding) = found(WAITS, STANDBY, queued=1200)
     assert finding.state == "warning"
     assert "always busy, commands wait in the queue (1,200)" in finding.sentence
-    assert "SINGLE_ACTIVE_CONSUMER=false" in finding.way_out
+    assert "SINGLE_ACTIVE_CONSUMER=false" in finding.remedy
 
 
 @pytest.mark.parametrize(
@@ -119,7 +119,7 @@ def test_a_consumer_of_the_queue_that_is_none_of_ours_is_a_stranger(consumers, k
 
 
 def test_a_consumer_that_waits_to_take_over_is_reported_and_no_other_program_is_blamed():
-    waiting = replace(STANDBY, spans=[Span("waiting to take over the queue", 9)])
+    waiting = replace(STANDBY, spans=[ConditionPeriod("waiting to take over the queue", 9)])
     assert find_foreign_consumers(QueueStatus(5, 1, 0, ()), [waiting], ONE) == []
     (finding,) = (each for each in found(waiting) if each.state != "ok")
     assert finding.state == "wrong"
@@ -140,7 +140,7 @@ def test_a_surplus_consumer_may_be_that_of_a_node_that_is_down(nodes_down, state
     assert words in finding.sentence
 
 
-STUCK = replace(ACTIVE, held=3, spans=[Span("stuck in command 7", 39)])
+STUCK = replace(ACTIVE, held=3, spans=[ConditionPeriod("stuck in command 7", 39)])
 FROZEN = replace(ACTIVE, silent=12)
 WHO = "consume-1 (process 12 on here) has been"
 
@@ -186,12 +186,12 @@ WHO = "consume-1 (process 12 on here) has been"
 def test_a_consumer_that_has_commands_and_applies_none_stands_still(
     sqlite, known, queue, idle, told
 ):
-    work = replace(look_at_work(sqlite, "tests"), processes=known, idle=idle)
+    work = replace(read_work_status(sqlite, "tests"), processes=known, idle=idle)
     findings = list(find_stalled_consumer(work, queue, ONE))
     assert [(f.state, told in f.sentence) for f in findings] == [("wrong", True)] * bool(told)
 
 
-CUT_OFF = replace(RELAY, is_active=False, spans=[Span("without the broker", 8)])
+CUT_OFF = replace(RELAY, is_active=False, spans=[ConditionPeriod("without the broker", 8)])
 
 
 @pytest.mark.parametrize(
@@ -213,7 +213,7 @@ CUT_OFF = replace(RELAY, is_active=False, spans=[Span("without the broker", 8)])
 )
 def test_a_relay_that_runs_and_cannot_work_is_not_called_missing(sqlite, known, has_lock, told):
     now = {"processes": known, "relay_works": has_lock, "outbox": 2, "oldest_event": 9}
-    assert told in check_relay(replace(look_at_work(sqlite, "tests"), **now)).sentence
+    assert told in check_relay(replace(read_work_status(sqlite, "tests"), **now)).sentence
 
 
 class Saying:
@@ -234,7 +234,7 @@ def process() -> Any:
     servers: list[HealthServer] = []
 
     def start(reasons: str | None) -> int:
-        servers.append(serve(Saying(reasons), "127.0.0.1", free_port()))
+        servers.append(start_health_server(Saying(reasons), "127.0.0.1", free_port()))
         return servers[-1].server_address[1]
 
     yield start
@@ -271,21 +271,22 @@ def test_processes_elsewhere_are_no_finding():
 def test_a_cause_that_has_grown_since_its_hold_tells_how_much_whose_it_is_and_until_when(
     sqlite: Database,
 ):
-    groups = Groups(sqlite, "tests")
+    groups = DeadLetterGroups(sqlite, "tests")
 
     def told() -> list[str]:
         return [
-            one.sentence for one in examine_causes_on_hold(groups, look_at_work(sqlite, "tests"))
+            one.sentence
+            for one in examine_causes_on_hold(groups, read_work_status(sqlite, "tests"))
         ]
 
     for _ in range(2):
-        bury(sqlite, wrong())
+        store_dead_letter(sqlite, wrong())
     assert told() == []
     (group,) = groups.largest(1)
     hold = {"on_hold": True, "owner": "ann", "held_until": timedelta(hours=8)}
-    Actions(component(sqlite), "ann").say_of_group(group.id, hold)
+    OperatorActions(component(sqlite), "ann").annotate_group(group.id, hold)
     assert told() == []
-    bury(sqlite, wrong())
+    store_dead_letter(sqlite, wrong())
     (sentence,) = told()
     (held,) = groups.largest(1)
     assert "Dead letters of one cause: 3 invalid" in sentence

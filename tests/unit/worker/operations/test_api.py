@@ -8,14 +8,14 @@ import pytest
 
 import worker
 from tests.support.messages import update
-from tests.support.replay_scenario import World
+from tests.support.replay_scenario import ReplayScenario
 from worker import api
 
 PAGE = (Path(__file__).parents[4] / "docs" / "dead-letters.md").read_text()
 
 
 def test_the_example_replays_the_dead_letters_that_mention_a_timeout(database, monkeypatch):
-    scenario = World(database)
+    scenario = ReplayScenario(database)
     scenario.failed(1)
     (thing_id,) = scenario.things(1)
     scenario.broken[thing_id] = RuntimeError("Timeout of the tax service")

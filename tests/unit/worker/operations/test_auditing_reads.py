@@ -11,11 +11,11 @@ from sqlalchemy import text
 from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
-from persistence.operations.audit import AuditEntries, record
+from persistence.operations.audit import AuditLogReader, add_audit_entry
 from persistence.tables import audit
 from tests.support.command_line import worker
 from tests.support.component import component
-from tests.support.console import bury, console, wrong
+from tests.support.console import console, store_dead_letter, wrong
 from tests.support.messages import CREATE, create, read
 from worker.console import state
 from worker.console.tokens import Token
@@ -40,14 +40,14 @@ def filled(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> Iterator[Databa
     monkeypatch.setenv("DATABASE_URL", str(sqlite.url))
     monkeypatch.setenv("COMPONENT_NAME", "tests")
     monkeypatch.setenv("AGGREGATES", "tests.sample.things")
-    bury(sqlite, wrong())
+    store_dead_letter(sqlite, wrong())
     BatchProcessor(component(sqlite)).apply([read(CREATE, create(THING, command_id=str(APPLIED)))])
     BatchProcessor(component(sqlite, fail)).apply([read(CREATE, create(command_id=str(WAITS)))])
     return sqlite
 
 
 def entries(database: Database) -> list[tuple[str, str, dict]]:
-    return [(e.actor, e.action, e.parameters) for e in AuditEntries(database, "tests").all()]
+    return [(e.actor, e.action, e.parameters) for e in AuditLogReader(database, "tests").all()]
 
 
 @pytest.mark.parametrize("words", LOOKS)
@@ -104,8 +104,8 @@ def test_the_audit_is_listed_by_person_action_and_time(filled, chosen, ids):
     now = datetime.now(UTC)
     old = {"component": "tests", "actor": "ann", "action": "dead purge", "parameters": {}}
     filled.write(audit.insert().values(at=now - timedelta(hours=25), **old))
-    record(filled, "tests", "ann", "read", {})
-    record(filled, "tests", "bob", "dead replay", {})
+    add_audit_entry(filled, "tests", "ann", "read", {})
+    add_audit_entry(filled, "tests", "bob", "dead replay", {})
     if chosen.get("since") == "an hour ago":
         chosen = {**chosen, "since": f"{now - timedelta(hours=1):%H:%M}"}
     options = [f"--{name}={value}" for name, value in chosen.items()]

@@ -12,32 +12,32 @@ from sqlalchemy import delete
 
 from persistence.engine.database import Database
 from persistence.engine.errors import (
-    Collision,
+    ConcurrentWrite,
+    DatabaseUnavailable,
     PersistenceError,
-    StorageUnavailable,
 )
 from persistence.messages.dead_letters import dead_letters
 from persistence.messages.inbox import inbox
 from persistence.messages.outbox import outbox
 from persistence.operations import replays
-from persistence.operations.replays import Operation, settle_all
-from persistence.operations.retention import OLD_OPERATIONS
-from persistence.operations.selection import EVERY
+from persistence.operations.replays import Operation, update_replay_counts
+from persistence.operations.retention import OPERATION_RETENTION
+from persistence.operations.selection import ALL_DEAD_LETTERS
 from persistence.relay import RelaySession
 from persistence.unit_of_work import UnitOfWork
 from tests.support.component import rows
 from tests.support.messages import UPDATE, create, read, update
-from tests.support.replay_scenario import World
+from tests.support.replay_scenario import ReplayScenario
 from worker.operations import replaying
-from worker.operations.letters import preview
-from worker.operations.replaying import replay_one
+from worker.operations.letters import preview_replay
+from worker.operations.replaying import replay_dead_letter
 from worker.operations.resending import DeadLetterResender
-from worker.runtime.exceptions import NotReplayable, Stopped
+from worker.runtime.exceptions import NotReplayable, StopRequested
 
 
 @pytest.fixture
-def scenario(database: Database) -> World:
-    return World(database)
+def scenario(database: Database) -> ReplayScenario:
+    return ReplayScenario(database)
 
 
 def counts(operation: Operation) -> dict[str, int]:
@@ -63,9 +63,9 @@ def test_the_same_failure_again_ends_it_and_each_was_tried_once(scenario):
     assert ended.state == "stopped"
     expected = {"asked": 20, "sent": 8, "applied": 4, "failed_again": 4, "cancelled": 12}
     assert counts(ended) == expected
-    (group,) = {letter.fingerprint for letter in scenario.views.walk(EVERY)}
+    (group,) = {letter.fingerprint for letter in scenario.views.walk(ALL_DEAD_LETTERS)}
     assert f"came again, that of group {group}: RuntimeError: a bug" in (ended.reason or "")
-    assert scenario.views.count(EVERY) == 16
+    assert scenario.views.count(ALL_DEAD_LETTERS) == 16
 
 
 def test_the_one_attempt_of_a_replay_is_the_next_one(scenario):
@@ -111,9 +111,12 @@ def test_what_failed_again_keeps_its_place_in_the_order(scenario):
     with scenario.database.engine.begin() as connection:  # in one millisecond
         connection.execute(dead_letters.update().values(attempts=["2026-01-01T00:00:00.000Z"]))
     assert scenario.replay(ids).state == "stopped"
-    again = scenario.views.in_order(EVERY)
+    again = scenario.views.in_order(ALL_DEAD_LETTERS)
     assert again[0] == max(again)
-    bodies = {letter.id: json.loads(letter.body)["value"] for letter in scenario.views.walk(EVERY)}
+    bodies = {
+        letter.id: json.loads(letter.body)["value"]
+        for letter in scenario.views.walk(ALL_DEAD_LETTERS)
+    }
     assert [bodies[letter_id] for letter_id in again] == ["0", "1", "2"]
 
 
@@ -154,9 +157,9 @@ def test_a_batch_that_collides_is_sent_one_by_one(scenario):
     large: list[int] = []
 
     def collide(unit: UnitOfWork) -> None:
-        if len(unit.retries.new[1]) > 1:
-            large.append(len(unit.retries.new[1]))
-            raise Collision("Another transaction has settled a command of this batch.")
+        if len(unit.retries.pending_inserts[1]) > 1:
+            large.append(len(unit.retries.pending_inserts[1]))
+            raise ConcurrentWrite("Another transaction has settled a command of this batch.")
         commit(unit)
 
     with patch.object(UnitOfWork, "commit", collide):
@@ -178,7 +181,7 @@ def test_what_comes_in_meanwhile_stays(scenario):
 
     scenario.before_each = come_in
     scenario.replay(ids)
-    assert [letter.id for letter in scenario.views.walk(EVERY)] == came
+    assert [letter.id for letter in scenario.views.walk(ALL_DEAD_LETTERS)] == came
 
 
 def test_a_stop_leaves_the_rest_and_says_so(scenario):
@@ -187,13 +190,13 @@ def test_a_stop_leaves_the_rest_and_says_so(scenario):
 
     def stop() -> None:
         if len(scenario.batches) == 2:
-            raise Stopped
+            raise StopRequested
 
     scenario.before_each = stop
     ended = scenario.replay(ids)
     assert (ended.state, ended.sent, ended.cancelled) == ("cancelled", 3, 6)
-    assert scenario.views.count(EVERY) == 6
-    settle_all(scenario.database, "tests")
+    assert scenario.views.count(ALL_DEAD_LETTERS) == 6
+    update_replay_counts(scenario.database, "tests")
     assert scenario.operations.find(ended.id).applied == 3
 
 
@@ -203,10 +206,10 @@ def test_an_outage_ends_it_and_what_was_sent_is_told_later(scenario):
 
     def fail() -> None:
         if len(scenario.batches) == 2:
-            raise StorageUnavailable("the server is gone")
+            raise DatabaseUnavailable("the server is gone")
 
     scenario.before_each = fail
-    with pytest.raises(StorageUnavailable):
+    with pytest.raises(DatabaseUnavailable):
         scenario.replay(ids)
     (ended,) = scenario.operations.latest(10)
     assert (ended.state, ended.reason, ended.sent) == ("broken off", "the server is gone", 3)
@@ -216,7 +219,7 @@ def test_a_replay_goes_on_where_nothing_that_people_did_is_kept(scenario):
     ids = scenario.failed(3)
     scenario.broken.clear()
     with RelaySession(scenario.database, "tests") as session:
-        scenario.before_each = lambda: session.purge(OLD_OPERATIONS, 0)
+        scenario.before_each = lambda: session.purge(OPERATION_RETENTION, 0)
         ended = scenario.replay(ids)
     assert counts(ended) == {"asked": 3, "sent": 3, "applied": 3}
     assert rows(scenario.database, replays.operation_commands) == []
@@ -258,21 +261,21 @@ def test_a_process_that_was_killed_leaves_an_operation_that_says_so(scenario, mo
 
 def test_one_is_replayed_with_all_its_attempts_and_its_operation_tells_what_came_of_it(scenario):
     (letter_id,) = scenario.failed(1)
-    replay_one(scenario.component, letter_id, "ann")
+    replay_dead_letter(scenario.component, letter_id, "ann")
     (asked,) = scenario.operations.latest(10)
     assert (asked.state, asked.sent, asked.waiting) == ("done", 1, 1)
     scenario.consume()
-    settle_all(scenario.database, "tests")
+    update_replay_counts(scenario.database, "tests")
     assert scenario.operations.find(asked.id).waiting == 1
     scenario.broken.clear()
     scenario.consume()
-    settle_all(scenario.database, "tests")
+    update_replay_counts(scenario.database, "tests")
     assert counts(scenario.operations.find(asked.id)) == {"asked": 1, "sent": 1, "applied": 1}
 
 
 def test_a_letter_that_cannot_be_replayed_is_an_operation_too(scenario):
     with pytest.raises(NotReplayable):
-        replay_one(scenario.component, 7, "ann")
+        replay_dead_letter(scenario.component, 7, "ann")
     (asked,) = scenario.operations.latest(10)
     assert (asked.reason, counts(asked)) == (
         "There is no dead letter 7.",
@@ -285,17 +288,17 @@ def test_what_ended_is_counted_once_whoever_looks(scenario):
     scenario.broken.clear()
     ended = scenario.replay(ids)
     for _ in range(2):
-        settle_all(scenario.database, "tests")
+        update_replay_counts(scenario.database, "tests")
     assert scenario.operations.find(ended.id).applied == 3
     assert rows(scenario.database, replays.operation_commands) == []
 
 
 def test_what_the_inbox_has_forgotten_is_waited_for_no_more(scenario):
     (letter_id,) = scenario.failed(1)
-    replay_one(scenario.component, letter_id, "ann")
+    replay_dead_letter(scenario.component, letter_id, "ann")
     with scenario.database.engine.begin() as connection:
         connection.execute(inbox.delete())
-    settle_all(scenario.database, "tests")
+    update_replay_counts(scenario.database, "tests")
     (asked,) = scenario.operations.latest(10)
     assert (asked.sent, asked.waiting, asked.applied) == (1, 0, 0)
 
@@ -323,8 +326,8 @@ def test_a_preview_tells_what_can_be_read_and_changes_nothing(scenario):
     scenario.processor.apply([read(UPDATE, update(uuid4(), 7)) for _ in range(2)])
     scenario.processor.apply([read("thing.Explode", create())])
     before = rows(scenario.database, dead_letters)
-    ids = [*scenario.views.in_order(EVERY), 999]
-    found = preview(scenario.component, scenario.views, ids)
+    ids = [*scenario.views.in_order(ALL_DEAD_LETTERS), 999]
+    found = preview_replay(scenario.component, scenario.views, ids)
     assert found.readable == 1
     assert good not in found.left
     whys = Counter(dict(found.reasons))

@@ -23,8 +23,8 @@ from domain.messages import Command
 from persistence.engine.database import Database
 from persistence.messages.inbox import inbox
 from persistence.messages.retries import retries
-from persistence.operations.audit import AuditEntries
-from persistence.operations.replays import Operations, operations
+from persistence.operations.audit import AuditLogReader
+from persistence.operations.replays import OperationStore, operations
 from persistence.tables import dead_letter_groups, dead_letters
 from tests.support.component import component, rows
 from tests.support.console import console
@@ -149,7 +149,7 @@ def working(name: str, database: Database) -> Iterator[None]:
     def send() -> None:
         with Database(url) as own:
             wait_for(lambda: rows(own, operations), "a snapshot")
-            Operations(own, "tests").note(1, state="done")
+            OperationStore(own, "tests").note(1, state="done")
 
     does = {"replay letters": work, "stop a replay": interrupt, "send a snapshot": send}
     thread = Thread(target=does[name])
@@ -213,7 +213,9 @@ def effect(database: Database) -> dict[str, Any]:
             for row in rows(database, inbox)
         ),
         "replays": [(row["state"], row["asked"]) for row in rows(database, operations)],
-        "audit": [(e.action, e.actor, e.parameters) for e in AuditEntries(database, "tests").all()],
+        "audit": [
+            (e.action, e.actor, e.parameters) for e in AuditLogReader(database, "tests").all()
+        ],
     }
 
 

@@ -14,10 +14,10 @@ from tests.sample.thing_table import things
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import read_due
-from worker.amqp.wire import UNREADABLE
+from worker.amqp.wire import UNREADABLE_HEADER_MARKER
 from worker.component import Component
 from worker.consumer.batch import BatchProcessor
-from worker.operations.replaying import replay_one
+from worker.operations.replaying import replay_dead_letter
 from worker.runtime.exceptions import NotReplayable
 
 
@@ -35,7 +35,7 @@ def wrong(database: Database) -> tuple[Component, dict[str, Any]]:
 def correct(made: Component, body: object) -> UUID | None:
     (letter,) = rows(made.database, dead_letters)
     data = body if isinstance(body, bytes) else json.dumps(body).encode()
-    return replay_one(made, letter["id"], "ann", data)
+    return replay_dead_letter(made, letter["id"], "ann", data)
 
 
 def test_it_is_applied_under_a_new_command_id_and_the_letter_goes(wrong):
@@ -83,7 +83,7 @@ def test_what_does_not_fit_the_schema_is_refused_and_changes_nothing(wrong, chan
     [
         {"content_encoding": "gzip"},
         {"content_type": "application/xml"},
-        {"headers": {UNREADABLE: True, "user-id": "ann"}},
+        {"headers": {UNREADABLE_HEADER_MARKER: True, "user-id": "ann"}},
     ],
 )
 def test_what_was_said_of_the_old_body_does_not_hold_for_the_new_one(database, label):

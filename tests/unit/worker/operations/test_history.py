@@ -9,17 +9,17 @@ import pytest
 from sqlalchemy import text
 
 from persistence.engine.database import Database
-from persistence.operations.groups import Groups
-from persistence.operations.processes import Span, say
+from persistence.operations.groups import DeadLetterGroups
+from persistence.operations.processes import ConditionPeriod, store_status_report
 from persistence.tables import dead_letters, inbox, processes
 from tests.support.command_line import worker
 from tests.support.component import component, rows
-from tests.support.console import bury, console, wrong
+from tests.support.console import console, store_dead_letter, wrong
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.processes import SIGN
 from worker.console.tokens import Token
 from worker.consumer.batch import BatchProcessor
-from worker.operations.actions import Actions
+from worker.operations.actions import OperatorActions
 
 HTML = {"accept": "text/html"}
 READER = Token("reader", frozenset({"read"}), "token-of-reader-0123456789")
@@ -104,7 +104,7 @@ def test_a_text_is_not_found_inside_an_id(database):
 
 def test_a_message_without_a_command_id_is_found_by_its_aggregate_but_not_by_a_reader(database):
     thing = str(uuid4())
-    letter = bury(database, {"thing_id": thing})
+    letter = store_dead_letter(database, {"thing_id": thing})
     assert [one["id"] for one in json.loads(worker("command", thing).stdout)["dead_letters"]] == [
         letter
     ]
@@ -144,22 +144,27 @@ def test_a_next_try_in_months_has_its_date(database):
 
 def incidents(database: Database) -> None:
     """An old cause that is put on hold, a new one, a death, and an outage that two have seen."""
-    bury(database, wrong())
+    store_dead_letter(database, wrong())
     database.write(dead_letters.update().values(died_at=database.now() - timedelta(days=2)))
-    (old,) = Groups(database, "tests").largest(1)
+    (old,) = DeadLetterGroups(database, "tests").largest(1)
     hold = {"on_hold": True, "owner": "ann", "held_until": timedelta(hours=8)}
-    Actions(component(database), "ann").say_of_group(old.id, hold)
+    OperatorActions(component(database), "ann").annotate_group(old.id, hold)
     thing = uuid4()
     apply(database, create(thing), update(thing, "bug"), update(thing, "bug"))
-    say(database, "tests", replace(SIGN, held=7))
+    store_status_report(database, "tests", replace(SIGN, held=7))
     times = {
         "began_at": database.now() - timedelta(days=1),
         "seen_at": database.now() - timedelta(hours=3),
     }
     database.write(processes.update().values(times))
     for number, name in enumerate(["consume-2", "relay"]):
-        spans = [Span("without the broker", 900 - number, 600), Span("active", 500)]
-        say(database, "tests", replace(SIGN, id=UUID(int=5 + number), name=name, spans=spans))
+        spans = [
+            ConditionPeriod("without the broker", 900 - number, 600),
+            ConditionPeriod("active", 500),
+        ]
+        store_status_report(
+            database, "tests", replace(SIGN, id=UUID(int=5 + number), name=name, spans=spans)
+        )
 
 
 def test_the_handover_has_holds_outages_deaths_causes_and_actions_by_either_door(database):

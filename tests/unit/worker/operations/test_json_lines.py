@@ -10,8 +10,8 @@ from hypothesis import strategies as st
 
 from persistence.messages.dead_letters import DeadLetterView
 from worker.operations import json_lines
-from worker.operations.json_lines import from_line, to_json_line
-from worker.runtime.exceptions import Unusable
+from worker.operations.json_lines import from_json_line, to_json_line
+from worker.runtime.exceptions import InvalidInput
 
 TEXT = st.text(st.characters(exclude_categories=["Cs"], exclude_characters="\0"), max_size=20)
 LETTERS = st.builds(
@@ -34,7 +34,7 @@ LETTERS = st.builds(
 @given(LETTERS)
 def test_a_letter_comes_back_as_it_was(letter):
     line = to_json_line(letter)
-    assert from_line(line) == letter
+    assert from_json_line(line) == letter
     assert len(line.splitlines()) == 1
 
 
@@ -56,17 +56,17 @@ LETTER = DeadLetterView(
     ],
 )
 def test_what_is_no_letter_is_refused(change):
-    with pytest.raises(Unusable):
-        from_line(json.dumps({**json.loads(to_json_line(LETTER)), **change}))
+    with pytest.raises(InvalidInput):
+        from_json_line(json.dumps({**json.loads(to_json_line(LETTER)), **change}))
 
 
 def test_a_letter_of_a_release_that_had_fewer_fields_is_read(monkeypatch):
     monkeypatch.setitem(json_lines._PLAIN_FIELD_TYPES, "severity", int)
     monkeypatch.setattr(DeadLetterView, "severity", 0, raising=False)  # as a field with a default
-    assert from_line(to_json_line(LETTER)) == LETTER
+    assert from_json_line(to_json_line(LETTER)) == LETTER
 
 
 @pytest.mark.parametrize("line", ["", "{", "[]", "7", "{}", "[" * 100_000])
 def test_a_line_that_is_no_letter_at_all_is_refused(line):
-    with pytest.raises(Unusable):
-        from_line(line)
+    with pytest.raises(InvalidInput):
+        from_json_line(line)

@@ -12,25 +12,25 @@ from schemas.codec import Codec
 from schemas.errors import Undecodable
 from tests.sample.aggregates import ORDER
 from tests.support.messages import CREATE, UPDATE, codec, message
-from worker.amqp.publisher import Sending
+from worker.amqp.publisher import PublishStatus
 from worker.amqp.wire import Message
-from worker.cli.sending import _draft_or_sentence
+from worker.cli.sending import _command_from_arguments
 from worker.composition import catalogue
 from worker.operations import sending
-from worker.operations.drafts import Draft, draft
-from worker.operations.events import is_of_interest
-from worker.operations.sending import Sender, is_refusal
+from worker.operations.drafts import CommandDraft, draft_command
+from worker.operations.events import event_matches_filters
+from worker.operations.sending import CommandSender, is_rejection_or_failure
 
 
 def test_a_command_without_an_id_gets_one():
-    first, second = (draft(codec(), CREATE, {}) for _ in range(2))
+    first, second = (draft_command(codec(), CREATE, {}) for _ in range(2))
     assert UUID(first.command_id) != UUID(second.command_id)
     assert first.content == {"command_id": first.command_id}
 
 
 def test_a_command_with_an_id_keeps_it():
     command_id = str(uuid4())
-    command = draft(codec(), CREATE, {"command_id": command_id})
+    command = draft_command(codec(), CREATE, {"command_id": command_id})
     assert (command.command_id, command.content["command_id"]) == (command_id, command_id)
 
 
@@ -45,14 +45,14 @@ def test_a_command_with_an_id_keeps_it():
 )
 def test_what_is_no_command_is_refused(type, content, version, words):
     with pytest.raises(Undecodable, match=words):
-        draft(codec(), type, content, version)
+        draft_command(codec(), type, content, version)
 
 
 def ordered(**fields: str) -> object:
     """Return the content of a command of orders whose fields a person has typed."""
     typed = {"order_id": str(uuid4()), "product": "7", **fields}
     orders = Codec(catalogue([ORDER]))
-    return draft(orders, "order.AddLine", typed, typed=typed.keys()).content
+    return draft_command(orders, "order.AddLine", typed, typed=typed.keys()).content
 
 
 def test_what_a_person_types_is_converted_where_the_schema_wants_no_text():
@@ -68,20 +68,22 @@ def test_what_cannot_be_converted_is_refused_in_the_schema_s_words(quantity):
 
 def test_a_person_types_numbers_behind_send():
     fields = (f"order_id={uuid4()}", "product=7", "quantity=3")
-    sent = _draft_or_sentence(Codec(catalogue([ORDER])), "order.AddLine", fields, None, 1).content
+    sent = _command_from_arguments(
+        Codec(catalogue([ORDER])), "order.AddLine", fields, None, 1
+    ).content
     assert (sent["quantity"], sent["product"]) == (3, "7")
 
 
 def test_what_is_given_as_json_is_sent_as_it_is():
     fields = (f"order_id={uuid4()}", "product=tea", 'quantity:="3"')
     with pytest.raises(ClickException, match="quantity: Not an integer"):
-        _draft_or_sentence(Codec(catalogue([ORDER])), "order.AddLine", fields, None, 1)
+        _command_from_arguments(Codec(catalogue([ORDER])), "order.AddLine", fields, None, 1)
 
 
 def test_what_a_file_says_is_taken_as_it_is():
     content = {"order_id": str(uuid4()), "product": "tea", "quantity": "3"}
     with pytest.raises(Undecodable, match="quantity: Not an integer"):
-        draft(Codec(catalogue([ORDER])), "order.AddLine", content)
+        draft_command(Codec(catalogue([ORDER])), "order.AddLine", content)
 
 
 def test_what_the_class_of_a_command_refuses_is_no_command(monkeypatch):
@@ -90,7 +92,7 @@ def test_what_the_class_of_a_command_refuses_is_no_command(monkeypatch):
 
     monkeypatch.setattr(Codec, "decode", refuse)
     with pytest.raises(Undecodable, match="can make no command of it: the moon is full"):
-        draft(codec(), CREATE, {})
+        draft_command(codec(), CREATE, {})
 
 
 @pytest.mark.parametrize(
@@ -98,7 +100,7 @@ def test_what_the_class_of_a_command_refuses_is_no_command(monkeypatch):
     [("thing.Created", False), ("CommandRejected", True), ("CommandFailed", True), (None, False)],
 )
 def test_rejections_and_failures_are_refusals(type, refuses):
-    assert is_refusal(message(type, {})) == refuses
+    assert is_rejection_or_failure(message(type, {})) == refuses
 
 
 AGGREGATE = uuid4()
@@ -111,8 +113,8 @@ def event() -> Message:
 
 
 def test_whoever_asks_for_nothing_in_particular_is_shown_all(event):
-    assert is_of_interest(event, (), None, None)
-    assert is_of_interest(message(None, b""), (), None, None)
+    assert event_matches_filters(event, (), None, None)
+    assert event_matches_filters(message(None, b""), (), None, None)
 
 
 @pytest.mark.parametrize(
@@ -133,11 +135,11 @@ def test_whoever_asks_for_nothing_in_particular_is_shown_all(event):
 def test_events_are_chosen_by_type_aggregate_and_correlation(
     event, types, aggregate, correlation, shown
 ):
-    assert is_of_interest(event, types, aggregate, correlation) == shown
+    assert event_matches_filters(event, types, aggregate, correlation) == shown
 
 
 def test_an_event_of_no_aggregate_is_not_of_the_one_asked_for():
-    assert not is_of_interest(message("CommandRejected", {}), (), AGGREGATE, None)
+    assert not event_matches_filters(message("CommandRejected", {}), (), AGGREGATE, None)
 
 
 class FakePublisher:
@@ -152,8 +154,8 @@ class FakePublisher:
     def consume_direct_replies(self, hear: Callable[[Message], None]) -> None:
         self.hear = hear
 
-    def publish(self, *arguments: Any) -> Sending:
-        result = Sending("", "", None)
+    def publish(self, *arguments: Any) -> PublishStatus:
+        result = PublishStatus("", "", None)
         result.confirmed, result.nacked = self._is_taken, not self._is_taken
         return result
 
@@ -172,20 +174,20 @@ def broker(monkeypatch: pytest.MonkeyPatch) -> SimpleNamespace:
 
 
 def test_a_command_is_open_until_its_outcome_comes_which_is_told_once(broker):
-    answers: list[tuple[Draft, Message]] = []
-    sender = Sender(broker, "q", lambda *_: None, lambda *answer: answers.append(answer))
-    sender.send(command := draft(codec(), CREATE, {}))
+    answers: list[tuple[CommandDraft, Message]] = []
+    sender = CommandSender(broker, "q", lambda *_: None, lambda *answer: answers.append(answer))
+    sender.send(command := draft_command(codec(), CREATE, {}))
     broker.publisher.hear(outcome("a stranger's"))
-    assert (list(sender.open), answers) == ([command.command_id], [])
+    assert (list(sender.pending_commands), answers) == ([command.command_id], [])
     for _ in range(2):  # as of one that was sent twice
         broker.publisher.hear(answer := outcome(command.command_id))
-    assert (sender.open, answers) == ({}, [(command, answer)])
+    assert (sender.pending_commands, answers) == ({}, [(command, answer)])
 
 
 @pytest.mark.parametrize(("is_taken", "wants_outcomes"), [(True, False), (False, True)])
 def test_where_no_outcome_can_come_the_broker_s_word_is_the_last(broker, is_taken, wants_outcomes):
     broker.is_taken, settled = is_taken, list[Any]()
     answered = (lambda *_: None) if wants_outcomes else None
-    sender = Sender(broker, "q", lambda *word: settled.append(word), answered)
-    sender.send(command := draft(codec(), CREATE, {}))
-    assert (sender.open, settled) == ({}, [(command, is_taken)])
+    sender = CommandSender(broker, "q", lambda *word: settled.append(word), answered)
+    sender.send(command := draft_command(codec(), CREATE, {}))
+    assert (sender.pending_commands, settled) == ({}, [(command, is_taken)])

@@ -19,8 +19,8 @@ from tests.support.deferring import defer
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import Decoded
-from worker.operations.replaying import replay_one
+from worker.consumer.decoding import DecodedMessage
+from worker.operations.replaying import replay_dead_letter
 from worker.runtime.exceptions import NotReplayable
 
 
@@ -38,20 +38,20 @@ class SingleReplayScenario:
         if self.bug:
             raise RuntimeError("the handler has a bug")
 
-    def failed(self) -> Decoded:
+    def failed(self) -> DecodedMessage:
         """Let a command fail until it is given up."""
         received = read(CREATE, create())
         self.processor.apply([received])
         assert self.processor.apply(self.due()) == {"failed": 1}
         return received
 
-    def due(self) -> list[Decoded]:
+    def due(self) -> list[DecodedMessage]:
         """Let the time of all have come that wait, and read them as a consumer does."""
         make_due(self.database)
         return read_due(self.database)
 
     def replay(self, index: int = 0) -> None:
-        replay_one(self.component, rows(self.database, dead_letters)[index]["id"], "ann")
+        replay_dead_letter(self.component, rows(self.database, dead_letters)[index]["id"], "ann")
 
     def state(self) -> list[list[dict[str, Any]]]:
         return [rows(self.database, table) for table in (dead_letters, inbox, retries)]
@@ -111,7 +111,7 @@ def test_no_copy_of_before_passes_for_the_new_attempt(scenario, settle):
     assert scenario.processor.apply(scenario.due()) == {"applied": 1}
 
 
-def expire(processor: BatchProcessor, batch: list[Decoded]) -> None:
+def expire(processor: BatchProcessor, batch: list[DecodedMessage]) -> None:
     """Give up what has waited in the queue for longer than its sender allowed."""
     (one,) = batch
     deaths = [{"queue": "tests.commands", "reason": "expired"}]
@@ -119,7 +119,7 @@ def expire(processor: BatchProcessor, batch: list[Decoded]) -> None:
     processor.fail([one._replace(message=one.message._replace(headers=headers))])
 
 
-def postpone(processor: BatchProcessor, batch: list[Decoded]) -> None:
+def postpone(processor: BatchProcessor, batch: list[DecodedMessage]) -> None:
     defer(processor, *batch, error="LockTimeout: lock timeout")
 
 
@@ -241,7 +241,7 @@ def test_a_command_that_failed_is_replayed_however_large_it_is(scenario, monkeyp
 
 def test_a_letter_that_is_not_there_is_not_replayed(scenario):
     with pytest.raises(NotReplayable, match="There is no dead letter 7"):
-        replay_one(scenario.component, 7, "ann")
+        replay_dead_letter(scenario.component, 7, "ann")
 
 
 def test_a_letter_is_replayed_once(scenario):
@@ -249,7 +249,7 @@ def test_a_letter_is_replayed_once(scenario):
     (letter,) = rows(scenario.database, dead_letters)
     scenario.replay()
     with pytest.raises(NotReplayable, match="There is no dead letter"):
-        replay_one(scenario.component, letter["id"], "ann")
+        replay_dead_letter(scenario.component, letter["id"], "ann")
     assert len(rows(scenario.database, retries)) == 1
 
 
@@ -278,7 +278,7 @@ def test_who_settles_a_command_during_its_replay_wins(postgresql):
         connection.execute(dead_letters.insert(), {**letter, "id": letter["id"] + 1})
 
     def other(elsewhere: BatchProcessor) -> None:
-        replay_one(elsewhere._component, letter["id"] + 1, "ann")
+        replay_dead_letter(elsewhere._component, letter["id"] + 1, "ann")
         elsewhere.apply(scenario.due())
 
     with pytest.raises(NotReplayable, match="is applied; only a failed one"):

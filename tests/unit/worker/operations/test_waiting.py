@@ -14,14 +14,14 @@ from sqlalchemy import text
 
 from domain.messages import Command
 from persistence.engine.database import Database
-from persistence.engine.errors import Collision, Conflict
+from persistence.engine.errors import ConcurrentWrite, TransactionConflict
 from persistence.messages.dead_letters import dead_letters
 from persistence.messages.inbox import Inbox, inbox
 from persistence.messages.outbox import outbox
 from persistence.messages.retries import retries
 from persistence.operations import paging
-from persistence.operations.selection import EVERY, Selection
-from persistence.operations.waiting import COMMANDS_PER_RESCHEDULE_TRANSACTION, Waiting
+from persistence.operations.selection import ALL_DEAD_LETTERS, DeadLetterSelection
+from persistence.operations.waiting import COMMANDS_PER_RESCHEDULE_TRANSACTION, WaitingCommands
 from persistence.unit_of_work import UnitOfWork
 from tests.support.component import component, rows
 from tests.support.deferring import defer
@@ -29,10 +29,10 @@ from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import read_due
 from tests.support.waiting import wait_for
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import Decoded
-from worker.operations.actions import Actions
-from worker.operations.replaying import replay_one
-from worker.operations.waiting import cancel, described
+from worker.consumer.decoding import DecodedMessage
+from worker.operations.actions import OperatorActions
+from worker.operations.replaying import replay_dead_letter
+from worker.operations.waiting import cancel_waiting_command, describe_waiting_command
 
 
 class WaitingScenario:
@@ -43,27 +43,27 @@ class WaitingScenario:
         self.bug = True
         self.component = component(database, self._sabotage)
         self.processor = BatchProcessor(self.component)
-        self.waiting = Waiting(database, "tests")
+        self.waiting = WaitingCommands(database, "tests")
 
     def _sabotage(self, command: Command) -> None:
         if self.bug:
             raise RuntimeError("the handler has a bug")
 
-    def failed(self, type: str = CREATE, body: Any = None, **properties: Any) -> Decoded:
+    def failed(self, type: str = CREATE, body: Any = None, **properties: Any) -> DecodedMessage:
         """Let the first attempt at a command fail."""
         received = read(type, body or create(), **properties)
         assert self.processor.apply([received]) == {"retrying": 1}
         return received
 
-    def due(self) -> list[Decoded]:
+    def due(self) -> list[DecodedMessage]:
         return read_due(self.database)
 
-    def cancel(self, received: Decoded) -> bool:
+    def cancel(self, received: DecodedMessage) -> bool:
         assert received.command_id is not None
-        return cancel(self.component, received.command_id)
+        return cancel_waiting_command(self.component, received.command_id)
 
     def listed(self, **filters: Any) -> list[UUID]:
-        return [row.id for row in replace(self.waiting, **filters).soonest(100)]
+        return [row.id for row in replace(self.waiting, **filters).due_next(100)]
 
 
 @pytest.fixture
@@ -75,8 +75,8 @@ def test_a_waiting_command_is_described(scenario):
     before = scenario.database.now()
     content = create()
     received = scenario.failed(body=content)
-    (row,) = scenario.waiting.soonest(10)
-    seen = SimpleNamespace(**described(scenario.component, row))
+    (row,) = scenario.waiting.due_next(10)
+    seen = SimpleNamespace(**describe_waiting_command(scenario.component, row))
     expected = (received.command_id, CREATE, UUID(content["thing_id"]), 2, 0)
     assert (seen.id, seen.type, seen.aggregate_id, seen.attempt, seen.sent) == expected
     assert seen.error == "RuntimeError: the handler has a bug"
@@ -87,8 +87,8 @@ def test_what_today_s_schemas_cannot_read_is_described_too(scenario):
     received = scenario.failed()
     with scenario.database.engine.begin() as connection:
         connection.execute(retries.update().values(body=b"{}"))
-    (row,) = scenario.waiting.soonest(10)
-    seen = SimpleNamespace(**described(scenario.component, row))
+    (row,) = scenario.waiting.due_next(10)
+    seen = SimpleNamespace(**describe_waiting_command(scenario.component, row))
     assert (seen.id, seen.aggregate_id) == (received.command_id, None)
 
 
@@ -98,7 +98,7 @@ def test_the_first_due_comes_first(scenario):
         late = retries.update().where(retries.c.command_id == first.command_id)
         connection.execute(late.values(due_at=datetime(2100, 1, 1, tzinfo=UTC)))
     assert scenario.listed() == [second.command_id, first.command_id]
-    assert [row.id for row in scenario.waiting.soonest(1)] == [second.command_id]
+    assert [row.id for row in scenario.waiting.due_next(1)] == [second.command_id]
 
 
 def test_commands_of_one_type_are_listed(scenario):
@@ -126,27 +126,27 @@ def test_what_has_ended_waits_no_more_though_its_row_is_left(scenario):
     with scenario.database.engine.begin() as connection:
         connection.execute(inbox.update().values(status="applied"))
     assert (scenario.listed(), scenario.waiting.ids()) == ([], [])
-    assert scenario.waiting.move([received.command_id]) == set()
+    assert scenario.waiting.reschedule([received.command_id]) == set()
 
 
 def test_the_commands_of_another_component_are_not_seen(scenario):
     received = scenario.failed()
-    other = Waiting(scenario.database, "another")
-    assert (other.soonest(10), other.ids()) == ([], [])
-    assert other.move([received.command_id]) == set()
+    other = WaitingCommands(scenario.database, "another")
+    assert (other.due_next(10), other.ids()) == ([], [])
+    assert other.reschedule([received.command_id]) == set()
 
 
 def test_a_hurried_command_is_due_at_once(scenario):
     received, patient = scenario.failed(), scenario.failed()
     assert scenario.due() == []
-    assert scenario.waiting.move([received.command_id, uuid4()]) == {received.command_id}
+    assert scenario.waiting.reschedule([received.command_id, uuid4()]) == {received.command_id}
     assert [sent.command_id for sent in scenario.due()] == [received.command_id]
     assert patient.command_id in scenario.listed()
 
 
 def test_a_hurried_command_is_applied_as_its_next_attempt(scenario):
     received = scenario.failed()
-    scenario.waiting.move([received.command_id])
+    scenario.waiting.reschedule([received.command_id])
     scenario.bug = False
     assert scenario.processor.apply(scenario.due()) == {"applied": 1}
 
@@ -166,25 +166,28 @@ def kinds(scenario: WaitingScenario) -> dict[str, UUID]:
 
 
 def test_each_is_listed_with_its_reason_and_who_waits_for_a_turn_without_a_time(scenario, kinds):
-    found = scenario.waiting.soonest(10)
+    found = scenario.waiting.due_next(10)
     assert {row.reason: row.id for row in found} == kinds
     assert [row.reason for row in found if row.due_at is None] == ["turn"]
 
 
 def test_who_waits_for_a_turn_keeps_it(scenario, kinds):
-    assert scenario.waiting.move([*kinds.values()]) == {*kinds.values()} - {kinds["turn"]}
+    assert scenario.waiting.reschedule([*kinds.values()]) == {*kinds.values()} - {kinds["turn"]}
     assert kinds["turn"] not in {sent.command_id for sent in scenario.due()}
 
 
 def test_a_date_and_an_attempt_can_be_moved_and_a_lock_cannot(scenario, kinds):
     later = scenario.database.now() + timedelta(days=400)
-    assert scenario.waiting.move([*kinds.values()], later) == {kinds["date"], kinds["attempt"]}
-    moved = {row.id for row in scenario.waiting.soonest(10) if row.due_at == later}
+    assert scenario.waiting.reschedule([*kinds.values()], later) == {
+        kinds["date"],
+        kinds["attempt"],
+    }
+    moved = {row.id for row in scenario.waiting.due_next(10) if row.due_at == later}
     assert moved == {kinds["date"], kinds["attempt"]}
 
 
 def test_a_time_in_the_past_is_now(scenario, kinds):
-    scenario.waiting.move([kinds["date"]], datetime(2000, 1, 1, tzinfo=UTC))
+    scenario.waiting.reschedule([kinds["date"]], datetime(2000, 1, 1, tzinfo=UTC))
     assert (found := scenario.waiting.find(kinds["date"])) is not None
     assert found.due_at is not None
     assert found.due_at.year > 2000
@@ -196,13 +199,13 @@ def test_what_an_older_release_has_sent_can_be_moved(scenario):
     with scenario.database.engine.begin() as connection:
         connection.execute(retries.update().values(sends=1))
     later = datetime(2100, 1, 1, tzinfo=UTC)
-    assert scenario.waiting.move([received.command_id], later) == {received.command_id}
+    assert scenario.waiting.reschedule([received.command_id], later) == {received.command_id}
 
 
 def test_more_than_a_bite_are_hurried(scenario):
     received = scenario.failed()
     ids = [uuid4() for _ in range(COMMANDS_PER_RESCHEDULE_TRANSACTION)] + [received.command_id]
-    assert scenario.waiting.move(ids) == {received.command_id}
+    assert scenario.waiting.reschedule(ids) == {received.command_id}
 
 
 def test_what_somebody_settles_is_not_waited_for(postgresql):
@@ -213,7 +216,7 @@ def test_what_somebody_settles_is_not_waited_for(postgresql):
         other.engine.begin() as connection,
     ):
         connection.execute(text("SELECT 1 FROM retries FOR UPDATE"))
-        assert scenario.waiting.move([received.command_id]) == set()
+        assert scenario.waiting.reschedule([received.command_id]) == set()
 
 
 def test_a_cancelled_command_ends_as_failed(scenario):
@@ -240,9 +243,13 @@ def test_the_dead_letter_of_a_cancelled_command_has_its_last_error_and_its_attem
 
 def test_a_replay_of_all_leaves_out_what_somebody_has_cancelled(scenario):
     scenario.cancel(scenario.failed())
-    actions = Actions(scenario.component, "ann")
-    chosen = EVERY, Selection(kind="failed"), Selection(kind="cancelled")
-    assert [len(actions.replayable(each)[1]) for each in chosen] == [0, 0, 1]
+    actions = OperatorActions(scenario.component, "ann")
+    chosen = (
+        ALL_DEAD_LETTERS,
+        DeadLetterSelection(kind="failed"),
+        DeadLetterSelection(kind="cancelled"),
+    )
+    assert [len(actions.select_for_replay(each)[1]) for each in chosen] == [0, 0, 1]
 
 
 def test_everybody_hears_of_it_and_who_asked_but_not_what_the_error_was(scenario):
@@ -265,7 +272,7 @@ def test_a_sender_that_asks_again_gets_the_outcome(scenario):
 
 def test_a_cancelled_command_that_a_consumer_has_read_is_not_applied(scenario):
     received = scenario.failed()
-    scenario.waiting.move([received.command_id])
+    scenario.waiting.reschedule([received.command_id])
     (in_queue,) = scenario.due()
     scenario.cancel(received)
     scenario.bug = False
@@ -278,7 +285,7 @@ def test_a_cancelled_command_that_a_consumer_has_read_is_not_applied(scenario):
 def test_a_cancelled_command_can_be_replayed(scenario):
     scenario.cancel(scenario.failed())
     (letter,) = rows(scenario.database, dead_letters)
-    replay_one(scenario.component, letter["id"], "ann")
+    replay_dead_letter(scenario.component, letter["id"], "ann")
     scenario.bug = False
     assert scenario.processor.apply(scenario.due()) == {"applied": 1}
 
@@ -304,10 +311,10 @@ def test_what_does_not_wait_is_not_cancelled(scenario):
     assert (rows(scenario.database, inbox), rows(scenario.database, dead_letters)) == (before, [])
 
 
-def ended(scenario: WaitingScenario, commands: Sequence[Decoded]) -> list[bool]:
+def ended(scenario: WaitingScenario, commands: Sequence[DecodedMessage]) -> list[bool]:
     """Cancel these; return whether each of them still waited."""
     ids = [command.command_id for command in commands]
-    left = Actions(scenario.component, "ann").cancel(ids)
+    left = OperatorActions(scenario.component, "ann").cancel(ids)
     return [command_id not in left for command_id in ids]
 
 
@@ -330,7 +337,7 @@ def test_large_ones_are_cancelled_a_few_at_a_time(scenario, monkeypatch):
     assert list(scenario.waiting.batches(ids)) == [ids[:2], ids[2:]]
 
 
-@pytest.mark.parametrize("error", [Collision, Conflict])
+@pytest.mark.parametrize("error", [ConcurrentWrite, TransactionConflict])
 def test_many_that_are_in_the_way_of_a_consumer_are_cancelled_one_after_the_other(scenario, error):
     commands = [scenario.failed() for _ in range(3)]
     write, errors = UnitOfWork.write, iter([error("deadlock detected")])
@@ -353,7 +360,7 @@ def test_one_that_ends_meanwhile_costs_the_others_nothing(postgresql):
 
         def before_another_ends_it(inbox: Inbox, *sought: Any) -> set[UUID]:
             found = read_inbox(inbox, *sought)
-            assert all(cancel(component(other), command_id) for command_id in ids)
+            assert all(cancel_waiting_command(component(other), command_id) for command_id in ids)
             return found
 
         with patch.object(Inbox, "read", before_another_ends_it):
@@ -364,11 +371,13 @@ def test_one_that_ends_meanwhile_costs_the_others_nothing(postgresql):
 def test_a_consumer_that_has_it_first_wins(postgresql):
     scenario = WaitingScenario(postgresql)
     received = scenario.failed()
-    scenario.waiting.move([received.command_id])
+    scenario.waiting.reschedule([received.command_id])
     scenario.bug = False
     write, cancelled = UnitOfWork.write, []
     elsewhere = component(Database(postgresql.url.render_as_string(hide_password=False)))
-    person = Thread(target=lambda: cancelled.append(cancel(elsewhere, received.command_id)))
+    person = Thread(
+        target=lambda: cancelled.append(cancel_waiting_command(elsewhere, received.command_id))
+    )
 
     def while_a_person_cancels(unit: UnitOfWork) -> None:
         UnitOfWork.write = write  # the person writes, too

@@ -7,8 +7,8 @@ from hypothesis import strategies as st
 
 from persistence.messages.models import OutgoingMessage
 from persistence.outbox_rows import OutboxRow
-from worker.amqp.publisher import Sending
-from worker.relay.outbox_source import deletable
+from worker.amqp.publisher import PublishStatus
+from worker.relay.outbox_source import deletable_event_ids
 
 A, B = UUID(int=1), UUID(int=2)
 MESSAGE = OutgoingMessage("t", "{}", "m", "c", 0, {})
@@ -26,10 +26,10 @@ def gone(rows: list[OutboxRow], confirmed: set[int]) -> list[int]:
     """Return what may be deleted when the broker has confirmed these numbers."""
     sent = []
     for number, row in enumerate(rows, start=1):
-        sending = Sending("events", "t", "m")
+        sending = PublishStatus("events", "t", "m")
         sending.confirmed = number in confirmed
         sent.append((row, sending))
-    return deletable(sent)
+    return deletable_event_ids(sent)
 
 
 def test_what_is_confirmed_may_go():

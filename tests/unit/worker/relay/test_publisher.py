@@ -8,14 +8,14 @@ from uuid import UUID
 import pytest
 from structlog.testing import capture_logs
 
-from persistence.engine.errors import StorageUnavailable
-from persistence.engine.queries import PAGE_BYTES
+from persistence.engine.errors import DatabaseUnavailable
+from persistence.engine.queries import MAX_PAGE_BYTES
 from persistence.messages.models import OutgoingMessage
-from persistence.messages.outbox import EVENT, REPLY
+from persistence.messages.outbox import EVENT_KIND, REPLY_KIND
 from persistence.outbox_rows import OutboxRow
 from tests.support.component import settings
-from worker.amqp.publisher import Sending
-from worker.amqp.reply_codes import OUTAGES
+from worker.amqp.publisher import PublishStatus
+from worker.amqp.reply_codes import OUTAGE_REPLY_CODES
 from worker.relay import outbox_source
 from worker.relay import publisher as module
 from worker.relay.policy import EVENT_POLICY, MAX_INTERNAL_ERRORS_IN_A_ROW, REPLY_POLICY
@@ -26,8 +26,8 @@ from worker.runtime.tracing import Tracing
 
 MESSAGE = OutgoingMessage("t", "{}", "m", "c", 0, {})
 ROWS_FAULTS = [311, 406, 501, 502, 540, 541]
-SOURCES = {EVENT: outbox_source.event_source, REPLY: outbox_source.reply_source}
-POLICIES = {EVENT: EVENT_POLICY, REPLY: REPLY_POLICY}
+SOURCES = {EVENT_KIND: outbox_source.event_source, REPLY_KIND: outbox_source.reply_source}
+POLICIES = {EVENT_KIND: EVENT_POLICY, REPLY_KIND: REPLY_POLICY}
 
 
 class FakeSession:
@@ -39,7 +39,7 @@ class FakeSession:
 
     def oldest(self, limit: int, kind: str) -> list[OutboxRow]:
         self.asked.append(limit)
-        return [row for row in self.rows if (row.reply_to is None) == (kind == EVENT)][:limit]
+        return [row for row in self.rows if (row.reply_to is None) == (kind == EVENT_KIND)][:limit]
 
     def delete_outbox(self, ids: Any) -> None:
         gone = set(ids)
@@ -78,16 +78,16 @@ class FakeChannel:
     def __init__(self, broker: FakeBroker) -> None:
         FakeChannel.latest = self
         self.ready, self.error, self.overdue = True, None, False
-        self.sent: list[Sending] = []
+        self.sent: list[PublishStatus] = []
 
     @property
     def pending(self) -> int:
         return len(self.sent)
 
-    def publish(self, exchange: str, key: str, body: bytes, properties: Any) -> Sending:
+    def publish(self, exchange: str, key: str, body: bytes, properties: Any) -> PublishStatus:
         if properties.headers == {"bad": True}:
             raise Unsendable("AMQP cannot carry it")
-        self.sent.append(Sending(exchange, key, properties.message_id))
+        self.sent.append(PublishStatus(exchange, key, properties.message_id))
         return self.sent[-1]
 
     def is_overdue(self) -> bool:
@@ -177,15 +177,15 @@ def world(monkeypatch: pytest.MonkeyPatch) -> Callable[[str], World]:
 
 @pytest.fixture
 def events(world) -> World:
-    return world(EVENT)
+    return world(EVENT_KIND)
 
 
 @pytest.fixture
 def replies(world) -> World:
-    return world(REPLY)
+    return world(REPLY_KIND)
 
 
-@pytest.fixture(params=[EVENT, REPLY])
+@pytest.fixture(params=[EVENT_KIND, REPLY_KIND])
 def any_kind(request: pytest.FixtureRequest, world) -> World:
     return world(request.param)
 
@@ -241,7 +241,7 @@ def test_replies_look_for_replies_only(replies):
     [
         ([event(1)], False),
         ([*map(event, range(MAX_BATCH_SIZE))], True),
-        ([event(1, body="x" * PAGE_BYTES)], True),
+        ([event(1, body="x" * MAX_PAGE_BYTES)], True),
     ],
     ids=["a few", "many", "a large one"],
 )
@@ -321,7 +321,7 @@ def test_a_refused_reply_is_dropped(replies):
     assert (replies.session.left, replies.pause) == ([], 0)
 
 
-@pytest.mark.parametrize("kind", [EVENT, REPLY])
+@pytest.mark.parametrize("kind", [EVENT_KIND, REPLY_KIND])
 def test_what_nobody_takes_is_dropped_and_counted(world, kind):
     world = world(kind)
     world.store(*rows(world, 1, 2))
@@ -331,7 +331,7 @@ def test_what_nobody_takes_is_dropped_and_counted(world, kind):
 
 
 def test_under_dev_an_event_that_nobody_wants_is_no_error(events, monkeypatch):
-    monkeypatch.setattr(outbox_source, "IN_DEV", True)
+    monkeypatch.setattr(outbox_source, "IS_STARTED_BY_DEV", True)
     assert unwanted(events, 1, 0) == []
 
 
@@ -414,7 +414,7 @@ def test_a_row_that_went_well_in_between_is_not_to_blame(any_kind):
     assert any_kind.given_up == []
 
 
-@pytest.mark.parametrize("code", sorted(OUTAGES, key=str))
+@pytest.mark.parametrize("code", sorted(OUTAGE_REPLY_CODES, key=str))
 def test_no_row_is_blamed_for_an_outage(any_kind, code):
     any_kind.store(*rows(any_kind, 1))
     for _ in range(5):
@@ -526,7 +526,7 @@ def test_what_was_sent_is_in_the_summary(any_kind):
     any_kind.store(*rows(any_kind, 1, 2))
     any_kind.send()
     with capture_logs() as logs:
-        any_kind.metrics.summary.tell()
+        any_kind.metrics.summary.log_and_reset()
     assert [log[f"sent_{any_kind.publisher.kind}"] for log in logs] == [2]
 
 
@@ -534,7 +534,7 @@ def test_what_the_broker_has_refused_is_not_in_the_summary(any_kind):
     any_kind.store(*rows(any_kind, 1, 2, 3))
     any_kind.send(nacks=1)
     with capture_logs() as logs:
-        any_kind.metrics.summary.tell()
+        any_kind.metrics.summary.log_and_reset()
     assert [log[f"sent_{any_kind.publisher.kind}"] for log in logs] == [2]
 
 
@@ -551,15 +551,15 @@ def test_a_row_that_had_gone_when_it_was_to_be_set_aside_does_not_count(any_kind
 def test_a_database_that_goes_while_rows_are_deleted_ends_the_term_as_that(any_kind):
     def gone(ids: Iterable[int]) -> None:
         list(ids)
-        raise StorageUnavailable("gone")
+        raise DatabaseUnavailable("gone")
 
     any_kind.store(*rows(any_kind, 1, 2))
     any_kind.turn()
     FakeChannel.latest.answer()
     any_kind.session.delete_outbox = gone
-    with pytest.raises(StorageUnavailable):
+    with pytest.raises(DatabaseUnavailable):
         any_kind.publisher.settle_if_answered(any_kind.session)
-    with pytest.raises(StorageUnavailable):
+    with pytest.raises(DatabaseUnavailable):
         any_kind.publisher.end_term(any_kind.session)
 
 

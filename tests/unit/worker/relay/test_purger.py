@@ -5,11 +5,11 @@ from typing import Any
 import pytest
 from structlog.testing import capture_logs
 
-from persistence.engine.errors import Refused
-from persistence.operations.audit import OLD_ENTRIES
-from persistence.operations.processes import OLD_PROCESSES
-from persistence.operations.retention import OLD_LETTERS
-from persistence.retention import OLD_COMMANDS, Doubt, Ending
+from persistence.engine.errors import StatementRefused
+from persistence.operations.audit import AUDIT_RETENTION
+from persistence.operations.processes import PROCESS_RETENTION
+from persistence.operations.retention import DEAD_LETTER_RETENTION
+from persistence.retention import INBOX_PURGE_RULE, ClockSuspicion, PurgeRule
 from tests.support.component import settings
 from worker.relay import retention
 from worker.relay.retention import (
@@ -19,18 +19,20 @@ from worker.relay.retention import (
     retention_days,
 )
 
-PASSING = Doubt("most is old", passes=True)
-LASTING = Doubt("two clocks", passes=False)
+PASSING = ClockSuspicion("most is old", is_temporary=True)
+LASTING = ClockSuspicion("two clocks", is_temporary=False)
 
 
 class Session:
     """A relay's session that doubts, or not."""
 
-    def __init__(self, doubt: Doubt | None = None, purges: int = 3, fails: object = None) -> None:
+    def __init__(
+        self, doubt: ClockSuspicion | None = None, purges: int = 3, fails: object = None
+    ) -> None:
         self.doubt = doubt
         self.purges = purges
         self.purged = 0
-        self.ended: list[tuple[Ending, float]] = []
+        self.ended: list[tuple[PurgeRule, float]] = []
         self.left: list[int] = []
         self.fails = fails
         self.closed = 0
@@ -40,16 +42,16 @@ class Session:
     def __exit__(self, *error: object) -> None:
         self.closed += 1
 
-    def why_not_purge(self, days: float) -> Doubt | None:
+    def why_not_purge(self, days: float) -> ClockSuspicion | None:
         return self.doubt
 
-    def purge(self, ending: Ending, days: float) -> int:
-        if ending is OLD_COMMANDS:
+    def purge(self, ending: PurgeRule, days: float) -> int:
+        if ending is INBOX_PURGE_RULE:
             self.purged += self.purges
             return self.purges
         self.ended.append((ending, days))
         if ending is self.fails:
-            raise Refused("no right")
+            raise StatementRefused("no right")
         return self.left.pop() if self.left else 0
 
 
@@ -65,7 +67,8 @@ def later(monkeypatch: pytest.MonkeyPatch) -> Any:
 
 
 @pytest.mark.parametrize(
-    ("purges", "wait"), [(OLD_COMMANDS.limit, 0), (OLD_COMMANDS.limit - 1, PURGE_INTERVAL_SECONDS)]
+    ("purges", "wait"),
+    [(INBOX_PURGE_RULE.limit, 0), (INBOX_PURGE_RULE.limit - 1, PURGE_INTERVAL_SECONDS)],
 )
 def test_after_a_full_batch_the_next_one_follows_at_once(purges, wait):
     assert Purger(lambda: None, 30, {}).purge(Session(purges=purges)) == wait
@@ -83,12 +86,12 @@ def test_in_doubt_nothing_is_forgotten_and_it_is_said_once(later, doubt):
 
 
 def test_a_doubt_that_passes_is_over_after_an_hour_until_all_is_forgotten(later):
-    session, purger = Session(PASSING, purges=OLD_COMMANDS.limit), Purger(lambda: None, 30, {})
+    session, purger = Session(PASSING, purges=INBOX_PURGE_RULE.limit), Purger(lambda: None, 30, {})
     purger.purge(session)
     later(PURGE_RETRY_SECONDS + 1)
     with capture_logs() as logs:
         assert [purger.purge(session), purger.purge(session)] == [0, 0]
-    assert (session.purged, logs) == (2 * OLD_COMMANDS.limit, [])
+    assert (session.purged, logs) == (2 * INBOX_PURGE_RULE.limit, [])
 
 
 def test_a_doubt_that_lasts_is_said_once_an_hour(later):
@@ -112,37 +115,39 @@ def test_a_doubt_that_has_gone_is_a_new_one_when_it_comes_again(later):
 
 
 def test_what_has_no_setting_is_kept_for_ever():
-    assert retention_days(settings()) == {OLD_PROCESSES: 7}  # which is none of people's data
+    assert retention_days(settings()) == {PROCESS_RETENTION: 7}  # which is none of people's data
 
 
 def test_letters_and_what_people_have_done_end_by_settings_of_their_own():
     always = retention_days(settings())
-    assert retention_days(settings(dead_letter_retention_days=90)) == always | {OLD_LETTERS: 90}
+    assert retention_days(settings(dead_letter_retention_days=90)) == always | {
+        DEAD_LETTER_RETENTION: 90
+    }
     of_people = retention_days(settings(audit_retention_days=365))
     assert list(of_people.values()).count(365) == 3
-    assert OLD_LETTERS not in of_people
+    assert DEAD_LETTER_RETENTION not in of_people
 
 
 def test_other_things_end_with_the_commands_and_in_doubt_they_stay(later):
     session, others = Session(LASTING), Session()
-    purger = Purger(lambda: others, 30, {OLD_LETTERS: 90})
+    purger = Purger(lambda: others, 30, {DEAD_LETTER_RETENTION: 90})
     purger.purge(session)
     assert others.ended == []
-    session.doubt, others.left = None, [0, OLD_LETTERS.limit]
+    session.doubt, others.left = None, [0, DEAD_LETTER_RETENTION.limit]
     assert [purger.purge(session), others.closed] == [0, 0]
     assert [purger.purge(session), others.closed] == [PURGE_INTERVAL_SECONDS, 1]
-    assert others.ended == [(OLD_LETTERS, 90)] * 2
+    assert others.ended == [(DEAD_LETTER_RETENTION, 90)] * 2
 
 
 def test_what_fails_rests_for_an_hour_and_keeps_nothing_else_from_its_turn(later):
     sessions: list[Session] = []
 
     def open_session() -> Session:
-        sessions.append(Session(fails=OLD_LETTERS))
+        sessions.append(Session(fails=DEAD_LETTER_RETENTION))
         return sessions[-1]
 
-    session = Session(purges=OLD_COMMANDS.limit)
-    purger = Purger(open_session, 30, {OLD_LETTERS: 90, OLD_ENTRIES: 365})
+    session = Session(purges=INBOX_PURGE_RULE.limit)
+    purger = Purger(open_session, 30, {DEAD_LETTER_RETENTION: 90, AUDIT_RETENTION: 365})
     with capture_logs() as logs:
         for _ in range(5):
             assert purger.purge(session) == 0
@@ -150,9 +155,9 @@ def test_what_fails_rests_for_an_hour_and_keeps_nothing_else_from_its_turn(later
         purger.purge(session)
         later(PURGE_RETRY_SECONDS)
         purger.purge(session)
-    assert session.purged == 7 * OLD_COMMANDS.limit
+    assert session.purged == 7 * INBOX_PURGE_RULE.limit
     ended = [ending for each in sessions for ending, _ in each.ended]
-    assert ended == [OLD_LETTERS, OLD_ENTRIES, OLD_ENTRIES, OLD_LETTERS]
+    assert ended == [DEAD_LETTER_RETENTION, AUDIT_RETENTION, AUDIT_RETENTION, DEAD_LETTER_RETENTION]
     assert all(each.closed == 1 for each in sessions)
     assert [(log["table"], log["reason"]) for log in logs] == [
         ("dead_letters", "StatementRefused: no right")

@@ -9,12 +9,12 @@ from unittest.mock import Mock
 import pytest
 
 from persistence.engine.database import Database
-from persistence.engine.errors import Conflict, Locked, Refused
+from persistence.engine.errors import LockTimeout, StatementRefused, TransactionConflict
 from tests.support.component import component
 from worker.relay import relay as module
 from worker.relay.relay import Relay
 from worker.runtime import health, pause, stop
-from worker.runtime.exceptions import Stopped
+from worker.runtime.exceptions import StopRequested
 from worker.runtime.health import Health
 from worker.runtime.stop import StopFlag
 
@@ -71,7 +71,7 @@ class World:
         self.touches += 1
 
     def turn(self) -> None:
-        with self.relay._pause.serving(self.waits.append):
+        with self.relay._pause.polling_connection(self.waits.append):
             self.relay._take_turns(self.session)
 
     def pass_by(self, seconds: float) -> None:
@@ -84,11 +84,11 @@ def world(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> World:
 
 
 def test_a_publisher_looks_only_for_news_of_its_own_kind(world):
-    world.relay._expect_news()
+    world.relay._note_possible_notification()
     world.notifications = {"reply"}
     world.turn()
     assert world.publisher.told == 0
-    world.relay._expect_news()
+    world.relay._note_possible_notification()
     world.notifications = {"reply", "event"}
     world.turn()
     assert world.publisher.told == 1
@@ -108,7 +108,7 @@ def test_a_notified_publisher_has_its_turn_without_another_wait(world):
     world.publisher.wake_up = lambda: steps.append("woken")
     world.publisher.take_turn = lambda session: steps.append("turn")
     world.notifications = {"event"}
-    world.relay._expect_news()
+    world.relay._note_possible_notification()
     world.turn()
     assert steps == ["woken", "turn"]
 
@@ -120,7 +120,7 @@ def test_where_nothing_was_asked_and_nothing_came_the_driver_is_left_alone(world
 
 def test_what_the_descriptor_tells_is_taken(world):
     world.notifications = {"event"}
-    world.relay._expect_news()
+    world.relay._note_possible_notification()
     world.turn()
     assert (world.taken, world.publisher.told) == (1, 1)
 
@@ -151,11 +151,11 @@ def test_commands_that_cannot_be_forgotten_are_left_for_a_while(world):
 
     def refused(ending: object, days: float) -> int:
         asked.append(world.now)
-        raise Refused("no right to delete")
+        raise StatementRefused("no right to delete")
 
     world.session.purge = refused
     world.pass_by(60)
-    with pytest.raises(Refused):
+    with pytest.raises(StatementRefused):
         world.turn()
     world.turn()  # in the next term
     assert len(asked) == 1
@@ -164,13 +164,13 @@ def test_commands_that_cannot_be_forgotten_are_left_for_a_while(world):
 def stand_by(world: World, *lowest: int | None) -> list[str | None]:
     """Return what health says after each look for the lowest row."""
     seen: list[str | None] = []
-    look: Callable[[], int | None] = world.session.lowest
+    look: Callable[[], int | None] = world.session.lowest_outbox_id
 
     def looked() -> int | None:
-        seen.append(world.health.trouble)
+        seen.append(world.health.not_ready_reason)
         return look()
 
-    world.session.lowest = looked
+    world.session.lowest_outbox_id = looked
     world.lowest = [*lowest, None]
     world.relay._stand_by(world.session)
     return seen[1:]
@@ -189,19 +189,21 @@ def test_a_relay_that_stands_by_is_ready_while_the_outbox_moves(world, lowest):
 
 def test_who_becomes_the_leader_is_not_in_trouble_any_more(world):
     stand_by(world, *[5] * 9)
-    assert world.health.trouble is None
+    assert world.health.not_ready_reason is None
 
 
 def test_a_stop_is_seen_while_standing_by(world):
     world.lowest = [5] * 9
     world.relay._stop.set()
-    with pytest.raises(Stopped):
+    with pytest.raises(StopRequested):
         world.relay._stand_by(world.session)
 
 
-@pytest.mark.parametrize("error", [Locked("lock timeout"), Conflict("busy"), Refused("no")])
+@pytest.mark.parametrize(
+    "error", [LockTimeout("lock timeout"), TransactionConflict("busy"), StatementRefused("no")]
+)
 def test_a_relay_waits_for_the_database_at_its_start_as_a_consumer_does(world, monkeypatch, error):
-    check = Mock(side_effect=[error, Stopped])
+    check = Mock(side_effect=[error, StopRequested])
     monkeypatch.setattr(module, "require_schema", check)
     world.relay.run()
     assert check.call_count == 2

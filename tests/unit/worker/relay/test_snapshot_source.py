@@ -10,13 +10,13 @@ from sqlalchemy import event, text
 from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
-from persistence.operations.replays import Operations, Request, begin
+from persistence.operations.replays import OperationStore, SnapshotRequest, insert_operation
 from persistence.tables import operations
 from tests.sample.order_table import metadata
 from tests.support.component import rows
 from tests.support.messages import message
 from tests.support.orders import orders_component
-from worker.amqp.publisher import Sending
+from worker.amqp.publisher import PublishStatus
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.decoding import Decoder
 from worker.relay.snapshot_messages import SnapshotMessage
@@ -45,14 +45,14 @@ class Shop:
         assert BatchProcessor(self.component).apply(batch) == {"applied": len(numbers)}
 
     def begin_snapshot(self, *kinds: str) -> int:
-        row = Request("late", "c", {}).row("tests", "ann", uuid4(), kinds)
+        row = SnapshotRequest("late", "c", {}).to_operation_row("tests", "ann", uuid4(), kinds)
         now = self.database.now()
         with self.database.engine.begin() as connection:
-            return begin(connection, now, row)
+            return insert_operation(connection, now, row)
 
     def publish_page(self, size: int = 1) -> None:
         page = self.source.read(UNUSED_SESSION, size)
-        confirmed = Sending("", "late", None)
+        confirmed = PublishStatus("", "late", None)
         confirmed.confirmed = True
         if page:
             self.source.settle(UNUSED_SESSION, [(item, confirmed) for item in page], 0.0)
@@ -129,7 +129,7 @@ def test_a_snapshot_that_was_sent_in_two_passes_so_far_starts_again(shop, are_re
         "after": str(UUID(int=2)),
         "are_removed": are_removed,
     }
-    Operations(shop.database, "tests").note(shop.begin_snapshot("order"), snapshot=two_passes)
+    OperationStore(shop.database, "tests").note(shop.begin_snapshot("order"), snapshot=two_passes)
 
     assert shop.finish() == {"order": 4}
     assert shop.ids == [1, 2, 3, 4]

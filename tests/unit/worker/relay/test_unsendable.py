@@ -15,7 +15,7 @@ from persistence.outbox_rows import OutboxRow
 from persistence.relay import RelaySession
 from tests.support.component import component, rows
 from worker.component import Component
-from worker.operations.replaying import replay_one
+from worker.operations.replaying import replay_dead_letter
 from worker.relay.unsendable import give_up_message
 
 CAUSE = str(uuid4())
@@ -40,7 +40,7 @@ def stored(parts: Component, **to: Any) -> OutboxRow:
         unit.outbox.add(EVENT, **to)
         unit.commit()
     with RelaySession(parts.database, parts.settings.component_name) as session:
-        (row,) = [*session.oldest(2), *session.oldest(2, "reply")]
+        (row,) = [*session.read_oldest(2), *session.read_oldest(2, "reply")]
     return row
 
 
@@ -54,10 +54,10 @@ def test_what_is_set_aside_is_kept_whole_and_goes_back_as_it_was(database, parts
     assert rows(database, outbox) == []
     assert (letter["kind"], letter["reason"], letter["type"]) == ("unsendable", "why", EVENT.type)
     assert (letter["body"], letter["command_id"]) == (EVENT.body.encode(), UUID(CAUSE))
-    replay_one(parts, letter["id"], "ann")
+    replay_dead_letter(parts, letter["id"], "ann")
     (again,) = rows(database, outbox)
     with RelaySession(database, parts.settings.component_name) as session:
-        (back,) = [*session.oldest(2), *session.oldest(2, "reply")]
+        (back,) = [*session.read_oldest(2), *session.read_oldest(2, "reply")]
     assert back == row._replace(id=again["id"])
     assert rows(database, dead_letters) == []
 

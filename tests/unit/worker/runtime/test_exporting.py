@@ -49,7 +49,7 @@ def test_the_service_is_the_component_unless_opentelemetry_s_variables_name_one(
 @pytest.mark.parametrize("value", ["", "none", "None"])
 def test_without_an_exporter_there_is_no_tracer(monkeypatch, value):
     monkeypatch.setenv("OTEL_TRACES_EXPORTER", value)
-    assert not configure_tracing("ours").is_on
+    assert not configure_tracing("ours").is_enabled
 
 
 @pytest.mark.parametrize(
@@ -87,5 +87,5 @@ def test_the_protocol_that_there_is_may_be_named(monkeypatch):
     monkeypatch.setenv("OTEL_TRACES_EXPORTER", "otlp")
     monkeypatch.setenv("OTEL_EXPORTER_OTLP_PROTOCOL", "http/protobuf")
     tracing = configure_tracing("ours")
-    assert tracing.is_on
+    assert tracing.is_enabled
     tracing.finish()

@@ -27,7 +27,7 @@ NOW = 1000.0  # the monotonic clock of `Health` stands still at this value
 def health(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> Health:
     monkeypatch.setattr(health_module, "monotonic", lambda: NOW)
     health = Health(sqlite, 30)
-    health.working(True)
+    health.set_serving(True)
     return health
 
 
@@ -72,9 +72,9 @@ def test_a_process_that_works_is_ready(health):
 
 
 def test_all_reasons_are_told_one_a_line(health, sqlite, monkeypatch):
-    health.working(False)
-    health.broker_outage.lost(OSError("refused"))
-    health.trouble = "the last event waits for 70 s"
+    health.set_serving(False)
+    health.broker_outage.record_failure(OSError("refused"))
+    health.not_ready_reason = "the last event waits for 70 s"
     health.last_tick_at = NOW - 31
     with sqlite.engine.begin() as connection:
         connection.exec_driver_sql("DROP TABLE alembic_version")
@@ -95,18 +95,18 @@ def value(health: Health, name: str) -> float | None:
 
 
 def test_a_connection_that_is_well_is_shown(health):
-    health.connected(broker())
+    health.record_connection(broker())
     assert health.why_not_ready() is None
     assert (value(health, "broker_connected"), value(health, "broker_blocked")) == (1, 0)
 
 
 def test_a_connection_that_was_lost_is_shown(health):
-    health.connected(broker(is_open=False))
+    health.record_connection(broker(is_open=False))
     assert value(health, "broker_connected") == 0
 
 
 def test_where_the_broker_blocks_a_connection_it_is_not_ready(health):
-    health.connected(broker(blocked=True))
+    health.record_connection(broker(blocked=True))
     assert health.why_not_ready() == (
         "the broker blocks our connection: it is short of memory or disk"
     )
@@ -114,33 +114,33 @@ def test_where_the_broker_blocks_a_connection_it_is_not_ready(health):
 
 
 def test_where_the_broker_says_nothing_while_the_main_loop_turns_it_is_not_ready(health):
-    health.connected(broker(last_received_at=NOW - 29))
+    health.record_connection(broker(last_received_at=NOW - 29))
     assert health.why_not_ready() is None
-    health.connected(broker(last_received_at=NOW - 34))
+    health.record_connection(broker(last_received_at=NOW - 34))
     assert health.why_not_ready() == "the broker is silent for 34 s"
 
 
 def test_what_the_broker_said_while_the_main_loop_was_busy_is_still_to_be_read(health):
-    health.connected(broker(last_received_at=NOW - 50))
+    health.record_connection(broker(last_received_at=NOW - 50))
     health.last_tick_at = NOW - 25
     assert health.why_not_ready() is None
 
 
 def test_connections_after_the_first_are_counted(health):
     for count in range(3):
-        health.connected(broker())
+        health.record_connection(broker())
         assert value(health, "broker_reconnects_total") == count
 
 
 def test_who_stands_by_is_ready_and_says_nothing_of_a_broker(health):
-    health.connected(broker())
-    health.standing_by()
+    health.record_connection(broker())
+    health.set_standby()
     assert health.why_not_ready() is None
-    assert not health.has_broker
+    assert not health.is_active
     assert value(health, "broker_connected") is None
-    health.working(False)  # until the broker has it
+    health.set_serving(False)  # until the broker has it
     assert value(health, "broker_connected") == 0
-    health.connected(broker())
+    health.record_connection(broker())
     assert value(health, "broker_reconnects_total") == 0
 
 

@@ -12,7 +12,7 @@ from structlog.testing import capture_logs
 
 from tests.support.project import PYTHON, ROOT, environment
 from worker.runtime import summary as module
-from worker.runtime.summary import Summary
+from worker.runtime.summary import ThroughputSummary
 
 START = """
 import os, sys, warnings, logging, threading
@@ -281,22 +281,22 @@ def clock(monkeypatch: pytest.MonkeyPatch) -> Clock:
 
 
 def test_nothing_is_said_within_a_minute(clock):
-    summary = Summary()
+    summary = ThroughputSummary()
     with capture_logs() as logs:
         summary.add({"applied": 3}, 0.5)
         clock.now += 59
-        summary.tell_in_time()
+        summary.log_if_due()
     assert logs == []
 
 
 def test_what_was_done_in_a_minute_is_one_line(clock):
-    summary = Summary()
+    summary = ThroughputSummary()
     with capture_logs() as logs:
         for _ in range(30):
             summary.add({"applied": 3, "rejected": 1, "failed": 0}, 0.5)
             clock.now += 2
-            summary.tell_in_time()
-        summary.tell_in_time()
+            summary.log_if_due()
+        summary.log_if_due()
     (line,) = logs
     assert (line["applied"], line["rejected"], line["busy"]) == (90, 30, 15)
     assert (line["seconds"], line["per_second"]) == (60.5, 2.0)
@@ -304,19 +304,19 @@ def test_what_was_done_in_a_minute_is_one_line(clock):
 
 
 def test_the_next_minute_begins_with_the_next_command(clock):
-    summary = Summary()
+    summary = ThroughputSummary()
     summary.add({"applied": 1}, 0)
-    summary.tell()
+    summary.log_and_reset()
     clock.now += 3600
     with capture_logs() as logs:
         summary.add({"applied": 1}, 0)
-        summary.tell_in_time()
+        summary.log_if_due()
         clock.now += 60
-        summary.tell_in_time()
+        summary.log_if_due()
     assert [line["seconds"] for line in logs] == [60]
 
 
 def test_where_nothing_was_done_nothing_is_said(clock):
     with capture_logs() as logs:
-        Summary().tell()
+        ThroughputSummary().log_and_reset()
     assert logs == []

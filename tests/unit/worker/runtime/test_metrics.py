@@ -8,10 +8,10 @@ import pytest
 from prometheus_client import generate_latest
 
 from persistence.engine.database import Database
-from persistence.engine.errors import StorageUnavailable, TooSlow
-from persistence.messages.results import ENDINGS
+from persistence.engine.errors import DatabaseUnavailable, StatementTimeout
+from persistence.messages.results import COMMAND_RESULTS
 from persistence.operations.backlog import Backlog
-from persistence.operations.processes import processes, say
+from persistence.operations.processes import list_processes, store_status_report
 from tests.support.processes import SIGN
 from worker.runtime import backlog_metrics as module
 from worker.runtime.backlog_metrics import BacklogMetrics
@@ -27,7 +27,7 @@ def shown(metrics: Metrics) -> set[str]:
 def test_commands_are_counted_from_0_for_each_type_and_ending():
     lines = shown(Metrics("shop", ["account.Open"]))
     for type_ in ("account.Open", "unknown"):
-        for ending in ENDINGS:
+        for ending in COMMAND_RESULTS:
             labels = f'component="shop",ending="{ending}",type="{type_}"'
             assert f"component_commands_total{{{labels}}} 0.0" in lines
 
@@ -41,7 +41,7 @@ def test_messages_are_counted_from_0_for_each_kind():
 
 def test_every_metric_names_its_component():
     metrics = Metrics("shop")
-    metrics.ask_gauge("level", "Some level.", lambda: 1)
+    metrics.add_callback_gauge("level", "Some level.", lambda: 1)
     for line in shown(metrics):
         assert line.startswith("component_")
         assert 'component="shop"' in line
@@ -49,10 +49,10 @@ def test_every_metric_names_its_component():
 
 def test_a_type_that_a_sender_invents_makes_no_label():
     metrics = Metrics("shop", ["account.Open"])
-    metrics.settled("account.Open", "applied", 2)
+    metrics.count_commands("account.Open", "applied", 2)
     for number in range(3):
-        metrics.settled(f"invented-{number}", "dead", 1)
-    metrics.settled(None, "dead", 1)
+        metrics.count_commands(f"invented-{number}", "dead", 1)
+    metrics.count_commands(None, "dead", 1)
     told = {line for line in shown(metrics) if "commands_total" in line and " 0.0" not in line}
     assert told == {
         'component_commands_total{component="shop",ending="applied",type="account.Open"} 2.0',
@@ -62,20 +62,20 @@ def test_a_type_that_a_sender_invents_makes_no_label():
 
 def test_what_is_asked_for_is_asked_each_time():
     metrics, levels = Metrics("shop"), iter([1, 2])
-    metrics.ask_gauge("level", "Some level.", lambda: next(levels))
+    metrics.add_callback_gauge("level", "Some level.", lambda: next(levels))
     assert 'component_level{component="shop"} 1.0' in shown(metrics)
     assert 'component_level{component="shop"} 2.0' in shown(metrics)
 
 
 def test_what_is_not_known_is_not_shown():
     metrics = Metrics("shop")
-    metrics.ask_gauge("level", "Some level.", lambda: None)
+    metrics.add_callback_gauge("level", "Some level.", lambda: None)
     assert not [line for line in shown(metrics) if "level" in line]
 
 
 def test_what_somebody_else_counts_is_shown_by_label():
     metrics = Metrics("shop")
-    metrics.ask_counter("faults", "Some faults.", lambda: {"small": 1, "large": 2}, "kind")
+    metrics.add_callback_counter("faults", "Some faults.", lambda: {"small": 1, "large": 2}, "kind")
     assert {line for line in shown(metrics) if "faults" in line} == {
         'component_faults_total{component="shop",kind="small"} 1.0',
         'component_faults_total{component="shop",kind="large"} 2.0',
@@ -84,8 +84,8 @@ def test_what_somebody_else_counts_is_shown_by_label():
 
 def test_many_of_one_age_are_counted_at_once():
     metrics = Metrics("shop")
-    metrics.ages.observe(1.0, 3)
-    metrics.ages.observe(1e6, 2)
+    metrics.command_ages.observe(1.0, 3)
+    metrics.command_ages.observe(1e6, 2)
     lines = {line for line in shown(metrics) if "command_age" in line}
     assert 'component_command_age_seconds_bucket{component="shop",le="1.0"} 3.0' in lines
     assert 'component_command_age_seconds_bucket{component="shop",le="86400.0"} 3.0' in lines
@@ -139,8 +139,10 @@ def test_what_waits_is_shown(harness):
 
 def test_processes_are_counted_by_what_they_do(harness):
     for number, changes in enumerate([{"is_active": True}, {}, {}, {"role": "relay"}]):
-        say(harness.database, "tests", replace(SIGN, id=UUID(int=number), **changes))
-    harness.found = harness.found._replace(processes=processes(harness.database, "tests"))
+        store_status_report(
+            harness.database, "tests", replace(SIGN, id=UUID(int=number), **changes)
+        )
+    harness.found = harness.found._replace(processes=list_processes(harness.database, "tests"))
     counts = {name: n for name, n in harness.shown().items() if name.startswith("processes/")}
     assert counts == {
         "processes/consumer/active": 1,
@@ -160,12 +162,12 @@ def test_an_event_from_the_future_is_not_negative(harness):
 
 
 def test_what_an_absent_database_would_tell_is_not_shown(harness):
-    harness.found = StorageUnavailable("gone")
+    harness.found = DatabaseUnavailable("gone")
     assert harness.shown() == {"database_available": 0}
 
 
 def test_a_database_that_counts_for_too_long_is_there(harness):
-    harness.found = TooSlow("canceling statement due to statement timeout")
+    harness.found = StatementTimeout("canceling statement due to statement timeout")
     assert harness.shown() == {"database_available": 1}
     harness.trouble = "the database is not usable: read-only"
     assert harness.shown() == {"database_available": 0}

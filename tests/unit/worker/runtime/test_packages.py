@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.project import PACKAGES, PYTHON, ROOT, environment
-from worker.cli.extras import EXTRAS
+from worker.cli.extras import OPTIONAL_PACKAGES
 
 
 @pytest.fixture
@@ -62,5 +62,6 @@ def test_a_distribution_that_has_files_in_our_packages_is_named(installed):
 
 
 def test_what_runs_the_component_needs_no_extra():
-    script = f"import sys; sys.modules.update(dict.fromkeys({EXTRAS})); import worker.cli.processes"
+    hide_packages = f"import sys; sys.modules.update(dict.fromkeys({OPTIONAL_PACKAGES}))"
+    script = f"{hide_packages}; import worker.cli.processes"
     subprocess.run([PYTHON, "-c", script], cwd=ROOT, env=environment(), check=True)

@@ -6,11 +6,11 @@ from structlog.testing import capture_logs
 from persistence.engine.database import Database
 from worker.runtime import pause as module
 from worker.runtime import stop as stop_module
-from worker.runtime.backoff import Patience
-from worker.runtime.exceptions import BrokerUnavailable, Stopped
+from worker.runtime.backoff import OutageRetrier
+from worker.runtime.exceptions import BrokerUnavailable, StopRequested
 from worker.runtime.health import Health
-from worker.runtime.outage import Outage
-from worker.runtime.pause import TICK, Pause
+from worker.runtime.outage import OutageTracker
+from worker.runtime.pause import MAX_WAIT_SECONDS, MainLoopWaiter
 from worker.runtime.stop import StopFlag
 
 DRAIN = 5.0
@@ -30,7 +30,7 @@ class PauseHarness:
         health.last_tick_at = self.now
         monkeypatch.setattr(health, "tick", self.tick)
         self.stop = StopFlag(DRAIN)
-        self.pause = Pause(self.stop, health)
+        self.pause = MainLoopWaiter(self.stop, health)
 
     def tick(self) -> None:
         self.ticks += 1
@@ -57,25 +57,25 @@ def test_it_waits_as_long_as_it_is_asked_to(harness):
 
 def test_no_wait_is_longer_than_a_second_without_a_sign_of_life(harness):
     harness.pause(2.5)
-    assert (max(harness.waits), harness.ticks) == (TICK, 3)
+    assert (max(harness.waits), harness.ticks) == (MAX_WAIT_SECONDS, 3)
 
 
 def test_between_slow_steps_it_serves_the_connection_without_waiting(harness):
-    with harness.pause.serving(harness.serve):
+    with harness.pause.polling_connection(harness.serve):
         for _ in range(25):
-            harness.now += TICK / 10
-            harness.pause.between()
+            harness.now += MAX_WAIT_SECONDS / 10
+            harness.pause.keep_alive_if_due()
     assert (harness.served, harness.ticks) == ([0, 0], 2)
 
 
 def test_it_waits_by_serving_the_connection(harness):
-    with harness.pause.serving(harness.serve):
+    with harness.pause.polling_connection(harness.serve):
         harness.pause(2.5)
     assert (harness.served, harness.waits) == ([1.0, 1.0, 0.5], [])
 
 
 def test_after_the_connection_it_only_waits(harness):
-    with harness.pause.serving(harness.serve):
+    with harness.pause.polling_connection(harness.serve):
         pass
     harness.pause(1)
     assert (harness.served, harness.waits) == ([], [1.0])
@@ -83,43 +83,43 @@ def test_after_the_connection_it_only_waits(harness):
 
 def test_a_moment_ends_when_something_has_come(harness):
     harness.early = True
-    with harness.pause.serving(harness.serve):
-        harness.pause.moment(5)
+    with harness.pause.polling_connection(harness.serve):
+        harness.pause.wait_for_data(5)
     assert harness.now == pytest.approx(1000.1)
 
 
 def test_a_whole_pause_does_not(harness):
     harness.early = True
-    with harness.pause.serving(harness.serve):
+    with harness.pause.polling_connection(harness.serve):
         harness.pause(1)
     assert harness.now >= 1001
 
 
 def test_what_is_overdue_is_a_moment_of_nothing(harness):
-    with harness.pause.serving(harness.serve):
-        harness.pause.moment(-3)
+    with harness.pause.polling_connection(harness.serve):
+        harness.pause.wait_for_data(-3)
     assert harness.served == [0.0]
 
 
 def test_without_a_connection_a_stop_ends_it_at_once(harness):
     harness.stop.set()
-    with pytest.raises(Stopped):
+    with pytest.raises(StopRequested):
         harness.pause(1)
     assert harness.waits == []
 
 
 def test_with_a_connection_it_goes_on_until_the_time_to_drain_is_over(harness):
     harness.stop.set()
-    with harness.pause.serving(harness.serve), pytest.raises(Stopped):
+    with harness.pause.polling_connection(harness.serve), pytest.raises(StopRequested):
         harness.pause(60)
-    assert DRAIN <= harness.now - 1000 <= DRAIN + 2 * TICK
+    assert DRAIN <= harness.now - 1000 <= DRAIN + 2 * MAX_WAIT_SECONDS
 
 
 def test_whoever_waits_hears_that_the_connection_is_lost(harness):
     def lose(seconds: float) -> None:
         raise BrokerUnavailable("reset by peer")
 
-    with pytest.raises(BrokerUnavailable), harness.pause.serving(lose):
+    with pytest.raises(BrokerUnavailable), harness.pause.polling_connection(lose):
         harness.pause(1)
 
 
@@ -152,8 +152,8 @@ def pauses() -> list[float]:
 
 
 @pytest.fixture
-def patience(pauses: list[float]) -> Patience:
-    return Patience(Outage("the database"), Away, pauses.append)
+def patience(pauses: list[float]) -> OutageRetrier:
+    return OutageRetrier(OutageTracker("the database"), Away, pauses.append)
 
 
 def test_work_that_succeeds_is_done_once(patience, pauses):
@@ -205,7 +205,7 @@ def test_whoever_sleeps_may_give_up():
         raise GivenUp
 
     with pytest.raises(GivenUp):
-        Patience(Outage("the database"), Away, give_up)(Work(1))
+        OutageRetrier(OutageTracker("the database"), Away, give_up)(Work(1))
 
 
 def test_an_outage_is_told_once_at_its_beginning_and_once_at_its_end(patience):
@@ -231,8 +231,8 @@ def test_success_alone_is_not_worth_a_line(patience):
 
 def test_it_is_away_while_work_fails():
     seen = []
-    patience = Patience(
-        Outage("the database"), Away, lambda seconds: seen.append(patience.seconds > 0)
+    patience = OutageRetrier(
+        OutageTracker("the database"), Away, lambda seconds: seen.append(patience.seconds > 0)
     )
     patience(Work(2))
     assert (seen, patience.seconds > 0) == ([True, True], False)
@@ -240,21 +240,21 @@ def test_it_is_away_while_work_fails():
 
 def test_a_loss_noted_from_outside_is_told_once(patience):
     with capture_logs() as logs:
-        patience.lost(Away("gone"))
-        patience.lost(Away("gone"))
+        patience.record_failure(Away("gone"))
+        patience.record_failure(Away("gone"))
     assert (len(logs), patience.seconds > 0) == (1, True)
 
 
 def test_the_end_of_a_loss_noted_from_outside_is_told_at_the_next_success(patience):
-    patience.lost(Away("gone"))
+    patience.record_failure(Away("gone"))
     with capture_logs() as logs:
         patience(Work(0))
     assert [log["event"] for log in logs] == ["the database is back"]
 
 
 def test_one_patience_may_be_tried_within_another(pauses):
-    outer = Patience(Outage("the broker"), GivenUp, pauses.append)
-    inner = Patience(Outage("the database"), Away, pauses.append)
+    outer = OutageRetrier(OutageTracker("the broker"), GivenUp, pauses.append)
+    inner = OutageRetrier(OutageTracker("the database"), Away, pauses.append)
     first, second = Work(2, GivenUp), Work(2)
     assert outer(lambda: first() and inner(second)) == 42
 

@@ -13,12 +13,12 @@ from sqlalchemy import text
 from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
-from persistence.engine.errors import Conflict, StorageUnavailable
-from persistence.operations.processes import Process, hung_commands, processes
+from persistence.engine.errors import DatabaseUnavailable, TransactionConflict
+from persistence.operations.processes import ProcessStatus, list_processes, read_hung_commands
 from tests.support.waiting import wait_for
 from worker.runtime import presence as module
 from worker.runtime.activity import Activity
-from worker.runtime.presence import Presence
+from worker.runtime.presence import StatusReporter
 
 COMMAND = UUID(int=7)
 
@@ -29,31 +29,31 @@ def activity() -> Activity:
 
 
 @pytest.fixture
-def begin(database: Database, activity: Activity) -> Iterator[Callable[[], Presence]]:
+def begin(database: Database, activity: Activity) -> Iterator[Callable[[], StatusReporter]]:
     """Let a process say what it does."""
     url = database.url.render_as_string(hide_password=False)
-    with Database(url, module.DEADLINE, connections=1) as own:
-        presence = Presence(
+    with Database(url, module.STATUS_WRITE_TIMEOUT_SECONDS, connections=1) as own:
+        presence = StatusReporter(
             own,
             "tests",
             "consumer",
             "consume-1",
             activity,
-            lambda: {"active": 0} if activity.held() else {},
+            lambda: {"active": 0} if activity.count_unacknowledged() else {},
         )
 
-        def start() -> Presence:
+        def start() -> StatusReporter:
             presence.start()
             return presence
 
         yield start
         if presence.ident:
-            presence.leave()
+            presence.stop()
 
 
-def only(database: Database) -> Process:
-    wait_for(lambda: processes(database, "tests"), "a sign")
-    (process,) = processes(database, "tests")
+def only(database: Database) -> ProcessStatus:
+    wait_for(lambda: list_processes(database, "tests"), "a sign")
+    (process,) = list_processes(database, "tests")
     return process
 
 
@@ -71,7 +71,7 @@ def test_a_process_says_what_it_is_and_leaves(database, begin):
     process = only(database)
     assert (process.role, process.name, process.pid) == ("consumer", "consume-1", os.getpid())
     assert process.release[0].isdigit()
-    presence.leave()
+    presence.stop()
     assert only(database).state == "stopped"
 
 
@@ -85,8 +85,8 @@ def test_it_says_how_much_of_the_time_the_main_thread_worked_and_waited(
     assert (only(database).held, only(database).busy) == (3, 0)
 
     def worked() -> bool:
-        activity.busy += 10
-        activity.computed += 2.5
+        activity.busy_seconds += 10
+        activity.cpu_seconds += 2.5
         return only(database).busy == 1
 
     wait_for(worked, "a busy process", every=0)
@@ -95,12 +95,12 @@ def test_it_says_how_much_of_the_time_the_main_thread_worked_and_waited(
 
 @pytest.mark.parametrize(
     ("error", "told"),
-    [(StorageUnavailable("away"), ["without the database"]), (Conflict("a lock"), [])],
+    [(DatabaseUnavailable("away"), ["without the database"]), (TransactionConflict("a lock"), [])],
 )
 def test_a_time_without_the_database_is_told_afterwards(database, begin, monkeypatch, error, told):
     monkeypatch.setattr(module, "STATUS_INTERVAL_SECONDS", 0.01)
     monkeypatch.setattr(module, "STATUS_OVERDUE_SECONDS", 0.3)
-    real = module.say
+    real = module.store_status_report
     attempted_at: list[float] = []
 
     def say(*arguments) -> None:
@@ -120,7 +120,7 @@ def test_the_command_that_hangs_is_noted_at_once(database, begin):
     presence = begin()
     only(database)
     presence.note_hung_command(COMMAND)
-    assert hung_commands(database, "tests") == {COMMAND}
+    assert read_hung_commands(database, "tests") == {COMMAND}
 
 
 def test_a_database_that_does_not_answer_holds_up_nobody(database, begin, monkeypatch):
@@ -136,7 +136,7 @@ def test_a_database_that_does_not_answer_holds_up_nobody(database, begin, monkey
 
 
 def test_who_ends_a_process_does_not_wait_for_long(database, activity, monkeypatch):
-    presence = Presence(database, "tests", "consumer", "consume-1", activity, dict)
+    presence = StatusReporter(database, "tests", "consumer", "consume-1", activity, dict)
     monkeypatch.setattr(module, "FINAL_WRITE_WAIT_SECONDS", 0.01)
     answer, asked, answered = Event(), Event(), Event()
 
@@ -157,7 +157,7 @@ def test_a_reason_is_told_once(database, begin, monkeypatch):
     with database.engine.begin() as connection:
         connection.execute(text("ALTER TABLE processes RENAME TO elsewhere"))
     asked = []
-    real = module.say
+    real = module.store_status_report
     monkeypatch.setattr(
         module, "store_status_report", lambda *them: (asked.append(them), real(*them))
     )

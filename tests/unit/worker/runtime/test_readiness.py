@@ -13,7 +13,7 @@ from worker.runtime.health_server import strip_server_messages
 @pytest.fixture
 def health(database: Database) -> Health:
     health = Health(database, 30)
-    health.working(True)
+    health.set_serving(True)
     return health
 
 
@@ -30,7 +30,7 @@ def test_it_is_not_ready_when_only_reading_works(health, database):
 @pytest.mark.parametrize("sqlstate", ["53100", "57P03"], ids=["full", "shutting down"])
 def test_it_is_not_ready_while_the_database_takes_nothing(postgresql, sqlstate):
     health = Health(postgresql, 30)
-    health.working(True)
+    health.set_serving(True)
     with postgresql.engine.begin() as connection:
         connection.exec_driver_sql(
             "CREATE FUNCTION no() RETURNS trigger LANGUAGE plpgsql AS"
@@ -45,7 +45,7 @@ def test_it_is_not_ready_while_the_database_takes_nothing(postgresql, sqlstate):
 
 def test_it_is_ready_when_a_new_session_sees_the_schema_again(postgresql):
     health = Health(postgresql, 30)
-    health.working(True)
+    health.set_serving(True)
     setting = f'ALTER DATABASE "{postgresql.url.database}" %s search_path'
     with connect(postgresql.url) as administrator:
         administrator.execute(text(f"{setting % 'SET'} = nowhere"))
@@ -66,7 +66,7 @@ def test_strangers_hear_that_the_database_is_not_usable_and_the_log_why(health, 
 
 
 def test_it_is_not_ready_while_the_main_loop_has_trouble_and_says_which(health):
-    health.trouble = "every command waits for a lock in the database"
+    health.not_ready_reason = "every command waits for a lock in the database"
     assert health.why_not_ready() == "every command waits for a lock in the database"
 
 
@@ -74,5 +74,5 @@ def test_a_lock_of_somebody_who_writes_is_no_trouble(sqlite):
     url = sqlite.url.render_as_string(hide_password=False)
     with Database(url, 0.3) as patient, sqlite.engine.begin():
         health = Health(patient, 30)
-        health.working(True)
+        health.set_serving(True)
         assert health.why_not_ready() is None

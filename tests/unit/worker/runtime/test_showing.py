@@ -16,16 +16,22 @@ import structlog
 from click.testing import CliRunner
 from rich.console import Console
 
-from persistence.config.masking import without_secrets
+from persistence.config.masking import mask_secrets
 from persistence.engine.database import Database
 from schemas import fields
 from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, message, read, update
-from worker.amqp.wire import received
-from worker.cli import cli, common, watch
+from worker.amqp.wire import message_from_pika
+from worker.cli import cli, printing, watch
 from worker.consumer.batch import BatchProcessor
 from worker.runtime.logs import configure_logs
-from worker.runtime.showing import harmless, harmless_lines, json_text, pretty, sanitize_log_event
+from worker.runtime.showing import (
+    escape_line,
+    escape_multiline,
+    json_text,
+    pretty_json,
+    sanitize_log_event,
+)
 
 
 class Status(Enum):
@@ -63,9 +69,9 @@ def is_plain(text: str) -> bool:
 
 @pytest.mark.parametrize("text", HARMFUL.values(), ids=HARMFUL)
 def test_what_steers_a_terminal_is_escaped(text):
-    assert is_plain(harmless(f"a{text}b"))
+    assert is_plain(escape_line(f"a{text}b"))
     assert is_plain(json_text({f"a{text}b": [text]}))
-    assert is_plain(harmless_lines(f"a{text}b"))
+    assert is_plain(escape_multiline(f"a{text}b"))
 
 
 @pytest.mark.parametrize("text", HARMFUL.values(), ids=HARMFUL)
@@ -77,12 +83,12 @@ def test_json_says_the_same_with_escapes(text):
 
 @pytest.mark.parametrize("text", ["", "žluť 🐎", "[bold]", "ไทย", "👩\u200d🚀", "عربي", "a\\x1b"])
 def test_plain_text_is_shown_as_it_is(text):
-    assert harmless(text) == harmless_lines(text) == text
+    assert escape_line(text) == escape_multiline(text) == text
     assert text.replace("\\", "\\\\") in json_text([text])
 
 
 def test_line_breaks_are_layout_only_where_they_are_ours():
-    assert (harmless("a\n\tb"), harmless_lines("a\n\tb")) == ("a\\x0a\\x09b", "a\n\tb")
+    assert (escape_line("a\n\tb"), escape_multiline("a\n\tb")) == ("a\\x0a\\x09b", "a\n\tb")
 
 
 @pytest.mark.parametrize(
@@ -99,7 +105,7 @@ def test_line_breaks_are_layout_only_where_they_are_ours():
     ],
 )
 def test_passwords_in_urls_are_masked(text, shown):
-    assert without_secrets(text) == shown
+    assert mask_secrets(text) == shown
 
 
 def test_a_line_of_the_log_tells_no_secrets_and_forges_no_other():
@@ -149,17 +155,17 @@ HOSTILE = pika.BasicProperties(
 def test_watch_shows_hostile_events_harmlessly(terminal, body, monkeypatch, capsys):
     output = io.StringIO()
     monkeypatch.setattr(
-        common, "console", Console(file=output, force_terminal=terminal, color_system=None)
+        printing, "console", Console(file=output, force_terminal=terminal, color_system=None)
     )
-    watch.show_event(received(HOSTILE, body))
+    watch.print_event(message_from_pika(HOSTILE, body))
     shown = output.getvalue() + capsys.readouterr().out
     assert "2J" in shown
     assert is_plain(shown.replace("\n", ""))
 
 
 def test_watch_shows_what_is_no_event_too(monkeypatch, capsys):
-    monkeypatch.setattr(common, "console", Console(file=io.StringIO()))
-    watch.show_event(message(CREATE, json.dumps(create()).encode()[:-1]))
+    monkeypatch.setattr(printing, "console", Console(file=io.StringIO()))
+    watch.print_event(message(CREATE, json.dumps(create()).encode()[:-1]))
     assert json.loads(capsys.readouterr().out)["body"].startswith("{")
 
 
@@ -200,7 +206,7 @@ def hostile(migrated_sqlite_url: str, monkeypatch: pytest.MonkeyPatch) -> UUID:
 def test_what_is_stored_is_shown_harmlessly(hostile, terminal, arguments, monkeypatch):
     output = io.StringIO()
     console = Console(file=output, force_terminal=terminal, color_system=None, width=300)
-    monkeypatch.setattr(common, "console", console)
+    monkeypatch.setattr(printing, "console", console)
     before = structlog.get_config()
     try:
         result = CliRunner().invoke(cli, arguments.format(hostile).split())
@@ -238,4 +244,4 @@ def test_a_value_object_is_shown_with_its_fields():
     ["1234567890123456.78", "12.50", "1E400", "9007199254740993.0", "-0", "NaN", "7" * 5000],
 )
 def test_numbers_of_a_body_are_shown_as_they_came(number):
-    assert pretty(f'{{"amounts":[{number}]}}') == f'{{\n  "amounts": [\n    {number}\n  ]\n}}'
+    assert pretty_json(f'{{"amounts":[{number}]}}') == f'{{\n  "amounts": [\n    {number}\n  ]\n}}'

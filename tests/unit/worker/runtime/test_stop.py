@@ -9,7 +9,7 @@ import pytest
 from tests.support import interpreter
 from tests.support.project import environment
 from worker.runtime import stop as module
-from worker.runtime.exceptions import Stopped
+from worker.runtime.exceptions import StopRequested
 from worker.runtime.stop import StopFlag
 
 
@@ -180,23 +180,23 @@ def test_a_process_whose_supervisor_died_stops(monkeypatch):
 def test_nobody_is_stopped_while_there_is_time_to_drain():
     flag = StopFlag(10)
     flag.set()
-    with flag.holding():
-        flag.check()
+    with flag.holding_messages():
+        flag.raise_if_drain_is_over()
     assert flag
 
 
 def test_who_holds_nothing_needs_no_time_to_drain():
     flag = StopFlag(10)
-    flag.check()
+    flag.raise_if_drain_is_over()
     flag.set()
-    with pytest.raises(Stopped):
-        flag.check()
+    with pytest.raises(StopRequested):
+        flag.raise_if_drain_is_over()
 
 
 def test_without_a_stop_the_time_to_drain_does_not_run(monkeypatch):
     flag = StopFlag(10)
     monkeypatch.setattr(module, "monotonic", lambda: 10**9)
-    flag.check()
+    flag.raise_if_drain_is_over()
     assert not flag
 
 
@@ -206,8 +206,8 @@ def test_the_time_to_drain_ends(monkeypatch):
     flag = StopFlag(10)
     flag.set()
     now = 1010.1
-    with pytest.raises(Stopped), flag.holding():
-        flag.check()
+    with pytest.raises(StopRequested), flag.holding_messages():
+        flag.raise_if_drain_is_over()
 
 
 def test_setting_the_flag_again_gives_no_more_time(monkeypatch):
@@ -218,34 +218,34 @@ def test_setting_the_flag_again_gives_no_more_time(monkeypatch):
     now = 1009.0
     flag.set()
     now = 1010.1
-    with pytest.raises(Stopped), flag.holding():
-        flag.check()
+    with pytest.raises(StopRequested), flag.holding_messages():
+        flag.raise_if_drain_is_over()
 
 
 def test_a_stop_is_overdue_a_moment_after_the_time_to_drain(monkeypatch):
     now = 1000.0
     monkeypatch.setattr(module, "monotonic", lambda: now)
     flag = StopFlag(10)
-    with flag.holding():
-        assert not flag.overdue
+    with flag.holding_messages():
+        assert not flag.is_exit_overdue
         flag.set()
         now = 1010.9
-        assert not flag.overdue
+        assert not flag.is_exit_overdue
         now = 1011.1
-        assert flag.overdue
+        assert flag.is_exit_overdue
 
 
 def test_who_has_let_go_has_a_moment_to_end(monkeypatch):
     now = 1000.0
     monkeypatch.setattr(module, "monotonic", lambda: now)
     flag = StopFlag(10)
-    with flag.holding():
+    with flag.holding_messages():
         flag.set()
         now = 1005.0
     now = 1005.9
-    assert not flag.overdue
+    assert not flag.is_exit_overdue
     now = 1006.1
-    assert flag.overdue
+    assert flag.is_exit_overdue
 
 
 def test_signals_are_answered_before_anything_is_imported_that_takes_long():

@@ -10,7 +10,7 @@ import pytest
 from structlog.testing import capture_logs
 
 from worker.runtime import supervisor as module
-from worker.runtime.supervisor import Child, supervise
+from worker.runtime.supervisor import ChildProcess, supervise
 
 
 class FakeProcess:
@@ -56,7 +56,7 @@ class SupervisorHarness:
         self.started.append(FakeProcess(arguments, **options))
         return self.started[-1]
 
-    def die_after(self, child: Child, seconds: float) -> float:
+    def die_after(self, child: ChildProcess, seconds: float) -> float:
         """Let the running process live so long; return how long the next one is waited for."""
         self.now += seconds
         self.started[-1].returncode = 1
@@ -68,7 +68,7 @@ class SupervisorHarness:
             self.now += 0.01
         raise AssertionError("not started again")
 
-    def pass_time(self, child: Child, seconds: float, *, beating: bool = False) -> None:
+    def pass_time(self, child: ChildProcess, seconds: float, *, beating: bool = False) -> None:
         """Let time pass while the supervisor looks each second."""
         for _ in range(int(seconds)):
             self.now += 1
@@ -86,8 +86,8 @@ def harness(monkeypatch: pytest.MonkeyPatch) -> Iterator[SupervisorHarness]:
 
 
 @pytest.fixture
-def child(harness: SupervisorHarness) -> Child:
-    child = Child("consume-1", ["consume"], {"HTTP_PORT": "1234"}, limit=20)
+def child(harness: SupervisorHarness) -> ChildProcess:
+    child = ChildProcess("consume-1", ["consume"], {"HTTP_PORT": "1234"}, freeze_timeout_seconds=20)
     child.keep_running()
     return child
 
@@ -145,7 +145,7 @@ def test_where_there_is_no_room_for_a_process_it_is_started_later(harness, monke
         return start(*arguments, **options)
 
     monkeypatch.setattr(module.subprocess, "Popen", starts)
-    child, before = Child("relay", ["relay"], {}, limit=20), descriptors()
+    child, before = ChildProcess("relay", ["relay"], {}, freeze_timeout_seconds=20), descriptors()
     with capture_logs() as logs:
         child.keep_running()
         assert descriptors() == before
@@ -156,7 +156,7 @@ def test_where_there_is_no_room_for_a_process_it_is_started_later(harness, monke
 
 
 def test_children_are_told_to_stop_and_the_worst_code_is_returned(harness, child):
-    other = Child("relay", ["relay"], {}, limit=20)
+    other = ChildProcess("relay", ["relay"], {}, freeze_timeout_seconds=20)
     other.keep_running()
     harness.started[1].returncode = -9
     assert supervise([child, other], stop=True, drain_timeout=1) == 9
@@ -168,7 +168,14 @@ def test_children_that_stop_well_make_a_good_end(child):
 
 
 def test_a_child_that_never_ran_needs_no_end(harness):
-    assert supervise([Child("relay", ["relay"], {}, limit=20)], stop=True, drain_timeout=1) == 0
+    assert (
+        supervise(
+            [ChildProcess("relay", ["relay"], {}, freeze_timeout_seconds=20)],
+            stop=True,
+            drain_timeout=1,
+        )
+        == 0
+    )
     assert harness.started == []
 
 

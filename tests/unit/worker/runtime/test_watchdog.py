@@ -19,10 +19,10 @@ from tests.support.project import environment
 from worker.runtime import stop as stop_module
 from worker.runtime import watchdog as module
 from worker.runtime.activity import Activity
-from worker.runtime.presence import Presence
+from worker.runtime.presence import StatusReporter
 from worker.runtime.stack_dumps import format_thread_stacks
 from worker.runtime.stop import StopFlag
-from worker.runtime.watchdog import HUNG, Watchdog, patience
+from worker.runtime.watchdog import HUNG_EXIT_CODE, Watchdog, hang_timeout_seconds
 
 
 class Left(BaseException):
@@ -39,13 +39,13 @@ class WatchdogHarness:
         monkeypatch.setattr(module, "exit_immediately", self._leave)
         self.stop = StopFlag(drain_timeout=30)
         self.health = SimpleNamespace(is_serving=True, last_tick_at=self.now, activity=Activity())
-        self.presence = create_autospec(Presence, instance=True)
-        self.watchdog = Watchdog(self.health, self.stop, self.presence, limit=60)  # type: ignore[arg-type]
+        self.presence = create_autospec(StatusReporter, instance=True)
+        self.watchdog = Watchdog(self.health, self.stop, self.presence, hang_timeout_seconds=60)  # type: ignore[arg-type]
 
     def pass_time(self, seconds: int) -> None:
         for _ in range(seconds):
             self.now += 1
-            self.watchdog.look()
+            self.watchdog.check_process()
 
     def _leave(self, code: int) -> NoReturn:
         raise Left(code)
@@ -58,7 +58,7 @@ def harness(monkeypatch: pytest.MonkeyPatch) -> WatchdogHarness:
 
 def test_a_loop_that_is_silent_for_long_ends_the_process(harness):
     harness.pass_time(60)
-    with pytest.raises(Left, match=str(HUNG)):
+    with pytest.raises(Left, match=str(HUNG_EXIT_CODE)):
         harness.pass_time(1)
 
 
@@ -70,7 +70,7 @@ def test_the_log_says_that_it_hung(harness):
 
 def test_the_command_that_hangs_is_recorded(harness):
     harness.health.activity.command = UUID(int=7)
-    with pytest.raises(Left, match=str(HUNG)):
+    with pytest.raises(Left, match=str(HUNG_EXIT_CODE)):
         harness.pass_time(61)
     harness.presence.note_hung_command.assert_called_once_with(UUID(int=7))
 
@@ -83,13 +83,13 @@ def test_a_loop_that_turns_is_left_alone(harness):
 
 def test_who_hangs_has_ended_when_the_broker_gives_its_commands_to_others():
     # RabbitMQ looks once a heartbeat, and we may have been heard half a heartbeat before the hang.
-    assert patience(settings().heartbeat) <= 1.5 * settings().heartbeat
+    assert hang_timeout_seconds(settings().heartbeat) <= 1.5 * settings().heartbeat
 
 
 def test_whom_the_broker_does_not_have_gets_more_time(harness):
     harness.health.is_serving = False
     harness.pass_time(300)
-    with pytest.raises(Left, match=str(HUNG)):
+    with pytest.raises(Left, match=str(HUNG_EXIT_CODE)):
         harness.pass_time(1)
 
 
@@ -102,7 +102,7 @@ def test_a_process_that_stood_still_begins_anew(harness):
 
 def test_a_drain_may_take_its_time_and_no_more(harness):
     harness.pass_time(59)
-    with harness.stop.holding():
+    with harness.stop.holding_messages():
         harness.stop.set()
         harness.pass_time(30)
         with capture_logs() as logs, pytest.raises(Left, match="0"):
@@ -128,19 +128,19 @@ def pipe() -> Iterator[tuple[int, int]]:
 
 def test_a_supervisor_hears_the_pulse(harness, pipe):
     reader, writer = pipe
-    watchdog = Watchdog(harness.health, harness.stop, harness.presence, 60, pulse=writer)
-    watchdog.look()
+    watchdog = Watchdog(harness.health, harness.stop, harness.presence, 60, liveness_pipe_fd=writer)
+    watchdog.check_process()
     assert os.read(reader, 10) == b"."
     os.close(reader)
 
 
 def test_a_pulse_that_nobody_hears_harms_nobody(harness, pipe):
     reader, writer = pipe
-    watchdog = Watchdog(harness.health, harness.stop, harness.presence, 60, pulse=writer)
+    watchdog = Watchdog(harness.health, harness.stop, harness.presence, 60, liveness_pipe_fd=writer)
     fill(writer)
-    watchdog.look()
+    watchdog.check_process()
     os.close(reader)
-    watchdog.look()
+    watchdog.check_process()
 
 
 PROCESS = """
@@ -168,7 +168,7 @@ print("never")
 
 def test_a_process_whose_loop_hangs_is_ended_with_its_stacks():
     result = interpreter.script(PROCESS.format(work="os.read(os.pipe()[0], 1)"), environment())
-    assert result.returncode == HUNG
+    assert result.returncode == HUNG_EXIT_CODE
     assert "in where_it_hangs" in result.stdout
     assert "never" not in result.stdout
 

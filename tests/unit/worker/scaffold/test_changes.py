@@ -4,11 +4,11 @@ from pathlib import Path
 
 import pytest
 
-from worker.runtime.exceptions import Unusable
-from worker.scaffold.aggregate_list import Entries
+from worker.runtime.exceptions import InvalidInput
+from worker.scaffold.aggregate_list import AggregatesSource
 from worker.scaffold.changes import apply_changes, print_changes
 from worker.scaffold.imports import read_source
-from worker.scaffold.programs import formatted
+from worker.scaffold.programs import format_with_ruff
 
 
 def tree(root: Path) -> dict[str, str]:
@@ -56,7 +56,7 @@ def test_a_folder_may_have_any_name(tmp_path):
     root = tmp_path / 'Ann\'s "work" (new) \\ ü'
     root.mkdir()
     (root / "pyproject.toml").touch()
-    assert formatted(root, {"a.py": "a=1"}) == {"a.py": "a = 1\n"}
+    assert format_with_ruff(root, {"a.py": "a=1"}) == {"a.py": "a = 1\n"}
 
 
 def test_a_folder_goes_with_its_last_file_and_what_python_has_compiled(root):
@@ -118,30 +118,32 @@ NEW = "Aggregate(commands=domain.box.commands)"
 
 
 def test_the_entries_are_known_by_their_packages():
-    assert [*Entries(SOURCE).packages] == ["entity", "order"]
+    assert [*AggregatesSource(SOURCE).entries_by_name] == ["entity", "order"]
 
 
 def test_an_entry_is_given_as_it_is_written():
-    entry = Entries(SOURCE).packages["entity"]
+    entry = AggregatesSource(SOURCE).entries_by_name["entity"]
     assert entry == 'Aggregate(name="ž", commands=domain.entity.commands)'
 
 
 def test_a_new_entry_is_the_last_one():
-    source = Entries(SOURCE).with_entry(NEW, "import domain.box.commands")
-    assert [*Entries(source).packages] == ["entity", "order", "box"]
+    source = AggregatesSource(SOURCE).with_entry(NEW, "import domain.box.commands")
+    assert [*AggregatesSource(source).entries_by_name] == ["entity", "order", "box"]
     assert "\nimport domain.box.commands\n" in source
     assert "# as ever" in source
 
 
 def test_an_entry_goes_with_its_imports_and_nothing_else_does():
-    source = Entries(SOURCE).without_entry("order")
-    assert [*Entries(source).packages] == ["entity"]
+    source = AggregatesSource(SOURCE).without_entry("order")
+    assert [*AggregatesSource(source).entries_by_name] == ["entity"]
     assert "order" not in source
     assert "# The first." in source
 
 
 def test_the_first_of_two_entries_can_go():
-    assert [*Entries(Entries(SOURCE).without_entry("entity")).packages] == ["order"]
+    assert [
+        *AggregatesSource(AggregatesSource(SOURCE).without_entry("entity")).entries_by_name
+    ] == ["order"]
 
 
 @pytest.mark.parametrize(
@@ -149,17 +151,23 @@ def test_the_first_of_two_entries_can_go():
     ["AGGREGATES = ()", "AGGREGATES: tuple[Aggregate, ...] = ()", "AGGREGATES = (\n)\n"],
 )
 def test_the_first_entry_can_be_put_into_an_empty_list(listed):
-    source = Entries(f"import worker\n\n{listed}").with_entry(NEW, "import domain.box.commands")
-    assert [*Entries(source).packages] == ["box"]
+    source = AggregatesSource(f"import worker\n\n{listed}").with_entry(
+        NEW, "import domain.box.commands"
+    )
+    assert [*AggregatesSource(source).entries_by_name] == ["box"]
 
 
 def test_an_entry_without_a_comma_behind_it_can_be_followed_and_can_go():
     source = "import a\n\nAGGREGATES = (Aggregate(domain.a.b), Aggregate(domain.c.d))"
-    assert [*Entries(Entries(source).with_entry(NEW, "")).packages] == ["a", "c", "box"]
-    assert [*Entries(Entries(source).without_entry("c")).packages] == ["a"]
+    assert [*AggregatesSource(AggregatesSource(source).with_entry(NEW, "")).entries_by_name] == [
+        "a",
+        "c",
+        "box",
+    ]
+    assert [*AggregatesSource(AggregatesSource(source).without_entry("c")).entries_by_name] == ["a"]
 
 
 @pytest.mark.parametrize("listed", ["AGGREGATES = [Aggregate()]", "AGGREGATES = made()", "A = ()"])
 def test_a_list_of_another_form_is_left_alone(listed):
-    with pytest.raises(Unusable, match="has no `AGGREGATES = "):
-        Entries(listed)
+    with pytest.raises(InvalidInput, match="has no `AGGREGATES = "):
+        AggregatesSource(listed)

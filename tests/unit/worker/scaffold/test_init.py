@@ -12,9 +12,9 @@ from click.testing import Result
 
 from tests.support import command_line, installed
 from tests.support.project import PYTHON, ROOT
-from tests.support.secured import rights
+from tests.support.tls_servers import rights
 from worker.cli import scaffolding
-from worker.cli.errors import sentence
+from worker.cli.errors import expected_error_message
 from worker.scaffold import new_project, requirement
 from worker.scaffold.programs import run_program
 
@@ -63,7 +63,7 @@ def test_a_name_that_cannot_work_is_refused_in_a_sentence(folder, name, sentence
 
 def test_a_folder_that_is_there_stays_as_it_is(folder):
     (folder / "shop").mkdir()
-    told = sentence(worker("init", "shop").exception)
+    told = expected_error_message(worker("init", "shop").exception)
     assert f"{folder / 'shop'} already exists" in told
     assert [*(folder / "shop").iterdir()] == []
 

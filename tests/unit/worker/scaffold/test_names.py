@@ -2,7 +2,7 @@
 
 import pytest
 
-from worker.runtime.exceptions import Unusable
+from worker.runtime.exceptions import InvalidInput
 from worker.scaffold.names import (
     Name,
     check_not_reserved,
@@ -58,24 +58,24 @@ def test_a_table_is_named_by_the_plural(text, table):
     "text", ["", " ", "2nd", "účet", "a b", "cart!", "-cart", "cart_", "a__b", "x/y", "ﬁ", "a\n"]
 )
 def test_what_is_no_word_is_refused_with_an_example(text):
-    with pytest.raises(Unusable, match=r"is not a valid name. Use words of ASCII letters"):
+    with pytest.raises(InvalidInput, match=r"is not a valid name. Use words of ASCII letters"):
         parse_name(text)
 
 
 @pytest.mark.parametrize("text", ["class", "import", "match", "type", "None", "none", "list"])
 def test_a_word_of_python_s_own_is_refused(text):
-    with pytest.raises(Unusable, match=r"a Python keyword or built-in. Choose another name"):
+    with pytest.raises(InvalidInput, match=r"a Python keyword or built-in. Choose another name"):
         check_not_reserved(parse_name(text))
 
 
 def test_an_exception_of_python_s_own_is_refused_as_a_class():
-    with pytest.raises(Unusable, match="Warning is a Python keyword or built-in"):
+    with pytest.raises(InvalidInput, match="Warning is a Python keyword or built-in"):
         check_not_reserved(parse_name("warning"))
 
 
 def test_a_name_that_makes_names_too_long_for_a_database_is_refused():
     parse_name("a" * 30)
-    with pytest.raises(Unusable, match=r"too long. Use at most 30"):
+    with pytest.raises(InvalidInput, match=r"too long. Use at most 30"):
         parse_name("a" * 31)
 
 

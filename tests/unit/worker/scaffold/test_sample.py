@@ -6,7 +6,7 @@ import re
 import pytest
 
 from worker.scaffold import creation, sample
-from worker.scaffold.aggregate_list import Entries
+from worker.scaffold.aggregate_list import AggregatesSource
 from worker.scaffold.layout import INSTALL_FOLDER, aggregates_file
 from worker.scaffold.names import Name
 
@@ -37,7 +37,8 @@ def test_a_name_that_something_else_has_is_refused(package, obstacle):
 @pytest.mark.parametrize("package", ["account", "shopping_cart", "handlers", "entity_group", "box"])
 def test_nothing_stands_in_the_way_of_a_good_name(package):
     is_taken = (
-        package in Entries((INSTALL_FOLDER / aggregates_file()).read_text()).packages
+        package
+        in AggregatesSource((INSTALL_FOLDER / aggregates_file()).read_text()).entries_by_name
     )  # by a team
     assert all(is_taken and o.endswith("exists") for o in creation.name_conflicts(Name(package)))
 

@@ -4,7 +4,7 @@ import json
 from typing import Any
 
 from persistence.engine.database import Database
-from tests.support.foreign import Heard, Sent, create, update
+from tests.support.foreign import ReceivedMessage, SentCommand, create, update
 from tests.support.retrying import make_due
 from tests.support.system import System
 from tests.support.waiting import wait_for
@@ -42,7 +42,9 @@ def test_what_waits_in_queue_retries_and_dead_letters_is_applied(system: System)
     assert subscriber.of_type("CommandRejected") == []
 
 
-def run_the_release_before(system: System, commands: list[Sent], attempts: int, table: str) -> None:
+def run_the_release_before(
+    system: System, commands: list[SentCommand], attempts: int, table: str
+) -> None:
     """Have it end its attempts at the last of the commands, which is then in this table."""
     system.start("consume", module=BEFORE, MAX_ATTEMPTS=str(attempts), RETRY_DELAYS="3600")
     system.sender().send(commands)
@@ -56,7 +58,7 @@ def places(system: System) -> dict[str, int]:
     return {"queue": system.waiting(), **tables}
 
 
-def updates(heard: list[Heard], command: Sent) -> list[Heard]:
+def updates(heard: list[ReceivedMessage], command: SentCommand) -> list[ReceivedMessage]:
     return [
         event
         for event in list(heard)

@@ -8,12 +8,12 @@ from sqlalchemy import text
 
 from persistence.engine import sessions
 from persistence.engine.database import Database, Transaction
-from persistence.engine.errors import StorageUnavailable, driver_errors
+from persistence.engine.errors import DatabaseUnavailable, translate_driver_errors
 from persistence.messages import retries, wait_lists
 from persistence.messages.inbox import InboxEntry
 from persistence.messages.list_heads import read_list_heads
 from persistence.messages.results import APPLIED
-from persistence.tables import NEVER
+from persistence.tables import NEVER_DUE
 from persistence.unit_of_work import UnitOfWork
 from tests.support.waiting import wait_for
 
@@ -41,7 +41,7 @@ def settle_some(database, number=20):
         before = unit.session.execute(text(READ)).scalar_one()
         unit.inbox.read_with_wait_lists(ids, [uuid4()], unit.now())
         for command_id in ids:
-            unit.retries.settled(command_id)
+            unit.retries.delete_rows_of_command(command_id)
             unit.inbox.record(InboxEntry(command_id, "", APPLIED, 1))
         unit.write()
         read = unit.session.execute(text(READ)).scalar_one() - before
@@ -71,7 +71,7 @@ def test_an_outage_that_is_met_while_plans_are_dropped_is_an_outage(postgresql, 
         ours.commit()
         with Database(str(postgresql.url)) as other, other.engine.begin() as connection:
             connection.execute(text("SELECT pg_terminate_backend(:pid, 5000)"), {"pid": pid})
-        with pytest.raises(StorageUnavailable), driver_errors():
+        with pytest.raises(DatabaseUnavailable), translate_driver_errors():
             ours.execute(text("SELECT 1"))
     assert postgresql.read(text("SELECT 1"))
 
@@ -116,7 +116,7 @@ def test_the_first_of_a_long_line_is_found_without_reading_the_others(
     with Transaction(postgresql) as transaction:
         transaction.execute(text(FILL), {"many": count})
         in_line = text("UPDATE retries SET line = :line, place = id, due_at = :never")
-        transaction.execute(in_line, {"line": line, "never": NEVER})
+        transaction.execute(in_line, {"line": line, "never": NEVER_DUE})
         if is_analyzed:
             transaction.execute(text("ANALYZE retries"))
 

@@ -8,19 +8,19 @@ from uuid import UUID, uuid4
 from domain.exceptions import DomainError
 from domain.messages import Command
 from persistence.engine.database import Database
-from persistence.engine.errors import StorageUnavailable
+from persistence.engine.errors import DatabaseUnavailable
 from persistence.messages.dead_letters import DeadLetterView
 from persistence.messages.inbox import inbox
 from persistence.messages.outbox import outbox
-from persistence.operations.letters import DeadLetterViews
-from persistence.operations.selection import EVERY
+from persistence.operations.letters import DeadLetterReader
+from persistence.operations.selection import ALL_DEAD_LETTERS
 from persistence.unit_of_work import UnitOfWork
 from tests.sample.thing_table import things
 from tests.support.component import Sabotage, component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import Decoded
+from worker.consumer.decoding import DecodedMessage
 
 
 class Bug(Exception):
@@ -31,7 +31,7 @@ class NotToday(DomainError):
     code = "not-today"
 
 
-class World:
+class BatchHarness:
     """A batch processor on a real database, with methods to inspect its tables."""
 
     def __init__(self, database: Database) -> None:
@@ -42,7 +42,7 @@ class World:
         """Have this called once a command has been saved; it may raise."""
         self.processor = BatchProcessor(component(self.database, sabotage, **settings))
 
-    def apply(self, *batch: Decoded) -> Counter[str]:
+    def apply(self, *batch: DecodedMessage) -> Counter[str]:
         return self.processor.apply(batch)
 
     def thing(self) -> UUID:
@@ -61,14 +61,14 @@ class World:
         found = [row for row in rows(self.database, things) if row["id"] == thing_id]
         return (found[0]["value"], found[0]["version"]) if found else None
 
-    def known(self, received: Decoded) -> dict[str, Any] | None:
+    def known(self, received: DecodedMessage) -> dict[str, Any] | None:
         """Return the command's inbox row, or None."""
         found = [
             row for row in rows(self.database, inbox) if row["command_id"] == received.command_id
         ]
         return found[0] if found else None
 
-    def status(self, received: Decoded) -> str | None:
+    def status(self, received: DecodedMessage) -> str | None:
         known = self.known(received)
         return known and known["status"]
 
@@ -80,10 +80,10 @@ class World:
         return [json.loads(row["body"]) for row in rows(self.database, outbox)]
 
     def letter(self) -> DeadLetterView:
-        (letter,) = DeadLetterViews(self.database, "tests").newest(EVERY, 10)
+        (letter,) = DeadLetterReader(self.database, "tests").newest(ALL_DEAD_LETTERS, 10)
         return letter
 
-    def next_attempt(self) -> Decoded:
+    def next_attempt(self) -> DecodedMessage:
         """Let the time of the one waiting command have come, and read it as a consumer does."""
         make_due(self.database)
         (received,) = read_due(self.database)
@@ -100,7 +100,7 @@ def failing(*values: str) -> Sabotage:
     return sabotage
 
 
-def waiting(world: World, **properties: Any) -> Decoded:
+def waiting(world: BatchHarness, **properties: Any) -> DecodedMessage:
     """Return a command that has failed once and whose next attempt will succeed."""
     received = read(UPDATE, update(world.thing(), "bug"), **properties)
     world.sabotage(failing("bug"))
@@ -110,9 +110,9 @@ def waiting(world: World, **properties: Any) -> Decoded:
 
 
 def unwritable(unit: UnitOfWork) -> None:
-    raise StorageUnavailable("gone")
+    raise DatabaseUnavailable("gone")
 
 
-def copy(received: Decoded, **properties: Any) -> Decoded:
+def copy(received: DecodedMessage, **properties: Any) -> DecodedMessage:
     """Return a duplicate of the command, as if it were sent again."""
     return read(UPDATE, received.message.body, **properties)

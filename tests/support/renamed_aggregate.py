@@ -1,4 +1,4 @@
-"""Aggregates of another module than the component's own: `AGGREGATES=tests.support.renamed_aggregate`."""
+"""Aggregates in a module of the tests: `AGGREGATES=tests.support.renamed_aggregate`."""
 
 from dataclasses import replace
 

@@ -14,7 +14,7 @@ from rich.table import Table
 from rich.text import Text
 
 from worker.cli.shared_options import is_json_requested
-from worker.runtime.showing import harmless, json_text
+from worker.runtime.showing import escape_line, json_text
 
 MIN_TRUNCATED_COLUMN_CHARACTERS = 28
 COLUMN_GAP_CHARACTERS = 2
@@ -102,8 +102,8 @@ def _format_in_full(value: Any) -> str:
     if isinstance(value, datetime):
         return value.isoformat(" ", "seconds")
     if isinstance(value, str):
-        return harmless(value)
-    return harmless(json_text(value).strip('"'))
+        return escape_line(value)
+    return escape_line(json_text(value).strip('"'))
 
 
 def format_value(value: Any) -> str:
@@ -117,7 +117,7 @@ def format_value(value: Any) -> str:
         return ", ".join(parts)
     if isinstance(value, list):
         return " ".join(map(format_value, value))
-    return harmless(str(value))
+    return escape_line(str(value))
 
 
 def _format_short_time(time: datetime) -> str:

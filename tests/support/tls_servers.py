@@ -26,7 +26,7 @@ USERS = "component", "component_console", "shop", "operator"  # of the broker
 ROTATING = "rotating"  # one more, whose password a test changes
 
 
-class Servers:
+class TLSServers:
     """A broker and a database that take whom the authority has given a certificate."""
 
     def __init__(self, folder: Path) -> None:

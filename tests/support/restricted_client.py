@@ -6,13 +6,13 @@ from typing import Any
 import pika
 import pytest
 
-from tests.support.foreign import Sent
+from tests.support.foreign import SentCommand
 from tests.support.waiting import wait_for
 
 QUEUES = "shop.replies", "shop.events"
 
 
-class Shop:
+class RestrictedClient:
     """A client that sends commands, receives replies and subscribes to events."""
 
     def __init__(self, url: str) -> None:
@@ -23,7 +23,9 @@ class Shop:
         self.channel.queue_bind("shop.events", "component.events")
         self.channel.confirm_delivery()
 
-    def send(self, command: Sent, *, queue: str = "component.commands", **properties: Any) -> None:
+    def send(
+        self, command: SentCommand, *, queue: str = "component.commands", **properties: Any
+    ) -> None:
         known = pika.BasicProperties(type=command.type, reply_to="shop.replies", **properties)
         body = json.dumps(command.body).encode()
         self.channel.basic_publish("", queue, body, known, mandatory=True)

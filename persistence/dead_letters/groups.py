@@ -1,0 +1,7 @@
+"""Earlier names that programs may still import. New programs use `worker.api`."""
+
+from persistence.operations.groups import DeadLetterGroup as Group
+from persistence.operations.groups import DeadLetterGroups as Groups
+from persistence.operations.selection import DeadLetterSelection as Selection
+
+__all__ = ["Group", "Groups", "Selection"]

@@ -1,0 +1,5 @@
+"""Earlier names that programs may still import. New programs use `worker.api`."""
+
+from persistence.operations.importing import import_dead_letters as import_letters
+
+__all__ = ["import_letters"]
