@@ -164,6 +164,17 @@ def table(name: str) -> sa.Table:
     return sa.Table(name, metadata, is_positive)
 
 
+def register_aggregate(name: str, mapping: Mapping) -> None:
+    """Record that a mapping stores the aggregates of this name. Migrations need to know it."""
+    mapping.table.info["aggregate"] = (name, mapping)
+
+
+def aggregate_mappings() -> dict[str, Mapping]:
+    """Return the mapping of each registered kind of aggregate, by the name of that kind."""
+    tables = metadata.tables.values()
+    return dict(table.info["aggregate"] for table in tables if "aggregate" in table.info)
+
+
 def shared_table(name: str) -> sa.Table:
     """Return the derived table of this name, which its aggregate may claim before or after."""
     if name not in metadata.tables:

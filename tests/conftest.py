@@ -22,6 +22,7 @@ from tests.support.shared_broker import SharedBroker, shared_url
 from tests.support.statement_cache import share_compiled
 from worker.dev import ports
 from worker.dev.processes import ServerProcess
+from worker.project import aggregates_module
 
 pytest_plugins = ["worker.testing.fixtures"]  # in the clone, some are replaced here
 
@@ -249,6 +250,7 @@ def empty_database_url(request: pytest.FixtureRequest) -> str:
 
 
 def _migrate(url: str) -> None:
+    aggregates_module()
     database = Database(url)
     migrate(database)
     make_table(database.engine)

@@ -17,6 +17,7 @@ from persistence.aggregates.repository import ORMRepository
 from persistence.aggregates.views import SQLViews
 from persistence.engine.database import Database
 from persistence.mapping import Mapping as TableMapping
+from persistence.mapping import register_aggregate
 from persistence.unit_of_work import UnitOfWork
 from schemas.message import CommandSchema, EventSchema
 from worker import derivation
@@ -98,6 +99,7 @@ class Aggregate:
         self._derive_storage()
         self._derive_keys()
         self._derive_messages()
+        register_aggregate(self.name, self.mapping)
 
     @property
     def snapshot_class(self) -> type[Snapshot] | None:

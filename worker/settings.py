@@ -20,6 +20,7 @@ from worker.amqp.broker import Broker
 from worker.amqp.correlation import parse_correlation_header_names
 from worker.amqp.declarations import BrokerSettings
 from worker.amqp.url import first_node, split_node_urls, validate_amqp_urls
+from worker.project import aggregates_module, aggregates_module_name
 from worker.runtime.exceptions import SettingsError
 from worker.runtime.logger import log
 from worker.team import TeamSettings, read_team_settings
@@ -247,9 +248,9 @@ def import_aggregates_module() -> ModuleType:
     Raises:
         SettingsError: The module does not exist.
     """
-    name = project.module_name()
+    name = aggregates_module_name()
     try:
-        return project.module()
+        return aggregates_module()
     except ModuleNotFoundError as error:
         if error.name is None or not name.startswith(error.name):
             raise  # The module exists, but one of its own imports failed.

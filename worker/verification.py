@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 
 from persistence.aggregates.verification import CheckedPage, Problem, UnknownParts, check_pages
 from persistence.config.masking import mask_secrets
-from persistence.config.project import program
+from persistence.config.project import program_name
 from persistence.engine.database import Database
 from worker.aggregate_entry import Aggregate
 from worker.amqp.storable import to_storable_text
@@ -83,5 +83,5 @@ def _build_warning(example: Problem, count: int, checked: int) -> SampleWarning:
     else:
         sentence = f"{example.place} cannot be loaded {scope}."
         consequence = "Their commands fail."
-    remedy = f"{consequence} Run `{program()} verify`, and see docs/changing-classes.md."
+    remedy = f"{consequence} Run `{program_name()} verify`, and see docs/changing-classes.md."
     return SampleWarning(sentence, remedy)

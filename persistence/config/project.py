@@ -1,69 +1,58 @@
-"""The project that this program serves: the module that `AGGREGATES` names, and what it has."""
+"""Finds the project that this program serves: the package of the module that `AGGREGATES` names.
+
+There is no project in a clone of the component, where the aggregates stand in our own packages.
+"""
 
 import os
-import subprocess
-from contextlib import suppress
 from importlib import import_module
 from importlib.util import find_spec
 from pathlib import Path
 from types import ModuleType
 
-OURS = "worker.aggregates"
-"""Names the aggregates where no project does: in a clone, or with the sample alone."""
+_OWN_PACKAGES = ("domain", "schemas", "persistence", "worker")
 
 
-def module_name() -> str:
-    return os.environ.get("AGGREGATES") or OURS
+def configured_module_name() -> str | None:
+    """Return the value of the environment variable `AGGREGATES`, or None if it is not set."""
+    return os.environ.get("AGGREGATES") or None
 
 
-def module() -> ModuleType:
-    return import_module(module_name())
+def import_configured_module() -> ModuleType | None:
+    """Import the module that `AGGREGATES` names; return None if the variable is not set."""
+    name = configured_module_name()
+    return import_module(name) if name else None
 
 
 def package() -> str | None:
-    """Return the package of a project of one's own; None where our own module is used."""
-    name, _, _ = module_name().partition(".")
-    return None if name == OURS.partition(".")[0] else name
+    """Return the name of the project's top-level package, or None in a clone."""
+    name, _, _ = (configured_module_name() or "").partition(".")
+    return name if name and name not in _OWN_PACKAGES else None
 
 
-def migrations() -> Path | None:
-    """Return the folder of the project's own migrations. In a clone, they stand beside ours."""
-    folder: Path | None = getattr(module(), "MIGRATIONS", None) if package() else None
+def migrations_folder() -> Path | None:
+    """Return the folder of the project's migrations. In a clone, they stand beside ours."""
+    if package() is None:
+        return None
+    folder: Path | None = getattr(import_configured_module(), "MIGRATIONS", None)
     return folder
 
 
-def root() -> Path:
-    """Return the folder in which the packages of the project stand; in a clone, the clone's."""
-    if package():
-        return Path(module().__file__ or "").parents[module_name().count(".")]
-    return Path(__file__).parents[2]
+def root_folder() -> Path:
+    """Return the folder that contains the project's package, or the packages of the clone."""
+    module = import_configured_module() if package() else None
+    if module is None:
+        return Path(__file__).parents[2]
+    return Path(module.__file__ or "").parents[module.__name__.count(".")]
 
 
-def program() -> str:
-    """Return what a person types before the name of a command."""
+def program_name() -> str:
+    """Return the name by which users start the command line, for use in messages."""
     name = package()
-    with suppress(ModuleNotFoundError):  # where it is a single file, or not there
-        if name and find_spec(f"{name}.__main__"):
-            return name
-    return "python -m worker"
+    return name if name and _has_main_module(name) else "python -m worker"
 
 
-def release(name: str = "ddd-component") -> str:
-    """Return the version of the component, or of a project: each commit has one of its own."""
-    # Each takes time, and only few processes ask.
-    import tomllib  # noqa: PLC0415
-    from importlib.metadata import PackageNotFoundError, version  # noqa: PLC0415
-
-    spec = find_spec(name)
-    folder = Path(spec.origin).parents[1] if spec and spec.origin else Path(__file__).parents[2]
-    with suppress(OSError, subprocess.CalledProcessError, KeyError):
-        if (folder / ".git").exists():  # what was installed there may be of another day
-            settings = tomllib.loads((folder / "pyproject.toml").read_text())
-            base = settings["tool"]["setuptools_scm"]["fallback_version"]
-            command = "git", f"--git-dir={folder / '.git'}", "rev-parse", "HEAD"
-            commit = subprocess.run(command, capture_output=True, text=True, check=True).stdout
-            return f"{base}+g{commit[:9]}"  # as setuptools-scm has it
+def _has_main_module(package_name: str) -> bool:
     try:
-        return version(name)
-    except PackageNotFoundError:  # a copy that nobody has installed
-        return "unknown"
+        return find_spec(f"{package_name}.__main__") is not None
+    except ModuleNotFoundError:  # The project is a single file, or is not installed.
+        return False

@@ -15,7 +15,7 @@ from alembic.script.revision import tuple_rev_as_scalar
 from alembic.util import CommandError
 
 from persistence.config.environment import InvalidVariable, read_database_url
-from persistence.config.project import program
+from persistence.config.project import program_name
 from persistence.engine.database import Database
 from persistence.engine.errors import MigrationMissing, UnsuitableDatabase
 from persistence.schema.comparing import alembic_options
@@ -47,11 +47,11 @@ def refuse_type_changes(draft: MigrationScript) -> None:
             if getattr(operation, "modify_type", None) is not None:
                 raise UnsuitableDatabase(
                     f"The type of {operation.table_name}.{operation.column_name} has changed.",
-                    f'Write this migration with `{program()} new migration "what it does"`.',
+                    f'Write this migration with `{program_name()} new migration "what it does"`.',
                 )
 
 
-if aggregates := context.config.get_alembic_option("aggregates"):  # in a project's pyproject.toml
+if aggregates := context.config.get_alembic_option("aggregates"):  # from pyproject.toml
     os.environ.setdefault("AGGREGATES", aggregates)
 load_all_tables()  # Alembic then finds the tables of a new aggregate, too.
 history = replace(histories()[-1], folders=tuple(context.script._version_locations))
@@ -84,7 +84,7 @@ except Exception as error:  # A migration can raise anything.
     name = next((file.stem for file in files if file.parent in history.folders), "one of them")
     raise CommandError(
         f"There is no script of these migrations, as {name} needs the database itself."
-        f" Run `{program()} migrate`, or write those after it alone:"
+        f" Run `{program_name()} migrate`, or write those after it alone:"
         f" `alembic upgrade {name.partition('_')[0]}:heads --sql`"
     ) from error
 sql = script.getvalue()

@@ -26,5 +26,5 @@ def require_additive_migrations(database: Database) -> None:
         path = Path(history.script.get_revision(name).path)
         upgrade_source, _, _ = path.read_text().partition("\ndef downgrade(")
         if _RISKY_STEP.search(upgrade_source):
-            remedy = f"Read it, and run `{project.program()} migrate`."
+            remedy = f"Read it, and run `{project.program_name()} migrate`."
             raise UnsuitableDatabase(f"{path.name} does more than add, so it waits.", remedy)

@@ -85,7 +85,7 @@ def _compare(connection: sa.Connection) -> Comparison:
         draft = produce_migrations(MigrationContext.configure(connection, opts=options), metadata)
     _sort_unordered_operations(draft.upgrade_ops_list[0])
     unused = set(sa.inspect(connection).get_table_names()) - set(metadata.tables)
-    if project.migrations():
+    if project.migrations_folder():
         unused.discard(_SAMPLE_TABLE)
     columns = {table: set(column_types(connection, table)) for table in sorted(unused)}
     return Comparison(draft.upgrade_ops_list[0], columns)

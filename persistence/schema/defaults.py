@@ -11,9 +11,9 @@ from sqlalchemy.dialects import postgresql, sqlite
 
 from persistence.aggregates.mapping_checks import walk_mappers
 from persistence.columns import Timestamp
-from persistence.config import project
 from persistence.engine.errors import UnsuitableDatabase
 from persistence.engine.row_encoding import underlying_type
+from persistence.mapping import aggregate_mappings
 from persistence.schema.column_types import ColumnType, is_same_value, require_python_type
 
 Factory = Callable[[], Any]
@@ -39,9 +39,9 @@ class ComputedDefault:
 
 def default_factory(column: sa.Column[Any]) -> Factory | None:
     """Return a function that gives the default of a column's field, if the field has a default."""
-    for aggregate in project.module().AGGREGATES:
-        aggregate.mapping.apply()
-        for mapper in walk_mappers(sa.inspect(aggregate.mapping.dto), set()):
+    for mapping in aggregate_mappings().values():
+        mapping.apply()
+        for mapper in walk_mappers(sa.inspect(mapping.dto), set()):
             fields = getattr(mapper.class_, "__dataclass_fields__", {})
             for attribute in mapper.column_attrs:
                 if attribute.columns[0] is column and attribute.key in fields:

@@ -55,7 +55,7 @@ class History:
     @property
     def tables(self) -> list[sa.Table]:
         """The program's tables that these migrations must create."""
-        if not project.migrations():
+        if not project.migrations_folder():
             return metadata.sorted_tables
         if self.project_package is None:
             return [table for table in metadata.sorted_tables if table in WORKER_TABLES]
@@ -133,16 +133,19 @@ class History:
 
 def histories() -> list[History]:
     """Return the component's migration history, followed by the project's if there is one."""
-    folder = project.migrations()
+    folder = project.migrations_folder()
     if folder is None:
         return [History()]
     return [History(), History((folder,), project.package())]
 
 
 def load_all_tables() -> None:
-    """Import the aggregates, and every module that defines tables of a project or a clone."""
-    project.module()
-    package = f"{project.package()}.persistence" if project.migrations() else "persistence"
+    """Import every module that defines tables of a project or a clone.
+
+    If `AGGREGATES` is not set, the caller must have imported the clone's aggregates.
+    """
+    project.import_configured_module()
+    package = f"{project.package()}.persistence" if project.migrations_folder() else "persistence"
     if find_spec(package) is None:
         return
     for module in walk_packages(import_module(package).__path__, f"{package}."):

@@ -17,7 +17,7 @@ from alembic.script import Script
 from alembic.util import CommandError
 from sqlalchemy import Connection, event, text
 
-from persistence.config.project import program
+from persistence.config.project import program_name
 from persistence.engine.database import Database
 from persistence.engine.database_checks import check_database
 from persistence.engine.errors import (
@@ -67,7 +67,7 @@ def check_schema(database: Database) -> bool:
     if any(state.missing for state in states):
         heads = {head for state in states for head in state.current}
         position = ", ".join(sorted(heads)) or "nothing"
-        remedy = f"run `{program()} migrate`."
+        remedy = f"run `{program_name()} migrate`."
         raise SchemaOutdated(f"The database schema is behind (at {position}):", remedy)
     return not any(state.is_newer for state in states)
 

@@ -64,7 +64,7 @@ def guard_number_columns(database: Database) -> None:
 
 def _check(connection: sa.Connection) -> None:
     if mismatches := list(_find_mismatches(connection)):
-        program = project.program()
+        program = project.program_name()
         raise UnsuitableDatabase(
             f"Numbers would be changed: {'; '.join(mismatches)}.",
             f'If the class has changed, run `{program} new migration "what it does"` and'

@@ -9,7 +9,7 @@ from uuid import UUID
 import sqlalchemy as sa
 from alembic.operations import ops
 
-from persistence.config import project
+from persistence.mapping import aggregate_mappings
 from persistence.schema.column_types import ColumnType, exact_format, number_format, types_differ
 from persistence.schema.comparing import Comparison
 from persistence.schema.defaults import ComputedDefault, ConstantDefault, default_for_old_rows
@@ -158,7 +158,7 @@ def _guard_renamed_columns(operations: ops.UpgradeOps, up: _Function, down: _Fun
 def _guard_renamed_tables(comparison: Comparison, up: _Function, down: _Function) -> None:
     """Stop if a table is created while a similar one, which nothing uses any more, has rows."""
     created = [one for one in comparison.operations.ops if isinstance(one, ops.CreateTableOp)]
-    names = {entry.mapping.table.name: entry.name for entry in project.module().AGGREGATES}
+    names = {mapping.table.name: name for name, mapping in aggregate_mappings().items()}
     for old, old_columns in comparison.unused_tables.items():
         offers = []
         for new_table in (operation.to_table() for operation in created):

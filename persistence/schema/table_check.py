@@ -41,7 +41,7 @@ def check_tables(database: Database) -> None:
             raise _edited_migration_error(edited, lacking)
     raise MigrationMissing(
         f"The program has tables or columns that no migration makes: {', '.join(missing)}.",
-        f'Write one: `{project.program()} new migration "what it does"`.',
+        f'Write one: `{project.program_name()} new migration "what it does"`.',
     )
 
 
@@ -51,7 +51,7 @@ def _edited_migration_error(migration: Script, lacking: list[str]) -> Unsuitable
         f"{Path(migration.path).name} was changed after this database had taken it: it makes"
         f" {', '.join(lacking)}, which is not there.",
         f"`alembic downgrade {migration.revision}@{parent}` drops what it made, with all rows;"
-        f" then run `{project.program()} migrate`. To keep the rows, take the change back, and"
+        f" then run `{project.program_name()} migrate`. To keep the rows, take the change back, and"
         " write another migration.",
     )
 

@@ -92,7 +92,7 @@ class NextMigration:
         if instead_of_newest and newest:
             self.down_revision = history.script.get_revision(newest[0]).down_revision
             self.name = history.next_name(words, instead_of=newest[0])
-        self.path = str(history.folders[0].relative_to(project.root()) / f"{self.name}.py")
+        self.path = str(history.folders[0].relative_to(project.root_folder()) / f"{self.name}.py")
 
     def source_creating(self, tables: Sequence[Table]) -> str:
         """Return the source of a migration that creates these tables."""

@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 from pika.channel import Channel
 from pika.exchange_type import ExchangeType
 
-from persistence.config.project import program
+from persistence.config.project import program_name
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import (
     BrokerSettings,
@@ -124,8 +124,8 @@ def _require_existing(broker: Broker, declaration: Declaration, why_not_declared
     if exists is False:
         raise BrokerUnavailable(
             f"the {declaration} is missing, and the worker cannot declare it: {why_not_declared}."
-            f" Run `{program()} declare` as a user with the permission, or give this user the"
-            f" configure right, or import the output of `{program()} doctor --definitions`",
+            f" Run `{program_name()} declare` as a user with the permission, or give this user the"
+            f" configure right, or import the output of `{program_name()} doctor --definitions`",
             NOT_FOUND,
         )
     if exists is None:

@@ -3,7 +3,7 @@
 import signal
 import sys
 
-from persistence.config.project import program
+from persistence.config.project import program_name
 from worker.cli.commands import cli
 
 # These commands run unattended, and their output is a log. People or scripts read the others.
@@ -27,7 +27,7 @@ def main() -> None:
         show_stacks_on_signals()
 
     try:
-        cli(prog_name=program(), obj=set_up_process)
+        cli(prog_name=program_name(), obj=set_up_process)
     except Exception as error:
         from worker.cli.errors import exit_with_error, expected_error_message  # noqa: PLC0415
 

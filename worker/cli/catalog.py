@@ -5,7 +5,7 @@ from pathlib import Path
 
 import click
 
-from persistence.config.project import program
+from persistence.config.project import program_name
 from persistence.operations.senders import read_sender_counts
 from worker.cli import printing
 from worker.cli.extras import require_extra
@@ -44,7 +44,7 @@ def check_released_contracts(files: tuple[Path, ...], live: bool) -> None:
     if not released:
         click.echo(
             "There is no released contract to compare with. To record one, run:"
-            f" {program()} catalog --release 1.0.0 > contract/1.0.0.json"
+            f" {program_name()} catalog --release 1.0.0 > contract/1.0.0.json"
         )
     with require_extra("catalog"):
         from worker.contract.document import build_asyncapi_document  # noqa: PLC0415

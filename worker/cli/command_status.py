@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from persistence.config.project import program
+from persistence.config.project import program_name
 from worker.cli import printing
 from worker.cli.actor import record_read_access
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
@@ -41,7 +41,7 @@ def show_command_status(id_or_text: str) -> None:
     _print_section("Dead letters", status["dead_letters"], LISTED_DEAD_LETTER_FIELDS)
     _print_section("Commands", status["commands"], _COMMAND_COLUMNS)
     if status["dead_letters"]:
-        printing.console.print(f"Details: {program()} dead show ID", style="dim")
+        printing.console.print(f"Details: {program_name()} dead show ID", style="dim")
     if not (status["at"] or status["commands"] or status["dead_letters"]):
         printing.console.print(
             f"\n{history.unknown_command_message(component.settings)}", highlight=False

@@ -8,7 +8,7 @@ from typing import Any
 import click
 from rich.text import Text
 
-from persistence.config.project import program
+from persistence.config.project import program_name
 from persistence.operations.letters import DeadLetterReader
 from persistence.operations.selection import DeadLetterSelection
 from worker.cli import printing
@@ -37,7 +37,7 @@ def list_dead_letters(limit: int, before: int | None, **filters: Any) -> None:
     items = [letters.describe_dead_letter(letter) for letter in page]
     printing.print_list(items, LISTED_DEAD_LETTER_FIELDS, "No dead letters.")
     if page and printing.is_human_output():
-        hint = f"Details: {program()} dead show ID."
+        hint = f"Details: {program_name()} dead show ID."
         if len(page) == limit:
             hint += f" Next page: --before {page[-1].id}."
         printing.console.print(hint, style="dim")

@@ -6,7 +6,7 @@ from uuid import UUID
 
 import click
 
-from persistence.config.project import program
+from persistence.config.project import program_name
 from persistence.config.text_files import to_utf8
 from persistence.messages.dead_letters import DeadLetterView
 from persistence.operations import states
@@ -94,7 +94,7 @@ def _print_submitted(description: str, command_id: UUID | None) -> None:
     """Confirm the replay of one message, and print the command line that shows its outcome."""
     arguments = f"command {command_id}" if command_id else "dead operations"
     click.echo(f"The component will process {description}. To see the outcome:")
-    click.echo(f"{program()} {arguments}")  # on a line of its own, so that it is easy to copy
+    click.echo(f"{program_name()} {arguments}")  # on a line of its own, so that it is easy to copy
 
 
 def _print_preview(actions: OperatorActions, letter_ids: list[int]) -> None:

@@ -5,7 +5,7 @@ from datetime import datetime, timedelta
 from rich.table import Column, Table
 from rich.text import Text
 
-from persistence.config.project import program
+from persistence.config.project import program_name
 from persistence.operations.processes import list_processes
 from worker.cli import printing
 from worker.cli.resources import open_read_only_database
@@ -46,4 +46,4 @@ def show_handover(since: timedelta | datetime | None) -> None:
         description = f"{subject}: {reason}".rstrip(": ")
         table.add_row(printing.format_value(time), kind, Text(format_masked(description)))
     printing.console.print(f"Since {start:%Y-%m-%d %H:%M} UTC:", table if incidents else "nothing.")
-    printing.console.print(f"What is open now: {program()} doctor", style="dim")
+    printing.console.print(f"What is open now: {program_name()} doctor", style="dim")

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import click
 
-from persistence.config.project import program
+from persistence.config.project import program_name
 from persistence.schema.writing import SchemaDifferences
 from worker.cli.resources import load_settings_and_logging
 from worker.cli.shared_options import require_confirmation
@@ -82,7 +82,7 @@ def new_migration(text: str, dry_run: bool) -> None:
         return
     for step in differences.steps:
         click.echo(f"{'found':>12}  {step}")
-    next_steps = f"Next: review the migration, and run `{program()} migrate`."
+    next_steps = f"Next: review the migration, and run `{program_name()} migrate`."
     _format_and_write(root, differences.migration(text), next_steps, dry_run)
 
 
@@ -94,7 +94,7 @@ def new_aggregate(name: str, dry_run: bool) -> None:
     package = aggregate_name.package
     test_file = render_path("tests/features/test_entity.py", aggregate_name)
     next_steps = (
-        f"Next: edit the aggregate and its migration, and only then run `{program()} migrate`."
+        f"Next: edit the aggregate and its migration, and only then run `{program_name()} migrate`."
         f" `pytest {test_file}` fails until you write your first business rule."
         f" `python -m examples.{package}` sends {package}.Create and other commands."
     )

@@ -8,7 +8,7 @@ import click
 from rich.console import Console
 from rich.text import Text
 
-from persistence.config.project import program
+from persistence.config.project import program_name
 from schemas.errors import Undecodable
 from worker.amqp.wire import Message
 from worker.cli.watch import print_event
@@ -82,7 +82,7 @@ class SendReport:
             f"No outcome within {timeout_seconds:g} s for {format_count(command_count, 'command')}."
             " A command that was sent may still be applied."
         )
-        _print_error(f"Run `{program()} waiting groups` to see which commands wait, and why.")
+        _print_error(f"Run `{program_name()} waiting groups` to see which commands wait, and why.")
 
     def print_totals(self) -> None:
         """Print the counts by result to standard error, apart from the output for programs."""

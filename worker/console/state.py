@@ -7,7 +7,7 @@ from threading import Event, Thread
 from time import monotonic
 from typing import Any, NamedTuple
 
-from persistence.config.project import package, release
+from persistence.config.project import package
 from persistence.engine.database import Database
 from persistence.operations.groups import DeadLetterGroups
 from persistence.operations.letters import DeadLetterReader
@@ -20,6 +20,7 @@ from worker.console.authentication import Authenticator
 from worker.console.sampling import Sampler
 from worker.console.settings import ConsoleSettings
 from worker.contract.document import build_asyncapi_document
+from worker.runtime.release import release
 from worker.runtime.showing import json_text
 from worker.settings import Settings
 

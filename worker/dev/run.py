@@ -6,7 +6,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 
-from persistence.config.project import program
+from persistence.config.project import program_name
 from persistence.engine.locks import FileLock
 from worker.amqp.url import first_node
 from worker.console.settings import ConsoleSettings, read_console_settings
@@ -82,7 +82,7 @@ def lock_sqlite_database(database_url: str) -> Iterator[None]:
     try:
         if not lock.acquire(wait=False):
             raise ServerFailed(
-                f"Another `{program()} dev` is using this database file."
+                f"Another `{program_name()} dev` is using this database file."
                 " Stop it, or set DATABASE_URL to a different database."
             )
         yield

@@ -12,7 +12,7 @@ from rich.table import Table
 from rich.text import Text
 
 from persistence.config.masking import mask_secrets
-from persistence.config.project import program
+from persistence.config.project import program_name
 from schemas.message import CommandSchema
 from worker.component import Aggregate
 from worker.composition import load_aggregates
@@ -62,18 +62,18 @@ def example_shell_lines(environment: Mapping[str, str], *aggregates: Aggregate) 
     """Yield shell commands that try out the first aggregate from another terminal."""
     yield from _export_lines(environment)
     python = sys.executable.removeprefix(f"{Path.cwd()}/")
-    program_name = program().replace("python ", f"{python} ")
+    program = program_name().replace("python ", f"{python} ")
     if not aggregates:
-        yield f"{program_name} new aggregate order"
+        yield f"{program} new aggregate order"
         return
     aggregate = aggregates[0]
-    yield f"{program_name} watch"
+    yield f"{program} watch"
     for schema in aggregate.schemas:
         if issubclass(schema, CommandSchema):
             placeholders = _required_field_placeholders(schema)
-            yield " ".join([f"{program_name} send {schema.type}", *placeholders, "--wait"])
-    yield f"{program_name} show {aggregate.name} ID"
-    yield f"{program_name} dead list"
+            yield " ".join([f"{program} send {schema.type}", *placeholders, "--wait"])
+    yield f"{program} show {aggregate.name} ID"
+    yield f"{program} dead list"
 
 
 def _export_lines(environment: Mapping[str, str]) -> Iterator[str]:

@@ -1,6 +1,6 @@
 """Checks of the RabbitMQ server: login, version and feature flags."""
 
-from persistence.config.project import program
+from persistence.config.project import program_name
 from worker.amqp.broker import Broker
 from worker.amqp.management import ManagementClient
 from worker.amqp.url import Node, first_node, split_node_urls
@@ -72,7 +72,7 @@ def examine_feature_flags(management: ManagementClient, version: str) -> Finding
         yield BROKER.wrong(
             f"The feature flag {name} is off: a command that kills its consumers may be lost.",
             f"Enable it: rabbitmqctl enable_feature_flag {name}. Then delete the command queue"
-            f" while it is empty, and run `{program()} declare`.",
+            f" while it is empty, and run `{program_name()} declare`.",
         )
 
 

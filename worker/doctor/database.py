@@ -4,7 +4,7 @@ from datetime import UTC, datetime
 from sqlite3 import sqlite_version
 
 from persistence.config.masking import url_for_display
-from persistence.config.project import program
+from persistence.config.project import program_name
 from persistence.engine import errors
 from persistence.engine.database import Database
 from persistence.engine.database_checks import check_database
@@ -70,7 +70,7 @@ def _require_sqlite_file(database: Database) -> None:
     """Raise `DatabaseBehind` if the SQLite file is missing, because connecting would create it."""
     path = database.url.database or ""
     if is_missing_sqlite_file(database) and not path.startswith("file:"):
-        raise errors.SchemaOutdated(f"There is no file {path}.", f"Run `{program()} migrate`.")
+        raise errors.SchemaOutdated(f"There is no file {path}.", f"Run `{program_name()} migrate`.")
 
 
 def _examine_durability(server_settings: dict[str, str]) -> Findings:

@@ -2,7 +2,7 @@
 
 from textwrap import shorten
 
-from persistence.config.project import program
+from persistence.config.project import program_name
 from persistence.operations.groups import DeadLetterGroup, DeadLetterGroups
 from persistence.operations.work_status import WorkStatus
 from worker.doctor.findings import WORK, Finding, Findings
@@ -18,7 +18,7 @@ def explain_failing_commands(work: WorkStatus) -> Finding:
         summary=f"{format_count(work.failing, 'command')} {verb} failed, and will be tried again;"
         f" {work.newly_failing:,} came in the last minute",
         reason=f"the most frequent error is {work.failure}",
-        remedy=f"Mend the cause before they are given up: `{program()} waiting groups`.",
+        remedy=f"Mend the cause before they are given up: `{program_name()} waiting groups`.",
         page="/waiting",
         affected_commands=work.failing,
     )
@@ -36,7 +36,7 @@ def check_dead_letters(work: WorkStatus) -> Finding:
     sentence = f"Dead letters: {counts}; the newest died {newest_age} ago."
     if not work.alerting:
         return WORK.ok(f"{sentence} All are on hold or cancelled.")
-    remedy = f"See `{program()} dead groups`; mend the causes, then replay or purge them."
+    remedy = f"See `{program_name()} dead groups`; mend the causes, then replay or purge them."
     return WORK.warning(sentence, remedy, page="/groups")
 
 
@@ -58,13 +58,13 @@ def explain_cause(group: DeadLetterGroup, work: WorkStatus) -> Finding:
     if group.on_hold:
         summary += f"; {group.hold}, looked after by {group.owner or 'nobody'}"
     if group.kind in ("invalid", "malformed"):  # Replayed unchanged, these would fail again.
-        repair = f"Correct them: `{program()} dead replay {group.samples[0]} --edit`"
+        repair = f"Correct them: `{program_name()} dead replay {group.samples[0]} --edit`"
     else:
-        repair = f"`{program()} dead replay --group {group.id}` once it is mended"
+        repair = f"`{program_name()} dead replay --group {group.id}` once it is mended"
     return _warning_with_reason(
         summary=summary,
         reason=group.reason,
-        remedy=f"{repair}; to silence it, `{program()} dead group {group.id} --hold 8h`.",
+        remedy=f"{repair}; to silence it, `{program_name()} dead group {group.id} --hold 8h`.",
         page=f"/groups/{group.id}",
         affected_commands=work.new_letters.get(group.id, 0),
     )

@@ -2,7 +2,7 @@
 
 from collections import defaultdict
 
-from persistence.config.project import program
+from persistence.config.project import program_name
 from persistence.engine.database import Database
 from persistence.schema.privileges import Grant, find_wrong_privileges
 from worker.doctor.findings import DATABASE, Findings
@@ -11,7 +11,7 @@ from worker.doctor.findings import DATABASE, Findings
 def examine_privileges(database: Database) -> Findings:
     """Check which roles can change the audit and the schema version; PostgreSQL only."""
     deviations = find_wrong_privileges(database)
-    remedy = f"Run `{program()} migrate` as the owner of the tables."
+    remedy = f"Run `{program_name()} migrate` as the owner of the tables."
     if deviations.excess:
         problem = "Too many privileges on the audit or the schema version"
         yield DATABASE.wrong(f"{problem}: {_describe_grants(deviations.excess, 'has')}.", remedy)

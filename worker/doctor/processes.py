@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Sequence
 
-from persistence.config.project import program
+from persistence.config.project import program_name
 from persistence.operations.processes import (
     ACTIVE,
     CONSUMER,
@@ -140,7 +140,7 @@ def check_relay(work: WorkStatus) -> Finding:
         return PROCESSES.ok("A relay works.")
     return PROCESSES.wrong(
         f"No relay works{backlog}.",
-        f"Start `{program()} relay`, or `run`; if its process lives,"
+        f"Start `{program_name()} relay`, or `run`; if its process lives,"
         f" {UNRESPONSIVE_PROCESS_REMEDY}.",
     )
 

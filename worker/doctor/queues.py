@@ -1,6 +1,6 @@
 """Checks that the queues and the exchange exist, and that the queues are being consumed."""
 
-from persistence.config.project import program
+from persistence.config.project import program_name
 from worker.amqp.declarations import Declaration, dead_letter_queue
 from worker.amqp.topology import DeclarationStatus
 from worker.doctor.findings import PROCESSES, TOPOLOGY, WORK, Finding, Findings
@@ -24,9 +24,11 @@ def examine_existence_and_usage(state: DeclarationStatus, settings: Settings) ->
 
 def _explain_missing_declaration(declaration: Declaration, settings: Settings) -> Finding:
     if settings.declare:
-        remedy = f"Start the worker, or run `{program()} declare`: either declares it."
+        remedy = f"Start the worker, or run `{program_name()} declare`: either declares it."
     else:
-        remedy = f"Import what stands below, or let somebody who may run `{program()} declare`."
+        remedy = (
+            f"Import what stands below, or let somebody who may run `{program_name()} declare`."
+        )
     return TOPOLOGY.wrong(f"The {declaration} is missing.", remedy)
 
 
@@ -41,6 +43,6 @@ def _examine_command_queue(queue: DeclarationStatus) -> Findings:
         yield PROCESSES.ok(f"Consumers of {name!r}: {queue.consumers}.")
     else:
         backlog = f"; commands that wait: {queue.messages:,}" if queue.messages else ""
-        remedy = f"Start `{program()} run`; if a process lives, {UNRESPONSIVE_PROCESS_REMEDY}."
+        remedy = f"Start `{program_name()} run`; if a process lives, {UNRESPONSIVE_PROCESS_REMEDY}."
         yield PROCESSES.wrong(f"Nobody consumes {name!r}{backlog}.", remedy)
     yield WORK.ok(f"Commands that wait in {name!r}: {queue.messages:,}.")

@@ -1,6 +1,6 @@
 """Checks that the queues and the exchange were declared with the expected arguments."""
 
-from persistence.config.project import program
+from persistence.config.project import program_name
 from worker.amqp import topology
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import Declaration, legacy_queue_policy_command
@@ -47,7 +47,7 @@ def check_declaration(
         return TOPOLOGY.wrong(
             f"The {declaration} was declared otherwise: {comparison.difference}.",
             "Let its workers empty it and stop, delete it while it is empty, and run"
-            f" `{program()} declare`.",
+            f" `{program_name()} declare`.",
         )
     if comparison.has_legacy_arguments:
         return TOPOLOGY.warning(

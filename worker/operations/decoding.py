@@ -3,7 +3,7 @@
 from collections.abc import Hashable
 
 from domain.messages import CancelCommand
-from persistence.config.project import program
+from persistence.config.project import program_name
 from persistence.messages.dead_letters import DeadLetterView
 from persistence.messages.models import StoredCommand
 from schemas.errors import Undecodable
@@ -67,7 +67,7 @@ def _check_sender(component: Component, letter: DeadLetterView, decoded: Decoded
     message_type = decoded.message.type or ""
     user = decoded.message.user_id
     if letter.kind == NOT_ALLOWED_CODE and message_type == CancelCommand.__name__:
-        remedy = f"Use `{program()} waiting cancel` yourself."
+        remedy = f"Use `{program_name()} waiting cancel` yourself."
         raise NotReplayable(f"Its sender may not cancel that command. {remedy}")
     refusal = component.why_not_allowed(message_type, user)
     # Earlier releases did not keep the user of a command that they had retried.

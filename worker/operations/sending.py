@@ -4,7 +4,7 @@ from collections import deque
 from collections.abc import Callable
 
 from domain.messages import CommandFailed, CommandRejected
-from persistence.config.project import program
+from persistence.config.project import program_name
 from worker.amqp.broker import Broker
 from worker.amqp.publisher import Publisher, PublishStatus
 from worker.amqp.reply_codes import PRECONDITION_FAILED
@@ -123,7 +123,7 @@ class CommandSender:
             if publication.returned:
                 raise QueueMissing(
                     f"There is no queue {self._queue} on this broker. Check COMPONENT_NAME, and"
-                    f" start the worker or run `{program()} declare` to create the queue."
+                    f" start the worker or run `{program_name()} declare` to create the queue."
                 )
             if publication.nacked or not self._on_outcome:
                 self.pending_commands.pop(command.command_id, None)

@@ -5,7 +5,7 @@ from threading import Lock
 from time import monotonic
 from typing import Protocol
 
-from persistence.config.project import program
+from persistence.config.project import program_name
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, SchemaOutdated, TransactionConflict
 from persistence.operations.processes import ACTIVE, NO_BROKER, WAITING_TO_TAKE_OVER
@@ -190,7 +190,9 @@ class Health:
             self._database.dispose()  # The problem may be limited to this session.
             self._database_outage.record_failure(error)
             if isinstance(error, SchemaOutdated):
-                return f"the database is not usable until `{program()} migrate` has run: {error}"
+                return (
+                    f"the database is not usable until `{program_name()} migrate` has run: {error}"
+                )
             return f"the database is not usable: {error}"
         else:
             self._database_outage.record_recovery()

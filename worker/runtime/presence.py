@@ -10,7 +10,6 @@ from time import monotonic
 from typing import NamedTuple
 from uuid import UUID
 
-from persistence.config.project import release
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable, PersistenceError
 from persistence.operations import processes
@@ -26,6 +25,7 @@ from persistence.operations.processes import (
 from worker.runtime.activity import Activity
 from worker.runtime.logger import log
 from worker.runtime.outage import LoggedErrors
+from worker.runtime.release import release
 
 STATE_POLL_SECONDS = 0.5
 MIN_RECORDED_STATE_SECONDS = 2.0  # Shorter states are left out of the history.

@@ -36,7 +36,7 @@ class AggregatesSource:
     @classmethod
     def read_from_project(cls) -> "AggregatesSource":
         """Parse the file that defines `AGGREGATES` in the current project or clone."""
-        file = project.root() / aggregates_file()
+        file = project.root_folder() / aggregates_file()
         return cls(read_source(file), str(file))
 
     def with_entry(self, entry: str, imports: str) -> str:

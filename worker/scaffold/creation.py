@@ -6,6 +6,7 @@ from importlib import import_module
 from persistence.columns import metadata
 from persistence.mapping import Mapping, table
 from persistence.schema import history, writing
+from worker.project import aggregates_module
 from worker.runtime.exceptions import InvalidInput
 from worker.scaffold import sample
 from worker.scaffold.aggregate_list import AggregatesSource
@@ -53,6 +54,7 @@ def name_conflicts(name: Name) -> Iterator[str]:
             if existing_files(candidate):
                 yield f"{candidate} already exists"
 
+    aggregates_module()
     history.load_all_tables()
     if name.table in metadata.tables:
         yield f"the table {name.table} already exists"

@@ -3,6 +3,7 @@
 from pathlib import Path
 
 from persistence.config import project
+from worker.project import aggregates_module_name
 from worker.runtime.exceptions import InvalidInput
 
 # The packages in which an aggregate has modules. In a project, they are inside its own package.
@@ -17,7 +18,7 @@ def editable_root() -> Path:
     Raises:
         Unusable: The code runs from an installed package, and not from its source folder.
     """
-    folder = project.root()
+    folder = project.root_folder()
     if (folder / "pyproject.toml").is_file():
         return folder
     package = project.package()
@@ -30,12 +31,12 @@ def editable_root() -> Path:
 
 def aggregates_file() -> str:
     """Return the path of the file that defines `AGGREGATES`, relative to the project's root."""
-    return f"{project.module_name().replace('.', '/')}.py"
+    return f"{aggregates_module_name().replace('.', '/')}.py"
 
 
 def existing_files(path: str) -> list[str]:
     """List the project's file at a path, or all files in the folder at that path."""
-    root = project.root()
+    root = project.root_folder()
     candidates = [root / path, *(root / path).rglob("*")]
     return [
         str(file.relative_to(root))

@@ -9,6 +9,7 @@ from persistence.config import project
 from persistence.engine.database import Database
 from persistence.schema import history, remaining_data, writing
 from worker.aggregate_entry import Aggregate
+from worker.project import aggregates_module
 from worker.runtime.exceptions import InvalidInput
 from worker.scaffold import sample
 from worker.scaffold.aggregate_list import AggregatesSource
@@ -43,7 +44,7 @@ def plan_removal(name: Name, database: Database) -> RemovalPlan:
         Unusable: The aggregate does not exist, other code needs it, the database still has its
             data, or one of its files has uncommitted changes.
     """
-    root = project.root()
+    root = project.root_folder()
     entries = AggregatesSource.read_from_project()
     if name.package not in entries.entries_by_name:
         existing = ", ".join(entries.entries_by_name) or "none"
@@ -77,7 +78,7 @@ def plan_removal(name: Name, database: Database) -> RemovalPlan:
     else:
         migration = writing.NextMigration(f"{name.package}_removed")
         edits[migration.path] = migration.source_dropping(tables)
-        advice = f"Review {migration.path} before you run `{project.program()} migrate`."
+        advice = f"Review {migration.path} before you run `{project.program_name()} migrate`."
 
     return RemovalPlan(
         changes={**format_with_ruff(root, edits), **dict.fromkeys(files)},
@@ -89,7 +90,7 @@ def plan_removal(name: Name, database: Database) -> RemovalPlan:
 
 def _find_entry(name: Name) -> Aggregate:
     """Return the entry of `AGGREGATES` whose commands are in the domain module of this name."""
-    entries: Sequence[Aggregate] = project.module().AGGREGATES
+    entries: Sequence[Aggregate] = aggregates_module().AGGREGATES
     module = f".domain.{name.package}."
     return next(entry for entry in entries if module in f".{entry.commands.__name__}.")
 
@@ -103,7 +104,7 @@ def _check_no_dependents(
     production_folders = {package} if package else {*AGGREGATE_LAYERS, "worker"}
     dependents = [path for path in importing_files if path.partition("/")[0] in production_folders]
     dependents += writing.tables_referring_to(tables)
-    for entry in project.module().AGGREGATES:
+    for entry in aggregates_module().AGGREGATES:
         if aggregate.name in entry.others.values():
             dependents.append(entry.name)
     if dependents:
@@ -126,7 +127,7 @@ def _check_no_data(
 
 def _unedited_generated_files(name: Name, migration_texts: dict[str, str]) -> set[str]:
     """Return the paths of an aggregate's files that `new aggregate` would generate identically."""
-    root = project.root()
+    root = project.root_folder()
     generated = dict(migration_texts)
     if name.package != sample.SAMPLE_NAME:
         with suppress(InvalidInput):  # raised if the sample was removed

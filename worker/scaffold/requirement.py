@@ -8,7 +8,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 from urllib.request import url2pathname
 
-from persistence.config.project import release
+from worker.runtime.release import release
 from worker.scaffold.programs import run_program
 
 DISTRIBUTION_NAME = "ddd-component"

@@ -4,6 +4,7 @@ import re
 from pathlib import Path
 
 from persistence.config import project
+from worker.project import aggregates_module
 from worker.runtime.exceptions import InvalidInput
 from worker.scaffold import names
 from worker.scaffold.imports import read_source
@@ -56,7 +57,7 @@ def render_text(text: str, name: names.Name) -> str:
     """Adapt a text of the sample to another aggregate, and to the project's package and name."""
     package = project.package()
     if package:
-        component_name = getattr(project.module(), "NAME", "component")
+        component_name = getattr(aggregates_module(), "NAME", "component")
         text = text.replace(
             '"COMPONENT_NAME", "component"', f'"COMPONENT_NAME", "{component_name}"'
         )
@@ -98,7 +99,7 @@ def aggregate_paths(name: names.Name) -> list[str]:
     result = [render_path(path, name) for path in TEMPLATE_PATHS + OPTIONAL_PATHS]
     if name.package == SAMPLE_NAME:
         result += SAMPLE_ONLY_PATHS
-        root = project.root()
+        root = project.root_folder()
         for file in sorted((root / "tests").rglob("test_*.py")):
             if read_source(file).startswith(SAMPLE_TEST_MARKER):
                 result.append(str(file.relative_to(root)))

@@ -12,11 +12,11 @@ from sqlalchemy import Column, ForeignKey, Index, Numeric, Table, TypeDecorator,
 from sqlalchemy.dialects.postgresql import JSONB
 
 from persistence.columns import metadata
-from persistence.config import project
 from persistence.engine.database import Database
 from persistence.schema.history import History
 from persistence.schema.writing import NextMigration, tables_of, tables_referring_to
 from tests.support.project import ROOT
+from worker.project import aggregates_module
 
 VERSIONS = ROOT / "persistence" / "migrations" / "versions"
 
@@ -130,7 +130,7 @@ def test_only_a_migration_that_drops_says_what_older_workers_need(orders):
 def test_the_tables_of_an_aggregate_are_its_own_and_those_that_its_modules_define(tmp_path):
     module = tmp_path / "turnover.py"
     module.write_text('ours = Table("outbox", metadata, Column("id", Uuid))')
-    mapping = project.module().AGGREGATES[0].mapping
+    mapping = aggregates_module().AGGREGATES[0].mapping
     names = [table.name for table in tables_of(mapping, [module])]
     assert sorted(names) == sorted([mapping.table.name, "outbox"])
 

@@ -6,9 +6,10 @@ Nothing in this package may import a driver or a server, so that `--help` stays 
 
 import click
 
-from persistence.config.project import package, release
+from persistence.config.project import package
 from worker.cli.commands import dead, development, operating, running, waiting
 from worker.cli.commands.lazy import OrderedGroup
+from worker.runtime.release import release
 
 
 def _version_text(_context: click.Context) -> str:
