@@ -56,7 +56,7 @@ def format_time_until(time: datetime) -> str:
 
 
 TEMPLATES = create_template_environment("worker.console")
-TEMPLATES.globals["program"] = program
+TEMPLATES.globals["program"] = program_name
 # The names are spelled out, so that renaming a function cannot break a template.
 TEMPLATES.filters.update(
     {

@@ -15,7 +15,9 @@ from persistence.schema import migrating
 from persistence.schema.history import History, load_all_tables
 from persistence.schema.migrating import check_schema, migrate
 from tests.support.project import ROOT
+from worker.project import aggregates_module
 
+aggregates_module()
 load_all_tables()
 VERSIONS = ROOT / "persistence" / "migrations" / "versions"
 KNOWN = History()

@@ -52,10 +52,12 @@ from tests.support.project import PACKAGES, PYTHON, ROOT, environment
 from tests.support.waiting import hold, wait_for
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.consumer import Consumer
+from worker.project import aggregates_module
 from worker.relay.relay import Relay
 from worker.runtime.health import Health
 from worker.runtime.stop import StopFlag
 
+aggregates_module()
 load_all_tables()
 TABLES = set(metadata.tables)
 OF_PEOPLE = {"audit", "dead_letter_groups", "operations", "operation_commands"}

@@ -67,7 +67,7 @@ def test_no_more_is_read_than_a_bite_holds(database, session, bites, read):
         with UnitOfWork(database, COMPONENT) as unit:
             unit.outbox.add(MESSAGE._replace(body=body))
             unit.commit()
-    assert len(session.oldest(100)) == read
+    assert len(session.read_oldest(100)) == read
 
 
 def test_the_first_who_asks_works(session):
@@ -158,8 +158,8 @@ def add_replies(database: Database, count: int) -> None:
 def test_replies_that_wait_do_not_hide_events(database, session):
     add_replies(database, 3)
     add(database, messages=1)
-    assert [row.reply_to for row in session.oldest(2)] == [None]
-    assert [row.reply_to for row in session.oldest(2, "reply")] == ["0", "1"]
+    assert [row.reply_to for row in session.read_oldest(2)] == [None]
+    assert [row.reply_to for row in session.read_oldest(2, "reply")] == ["0", "1"]
 
 
 def test_the_lowest_of_what_waits_is_known(database, session):
@@ -252,12 +252,12 @@ def test_an_id_that_is_committed_late_is_seen_at_once(postgresql, second_postgre
 
 def test_the_oldest_messages_come_first(database, session):
     add(database, messages=5)
-    assert [row.message.message_id for row in session.oldest(3)] == ["0", "1", "2"]
+    assert [row.message.message_id for row in session.read_oldest(3)] == ["0", "1", "2"]
 
 
 def test_what_is_deleted_is_gone(database, session):
     add(database, messages=3)
-    session.delete_outbox([row.id for row in session.oldest(2)])
+    session.delete_outbox([row.id for row in session.read_oldest(2)])
     assert [row["message_id"] for row in rows(database, outbox)] == ["2"]
 
 
@@ -265,7 +265,7 @@ def test_a_message_that_stays_where_it_is_deleted_ends_the_session(database, ses
     add(database, messages=2)
     leave_out(database, "DELETE ON outbox", "OLD.message_id = '1'")
     with pytest.raises(StatementRefused, match="1 of 2 rows of outbox"):
-        session.delete_outbox([row.id for row in session.oldest(2)])
+        session.delete_outbox([row.id for row in session.read_oldest(2)])
 
 
 def test_deleting_nothing_deletes_nothing(database, session):
@@ -297,15 +297,15 @@ def notified(session: RelaySession, database: Database) -> int:
 
 def test_news_can_be_taken_once(listening, postgresql):
     add(postgresql, messages=3)
-    wait_for(listening.take_news, "the notification", 10)
-    assert not listening.take_news()
+    wait_for(listening.take_notified_kinds, "the notification", 10)
+    assert not listening.take_notified_kinds()
 
 
 def test_news_names_the_kinds_to_look_for(listening, postgresql):
     add(postgresql, messages=1)
-    wait_for(lambda: listening.take_news() == {"event"}, "the notification", 10)
+    wait_for(lambda: listening.take_notified_kinds() == {"event"}, "the notification", 10)
     add_replies(postgresql, 1)
-    wait_for(lambda: listening.take_news() == {"reply"}, "the notification", 10)
+    wait_for(lambda: listening.take_notified_kinds() == {"reply"}, "the notification", 10)
 
 
 def test_a_commit_with_messages_is_notified_once(listening, postgresql):
@@ -405,17 +405,17 @@ def test_commands_are_forgotten_in_small_bites(database, session):
 
 def test_an_inbox_that_loses_a_little_is_purged_without_a_doubt(database, session):
     remember(database, 31, 30, 1, 0)
-    assert session.why_not_purge(days=30) is None
+    assert session.check_clock_before_purge(days=30) is None
 
 
 def test_an_empty_inbox_leaves_no_doubt(session):
-    assert session.why_not_purge(days=30) is None
+    assert session.check_clock_before_purge(days=30) is None
 
 
 @pytest.mark.parametrize("ages", [(31, 31, 31), (400, 31, 29)])
 def test_to_forget_most_of_what_is_remembered_is_doubted_for_a_while(database, session, ages):
     remember(database, *ages)
-    doubt = session.why_not_purge(days=30)
+    doubt = session.check_clock_before_purge(days=30)
     assert doubt is not None
     assert doubt.is_temporary
     assert "older than 30 days" in doubt.reason
@@ -423,13 +423,13 @@ def test_to_forget_most_of_what_is_remembered_is_doubted_for_a_while(database, s
 
 def test_what_is_remembered_for_hours_is_forgotten_without_a_doubt(database, session):
     remember(database, 31, 31)
-    assert session.why_not_purge(days=0.5) is None
+    assert session.check_clock_before_purge(days=0.5) is None
 
 
 def test_a_command_that_waits_for_long_raises_no_doubt(database, session):
     remember(database, 400, status=RETRYING)
     remember(database, 31, 15, 0)
-    assert session.why_not_purge(days=30) is None
+    assert session.check_clock_before_purge(days=30) is None
 
 
 class Ahead(datetime):
@@ -442,7 +442,7 @@ class Ahead(datetime):
 
 def test_clocks_that_disagree_are_a_doubt_that_stays(database, session, monkeypatch):
     monkeypatch.setattr("persistence.relay.datetime", Ahead)
-    doubt = session.why_not_purge(days=0.5)
+    doubt = session.check_clock_before_purge(days=0.5)
     assert doubt is not None
     assert not doubt.is_temporary
     assert "31 days" in doubt.reason or "30 days" in doubt.reason
@@ -465,7 +465,7 @@ def test_a_clock_of_ours_that_is_ahead_forgets_nothing(postgresql, monkeypatch):
 
 def test_a_session_whose_connection_is_gone_says_so_whatever_it_is_asked(listening):
     listening._driver_connection().close()
-    for ask in (listening.fileno, listening.take_news, lambda: listening.oldest(1)):
+    for ask in (listening.fileno, listening.take_notified_kinds, lambda: listening.read_oldest(1)):
         with pytest.raises(DatabaseUnavailable):
             ask()
 
@@ -481,7 +481,11 @@ def end(session: RelaySession, database: Database) -> None:
 def test_a_session_that_was_ended_says_by_what_however_often_it_is_asked(listening, postgresql):
     end(listening, postgresql)
     said = []
-    for ask in (listening.lowest, listening.touch, lambda: listening.delete_outbox([1])):
+    for ask in (
+        listening.lowest_outbox_id,
+        listening.keep_alive,
+        lambda: listening.delete_outbox([1]),
+    ):
         with pytest.raises(DatabaseUnavailable) as error:
             ask()
         said.append(str(error.value))
@@ -492,7 +496,7 @@ def test_a_session_that_was_ended_says_by_what_however_often_it_is_asked(listeni
 def test_a_server_that_ends_the_session_while_it_waits_for_news_is_away(listening, postgresql):
     end(listening, postgresql)
     with pytest.raises(DatabaseUnavailable):
-        wait_for(lambda: listening.take_news() is None, "the end is noticed", 10)
+        wait_for(lambda: listening.take_notified_kinds() is None, "the end is noticed", 10)
 
 
 def test_components_that_share_a_database_see_only_their_own_rows(database, other):

@@ -297,7 +297,7 @@ def test_a_drain_ends_when_the_queue_has_heard_of_what_was_acknowledged(world):
         def stop(self, *, cancel: bool) -> None:
             said.append("stop")
 
-        def finish(self) -> None:
+        def flush_acknowledgements(self) -> None:
             said.append("finish")
 
     class Batches(FakeBatches):

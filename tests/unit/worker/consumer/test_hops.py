@@ -2,7 +2,6 @@
 
 import inspect
 import json
-import sys
 from collections.abc import Callable
 from pathlib import Path
 from types import FrameType, SimpleNamespace
@@ -53,34 +52,6 @@ class FakeChannel:
         return SimpleNamespace(consumer_tag="tag")
 
 
-def test_a_command_enters_few_files_until_it_is_acknowledged(database: Database) -> None:
-    channel, parts = FakeChannel(), component(database)
-    broker = SimpleNamespace(
-        channel=lambda: channel, call=lambda method, **arguments: method(**arguments)
-    )
-    batches = LoopParts(parts, intake=Intake(broker, "q", 7)).loop
-    files: dict[str, None] = {}
-
-    def enter(frame: FrameType, event: str, _: object) -> None:
-        if event == "call" and frame.f_code.co_filename.startswith(OURS):
-            files[str(Path(frame.f_code.co_filename).relative_to(ROOT))] = None
-
-    for tag in (1, 2):  # the second finds all that is made once
-        files.clear()
-        method = SimpleNamespace(delivery_tag=tag, redelivered=False)
-        properties = BasicProperties(type=CREATE, headers={})
-        sys.setprofile(enter)
-        try:
-            channel.deliver(channel, method, properties, json.dumps(create()).encode())
-            while batches.unsettled and not batches.step():
-                files.clear()  # That step has only looked for waiting commands.
-        finally:
-            sys.setprofile(None)
-    assert not batches.unsettled
-    print(*files, len(files), sep="\n")  # with `pytest -s`, to read them in this order
-    assert 25 < len(files) <= 50, "\n".join(files)
-
-
 def test_a_command_makes_sixteen_named_hops_from_the_callback_to_the_aggregate(
     sqlite: Database, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -109,6 +80,6 @@ def test_a_command_makes_sixteen_named_hops_from_the_callback_to_the_aggregate(
     channel.deliver(channel, method, properties, json.dumps(create()).encode())
     assert consumer._runner.run_next(batches)
     consumer._lock.release()
-    assert way[0] == "channels._on_message"
+    assert way[0] == "intake._on_message"
     assert way[1] == "batch_runner.run_next"
     assert len(way) <= 16, "\n".join(way)

@@ -37,7 +37,7 @@ class FakeSession:
         self.rows: list[OutboxRow] = []
         self.asked: list[int] = []
 
-    def oldest(self, limit: int, kind: str) -> list[OutboxRow]:
+    def read_oldest(self, limit: int, kind: str) -> list[OutboxRow]:
         self.asked.append(limit)
         return [row for row in self.rows if (row.reply_to is None) == (kind == EVENT_KIND)][:limit]
 
@@ -54,7 +54,7 @@ class FakeBroker:
     """A connection on which channels open at once."""
 
     blocked = False
-    node = "amqp://127.0.0.1"
+    node_url = "amqp://127.0.0.1"
 
     def __init__(self) -> None:
         self.is_open = True

@@ -42,7 +42,7 @@ class Session:
     def __exit__(self, *error: object) -> None:
         self.closed += 1
 
-    def why_not_purge(self, days: float) -> ClockSuspicion | None:
+    def check_clock_before_purge(self, days: float) -> ClockSuspicion | None:
         return self.doubt
 
     def purge(self, ending: PurgeRule, days: float) -> int:

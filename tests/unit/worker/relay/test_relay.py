@@ -50,19 +50,19 @@ class World:
         self.lowest: list[int | None] = []
         self.session: Any = SimpleNamespace(
             fileno=lambda: 7,
-            take_news=self.take_news,
-            touch=self.touch,
-            why_not_purge=lambda days: None,
+            take_notified_kinds=self.take_notified_kinds,
+            keep_alive=self.touch,
+            check_clock_before_purge=lambda days: None,
             purge=lambda ending, days: 0,
             acquire=lambda: not self.lowest,
-            lowest=lambda: self.lowest.pop(0),
+            lowest_outbox_id=lambda: self.lowest.pop(0),
         )
         self.turn()  # everything is due at the start
         self.turn()  # and notifications may have come with the answers
         self.waits.clear()
         self.publisher.told = self.taken = 0
 
-    def take_news(self) -> set[str]:
+    def take_notified_kinds(self) -> set[str]:
         self.taken += 1
         came, self.notifications = self.notifications, set()
         return came
