@@ -89,13 +89,13 @@ def test_a_snapshot_is_begun_and_stopped_as_a_replay_is(client, database):
 
 
 def test_a_replay_that_stopped_shows_what_was_applied_and_what_was_not_sent(client, database):
-    world = ReplayScenario(database)
-    world.failed(3)
+    scenario = ReplayScenario(database)
+    scenario.failed(3)
     (group,) = client.get("/groups").json()["groups"]
     begun = client.post("/letters/replay", data={"group": group["id"], "count": 3}).json()
 
     def stopped() -> bool:
-        world.consume()
+        scenario.consume()
         return rows(database, operations)[0]["state"] == "stopped"
 
     wait_for(stopped, "the same failure")
@@ -177,9 +177,9 @@ def test_a_hold_ends_by_itself_and_tells_that_the_group_has_grown(client, databa
 
 
 def test_a_cause_tells_whom_it_hits_and_where_it_was_raised(client, database):
-    world = ReplayScenario(database)
-    (thing,) = world.things(1)
-    first, second = world.fail([update(thing, "x"), update(thing, "y")])
+    scenario = ReplayScenario(database)
+    (thing,) = scenario.things(1)
+    first, second = scenario.fail([update(thing, "x"), update(thing, "y")])
     (group,) = client.get("/groups").json()["groups"]
     found = client.get(f"/groups/{group['id']}").json()
     assert found["most_hit"] == [["thing", str(thing), 2]]

@@ -31,7 +31,7 @@ CANCEL = "CancelCommand"
 RULES = allowed_senders("thing.Create=shop; *=admin")
 
 
-class World:
+class RestrictedComponent:
     """A component that only some may send to, and whose handler may have a bug."""
 
     def __init__(self, database: Database) -> None:
@@ -55,27 +55,27 @@ class World:
 
 
 @pytest.fixture
-def world(database: Database) -> World:
-    return World(database)
+def harness(database: Database) -> RestrictedComponent:
+    return RestrictedComponent(database)
 
 
-def test_a_command_of_who_may_send_it_is_applied(world):
-    assert world.processor.apply([read(CREATE, create(), user_id="shop")]) == {"applied": 1}
+def test_a_command_of_who_may_send_it_is_applied(harness):
+    assert harness.processor.apply([read(CREATE, create(), user_id="shop")]) == {"applied": 1}
 
 
 @pytest.mark.parametrize("user", ["stranger", None])
-def test_a_command_of_anybody_else_is_a_dead_letter_with_the_reason(world, user):
+def test_a_command_of_anybody_else_is_a_dead_letter_with_the_reason(harness, user):
     command = read(CREATE, create(), user_id=user, reply_to="r")
-    assert world.processor.apply([command]) == {"dead": 1}
-    (letter,) = world.letters()
+    assert harness.processor.apply([command]) == {"dead": 1}
+    (letter,) = harness.letters()
     assert (letter["kind"], letter["command_id"]) == ("not-allowed", command.command_id)
     assert letter["properties"].get("user_id") == user
-    assert rows(world.database, things) == []
+    assert rows(harness.database, things) == []
 
 
-def test_its_sender_alone_hears_of_the_failure(world):
-    world.processor.apply([read(CREATE, create(), user_id="stranger", reply_to="r")])
-    (told,) = rows(world.database, outbox)
+def test_its_sender_alone_hears_of_the_failure(harness):
+    harness.processor.apply([read(CREATE, create(), user_id="stranger", reply_to="r")])
+    (told,) = rows(harness.database, outbox)
     assert (told["reply_to"], told["type"]) == ("r", "CommandFailed")
     assert json.loads(told["body"])["code"] == "not-allowed"
 
@@ -87,13 +87,13 @@ NOTHING = {"cancels": str(uuid4())}
     ("type", "body"),
     [(CREATE, create()), (CREATE, {}), (CANCEL, NOTHING), ("thing.Odd", {}), (None, {})],
 )
-def test_whatever_a_stranger_sends_leaves_its_id_to_who_may_send_a_command(world, type, body):
+def test_whatever_a_stranger_sends_leaves_its_id_to_who_may_send_a_command(harness, type, body):
     wanted = create()
     taken = {**body, "command_id": wanted["command_id"]}
-    for way in (world.processor.apply, world.processor.fail):
+    for way in (harness.processor.apply, harness.processor.fail):
         assert way([read(type, taken, user_id="stranger")]) == {"dead": 1}
-    assert rows(world.database, inbox) == []
-    assert world.processor.apply([read(CREATE, wanted, user_id="shop")]) == {"applied": 1}
+    assert rows(harness.database, inbox) == []
+    assert harness.processor.apply([read(CREATE, wanted, user_id="shop")]) == {"applied": 1}
 
 
 @pytest.mark.parametrize("rules", ["thing.Create=shop; thing.UpdateValue=shop", "*=shop"])
@@ -103,43 +103,45 @@ def test_who_may_send_no_command_may_not_send_what_is_none(database, rules):
     assert some.apply(odd) == {"dead": 1, "failed": 1}
 
 
-def test_its_neighbours_are_applied(world):
+def test_its_neighbours_are_applied(harness):
     good, bad = read(CREATE, create(), user_id="shop"), read(CREATE, create(), user_id="stranger")
-    assert world.processor.apply([bad, good, bad]) == {"applied": 1, "dead": 2}
+    assert harness.processor.apply([bad, good, bad]) == {"applied": 1, "dead": 2}
 
 
-def test_what_cannot_even_be_read_is_first_of_all_not_allowed(world):
-    world.processor.apply([read(CREATE, b"{", user_id="stranger")])
-    assert [letter["kind"] for letter in world.letters()] == ["not-allowed"]
+def test_what_cannot_even_be_read_is_first_of_all_not_allowed(harness):
+    harness.processor.apply([read(CREATE, b"{", user_id="stranger")])
+    assert [letter["kind"] for letter in harness.letters()] == ["not-allowed"]
 
 
-def test_a_header_does_not_say_who_sent_it(world):
+def test_a_header_does_not_say_who_sent_it(harness):
     command = read(CREATE, create(), headers={"user_id": "shop", "user-id": "shop"})
-    assert world.processor.apply([command]) == {"dead": 1}
+    assert harness.processor.apply([command]) == {"dead": 1}
 
 
-def test_a_retry_is_allowed_as_its_command_was(world):
-    world.bug = True
-    world.processor.apply([read(CREATE, create(), user_id="shop")])
-    world.bug = False
-    assert world.processor.apply([world.next_attempt()]) == {"applied": 1}
+def test_a_retry_is_allowed_as_its_command_was(harness):
+    harness.bug = True
+    harness.processor.apply([read(CREATE, create(), user_id="shop")])
+    harness.bug = False
+    assert harness.processor.apply([harness.next_attempt()]) == {"applied": 1}
 
 
-def test_to_look_like_a_retry_does_not_help(world):
+def test_to_look_like_a_retry_does_not_help(harness):
     command = read(CREATE, create(), headers={"retry-attempt": 1, "retry-first": 1})
-    assert world.processor.apply([command]) == {"dead": 1}
+    assert harness.processor.apply([command]) == {"dead": 1}
 
 
-def test_an_attempt_that_was_read_twice_is_settled_and_answered_once(world):
+def test_an_attempt_that_was_read_twice_is_settled_and_answered_once(harness):
     """By then, its sender may be allowed no more."""
-    world.bug = True
-    world.processor.apply([read(CREATE, create(), user_id="shop", reply_to="r")])
-    make_due(world.database)
-    (attempt,) = read_due(world.database)
-    processor = BatchProcessor(component(world.database, allowed_senders=allowed_senders("*=new")))
+    harness.bug = True
+    harness.processor.apply([read(CREATE, create(), user_id="shop", reply_to="r")])
+    make_due(harness.database)
+    (attempt,) = read_due(harness.database)
+    processor = BatchProcessor(
+        component(harness.database, allowed_senders=allowed_senders("*=new"))
+    )
     assert processor.apply([attempt]) == {"applied": 1}
     assert processor.apply([attempt]) == {}  # Its row is gone.
-    assert [row["reply_to"] for row in rows(world.database, outbox)] == [None, "r"]
+    assert [row["reply_to"] for row in rows(harness.database, outbox)] == [None, "r"]
 
 
 # Copies
@@ -149,42 +151,42 @@ def test_an_attempt_that_was_read_twice_is_settled_and_answered_once(world):
 @pytest.mark.parametrize("user", ["stranger", None])
 @pytest.mark.parametrize("is_waiting", [False, True])
 def test_who_may_not_send_a_command_does_not_hear_what_became_of_it(
-    world, is_waiting, user, headers
+    harness, is_waiting, user, headers
 ):
     body = create()
-    world.bug = is_waiting
-    world.processor.apply([read(CREATE, body, user_id="shop", reply_to="shop")])
-    world.processor.apply([read(CREATE, body, user_id=user, reply_to="r", headers=headers)])
-    world.bug = False
+    harness.bug = is_waiting
+    harness.processor.apply([read(CREATE, body, user_id="shop", reply_to="shop")])
+    harness.processor.apply([read(CREATE, body, user_id=user, reply_to="r", headers=headers)])
+    harness.bug = False
     if is_waiting:
-        world.processor.apply([world.next_attempt()])
-    told = {row["reply_to"]: row["type"] for row in rows(world.database, outbox)}
+        harness.processor.apply([harness.next_attempt()])
+    told = {row["reply_to"]: row["type"] for row in rows(harness.database, outbox)}
     assert told[None] == told["shop"] == "thing.Created"
     assert told.get("r") in (None, "CommandFailed")
-    assert {row["status"] for row in rows(world.database, inbox)} == {"applied"}
+    assert {row["status"] for row in rows(harness.database, inbox)} == {"applied"}
 
 
-def test_a_sender_who_sets_a_header_of_ours_is_answered_all_the_same(world):
+def test_a_sender_who_sets_a_header_of_ours_is_answered_all_the_same(harness):
     command = read(CREATE, create(), user_id="shop", reply_to="r", headers={"retry-attempt": 1})
-    assert world.processor.apply([command, command]) == {"applied": 1, "duplicate": 1}
-    assert [row["reply_to"] for row in rows(world.database, outbox)] == [None, "r", "r"]
+    assert harness.processor.apply([command, command]) == {"applied": 1, "duplicate": 1}
+    assert [row["reply_to"] for row in rows(harness.database, outbox)] == [None, "r", "r"]
 
 
-def test_a_sender_does_not_say_when_a_waiting_command_is_applied(world):
+def test_a_sender_does_not_say_when_a_waiting_command_is_applied(harness):
     body, later = create(), {"x-delay": 90_000}
-    world.processor.apply([read(CREATE, body, user_id="shop", headers=later)])
-    before = rows(world.database, retries)
+    harness.processor.apply([read(CREATE, body, user_id="shop", headers=later)])
+    before = rows(harness.database, retries)
     for user in ("admin", "shop", "stranger"):
-        world.processor.apply([read(CREATE, body, user_id=user, headers={"retry-attempt": 1})])
-    assert rows(world.database, retries) == before
+        harness.processor.apply([read(CREATE, body, user_id=user, headers={"retry-attempt": 1})])
+    assert rows(harness.database, retries) == before
 
 
-def test_a_sender_does_not_say_which_letter_is_replayed_first(world):
+def test_a_sender_does_not_say_which_letter_is_replayed_first(harness):
     headers = {"retry-origin": "2000-01-01T00:00:00+00:00 1"}
     for each in ({}, headers):
-        world.processor.apply([read(CREATE, b"{", user_id="shop", headers=each)])
-    letters = DeadLetterReader(world.database, "tests")
-    assert letters.in_order(ALL_DEAD_LETTERS) == [letter["id"] for letter in world.letters()]
+        harness.processor.apply([read(CREATE, b"{", user_id="shop", headers=each)])
+    letters = DeadLetterReader(harness.database, "tests")
+    assert letters.in_order(ALL_DEAD_LETTERS) == [letter["id"] for letter in harness.letters()]
 
 
 # Cancellations
@@ -237,13 +239,13 @@ def test_without_rules_everybody_cancels_a_cancellation(database):
 
 
 @pytest.mark.parametrize("way", ["fail_attempt", "defer", "fail"])
-def test_it_is_refused_also_where_it_could_not_be_tried(world, way):
+def test_it_is_refused_also_where_it_could_not_be_tried(harness, way):
     command = read(CREATE, create(), user_id="stranger")
-    wait = wait_after_error("no", world.database.now())
+    wait = wait_after_error("no", harness.database.now())
     arguments = {"fail_attempt": [StatementRefused("no")], "defer": [wait], "fail": []}[way]
-    assert getattr(world.processor, way)([command], *arguments) == {"dead": 1}
-    assert [letter["kind"] for letter in world.letters()] == ["not-allowed"]
-    assert rows(world.database, retries) == []
+    assert getattr(harness.processor, way)([command], *arguments) == {"dead": 1}
+    assert [letter["kind"] for letter in harness.letters()] == ["not-allowed"]
+    assert rows(harness.database, retries) == []
 
 
 def test_a_type_without_a_rule_is_everybody_s(database):
@@ -254,11 +256,11 @@ def test_a_type_without_a_rule_is_everybody_s(database):
 # Replays
 
 
-def test_a_replay_does_not_make_it_allowed(world):
-    world.processor.apply([read(CREATE, create(), user_id="stranger")])
+def test_a_replay_does_not_make_it_allowed(harness):
+    harness.processor.apply([read(CREATE, create(), user_id="stranger")])
     with pytest.raises(NotReplayable, match="The user 'stranger' may not send"):
-        replay_dead_letter(world.component, world.letters()[0]["id"], "ann")
-    assert rows(world.database, inbox) == []
+        replay_dead_letter(harness.component, harness.letters()[0]["id"], "ann")
+    assert rows(harness.database, inbox) == []
 
 
 @pytest.mark.parametrize("user", ["stranger", None])
@@ -289,40 +291,40 @@ def test_a_replay_asks_who_may_send_it_by_now(database, kind, user):
     assert rows(database, retries) == []
 
 
-def test_a_refused_cancellation_is_not_replayed(world):
+def test_a_refused_cancellation_is_not_replayed(harness):
     """It would take the id that its sender has chosen, and be refused again."""
     waiting = later(CREATE, create(), "shop")
     rules = allowed_senders("thing.Create=shop")
-    some = component(world.database, allowed_senders=rules)
+    some = component(harness.database, allowed_senders=rules)
     BatchProcessor(some).apply([waiting, read(CANCEL, cancel(waiting), user_id="office")])
     with pytest.raises(NotReplayable, match="waiting cancel"):
-        replay_dead_letter(some, world.letters()[0]["id"], "ann")
+        replay_dead_letter(some, harness.letters()[0]["id"], "ann")
 
 
-def test_a_replay_begins_no_snapshot_for_who_may_not_have_one(world):
+def test_a_replay_begins_no_snapshot_for_who_may_not_have_one(harness):
     """An older release did not know the command, and has kept it."""
     wish = read("SendSnapshot", {"command_id": str(uuid4())}, user_id="stranger", reply_to="r")
-    with world.component.unit_of_work() as unit:
+    with harness.component.unit_of_work() as unit:
         unit.dead_letters.add(
             build_dead_letter(wish, "unknown-type", "There is no command 'SendSnapshot'.")
         )
         unit.commit()
     with pytest.raises(NotReplayable, match="ALLOWED_SENDERS"):
-        replay_dead_letter(world.component, world.letters()[0]["id"], "ann")
+        replay_dead_letter(harness.component, harness.letters()[0]["id"], "ann")
 
 
-def test_it_can_be_replayed_once_its_sender_may_send_it(world):
-    world.processor.apply([read(CREATE, create(), user_id="new")])
-    changed = component(world.database, allowed_senders=allowed_senders("thing.Create=new"))
-    replay_dead_letter(changed, world.letters()[0]["id"], "ann")
-    assert BatchProcessor(changed).apply([world.next_attempt()]) == {"applied": 1}
+def test_it_can_be_replayed_once_its_sender_may_send_it(harness):
+    harness.processor.apply([read(CREATE, create(), user_id="new")])
+    changed = component(harness.database, allowed_senders=allowed_senders("thing.Create=new"))
+    replay_dead_letter(changed, harness.letters()[0]["id"], "ann")
+    assert BatchProcessor(changed).apply([harness.next_attempt()]) == {"applied": 1}
 
 
-def test_what_was_allowed_and_failed_can_be_replayed_although_a_retry_names_no_user(world):
-    world.bug = True
-    world.processor.apply([read(CREATE, create(), user_id="shop")])
+def test_what_was_allowed_and_failed_can_be_replayed_although_a_retry_names_no_user(harness):
+    harness.bug = True
+    harness.processor.apply([read(CREATE, create(), user_id="shop")])
     for _ in range(2):
-        world.processor.apply([world.next_attempt()])
-    replay_dead_letter(world.component, world.letters()[0]["id"], "ann")
-    world.bug = False
-    assert world.processor.apply([world.next_attempt()]) == {"applied": 1}
+        harness.processor.apply([harness.next_attempt()])
+    replay_dead_letter(harness.component, harness.letters()[0]["id"], "ann")
+    harness.bug = False
+    assert harness.processor.apply([harness.next_attempt()]) == {"applied": 1}

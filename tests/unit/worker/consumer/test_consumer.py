@@ -73,7 +73,7 @@ class FakeBroker:
             raise self.error
 
 
-class World:
+class ConsumerHarness:
     def __init__(self, database: Database, monkeypatch: pytest.MonkeyPatch) -> None:
         self.database = database
         parts = component(database)
@@ -103,10 +103,10 @@ class World:
 
 
 @pytest.fixture
-def world(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> Iterator[World]:
-    world = World(sqlite, monkeypatch)
-    yield world
-    world.consumer._lock.release()
+def harness(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> Iterator[ConsumerHarness]:
+    harness = ConsumerHarness(sqlite, monkeypatch)
+    yield harness
+    harness.consumer._lock.release()
 
 
 def endings(*kinds: CommandResult, type: str = "thing.Create", **properties: Any) -> BatchResult:
@@ -116,49 +116,51 @@ def endings(*kinds: CommandResult, type: str = "thing.Create", **properties: Any
 APPLIED = endings("applied", "applied")
 
 
-def test_who_has_sent_what_is_written_beside_the_work(world):
-    world.consumer._senders.count([read(CREATE, create(), app_id="shop")])
-    world.consumer._senders._due = 0
-    world.work(FakeBatches(APPLIED))
-    assert [seen.sender for seen in read_sender_counts(world.database, "tests")] == ["shop"]
+def test_who_has_sent_what_is_written_beside_the_work(harness):
+    harness.consumer._senders.count([read(CREATE, create(), app_id="shop")])
+    harness.consumer._senders._due = 0
+    harness.work(FakeBatches(APPLIED))
+    assert [seen.sender for seen in read_sender_counts(harness.database, "tests")] == ["shop"]
 
 
-def test_who_has_sent_what_is_written_when_nothing_more_comes(world):
-    world.consumer._senders.count([read(CREATE, create(), app_id="shop")])
-    world.work(FakeBatches(APPLIED))
-    assert read_sender_counts(world.database, "tests") == []  # it is not yet time
-    world.consumer._senders._due = 0
-    world.work(FakeBatches(BatchResult()))
-    assert [seen.sender for seen in read_sender_counts(world.database, "tests")] == ["shop"]
+def test_who_has_sent_what_is_written_when_nothing_more_comes(harness):
+    harness.consumer._senders.count([read(CREATE, create(), app_id="shop")])
+    harness.work(FakeBatches(APPLIED))
+    assert read_sender_counts(harness.database, "tests") == []  # it is not yet time
+    harness.consumer._senders._due = 0
+    harness.work(FakeBatches(BatchResult()))
+    assert [seen.sender for seen in read_sender_counts(harness.database, "tests")] == ["shop"]
 
 
-def test_nothing_is_written_of_senders_while_the_database_is_away(world):
-    world.consumer._senders.count([read(CREATE, create(), app_id="shop")])
-    world.consumer._senders._due = 0
-    world.work(FakeBatches(GONE, BatchResult(), APPLIED), 2)
-    assert read_sender_counts(world.database, "tests") == []
+def test_nothing_is_written_of_senders_while_the_database_is_away(harness):
+    harness.consumer._senders.count([read(CREATE, create(), app_id="shop")])
+    harness.consumer._senders._due = 0
+    harness.work(FakeBatches(GONE, BatchResult(), APPLIED), 2)
+    assert read_sender_counts(harness.database, "tests") == []
 
 
-def test_what_was_settled_is_counted(world):
-    assert world.work(FakeBatches(APPLIED)) == [True]
-    assert world.shown("commands_total", type="thing.Create", ending="applied") == 2
+def test_what_was_settled_is_counted(harness):
+    assert harness.work(FakeBatches(APPLIED)) == [True]
+    assert harness.shown("commands_total", type="thing.Create", ending="applied") == 2
 
 
-def test_a_line_for_each_batch_is_for_debugging_only(world):
+def test_a_line_for_each_batch_is_for_debugging_only(harness):
     with capture_logs() as logs:
-        world.work(FakeBatches(APPLIED))
+        harness.work(FakeBatches(APPLIED))
     assert [(log["event"], log["log_level"]) for log in logs] == [("batch", "debug")]
 
 
 @pytest.mark.parametrize(
     "error", [GONE, TransactionConflict("locked"), UnsuitableDatabase("SQL_ASCII")]
 )
-def test_the_broker_is_served_while_the_database_is_away(world, error):
-    assert world.work(FakeBatches(error, APPLIED), 2) == [False, True]
-    assert world.broker.steps > 0
+def test_the_broker_is_served_while_the_database_is_away(harness, error):
+    assert harness.work(FakeBatches(error, APPLIED), 2) == [False, True]
+    assert harness.broker.steps > 0
 
 
-def gathered(world: World, monkeypatch: pytest.MonkeyPatch, held: int) -> tuple[Any, Any]:
+def gathered(
+    harness: ConsumerHarness, monkeypatch: pytest.MonkeyPatch, held: int
+) -> tuple[Any, Any]:
     """Gather while every read brings one more; return what waits then, and the longest wait."""
     intake: Any = FakeIntake()
     intake.unacknowledged_bytes = held
@@ -171,115 +173,117 @@ def gathered(world: World, monkeypatch: pytest.MonkeyPatch, held: int) -> tuple[
         waits.append(most)
         step()
 
-    monkeypatch.setattr(world.broker, "step", step)
-    monkeypatch.setattr(world.consumer, "_pause", SimpleNamespace(wait_for_data=moment))
-    world.consumer._wait_for_work(world.broker, intake, SimpleNamespace(seconds_until_work=inf))
+    monkeypatch.setattr(harness.broker, "step", step)
+    monkeypatch.setattr(harness.consumer, "_pause", SimpleNamespace(wait_for_data=moment))
+    harness.consumer._wait_for_work(harness.broker, intake, SimpleNamespace(seconds_until_work=inf))
     return intake.waiting, waits
 
 
-def test_while_too_much_is_held_little_is_read_and_what_comes_is_still_taken(world, monkeypatch):
-    waiting, waits = gathered(world, monkeypatch, held=MAX_BATCH_BYTES)
+def test_while_too_much_is_held_little_is_read_and_what_comes_is_still_taken(harness, monkeypatch):
+    waiting, waits = gathered(harness, monkeypatch, held=MAX_BATCH_BYTES)
     assert (len(waiting), waits) == (1, [module.THROTTLED_READ_SECONDS])
 
 
-def test_while_little_is_held_all_that_has_arrived_is_read(world, monkeypatch):
-    waiting, waits = gathered(world, monkeypatch, held=MAX_BATCH_BYTES - 1)
-    assert (len(waiting), waits) == (world.consumer._sizer.size, [inf])
+def test_while_little_is_held_all_that_has_arrived_is_read(harness, monkeypatch):
+    waiting, waits = gathered(harness, monkeypatch, held=MAX_BATCH_BYTES - 1)
+    assert (len(waiting), waits) == (harness.consumer._sizer.size, [inf])
 
 
-def test_an_outage_is_told_once_a_reason_and_ends_with_the_first_success(world):
+def test_an_outage_is_told_once_a_reason_and_ends_with_the_first_success(harness):
     with capture_logs() as logs:
-        world.work(FakeBatches(GONE, TransactionConflict("locked"), GONE, APPLIED), 4)
+        harness.work(FakeBatches(GONE, TransactionConflict("locked"), GONE, APPLIED), 4)
     told = [log["event"] for log in logs if log["log_level"] != "debug"]
     assert told == ["the database is away", "the database still is away", "the database is back"]
 
 
-def test_during_an_outage_it_is_not_ready_and_says_why(world, monkeypatch):
+def test_during_an_outage_it_is_not_ready_and_says_why(harness, monkeypatch):
     seen = []
-    world.health.set_serving(True)
+    harness.health.set_serving(True)
     monkeypatch.setattr(
-        world.broker, "step", lambda timeout=0: seen.append(world.health.why_not_ready())
+        harness.broker, "step", lambda timeout=0: seen.append(harness.health.why_not_ready())
     )
-    world.work(FakeBatches(GONE))
+    harness.work(FakeBatches(GONE))
     assert seen[0] == "the database does not take our work: gone"
 
 
-def test_a_batch_that_must_become_smaller_ends_no_outage(world):
-    world.work(FakeBatches(GONE, BatchResult(), APPLIED), 2)
-    assert world.consumer._database_outage.seconds > 0
+def test_a_batch_that_must_become_smaller_ends_no_outage(harness):
+    harness.work(FakeBatches(GONE, BatchResult(), APPLIED), 2)
+    assert harness.consumer._database_outage.seconds > 0
 
 
-def test_a_success_of_the_backstop_ends_no_outage_of_the_commands(world):
-    world.work(FakeBatches(GONE, APPLIED))
-    world.work(FakeBatches(APPLIED))
-    assert world.consumer._database_outage.seconds > 0
+def test_a_success_of_the_backstop_ends_no_outage_of_the_commands(harness):
+    harness.work(FakeBatches(GONE, APPLIED))
+    harness.work(FakeBatches(APPLIED))
+    assert harness.consumer._database_outage.seconds > 0
 
 
-def test_after_a_long_outage_everything_is_given_back(world, monkeypatch):
+def test_after_a_long_outage_everything_is_given_back(harness, monkeypatch):
     monkeypatch.setattr(batch_runner, "GIVE_BACK_AFTER_SECONDS", -1)
     with pytest.raises(NotActive):
-        world.work(FakeBatches(GONE))
+        harness.work(FakeBatches(GONE))
 
 
-def test_a_connection_lost_in_an_outage_is_noticed_at_once(world):
-    world.broker.error = BrokerUnavailable("consumer timeout")
+def test_a_connection_lost_in_an_outage_is_noticed_at_once(harness):
+    harness.broker.error = BrokerUnavailable("consumer timeout")
     with pytest.raises(BrokerUnavailable):
-        world.work(FakeBatches(GONE))
-    assert world.consumer._database_outage.seconds > 0
+        harness.work(FakeBatches(GONE))
+    assert harness.consumer._database_outage.seconds > 0
 
 
-def test_nothing_is_taken_again_before_the_work_that_failed_would_pass(world, monkeypatch):
+def test_nothing_is_taken_again_before_the_work_that_failed_would_pass(harness, monkeypatch):
     order = []
 
     def subscribe(*arguments: object) -> None:
         order.append("subscribed")
         raise BrokerUnavailable("gone")
 
-    world.consumer._database_outage.record_failure(GONE)
+    harness.consumer._database_outage.record_failure(GONE)
     monkeypatch.setattr(
-        world.consumer._database_outage, "_become_active", lambda: order.append("dry run")
+        harness.consumer._database_outage, "_become_active", lambda: order.append("dry run")
     )
-    monkeypatch.setattr(world.consumer._takeover, "wait_for_queue", lambda *_, **__: None)
+    monkeypatch.setattr(harness.consumer._takeover, "wait_for_queue", lambda *_, **__: None)
     monkeypatch.setattr(module, "Intake", subscribe)
-    world.consumer._serve(world.broker)
+    harness.consumer._serve(harness.broker)
     assert order == ["dry run", "subscribed"]
-    assert world.consumer._database_outage.seconds == 0
+    assert harness.consumer._database_outage.seconds == 0
 
 
-def test_a_stop_during_an_outage_waits_no_longer_than_there_is_time_to_drain(world):
-    world.stop.set()
+def test_a_stop_during_an_outage_waits_no_longer_than_there_is_time_to_drain(harness):
+    harness.stop.set()
     with pytest.raises(StopRequested):
-        world.work(FakeBatches(GONE))
+        harness.work(FakeBatches(GONE))
 
 
-def told(world: World, monkeypatch: pytest.MonkeyPatch, *, held: bool) -> list[str]:
+def told(harness: ConsumerHarness, monkeypatch: pytest.MonkeyPatch, *, held: bool) -> list[str]:
     """Return what is said when the time to drain ends, with or without something unsettled."""
     batches = FakeBatches(*[APPLIED] * held)
 
     def never_enough_time(*arguments: object) -> None:
         raise StopRequested
 
-    monkeypatch.setattr(world.consumer, "_wait_for_work", never_enough_time)
-    monkeypatch.setattr(world.consumer, "_new_batch_loop", lambda *_: batches)
+    monkeypatch.setattr(harness.consumer, "_wait_for_work", never_enough_time)
+    monkeypatch.setattr(harness.consumer, "_new_batch_loop", lambda *_: batches)
     with capture_logs() as logs, pytest.raises(StopRequested):
-        world.consumer._consume_and_drain(world.broker, None)
+        harness.consumer._consume_and_drain(harness.broker, None)
     return [log["event"] for log in logs]
 
 
-def test_what_goes_back_at_the_end_is_told(world, monkeypatch):
-    assert told(world, monkeypatch, held=True)[-1] == "what was not settled goes back to the queue"
+def test_what_goes_back_at_the_end_is_told(harness, monkeypatch):
+    assert (
+        told(harness, monkeypatch, held=True)[-1] == "what was not settled goes back to the queue"
+    )
 
 
-def test_where_nothing_was_held_nothing_is_said_to_go_back(world, monkeypatch):
-    assert told(world, monkeypatch, held=False) == ["consuming"]
+def test_where_nothing_was_held_nothing_is_said_to_go_back(harness, monkeypatch):
+    assert told(harness, monkeypatch, held=False) == ["consuming"]
 
 
-def test_a_stop_before_anything_was_taken_is_told_as_that_alone(world, monkeypatch):
-    world.consumer._pause._poll_connection = None
-    world.stop.set()
-    monkeypatch.setattr(world.consumer._database_outage, "_require_usable", raise_gone)
+def test_a_stop_before_anything_was_taken_is_told_as_that_alone(harness, monkeypatch):
+    harness.consumer._pause._poll_connection = None
+    harness.stop.set()
+    monkeypatch.setattr(harness.consumer._database_outage, "_require_usable", raise_gone)
     with capture_logs() as logs:
-        world.consumer.run()
+        harness.consumer.run()
     assert [log["event"] for log in logs] == ["the database is away", "stopped"]
 
 
@@ -287,7 +291,7 @@ def raise_gone() -> None:
     raise GONE
 
 
-def test_a_drain_ends_when_the_queue_has_heard_of_what_was_acknowledged(world):
+def test_a_drain_ends_when_the_queue_has_heard_of_what_was_acknowledged(harness):
     said: list[str] = []
 
     class Intake:
@@ -308,5 +312,5 @@ def test_a_drain_ends_when_the_queue_has_heard_of_what_was_acknowledged(world):
             said.append("settle")
             return super().step()
 
-    world.consumer._drain(Intake(), Batches(APPLIED))
+    harness.consumer._drain(Intake(), Batches(APPLIED))
     assert said == ["stop what waits", "stop", "settle", "finish"]

@@ -16,7 +16,7 @@ from worker.runtime.health import Health
 from worker.runtime.metrics import Metrics
 
 
-class World:
+class CountingHarness:
     def __init__(self, database: Database, monkeypatch: pytest.MonkeyPatch) -> None:
         self.now = int(database.now().timestamp())
         metrics = Metrics("tests", codec().command_types())
@@ -41,79 +41,79 @@ class World:
 
 
 @pytest.fixture
-def world(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> World:
-    return World(sqlite, monkeypatch)
+def harness(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> CountingHarness:
+    return CountingHarness(sqlite, monkeypatch)
 
 
-def test_the_size_and_the_time_of_a_batch_are_counted(world):
-    world.settle("applied", times=7)
-    assert world.shown("batch_commands_sum") == 7
-    assert world.shown("batch_commands_bucket", le="5.0") == 0
-    assert world.shown("batch_commands_bucket", le="10.0") == 1
-    assert world.shown("batch_seconds_sum") == pytest.approx(0.02)
+def test_the_size_and_the_time_of_a_batch_are_counted(harness):
+    harness.settle("applied", times=7)
+    assert harness.shown("batch_commands_sum") == 7
+    assert harness.shown("batch_commands_bucket", le="5.0") == 0
+    assert harness.shown("batch_commands_bucket", le="10.0") == 1
+    assert harness.shown("batch_seconds_sum") == pytest.approx(0.02)
 
 
 @pytest.mark.parametrize("ending", ["applied", "rejected", "failed"])
-def test_the_age_of_a_command_that_has_ended_is_counted(world, ending):
-    world.settle(ending, age=60, times=3)
-    assert world.shown("command_age_seconds_count") == 3
-    assert world.shown("command_age_seconds_bucket", le="30.0") == 0
-    assert world.shown("command_age_seconds_bucket", le="120.0") == 3
+def test_the_age_of_a_command_that_has_ended_is_counted(harness, ending):
+    harness.settle(ending, age=60, times=3)
+    assert harness.shown("command_age_seconds_count") == 3
+    assert harness.shown("command_age_seconds_bucket", le="30.0") == 0
+    assert harness.shown("command_age_seconds_bucket", le="120.0") == 3
 
 
 @pytest.mark.parametrize("ending", ["retrying", "duplicate", "dead", "ignored"])
-def test_what_has_no_outcome_now_has_no_age(world, ending):
-    world.settle(ending, age=60)
-    assert world.shown("command_age_seconds_count") == 0
+def test_what_has_no_outcome_now_has_no_age(harness, ending):
+    harness.settle(ending, age=60)
+    assert harness.shown("command_age_seconds_count") == 0
 
 
-def test_a_sender_s_clock_that_is_a_little_ahead_makes_no_negative_age(world):
-    world.settle("applied", age=-60)
-    assert world.shown("command_age_seconds_bucket", le="1.0") == 1
-    assert world.shown("command_age_seconds_sum") == 0
+def test_a_sender_s_clock_that_is_a_little_ahead_makes_no_negative_age(harness):
+    harness.settle("applied", age=-60)
+    assert harness.shown("command_age_seconds_bucket", le="1.0") == 1
+    assert harness.shown("command_age_seconds_sum") == 0
 
 
 @pytest.mark.parametrize("age", [None, -7200, -1_700_000_000_000, 400 * 86_400])
-def test_a_time_that_cannot_be_meant_is_not_counted(world, age):
-    world.settle("applied", age)
-    assert world.shown("command_age_seconds_count") == 0
+def test_a_time_that_cannot_be_meant_is_not_counted(harness, age):
+    harness.settle("applied", age)
+    assert harness.shown("command_age_seconds_count") == 0
 
 
-def test_the_oldest_that_waits_is_as_old_as_its_publishing(world):
-    world.has(Delivery(1, False, message("t", {}, timestamp=world.now - 60), arrived=990.0))
-    assert 60 <= (world.shown("oldest_waiting_command_seconds") or 0) < 90
+def test_the_oldest_that_waits_is_as_old_as_its_publishing(harness):
+    harness.has(Delivery(1, False, message("t", {}, timestamp=harness.now - 60), arrived=990.0))
+    assert 60 <= (harness.shown("oldest_waiting_command_seconds") or 0) < 90
 
 
 @pytest.mark.parametrize("properties", [{}, {"timestamp": 1}])
-def test_where_a_sender_does_not_say_when_it_is_as_old_as_its_delivery(world, properties):
-    world.has(Delivery(1, False, message("t", {}, **properties), arrived=990.0))
-    assert world.shown("oldest_waiting_command_seconds") == 10
+def test_where_a_sender_does_not_say_when_it_is_as_old_as_its_delivery(harness, properties):
+    harness.has(Delivery(1, False, message("t", {}, **properties), arrived=990.0))
+    assert harness.shown("oldest_waiting_command_seconds") == 10
 
 
-def test_where_nothing_waits_nothing_is_old(world):
-    world.has()
-    assert world.shown("oldest_waiting_command_seconds") == 0
+def test_where_nothing_waits_nothing_is_old(harness):
+    harness.has()
+    assert harness.shown("oldest_waiting_command_seconds") == 0
 
 
-def test_without_a_queue_nothing_is_known_of_it(world):
-    assert world.shown("oldest_waiting_command_seconds") is None
+def test_without_a_queue_nothing_is_known_of_it(harness):
+    assert harness.shown("oldest_waiting_command_seconds") is None
 
 
 @pytest.mark.parametrize("working", [True, False])
-def test_a_consumer_is_attached_while_it_consumes(world, working):
-    world.health.set_serving(working)
-    assert world.shown("consumer_attached") == working
+def test_a_consumer_is_attached_while_it_consumes(harness, working):
+    harness.health.set_serving(working)
+    assert harness.shown("consumer_attached") == working
 
 
-def test_a_consumer_whose_loop_hangs_is_not_attached(world):
-    world.health.set_serving(True)
-    world.health.last_tick_at -= 31
-    assert world.shown("consumer_attached") == 0
+def test_a_consumer_whose_loop_hangs_is_not_attached(harness):
+    harness.health.set_serving(True)
+    harness.health.last_tick_at -= 31
+    assert harness.shown("consumer_attached") == 0
 
 
-def test_a_consumer_that_holds_messages_and_settles_none_says_so(world):
-    world.health.set_serving(True)
-    world.has(Delivery(1, False, message("thing.Create", {}), arrived=980.0))
-    assert world.health.states() == {"active": 0, "holding messages without settling any": 20}
-    world.health.activity.note_batch(0.02, 0.01)
-    assert world.health.states() == {"active": 0}
+def test_a_consumer_that_holds_messages_and_settles_none_says_so(harness):
+    harness.health.set_serving(True)
+    harness.has(Delivery(1, False, message("thing.Create", {}), arrived=980.0))
+    assert harness.health.states() == {"active": 0, "holding messages without settling any": 20}
+    harness.health.activity.note_batch(0.02, 0.01)
+    assert harness.health.states() == {"active": 0}

@@ -14,52 +14,52 @@ from tests.support.retrying import LONG_AGO, read_due
 
 
 @pytest.fixture
-def world(sqlite: Database) -> BatchHarness:
+def harness(sqlite: Database) -> BatchHarness:
     return BatchHarness(sqlite)
 
 
-def change(world: BatchHarness, **values: Any) -> None:
+def change(harness: BatchHarness, **values: Any) -> None:
     """Change the one row that waits."""
-    with world.database.engine.begin() as connection:
+    with harness.database.engine.begin() as connection:
         assert connection.execute(retries.update().values(values)).rowcount == 1
 
 
 @pytest.mark.parametrize("settle", ["apply", "fail"])
 @pytest.mark.parametrize("headers", [{}, {"retry-attempt": 2}], ids=str)
-def test_a_copy_brings_back_a_row_that_an_older_release_has_deleted(world, settle, headers):
-    received = waiting(world, reply_to="sender")
-    world.forget(retries)
+def test_a_copy_brings_back_a_row_that_an_older_release_has_deleted(harness, settle, headers):
+    received = waiting(harness, reply_to="sender")
+    harness.forget(retries)
     copies = [copy(received, reply_to="sender", headers=headers)] * 2
-    assert getattr(world.processor, settle)(copies) == {"duplicate": 2}
-    assert world.apply(world.next_attempt()) == {"applied": 1}
-    assert world.sent() == [(None, "thing.Updated"), ("sender", "thing.Updated")]
-    assert rows(world.database, retries) == []
+    assert getattr(harness.processor, settle)(copies) == {"duplicate": 2}
+    assert harness.apply(harness.next_attempt()) == {"applied": 1}
+    assert harness.sent() == [(None, "thing.Updated"), ("sender", "thing.Updated")]
+    assert rows(harness.database, retries) == []
 
 
-def test_a_row_that_is_brought_back_is_not_overtaken(world):
-    received = waiting(world)
-    world.forget(retries)
+def test_a_row_that_is_brought_back_is_not_overtaken(harness):
+    received = waiting(harness)
+    harness.forget(retries)
     later = read(UPDATE, update(received.command.thing_id, "later"))
-    assert world.apply(copy(received), later) == {"duplicate": 1, "retrying": 1}
-    assert world.apply(*read_due(world.database)) == {"applied": 2}
-    assert world.value(received.command.thing_id) == ("later", 3)
+    assert harness.apply(copy(received), later) == {"duplicate": 1, "retrying": 1}
+    assert harness.apply(*read_due(harness.database)) == {"applied": 2}
+    assert harness.value(received.command.thing_id) == ("later", 3)
 
 
-def test_a_row_of_an_attempt_that_is_not_awaited_is_deleted(world):
-    received = waiting(world)
+def test_a_row_of_an_attempt_that_is_not_awaited_is_deleted(harness):
+    received = waiting(harness)
     stray = received.message.to_stored_command(**{"retry-attempt": 1})
-    with UnitOfWork(world.database, "tests") as unit:
+    with UnitOfWork(harness.database, "tests") as unit:
         unit.retries.add(stray, LONG_AGO, received.command_id, 1)
         unit.commit()
-    assert world.apply(*read_due(world.database)) == {"duplicate": 1}
-    assert [row["attempt"] for row in rows(world.database, retries)] == [2]
+    assert harness.apply(*read_due(harness.database)) == {"duplicate": 1}
+    assert [row["attempt"] for row in rows(harness.database, retries)] == [2]
 
 
-def test_a_row_that_names_no_command_and_cannot_be_read_is_a_dead_letter(world):
-    waiting(world)
-    change(world, command_id=None, attempt=None, body=b"{")
-    assert world.apply(world.next_attempt()) == {"dead": 1}
-    assert (world.letter().kind, rows(world.database, retries)) == ("malformed", [])
+def test_a_row_that_names_no_command_and_cannot_be_read_is_a_dead_letter(harness):
+    waiting(harness)
+    change(harness, command_id=None, attempt=None, body=b"{")
+    assert harness.apply(harness.next_attempt()) == {"dead": 1}
+    assert (harness.letter().kind, rows(harness.database, retries)) == ("malformed", [])
 
 
 @pytest.mark.parametrize(
@@ -73,20 +73,20 @@ def test_a_row_that_names_no_command_and_cannot_be_read_is_a_dead_letter(world):
     ],
     ids=str,
 )
-def test_a_damaged_message_in_a_row_ends_the_command_that_the_row_names(world, damage):
-    received = waiting(world)
-    change(world, **damage)
-    assert world.apply(world.next_attempt()) == {"failed": 1}
-    assert world.letter().command_id == received.command_id
-    assert (world.status(received), rows(world.database, retries)) == ("failed", [])
-    assert world.apply(received) == {"duplicate": 1}
+def test_a_damaged_message_in_a_row_ends_the_command_that_the_row_names(harness, damage):
+    received = waiting(harness)
+    change(harness, **damage)
+    assert harness.apply(harness.next_attempt()) == {"failed": 1}
+    assert harness.letter().command_id == received.command_id
+    assert (harness.status(received), rows(harness.database, retries)) == ("failed", [])
+    assert harness.apply(received) == {"duplicate": 1}
 
 
-def test_a_row_with_a_damaged_type_fails_after_its_last_attempt(world):
-    received = waiting(world)
-    change(world, properties={"type": 7, "headers": {"n": 2**70}})
-    assert world.apply(world.next_attempt()) == {"retrying": 1}
-    assert world.apply(world.next_attempt()) == {"failed": 1}
-    assert world.letter().command_id == received.command_id
-    assert (world.status(received), rows(world.database, retries)) == ("failed", [])
-    assert world.apply(received) == {"duplicate": 1}
+def test_a_row_with_a_damaged_type_fails_after_its_last_attempt(harness):
+    received = waiting(harness)
+    change(harness, properties={"type": 7, "headers": {"n": 2**70}})
+    assert harness.apply(harness.next_attempt()) == {"retrying": 1}
+    assert harness.apply(harness.next_attempt()) == {"failed": 1}
+    assert harness.letter().command_id == received.command_id
+    assert (harness.status(received), rows(harness.database, retries)) == ("failed", [])
+    assert harness.apply(received) == {"duplicate": 1}

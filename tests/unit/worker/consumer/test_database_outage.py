@@ -35,7 +35,7 @@ def commands(count: int) -> list[DecodedMessage]:
     return [reader.decode(message(CREATE, create(uuid4()))) for _ in range(count)]
 
 
-class World:
+class OutageHarness:
     def __init__(self, database: Database) -> None:
         self.health = Health(database, 30)
         self.pauses: list[str | None] = []
@@ -61,8 +61,8 @@ class World:
 
 
 @pytest.fixture
-def world(sqlite: Database) -> World:
-    return World(sqlite)
+def harness(sqlite: Database) -> OutageHarness:
+    return OutageHarness(sqlite)
 
 
 def failing(times: int, error: Exception) -> Callable[[Database], None]:
@@ -77,11 +77,11 @@ def failing(times: int, error: Exception) -> Callable[[Database], None]:
 
 @pytest.mark.parametrize("question", ["require_schema", "check_database_writable"])
 @pytest.mark.parametrize("error", [GONE, TransactionConflict("locked"), StatementRefused("no")])
-def test_work_does_not_begin_while_it_takes_no_writes(world, monkeypatch, question, error):
+def test_work_does_not_begin_while_it_takes_no_writes(harness, monkeypatch, question, error):
     monkeypatch.setattr(module, question, failing(3, error))
-    world.outage.wait_until_usable()
-    assert world.pauses == [f"the database does not take our work: {error}"] * 3
-    assert world.outage.seconds == 0
+    harness.outage.wait_until_usable()
+    assert harness.pauses == [f"the database does not take our work: {error}"] * 3
+    assert harness.outage.seconds == 0
 
 
 @pytest.mark.parametrize(
@@ -94,81 +94,81 @@ def test_work_does_not_begin_while_it_takes_no_writes(world, monkeypatch, questi
         SchemaOutdated("0001"),
     ],
 )
-def test_it_is_away_while_it_takes_no_writes(world, monkeypatch, error):
+def test_it_is_away_while_it_takes_no_writes(harness, monkeypatch, error):
     monkeypatch.setattr(module, "check_database_writable", failing(3, error))
-    world.outage.wait_until_active()
-    assert len(world.pauses) == 3
-    assert world.outage.seconds == 0
+    harness.outage.wait_until_active()
+    assert len(harness.pauses) == 3
+    assert harness.outage.seconds == 0
 
 
-def test_a_schema_that_is_behind_is_not_waited_for(world, monkeypatch):
+def test_a_schema_that_is_behind_is_not_waited_for(harness, monkeypatch):
     monkeypatch.setattr(module, "require_schema", failing(1, SchemaOutdated("behind")))
     with pytest.raises(SchemaOutdated):
-        world.outage.wait_until_usable()
+        harness.outage.wait_until_usable()
 
 
-def test_in_an_outage_the_question_of_the_start_is_not_asked(world, monkeypatch):
+def test_in_an_outage_the_question_of_the_start_is_not_asked(harness, monkeypatch):
     monkeypatch.setattr(module, "require_schema", failing(1, SchemaOutdated("disk I/O error")))
-    world.outage.note_failure(GONE, "worker")
-    world.outage.wait_until_active()
-    assert world.outage.seconds == 0
+    harness.outage.note_failure(GONE, "worker")
+    harness.outage.wait_until_active()
+    assert harness.outage.seconds == 0
 
 
-def test_it_is_away_while_what_failed_would_fail_again(world):
-    world.fail_dry_runs_with(GONE, TransactionConflict("locked"), DatabaseTimeout("no answer"))
-    world.outage.note_failure(GONE, "worker", commands(1))
-    world.outage.wait_until_active()
-    assert world.dry_run_sizes == [1, 1, 1, 1]
+def test_it_is_away_while_what_failed_would_fail_again(harness):
+    harness.fail_dry_runs_with(GONE, TransactionConflict("locked"), DatabaseTimeout("no answer"))
+    harness.outage.note_failure(GONE, "worker", commands(1))
+    harness.outage.wait_until_active()
+    assert harness.dry_run_sizes == [1, 1, 1, 1]
 
 
-def test_a_dry_run_is_rolled_back(world, sqlite):
-    world.outage.note_failure(GONE, "worker", commands(3))
-    world.outage.wait_until_active()
+def test_a_dry_run_is_rolled_back(harness, sqlite):
+    harness.outage.note_failure(GONE, "worker", commands(3))
+    harness.outage.wait_until_active()
     assert rows(sqlite, inbox) == []
 
 
-def test_the_failed_batches_take_turns_in_dry_runs(world):
-    world.fail_dry_runs_with(*[TransactionConflict("locked")] * 3)
+def test_the_failed_batches_take_turns_in_dry_runs(harness):
+    harness.fail_dry_runs_with(*[TransactionConflict("locked")] * 3)
     for count in (1, 2):
-        world.outage.note_failure(GONE, "worker", commands(count))
-    world.outage.wait_until_active()
-    assert world.dry_run_sizes == [1, 2, 1, 2]
+        harness.outage.note_failure(GONE, "worker", commands(count))
+    harness.outage.wait_until_active()
+    assert harness.dry_run_sizes == [1, 2, 1, 2]
 
 
 @pytest.mark.parametrize(
     "error", [StatementRefused("value"), StatementTimeout("statement timeout")]
 )
-def test_an_answer_to_one_command_ends_the_outage(world, error):
-    world.fail_dry_runs_with(error)
-    world.outage.note_failure(GONE, "worker", commands(1))
-    world.outage.wait_until_active()
-    assert world.dry_run_sizes == [1]
+def test_an_answer_to_one_command_ends_the_outage(harness, error):
+    harness.fail_dry_runs_with(error)
+    harness.outage.note_failure(GONE, "worker", commands(1))
+    harness.outage.wait_until_active()
+    assert harness.dry_run_sizes == [1]
 
 
-def test_who_is_asked_meanwhile_hears_why(world, monkeypatch):
+def test_who_is_asked_meanwhile_hears_why(harness, monkeypatch):
     monkeypatch.setattr(module, "check_database_writable", failing(1, GONE))
-    world.outage.wait_until_active()
-    assert world.pauses == ["the database does not take our work: gone"]
-    assert world.health.not_ready_reason is None
+    harness.outage.wait_until_active()
+    assert harness.pauses == ["the database does not take our work: gone"]
+    assert harness.health.not_ready_reason is None
 
 
-def test_an_outage_is_told_once_and_so_is_its_end(world):
+def test_an_outage_is_told_once_and_so_is_its_end(harness):
     someone = "worker", commands(1)
-    world.fail_dry_runs_with(GONE, GONE)
+    harness.fail_dry_runs_with(GONE, GONE)
     with capture_logs() as logs:
-        world.outage.note_failure(GONE, *someone)
-        world.outage.note_failure(DatabaseUnavailable(str(GONE)), *someone)
-        world.outage.wait_until_active()
+        harness.outage.note_failure(GONE, *someone)
+        harness.outage.note_failure(DatabaseUnavailable(str(GONE)), *someone)
+        harness.outage.wait_until_active()
     told = [log["event"] for log in logs if log["log_level"] != "debug"]
     assert told == ["the database is away", "the database is back"]
 
 
-def test_it_is_back_when_everybody_who_failed_could_work(world):
+def test_it_is_back_when_everybody_who_failed_could_work(harness):
     one, other = "one", "other"
-    world.outage.note_failure(GONE, one)
-    world.outage.note_failure(GONE, other)
-    world.outage.note_success(one)
-    assert world.outage.seconds > 0
-    world.outage.note_success(other)
-    assert world.outage.seconds == 0
-    assert world.health.not_ready_reason is None
+    harness.outage.note_failure(GONE, one)
+    harness.outage.note_failure(GONE, other)
+    harness.outage.note_success(one)
+    assert harness.outage.seconds > 0
+    harness.outage.note_success(other)
+    assert harness.outage.seconds == 0
+    assert harness.health.not_ready_reason is None

@@ -37,7 +37,7 @@ class FakeBroker:
         self.closed = True
 
 
-class World:
+class DeadLetterQueueHarness:
     """A broker that is there, or loses us with the words given; and a clock."""
 
     def __init__(self, database: Database, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -77,88 +77,88 @@ class World:
 
 
 @pytest.fixture
-def world(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> World:
-    return World(sqlite, monkeypatch)
+def harness(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> DeadLetterQueueHarness:
+    return DeadLetterQueueHarness(sqlite, monkeypatch)
 
 
-def test_what_comes_becomes_a_dead_letter(world, sqlite):
-    world.live(2)
-    world.intake.waiting.append(Delivery(7, False, message(CREATE, create())))
-    world.live(2)
-    assert world.intake.settled == [7]
+def test_what_comes_becomes_a_dead_letter(harness, sqlite):
+    harness.live(2)
+    harness.intake.waiting.append(Delivery(7, False, message(CREATE, create())))
+    harness.live(2)
+    assert harness.intake.settled == [7]
     assert [letter["kind"] for letter in rows(sqlite, dead_letters)] == ["crash"]
 
 
-def test_a_loss_is_told_once_with_the_queue_and_the_brokers_words(world):
-    world.words = "INTERNAL_ERROR"
+def test_a_loss_is_told_once_with_the_queue_and_the_brokers_words(harness):
+    harness.words = "INTERNAL_ERROR"
     with capture_logs() as logs:
-        world.live(300)
-    assert len(world.opened) > 3, "it was lost several times"
+        harness.live(300)
+    assert len(harness.opened) > 3, "it was lost several times"
     (log,) = logs
     assert (log["log_level"], log["error"]) == ("error", "INTERNAL_ERROR")
     assert log["queue"] == "tests.commands.dead"
 
 
-def test_it_is_opened_again_with_growing_pauses_up_to_a_minute(world):
-    world.words = "INTERNAL_ERROR"
-    world.live(1000)
+def test_it_is_opened_again_with_growing_pauses_up_to_a_minute(harness):
+    harness.words = "INTERNAL_ERROR"
+    harness.live(1000)
     pauses = [
-        later - earlier for earlier, later in zip(world.opened, world.opened[1:], strict=False)
+        later - earlier for earlier, later in zip(harness.opened, harness.opened[1:], strict=False)
     ]
     assert pauses[:4] == sorted(pauses[:4])
     assert pauses[0] < 6
     assert MAX_RECONNECT_SECONDS <= pauses[-1] <= MAX_RECONNECT_SECONDS + 4
 
 
-def test_a_broker_that_cannot_be_reached_is_a_loss_too(world, monkeypatch):
+def test_a_broker_that_cannot_be_reached_is_a_loss_too(harness, monkeypatch):
     def refuse(main: FakeBroker) -> FakeBroker:
         raise BrokerUnavailable("refused")
 
-    world.queue._connect = refuse
-    world.live(10)
-    assert not world.queue.unsettled
+    harness.queue._connect = refuse
+    harness.live(10)
+    assert not harness.queue.unsettled
 
 
-def test_a_new_loss_after_a_long_life_is_told_again(world):
+def test_a_new_loss_after_a_long_life_is_told_again(harness):
     with capture_logs() as logs:
         for _ in range(2):
-            world.live(2 * MAX_RECONNECT_SECONDS)
-            world.brokers[-1].lost = BrokerUnavailable("reset")
-            world.live(1)
+            harness.live(2 * MAX_RECONNECT_SECONDS)
+            harness.brokers[-1].lost = BrokerUnavailable("reset")
+            harness.live(1)
     assert len(logs) == 2
 
 
-def test_a_broker_that_takes_the_connection_and_says_nothing_is_not_waited_for(world):
-    world.live(1)
-    world.brokers[-1].is_open = False
-    world.live(20)
-    assert world.intakes == []
-    assert len(world.brokers) == 1
+def test_a_broker_that_takes_the_connection_and_says_nothing_is_not_waited_for(harness):
+    harness.live(1)
+    harness.brokers[-1].is_open = False
+    harness.live(20)
+    assert harness.intakes == []
+    assert len(harness.brokers) == 1
 
 
-def test_what_is_lost_is_closed(world):
-    world.words = "INTERNAL_ERROR"
-    world.live(50)
-    assert all(broker.closed for broker in world.brokers[:-1])
+def test_what_is_lost_is_closed(harness):
+    harness.words = "INTERNAL_ERROR"
+    harness.live(50)
+    assert all(broker.closed for broker in harness.brokers[:-1])
 
 
-def test_after_a_stop_it_is_not_opened_again(world):
-    world.live(2)
-    world.queue.stop()
-    world.brokers[-1].error = BrokerUnavailable("reset")
-    world.live(300)
-    assert len(world.opened) == 1
+def test_after_a_stop_it_is_not_opened_again(harness):
+    harness.live(2)
+    harness.queue.stop()
+    harness.brokers[-1].error = BrokerUnavailable("reset")
+    harness.live(300)
+    assert len(harness.opened) == 1
 
 
-def test_what_takes_too_long_to_give_up_gets_no_attempt(world, sqlite):
-    world.live(2)
-    world.intake.waiting.append(Delivery(7, False, message(CREATE, create())))
+def test_what_takes_too_long_to_give_up_gets_no_attempt(harness, sqlite):
+    harness.live(2)
+    harness.intake.waiting.append(Delivery(7, False, message(CREATE, create())))
     too_slow = patch.object(
         BatchProcessor, "fail", side_effect=StatementTimeout("statement timeout")
     )
     with too_slow:
-        world.live(1)
-    world.live(1)
+        harness.live(1)
+    harness.live(1)
     assert [letter["kind"] for letter in rows(sqlite, dead_letters)] == ["crash"]
 
 
@@ -171,7 +171,7 @@ def expired(tag: int) -> Delivery:
 def test_an_expired_command_whose_dead_letter_is_refused_is_never_applied(
     postgresql, monkeypatch, sqlstate
 ):
-    world = World(postgresql, monkeypatch)
+    harness = DeadLetterQueueHarness(postgresql, monkeypatch)
     commands = LoopParts(component(postgresql))
     refusal = f"BEGIN RAISE EXCEPTION 'no' USING ERRCODE = '{sqlstate}'; END"
     with postgresql.engine.begin() as connection:
@@ -179,66 +179,66 @@ def test_an_expired_command_whose_dead_letter_is_refused_is_never_applied(
             f"CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS $$ {refusal} $$;"
             "CREATE TRIGGER refuse BEFORE INSERT ON dead_letters EXECUTE FUNCTION refuse()"
         )
-    world.live(2)
-    world.intake.waiting.append(expired(7))
+    harness.live(2)
+    harness.intake.waiting.append(expired(7))
     with capture_logs() as logs:
         for tag in range(1, 6):
-            world.live(2)
+            harness.live(2)
             commands.intake.waiting.append(Delivery(tag, False, message(CREATE, create())))
             assert commands.loop.step() + commands.loop.step() == {"applied": 1}
     assert rows(postgresql, retries) == [], "it would be applied from there"
-    assert (len(rows(postgresql, things)), world.intake.settled) == (5, [])
+    assert (len(rows(postgresql, things)), harness.intake.settled) == (5, [])
     logged = [log["event"] for log in logs if log["log_level"] != "debug"]
     assert logged == ["cannot store a dead letter"]
 
     with postgresql.engine.begin() as connection:
         connection.exec_driver_sql("DROP FUNCTION refuse CASCADE")
-    world.live(10)
+    harness.live(10)
     assert [letter["kind"] for letter in rows(postgresql, dead_letters)] == ["expired"]
-    assert (len(rows(postgresql, things)), world.intake.settled) == (5, [7])
+    assert (len(rows(postgresql, things)), harness.intake.settled) == (5, [7])
 
 
 def test_a_dead_letter_waits_only_briefly_for_a_lock(postgresql, monkeypatch):
     """Commands are applied in the same thread."""
-    world = World(postgresql, monkeypatch)
-    world.live(2)
-    world.intake.waiting.append(expired(7))
+    harness = DeadLetterQueueHarness(postgresql, monkeypatch)
+    harness.live(2)
+    harness.intake.waiting.append(expired(7))
     statements: list[str] = []
     event.listen(postgresql.engine, "before_cursor_execute", lambda *a: statements.append(a[2]))
     with postgresql.engine.begin() as connection:
         connection.exec_driver_sql("LOCK TABLE dead_letters")
-        world.live(1)
+        harness.live(1)
     assert "SET LOCAL lock_timeout = 100" in statements
-    assert world.intake.settled == []
-    world.live(1)
-    assert world.intake.settled == [7]
+    assert harness.intake.settled == []
+    harness.live(1)
+    assert harness.intake.settled == [7]
 
 
-def test_each_period_of_refusals_is_logged(world):
-    world.live(2)
+def test_each_period_of_refusals_is_logged(harness):
+    harness.live(2)
     with capture_logs() as logs:
         for tag in (1, 2):
-            world.intake.waiting.append(expired(tag))
+            harness.intake.waiting.append(expired(tag))
             with patch.object(BatchProcessor, "fail", side_effect=StatementRefused("no")):
-                world.live(3)
-            world.live(3)
+                harness.live(3)
+            harness.live(3)
     assert [log["event"] for log in logs].count("cannot store a dead letter") == 2
 
 
-def test_a_message_of_a_connection_that_was_lost_during_decoding_is_dropped(world, monkeypatch):
+def test_a_message_of_a_connection_that_was_lost_during_decoding_is_dropped(harness, monkeypatch):
     """The broker delivers it again, and its tag would mean another message on the next channel."""
     take = Deliveries.take
 
     def take_and_lose(deliveries: Deliveries, limit: int) -> list[DecodedMessage]:
         batch = take(deliveries, limit)
-        world.brokers[-1].lost = BrokerUnavailable("reset")
-        world.queue.serve(FakeBroker())  # as the heartbeat does
+        harness.brokers[-1].lost = BrokerUnavailable("reset")
+        harness.queue.serve(FakeBroker())  # as the heartbeat does
         return batch
 
-    world.live(2)
-    world.intake.waiting.append(expired(7))
+    harness.live(2)
+    harness.intake.waiting.append(expired(7))
     monkeypatch.setattr(Deliveries, "take", take_and_lose)
     with patch.object(BatchProcessor, "fail", side_effect=StatementRefused("no")):
-        world.live(1)
-    world.live(10)
-    assert [intake.settled for intake in world.intakes] == [[], []]
+        harness.live(1)
+    harness.live(10)
+    assert [intake.settled for intake in harness.intakes] == [[], []]

@@ -18,17 +18,17 @@ from tests.support.messages import CREATE, UPDATE, create, read, update
 
 
 @pytest.fixture
-def world(sqlite: Database) -> BatchHarness:
+def harness(sqlite: Database) -> BatchHarness:
     return BatchHarness(sqlite)
 
 
-def test_a_failed_attempt_is_a_warning(world):
-    received = read(UPDATE, update(world.thing(), "bug"))
-    world.sabotage(failing("bug"))
+def test_a_failed_attempt_is_a_warning(harness):
+    received = read(UPDATE, update(harness.thing(), "bug"))
+    harness.sabotage(failing("bug"))
     with capture_logs() as logs:
-        world.apply(received)
+        harness.apply(received)
     (warning,) = [line for line in logs if line["log_level"] == "warning"]
-    (row,) = rows(world.database, retries)
+    (row,) = rows(harness.database, retries)
     assert warning == {
         "event": "attempt failed",
         "log_level": "warning",
@@ -42,75 +42,75 @@ def test_a_failed_attempt_is_a_warning(world):
     }
 
 
-def test_the_traceback_of_a_failed_attempt_is_said_at_debug(world):
-    world.sabotage(failing("bug"))
+def test_the_traceback_of_a_failed_attempt_is_said_at_debug(harness):
+    harness.sabotage(failing("bug"))
     with capture_logs() as logs:
-        world.apply(received := read(UPDATE, update(world.thing(), "bug")))
+        harness.apply(received := read(UPDATE, update(harness.thing(), "bug")))
     (line,) = [line for line in logs if line["event"] == "traceback"]
     assert (line["log_level"], line["command_id"]) == ("debug", received.command_id)
     assert "in sabotage" in line["traceback"]
     assert line["traceback"].endswith("\nBug")  # without its words, which may be a sender's
 
 
-def test_who_writes_the_handler_is_told_at_once_what_is_wrong_and_where(world, monkeypatch):
+def test_who_writes_the_handler_is_told_at_once_what_is_wrong_and_where(harness, monkeypatch):
     def sabotage(command: Command) -> None:
         raise Bug("what a sender wrote")
 
     monkeypatch.setattr("worker.consumer.log_lines.IS_STARTED_BY_DEV", True)
-    world.sabotage(sabotage)
+    harness.sabotage(sabotage)
     with capture_logs() as logs:
-        world.apply(read(UPDATE, update(world.thing(), "bug")))
+        harness.apply(read(UPDATE, update(harness.thing(), "bug")))
     told, failed = [line for line in logs if line["log_level"] == "warning"]
     assert "in sabotage" in told["traceback"]
     assert told["traceback"].endswith("Bug: what a sender wrote\n")
     assert failed["event"] == "attempt failed"
 
 
-def test_the_last_attempt_is_a_warning_that_says_so(world):
-    world.sabotage(failing("bug"), max_attempts=1)
+def test_the_last_attempt_is_a_warning_that_says_so(harness):
+    harness.sabotage(failing("bug"), max_attempts=1)
     with capture_logs() as logs:
-        world.apply(read(UPDATE, update(world.thing(), "bug")))
+        harness.apply(read(UPDATE, update(harness.thing(), "bug")))
     (warning,) = [line for line in logs if line["log_level"] == "warning"]
     assert warning["event"] == "attempt failed, command given up"
     assert (warning["attempt"], warning["error"], "next_at" in warning) == (1, "Bug", False)
 
 
-def test_the_retry_has_the_error_in_one_harmless_line(world):
+def test_the_retry_has_the_error_in_one_harmless_line(harness):
     def sabotage(command: Command) -> None:
         raise Bug("first line\nsecond\x1b[2J line")
 
-    world.sabotage(sabotage)
-    world.apply(read(CREATE, create()))
-    (row,) = rows(world.database, retries)
+    harness.sabotage(sabotage)
+    harness.apply(read(CREATE, create()))
+    (row,) = rows(harness.database, retries)
     assert row["error"] == r"Bug: first line\x0asecond\x1b[2J line"
 
 
-def test_the_error_of_a_retry_is_kept_up_to_a_kilobyte(world):
+def test_the_error_of_a_retry_is_kept_up_to_a_kilobyte(harness):
     def sabotage(command: Command) -> None:
         raise Bug("\n" * 10_000)
 
-    world.sabotage(sabotage)
-    world.apply(read(CREATE, create()))
-    (row,) = rows(world.database, retries)
+    harness.sabotage(sabotage)
+    harness.apply(read(CREATE, create()))
+    (row,) = rows(harness.database, retries)
     assert len(row["error"]) == 1024
 
 
-def test_a_crash_is_a_warning(world):
+def test_a_crash_is_a_warning(harness):
     with capture_logs() as logs:
-        world.processor.fail([received := read(CREATE, create())])
+        harness.processor.fail([received := read(CREATE, create())])
     (warning,) = [line for line in logs if line["log_level"] == "warning"]
     assert (warning["event"], warning["command_id"]) == ("command given up", received.command_id)
 
 
-def test_what_is_not_committed_is_not_said(world):
-    received = read(UPDATE, update(world.thing(), "bug"))
-    world.sabotage(failing("bug"))
+def test_what_is_not_committed_is_not_said(harness):
+    received = read(UPDATE, update(harness.thing(), "bug"))
+    harness.sabotage(failing("bug"))
     with (
         capture_logs() as logs,
         patch.object(UnitOfWork, "write", unwritable),
         pytest.raises(DatabaseUnavailable),
     ):
-        world.apply(received)
+        harness.apply(received)
     assert [line for line in logs if line["log_level"] == "warning"] == []
     assert [line for line in logs if line["event"] == "traceback"] == []
 
@@ -125,21 +125,23 @@ KEPT = SECRETS.replace("hunter2", "***")
 @pytest.mark.parametrize(
     "raised", [Bug(SECRETS), KeyError(SECRETS), OSError(2, SECRETS, "/etc/passwd")], ids=repr
 )
-def test_the_world_is_told_nothing_of_the_inside_of_a_bug(world, raised, reply_to):
+def test_an_outcome_reveals_no_details_of_a_bug(harness, raised, reply_to):
     def sabotage(command: Command) -> None:
         raise raised
 
-    world.sabotage(sabotage, max_attempts=1)
-    world.apply(read(CREATE, create(), reply_to=reply_to))
-    assert KEPT in world.letter().reason
-    assert KEPT in world.letter().traceback
-    for row in rows(world.database, outbox):
+    harness.sabotage(sabotage, max_attempts=1)
+    harness.apply(read(CREATE, create(), reply_to=reply_to))
+    assert KEPT in harness.letter().reason
+    assert KEPT in harness.letter().traceback
+    for row in rows(harness.database, outbox):
         assert json.loads(row["body"])["reason"] == "It could not be applied; attempts: 1."
         assert not any(word in str(row) for word in ("hunter2", "SELECT", "passwd", "Bug", "Error"))
 
 
-def test_the_world_is_told_nothing_of_the_words_of_the_database(world):
-    world.sabotage(failing(), max_attempts=1)
-    world.processor.fail_attempt([read(CREATE, create())], StatementRefused(SECRETS))
-    assert world.letter().reason == f"StatementRefused: {KEPT}"
-    assert [body["reason"] for body in world.bodies()] == ["It could not be applied; attempts: 1."]
+def test_an_outcome_reveals_no_database_error_text(harness):
+    harness.sabotage(failing(), max_attempts=1)
+    harness.processor.fail_attempt([read(CREATE, create())], StatementRefused(SECRETS))
+    assert harness.letter().reason == f"StatementRefused: {KEPT}"
+    assert [body["reason"] for body in harness.bodies()] == [
+        "It could not be applied; attempts: 1."
+    ]

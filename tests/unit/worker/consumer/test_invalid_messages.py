@@ -20,7 +20,7 @@ from worker.consumer.decoding import DecodedMessage, Decoder
 
 
 @pytest.fixture
-def world(sqlite: Database) -> BatchHarness:
+def harness(sqlite: Database) -> BatchHarness:
     return BatchHarness(sqlite)
 
 
@@ -35,85 +35,87 @@ def world(sqlite: Database) -> BatchHarness:
         (CREATE, b" " * 10_001 + b"{}", "too-large"),
     ],
 )
-def test_what_cannot_be_identified_becomes_a_dead_letter_and_nothing_else(world, type, body, kind):
-    assert world.apply(read(type, body)) == {"dead": 1}
-    assert world.letter().kind == kind
-    assert (world.sent(), rows(world.database, inbox)) == ([], [])
+def test_what_cannot_be_identified_becomes_a_dead_letter_and_nothing_else(
+    harness, type, body, kind
+):
+    assert harness.apply(read(type, body)) == {"dead": 1}
+    assert harness.letter().kind == kind
+    assert (harness.sent(), rows(harness.database, inbox)) == ([], [])
 
 
-def test_what_can_be_identified_is_announced_as_failed(world):
+def test_what_can_be_identified_is_announced_as_failed(harness):
     received = read(UPDATE, update(uuid4(), 7))
-    assert world.apply(received) == {"failed": 1}
-    (body,) = world.bodies()
+    assert harness.apply(received) == {"failed": 1}
+    (body,) = harness.bodies()
     assert (body["code"], body["reason"]) == ("invalid", "value: Not a valid string.")
     assert body["command_id"] == str(received.command_id)
 
 
-def test_a_failure_is_sent_to_who_asked(world):
-    world.apply(read(UPDATE, update(uuid4(), 7), reply_to="sender"))
-    assert world.sent() == [(None, "CommandFailed"), ("sender", "CommandFailed")]
+def test_a_failure_is_sent_to_who_asked(harness):
+    harness.apply(read(UPDATE, update(uuid4(), 7), reply_to="sender"))
+    assert harness.sent() == [(None, "CommandFailed"), ("sender", "CommandFailed")]
 
 
-def test_a_failed_command_is_in_the_inbox(world):
+def test_a_failed_command_is_in_the_inbox(harness):
     received = read(UPDATE, update(uuid4(), 7))
-    world.apply(received)
-    assert world.status(received) == "failed"
+    harness.apply(received)
+    assert harness.status(received) == "failed"
 
 
-def test_a_dead_letter_keeps_what_came(world):
+def test_a_dead_letter_keeps_what_came(harness):
     content = update(uuid4(), 7)
-    world.apply(read(UPDATE, content, reply_to="r", headers={"tenant": 7, "x-death": 1}))
-    letter = world.letter()
+    harness.apply(read(UPDATE, content, reply_to="r", headers={"tenant": 7, "x-death": 1}))
+    letter = harness.letter()
     assert json.loads(letter.body) == content
     assert letter.properties == {"type": UPDATE, "reply_to": "r", "headers": {"tenant": 7}}
     assert (letter.type, str(letter.command_id)) == (UPDATE, content["command_id"])
 
 
-def test_a_dead_letter_names_the_wrong_fields(world):
-    world.apply(read(UPDATE, update(uuid4(), 7)))
-    assert world.letter().errors == {"value": ["Not a valid string."]}
+def test_a_dead_letter_names_the_wrong_fields(harness):
+    harness.apply(read(UPDATE, update(uuid4(), 7)))
+    assert harness.letter().errors == {"value": ["Not a valid string."]}
 
 
 @pytest.mark.parametrize("body", [b"{", b"[]", b'{"command_id": "order-4711"}'])
-def test_who_asks_is_told_of_a_message_without_command_id(world, body):
-    world.apply(read(CREATE, body, reply_to="sender", correlation_id="c"))
-    (reply,) = rows(world.database, outbox)
+def test_who_asks_is_told_of_a_message_without_command_id(harness, body):
+    harness.apply(read(CREATE, body, reply_to="sender", correlation_id="c"))
+    (reply,) = rows(harness.database, outbox)
     content = json.loads(reply["body"])
     assert (reply["reply_to"], reply["type"]) == ("sender", "CommandFailed")
-    assert (content["command_id"], content["reason"]) == (None, world.letter().reason)
+    assert (content["command_id"], content["reason"]) == (None, harness.letter().reason)
     assert (reply["correlation_id"], reply["headers"]) == ("c", {"schema-version": 1})
 
 
-def test_such_an_answer_is_correlated_by_the_message_id_where_there_is_nothing_else(world):
-    world.apply(read(CREATE, b"{", reply_to="sender", message_id="their own"))
-    assert rows(world.database, outbox)[0]["correlation_id"] == "their own"
+def test_such_an_answer_is_correlated_by_the_message_id_where_there_is_nothing_else(harness):
+    harness.apply(read(CREATE, b"{", reply_to="sender", message_id="their own"))
+    assert rows(harness.database, outbox)[0]["correlation_id"] == "their own"
 
 
-def test_who_asks_is_told_of_another_command_of_the_same_id(world):
-    content = update(world.thing(), "blue")
-    world.apply(read(UPDATE, content))
-    world.forget(outbox)
-    world.apply(read(UPDATE, {**content, "value": "green"}, reply_to="sender"))
-    (reply,) = world.bodies()
+def test_who_asks_is_told_of_another_command_of_the_same_id(harness):
+    content = update(harness.thing(), "blue")
+    harness.apply(read(UPDATE, content))
+    harness.forget(outbox)
+    harness.apply(read(UPDATE, {**content, "value": "green"}, reply_to="sender"))
+    (reply,) = harness.bodies()
     assert (reply["code"], reply["command_id"]) == ("command-id-reused", content["command_id"])
 
 
 @pytest.mark.parametrize("queue", ["tests.commands", "tests.commands.dead"])
-def test_nobody_has_answers_sent_to_our_own_queues(world, queue):
+def test_nobody_has_answers_sent_to_our_own_queues(harness, queue):
     content = create()
-    world.apply(read(CREATE, content, reply_to=queue))
-    world.apply(read(CREATE, content, reply_to=queue))
-    world.apply(read(UPDATE, {**content, "value": "x"}, reply_to=queue))
-    world.apply(read(CREATE, b"{", reply_to=queue))
-    assert world.sent() == [(None, "thing.Created")]
+    harness.apply(read(CREATE, content, reply_to=queue))
+    harness.apply(read(CREATE, content, reply_to=queue))
+    harness.apply(read(UPDATE, {**content, "value": "x"}, reply_to=queue))
+    harness.apply(read(CREATE, b"{", reply_to=queue))
+    assert harness.sent() == [(None, "thing.Created")]
 
 
-def outcome_of(world: BatchHarness, *received: DecodedMessage) -> DecodedMessage:
+def outcome_of(harness: BatchHarness, *received: DecodedMessage) -> DecodedMessage:
     """Return the last outcome as it comes to a queue that somebody named as `reply_to`."""
-    world.apply(*received)
-    row = rows(world.database, outbox)[-1]
+    harness.apply(*received)
+    row = rows(harness.database, outbox)[-1]
     outgoing = OutgoingMessage(**{name: row[name] for name in OutgoingMessage._fields})
-    world.forget(outbox)
+    harness.forget(outbox)
     encoded = b"".join(properties_of_message(outgoing, "other").encode())
     arrived = wire.message_from_pika(BasicProperties().decode(encoded), outgoing.body.encode())
     return Decoder(codec(), MAX_BYTES).decode(arrived)
@@ -125,36 +127,36 @@ def outcome_of(world: BatchHarness, *received: DecodedMessage) -> DecodedMessage
     ids=["applied", "rejected", "failed", "unidentified"],
 )
 @pytest.mark.parametrize("settle", ["apply", "fail"])
-def test_an_outcome_that_comes_to_a_command_queue_ends_quietly(world, type, body, settle):
-    outcome = outcome_of(world, read(type, body, reply_to="another.commands"))
-    world.forget(dead_letters)
-    before = rows(world.database, inbox)
-    assert getattr(world.processor, settle)([outcome]) == {"ignored": 1}
-    assert (world.sent(), rows(world.database, dead_letters)) == ([], [])
-    assert rows(world.database, inbox) == before
+def test_an_outcome_that_comes_to_a_command_queue_ends_quietly(harness, type, body, settle):
+    outcome = outcome_of(harness, read(type, body, reply_to="another.commands"))
+    harness.forget(dead_letters)
+    before = rows(harness.database, inbox)
+    assert getattr(harness.processor, settle)([outcome]) == {"ignored": 1}
+    assert (harness.sent(), rows(harness.database, dead_letters)) == ([], [])
+    assert rows(harness.database, inbox) == before
 
 
-def test_an_unreadable_message_costs_its_neighbours_nothing(world):
-    thing_id = world.thing()
-    world.apply(read(UPDATE, b"{"), read(UPDATE, update(thing_id, "blue")))
-    assert world.value(thing_id) == ("blue", 2)
+def test_an_unreadable_message_costs_its_neighbours_nothing(harness):
+    thing_id = harness.thing()
+    harness.apply(read(UPDATE, b"{"), read(UPDATE, update(thing_id, "blue")))
+    assert harness.value(thing_id) == ("blue", 2)
 
 
 @pytest.mark.parametrize("name", ["\0", "\ud800", "a\0b\udfff"])
 def test_a_field_name_that_cannot_be_stored_still_makes_a_dead_letter(database, name):
-    world = BatchHarness(database)
-    assert world.apply(read(CREATE, create(**{name: 1}))) == {"failed": 1}
-    assert world.letter().kind == "invalid"
+    harness = BatchHarness(database)
+    assert harness.apply(read(CREATE, create(**{name: 1}))) == {"failed": 1}
+    assert harness.letter().kind == "invalid"
 
 
 @pytest.mark.parametrize("type", ["\0", b"\xff", "x" * 255])
 def test_a_type_that_cannot_be_stored_still_makes_a_dead_letter(database, type):
-    world = BatchHarness(database)
-    assert world.apply(read(type, create())) == {"failed": 1}
-    assert world.letter().kind == "unknown-type"
+    harness = BatchHarness(database)
+    assert harness.apply(read(type, create())) == {"failed": 1}
+    assert harness.letter().kind == "unknown-type"
 
 
 def test_properties_that_cannot_be_stored_do_no_harm(database):
-    world = BatchHarness(database)
+    harness = BatchHarness(database)
     odd = {"correlation_id": "a\0b", "headers": {"a\0b": "\0", "tracestate": "\0"}}
-    assert world.apply(read(CREATE, create(), **odd)) == {"applied": 1}
+    assert harness.apply(read(CREATE, create(), **odd)) == {"applied": 1}

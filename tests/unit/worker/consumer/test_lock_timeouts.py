@@ -34,138 +34,138 @@ from worker.dispatch import CommandDispatcher
 
 
 @pytest.fixture
-def world(sqlite: Database) -> FailingBatchLoop:
+def harness(sqlite: Database) -> FailingBatchLoop:
     return FailingBatchLoop(sqlite)
 
 
-def test_only_the_command_that_needs_the_lock_waits(world):
-    assert world.settle(50, objecting(LOCKED, 37)) == {"applied": 49, "retrying": 1}
-    assert sorted(world.intake.settled) == list(range(1, 51))
-    assert not world.loop.is_blocked_by_locked_tables
+def test_only_the_command_that_needs_the_lock_waits(harness):
+    assert harness.settle(50, objecting(LOCKED, 37)) == {"applied": 49, "retrying": 1}
+    assert sorted(harness.intake.settled) == list(range(1, 51))
+    assert not harness.loop.is_blocked_by_locked_tables
 
 
-def test_it_waits_in_the_line_of_its_aggregate_and_says_why(world):
-    world.settle(5, objecting(LOCKED, 3))
-    (row,) = rows(world.component.database, retries)
+def test_it_waits_in_the_line_of_its_aggregate_and_says_why(harness):
+    harness.settle(5, objecting(LOCKED, 3))
+    (row,) = rows(harness.component.database, retries)
     assert (row["reason"], row["attempt"], row["error"]) == ("lock", 1, "LockTimeout: lock timeout")
 
 
-def test_later_commands_for_the_same_aggregate_stay_behind_it(world):
+def test_later_commands_for_the_same_aggregate_stay_behind_it(harness):
     thing = uuid4()
-    world.deliver(create(thing))
-    world.go_on(objecting(LOCKED, 1))
-    world.deliver(update(thing, "a"))
-    world.deliver(create(uuid4()))
-    world.deliver(update(thing, "b"))
-    assert world.go_on(fine) == {"applied": 1, "retrying": 3}
-    waiting = [(row["line"], row["reason"]) for row in rows(world.component.database, retries)]
+    harness.deliver(create(thing))
+    harness.go_on(objecting(LOCKED, 1))
+    harness.deliver(update(thing, "a"))
+    harness.deliver(create(uuid4()))
+    harness.deliver(update(thing, "b"))
+    assert harness.go_on(fine) == {"applied": 1, "retrying": 3}
+    waiting = [(row["line"], row["reason"]) for row in rows(harness.component.database, retries)]
     assert waiting == [(thing, "lock"), (thing, "turn"), (thing, "turn")]
 
 
-def test_a_lock_on_everything_is_an_outage_in_which_all_are_kept(world):
+def test_a_lock_on_everything_is_an_outage_in_which_all_are_kept(harness):
     with pytest.raises(LockTimeout):
-        world.settle(50, objecting(LOCKED, *range(1, 51)))
-    assert len(world.intake.settled) <= MIN_CONFLICTS_FOR_OUTAGE
-    assert world.loop.unsettled
+        harness.settle(50, objecting(LOCKED, *range(1, 51)))
+    assert len(harness.intake.settled) <= MIN_CONFLICTS_FOR_OUTAGE
+    assert harness.loop.unsettled
 
 
-def test_after_a_lock_on_everything_all_are_applied_in_their_order(world):
+def test_after_a_lock_on_everything_all_are_applied_in_their_order(harness):
     with pytest.raises(LockTimeout):
-        world.settle(50, objecting(LOCKED, *range(1, 51)))
-    waiting = len(world.intake.settled)
-    assert world.go_on(fine) == {"applied": 50 - waiting, "retrying": waiting}
-    assert world.intake.settled[waiting:] == sorted(world.intake.settled[waiting:])
+        harness.settle(50, objecting(LOCKED, *range(1, 51)))
+    waiting = len(harness.intake.settled)
+    assert harness.go_on(fine) == {"applied": 50 - waiting, "retrying": waiting}
+    assert harness.intake.settled[waiting:] == sorted(harness.intake.settled[waiting:])
 
 
-def test_however_many_rows_are_locked_the_others_go_on(world):
-    settled = world.settle(500, objecting(LOCKED, *range(1, 400, 13)), 500)
+def test_however_many_rows_are_locked_the_others_go_on(harness):
+    settled = harness.settle(500, objecting(LOCKED, *range(1, 400, 13)), 500)
     assert settled == {"applied": 469, "retrying": 31}
 
 
-def test_nobody_waits_again_for_a_row_that_stays_locked(world, monkeypatch):
+def test_nobody_waits_again_for_a_row_that_stays_locked(harness, monkeypatch):
     passed, thing, lock = [0.0], uuid4(), CommandDispatcher.lock
     monkeypatch.setattr(locks, "monotonic", lambda: monotonic() + passed[0])
     monkeypatch.setattr(settlement, "LONG_LOCK_MICROSECONDS", 0)
-    world.deliver(create(thing))
-    world.go_on(fine)
+    harness.deliver(create(thing))
+    harness.go_on(fine)
     locked = lambda *given, **how: {("thing", thing)} | lock(*given, **how)  # noqa: E731 - once
     monkeypatch.setattr(CommandDispatcher, "lock", locked)
-    world.locks.note_long_lock()
-    world.deliver(update(thing, "a"))
-    world.go_on(fine)
+    harness.locks.note_long_lock()
+    harness.deliver(update(thing, "a"))
+    harness.go_on(fine)
     for _ in range(8):
         passed[0] += 0.4 * locks.SKIP_LOCKED_SECONDS
-        world.make_all_due()
-        world.go_on(fine)
-    assert world.waited == [True] + 9 * [False]
+        harness.make_all_due()
+        harness.go_on(fine)
+    assert harness.waited == [True] + 9 * [False]
 
 
-def test_a_locked_table_moves_no_backlog_into_ours(world):
+def test_a_locked_table_moves_no_backlog_into_ours(harness):
     for _ in range(3):
         with suppress(LockTimeout):
-            world.settle(20, locked_table("thing"))
-    assert world.loop.is_blocked_by_locked_tables
-    assert world.intake.settled == rows(world.component.database, retries) == []
-    assert 0 < world.loop.seconds_until_work <= LOCKED_TABLE_RETRY_SECONDS
+            harness.settle(20, locked_table("thing"))
+    assert harness.loop.is_blocked_by_locked_tables
+    assert harness.intake.settled == rows(harness.component.database, retries) == []
+    assert 0 < harness.loop.seconds_until_work <= LOCKED_TABLE_RETRY_SECONDS
 
 
-def test_what_a_locked_table_kept_is_applied_in_its_order(world, monkeypatch):
+def test_what_a_locked_table_kept_is_applied_in_its_order(harness, monkeypatch):
     with pytest.raises(LockTimeout):
-        world.settle(20, locked_table("thing"))
+        harness.settle(20, locked_table("thing"))
     monkeypatch.setattr(locks, "monotonic", lambda: monotonic() + LOCKED_TABLE_RETRY_SECONDS)
-    assert world.go_on(fine) == {"applied": 20}
-    assert world.intake.settled == list(range(1, 21))
+    assert harness.go_on(fine) == {"applied": 20}
+    assert harness.intake.settled == list(range(1, 21))
 
 
 def test_a_command_whose_class_raises_stays_behind_those_that_a_locked_table_keeps(
-    world, monkeypatch
+    harness, monkeypatch
 ):
     monkeypatch.setattr(locks, "monotonic", lambda: 0.0)
     thing = uuid4()
-    world.deliver(create(thing))
+    harness.deliver(create(thing))
     with pytest.raises(LockTimeout):
-        world.go_on(locked_table("thing"))
+        harness.go_on(locked_table("thing"))
     monkeypatch.setattr(UpdateValue, "__init__", Mock(side_effect=RuntimeError("a bug")))
-    world.deliver(update(thing, "second"))
-    world.go_on(fine)
-    assert world.intake.settled == []
+    harness.deliver(update(thing, "second"))
+    harness.go_on(fine)
+    assert harness.intake.settled == []
 
 
-def test_a_command_that_waits_for_a_lock_is_tried_without_new_ones(world):
-    world.settle(1, objecting(LOCKED, 1))
-    world.make_all_due()
-    world.settle(2, fine)
-    assert world.tried[-2:] in ([[1], [2, 3]], [[2, 3], [1]])
+def test_a_command_that_waits_for_a_lock_is_tried_without_new_ones(harness):
+    harness.settle(1, objecting(LOCKED, 1))
+    harness.make_all_due()
+    harness.settle(2, fine)
+    assert harness.tried[-2:] in ([[1], [2, 3]], [[2, 3], [1]])
 
 
-def test_a_locked_table_is_tried_again_with_one_of_the_commands_that_wait_for_it(world):
+def test_a_locked_table_is_tried_again_with_one_of_the_commands_that_wait_for_it(harness):
     with pytest.raises(LockTimeout):
-        world.settle(20, locked_table("thing"))
-    assert len(world.loop.batch_for_dry_run) == 1
+        harness.settle(20, locked_table("thing"))
+    assert len(harness.loop.batch_for_dry_run) == 1
 
 
-def test_what_waited_before_a_table_was_locked_comes_first(world, monkeypatch):
+def test_what_waited_before_a_table_was_locked_comes_first(harness, monkeypatch):
     thing, passed = uuid4(), [0.0]
     monkeypatch.setattr(locks, "monotonic", lambda: monotonic() + passed[0])
-    world.deliver(create(thing))
-    world.go_on(fine)
-    world.deliver(update(thing, "first"))
-    world.go_on(objecting(REFUSED, 2))
-    assert world.reasons() == ["attempt"]
-    world.deliver(update(thing, "second"))
+    harness.deliver(create(thing))
+    harness.go_on(fine)
+    harness.deliver(update(thing, "first"))
+    harness.go_on(objecting(REFUSED, 2))
+    assert harness.reasons() == ["attempt"]
+    harness.deliver(update(thing, "second"))
     for _ in range(9):
         with suppress(LockTimeout):
-            world.go_on(locked_table("thing"), steps=1)
-    world.make_all_due()
+            harness.go_on(locked_table("thing"), steps=1)
+    harness.make_all_due()
     for _ in range(9):
         with suppress(LockTimeout):
-            world.go_on(locked_table("thing"), steps=1)
+            harness.go_on(locked_table("thing"), steps=1)
     passed[0] += 60
-    world.go_on(fine)
-    assert [row["value"] for row in rows(world.component.database, things)] == ["second"]
+    harness.go_on(fine)
+    assert [row["value"] for row in rows(harness.component.database, things)] == ["second"]
 
 
-def test_a_line_that_cannot_go_on_has_one_turn_before_a_new_command(world, monkeypatch):
+def test_a_line_that_cannot_go_on_has_one_turn_before_a_new_command(harness, monkeypatch):
     """Its first command waits for a second aggregate, which the new one does not name."""
     thing, lock = uuid4(), CommandDispatcher.lock
 
@@ -176,52 +176,52 @@ def test_a_line_that_cannot_go_on_has_one_turn_before_a_new_command(world, monke
         return lock(handlers, commands, **policy) | ({("thing", thing)} if needs_it else set())
 
     monkeypatch.setattr(CommandDispatcher, "lock", second_is_locked)
-    world.takes_waiting = True
-    world.deliver(create(thing))
-    world.deliver(update(thing, "first"))
-    world.go_on(fine, steps=4)
-    world.deliver(update(thing, "second"))
-    world.deliver(create(uuid4()))
-    world.scheduler.wake_up()
-    world.go_on(fine, steps=9)
-    assert world.intake.settled == [1, 2, 3, 4]
+    harness.takes_waiting = True
+    harness.deliver(create(thing))
+    harness.deliver(update(thing, "first"))
+    harness.go_on(fine, steps=4)
+    harness.deliver(update(thing, "second"))
+    harness.deliver(create(uuid4()))
+    harness.scheduler.wake_up()
+    harness.go_on(fine, steps=9)
+    assert harness.intake.settled == [1, 2, 3, 4]
 
 
 @pytest.mark.parametrize("looks", range(1, 5))
 def test_whenever_a_locked_table_is_tried_again_its_first_command_is_first(
-    world, monkeypatch, looks
+    harness, monkeypatch, looks
 ):
     monkeypatch.setattr(locks, "monotonic", lambda: 0.0)
     with pytest.raises(LockTimeout):
-        world.settle(4, locked_table("thing"))
+        harness.settle(4, locked_table("thing"))
     clock = itertools.chain([0.0] * looks, itertools.repeat(2 * LOCKED_TABLE_RETRY_SECONDS))
     monkeypatch.setattr(locks, "monotonic", lambda: next(clock))
-    world.objection = fine
+    harness.objection = fine
     for _ in range(9):
-        world.loop.step()
-    assert world.intake.settled == [1, 2, 3, 4]
+        harness.loop.step()
+    assert harness.intake.settled == [1, 2, 3, 4]
 
 
-def test_a_due_command_of_a_locked_table_is_not_read_without_a_pause(world, monkeypatch):
+def test_a_due_command_of_a_locked_table_is_not_read_without_a_pause(harness, monkeypatch):
     monkeypatch.setattr(locks, "monotonic", lambda: 0.0)
-    world.settle(1, objecting(REFUSED, 1))
-    world.make_all_due()
-    world.objection = locked_table("thing")
+    harness.settle(1, objecting(REFUSED, 1))
+    harness.make_all_due()
+    harness.objection = locked_table("thing")
     for _ in range(2):  # with and without waiting for locks
-        world.loop.step()
-    assert world.locks.policy().locked_kinds == {"thing"}
-    world.go_on(fine, steps=3)
-    assert world.reasons() == ["lock"]
-    assert world.loop.seconds_until_work > 0
+        harness.loop.step()
+    assert harness.locks.policy().locked_kinds == {"thing"}
+    harness.go_on(fine, steps=3)
+    assert harness.reasons() == ["lock"]
+    assert harness.loop.seconds_until_work > 0
 
 
-def test_nobody_waits_again_for_another_lock_that_stays(world, monkeypatch):
+def test_nobody_waits_again_for_another_lock_that_stays(harness, monkeypatch):
     """The lock is not that of an aggregate, so it cannot be skipped."""
     now = [0.0]
     monkeypatch.setattr(locks, "monotonic", lambda: now[0])
-    world.settle(1, objecting(LOCKED, 1))
+    harness.settle(1, objecting(LOCKED, 1))
     for _ in range(8):
         now[0] += 0.4 * locks.SKIP_LOCKED_SECONDS
-        world.make_all_due()
-        world.go_on(objecting(LOCKED, 1))
-    assert world.waited == [True] + 9 * [False]
+        harness.make_all_due()
+        harness.go_on(objecting(LOCKED, 1))
+    assert harness.waited == [True] + 9 * [False]

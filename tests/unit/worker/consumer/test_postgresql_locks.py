@@ -64,7 +64,7 @@ FIRM = Aggregate(
 )
 
 
-class World:
+class LockingHarness:
     """A consumer of things, customers and firms, and a second session that takes locks."""
 
     def __init__(self, database: Database) -> None:
@@ -153,13 +153,13 @@ class World:
 
 
 @pytest.fixture
-def world(postgresql: Database, monkeypatch: pytest.MonkeyPatch) -> Iterator[World]:
+def harness(postgresql: Database, monkeypatch: pytest.MonkeyPatch) -> Iterator[LockingHarness]:
     monkeypatch.setattr(decisions, "LOCK_RETRY_DELAY", timedelta(seconds=0.5))
     monkeypatch.setattr(scheduler, "SWEEP_INTERVAL_SECONDS", 0.1)
     firms.metadata.create_all(postgresql.engine)
-    world = World(postgresql)
-    yield world
-    world.component.database.dispose()
+    harness = LockingHarness(postgresql)
+    yield harness
+    harness.component.database.dispose()
     firms.metadata.drop_all(postgresql.engine)
 
 
@@ -176,114 +176,116 @@ def cancel(command_id: UUID) -> Message:
 LOCK_CUSTOMERS = text("LOCK TABLE customers")
 
 
-def test_a_command_that_names_an_aggregate_of_a_locked_table_delays_only_its_own(world):
+def test_a_command_that_names_an_aggregate_of_a_locked_table_delays_only_its_own(harness):
     customer, firm, other_firm = uuid4(), uuid4(), uuid4()
-    world.send(command("customer.Register", customer), command("firm.Serve", firm))
-    world.work()
-    with world.locking(LOCK_CUSTOMERS), capture_logs() as logs:
-        waiting = world.send(
+    harness.send(command("customer.Register", customer), command("firm.Serve", firm))
+    harness.work()
+    with harness.locking(LOCK_CUSTOMERS), capture_logs() as logs:
+        waiting = harness.send(
             command("firm.Serve", firm, customer_id=str(customer)), command("firm.Serve", firm)
         )
-        passing = world.send(message(CREATE, create()), command("firm.Serve", other_firm))
-        world.work()
-        passing += world.send(message(CREATE, create()))
-        waiting += world.send(command("firm.Serve", firm))
-        world.work()
-        assert world.statuses(*passing) == ["applied"] * 3
-        assert world.statuses(*waiting) == ["retrying"] * 3
+        passing = harness.send(message(CREATE, create()), command("firm.Serve", other_firm))
+        harness.work()
+        passing += harness.send(message(CREATE, create()))
+        waiting += harness.send(command("firm.Serve", firm))
+        harness.work()
+        assert harness.statuses(*passing) == ["applied"] * 3
+        assert harness.statuses(*waiting) == ["retrying"] * 3
     assert [log["aggregate"] for log in logs if "table is locked" in log["event"]] == ["customer"]
-    world.finish()
-    assert world.causes_of_events(firm) == waiting
+    harness.finish()
+    assert harness.causes_of_events(firm) == waiting
 
 
-def test_commands_of_a_locked_table_stay_unacknowledged_and_others_pass_them(world):
-    with world.locking(LOCK_CUSTOMERS):
-        sent = world.send(command("customer.Register", uuid4()), message(CREATE, create()))
-        world.work()
-        assert world.statuses(*sent) == [None, "applied"]
-        assert world.parts.intake.settled == [2]
-    world.finish()
-    assert world.statuses(*sent) == ["applied", "applied"]
+def test_commands_of_a_locked_table_stay_unacknowledged_and_others_pass_them(harness):
+    with harness.locking(LOCK_CUSTOMERS):
+        sent = harness.send(command("customer.Register", uuid4()), message(CREATE, create()))
+        harness.work()
+        assert harness.statuses(*sent) == [None, "applied"]
+        assert harness.parts.intake.settled == [2]
+    harness.finish()
+    assert harness.statuses(*sent) == ["applied", "applied"]
 
 
-def test_due_commands_go_on_while_all_new_ones_need_a_locked_table(world):
+def test_due_commands_go_on_while_all_new_ones_need_a_locked_table(harness):
     """The pause in an outage grows until the locked table is due for another try at each step."""
-    (due,) = world.store_dated(message(CREATE, create()))
-    world.parts.scheduler.wake_up()
-    with world.locking(LOCK_CUSTOMERS):
-        world.send(command("customer.Register", uuid4()))
+    (due,) = harness.store_dated(message(CREATE, create()))
+    harness.parts.scheduler.wake_up()
+    with harness.locking(LOCK_CUSTOMERS):
+        harness.send(command("customer.Register", uuid4()))
         for _ in range(4):
             locks.monotonic.return_value += 2 * locks.LOCKED_TABLE_RETRY_SECONDS
             with suppress(LockTimeout):
-                world.parts.loop.step()
-        assert world.statuses(due) == ["applied"]
+                harness.parts.loop.step()
+        assert harness.statuses(due) == ["applied"]
 
 
 # A locked row of a waiting command
 
 
 @pytest.mark.parametrize("locked_index", [0, 1, 2], ids=["first", "middle", "last"])
-@pytest.mark.parametrize("store", [World.store_in_line, World.store_dated], ids=["line", "dated"])
-def test_a_locked_row_delays_only_the_commands_of_its_aggregate(world, store, locked_index):
-    thing = world.new_thing()
-    stored = store(world, *updates(thing, 3))
-    with world.locking_row_of(stored[locked_index]):
-        world.work()
-        later, other = world.send(*updates(thing, 1), message(CREATE, create()))
-        world.work()
-        assert world.statuses(other, later) == ["applied", "retrying"]
-        assert set(world.statuses(*stored[locked_index:])) == {"retrying"}
-        if store is World.store_in_line:  # A locked dated row may delay its whole list.
-            assert world.causes_of_events(thing) == stored[:locked_index]
-    world.finish()
-    assert world.causes_of_events(thing) == [*stored, later]
+@pytest.mark.parametrize(
+    "store", [LockingHarness.store_in_line, LockingHarness.store_dated], ids=["line", "dated"]
+)
+def test_a_locked_row_delays_only_the_commands_of_its_aggregate(harness, store, locked_index):
+    thing = harness.new_thing()
+    stored = store(harness, *updates(thing, 3))
+    with harness.locking_row_of(stored[locked_index]):
+        harness.work()
+        later, other = harness.send(*updates(thing, 1), message(CREATE, create()))
+        harness.work()
+        assert harness.statuses(other, later) == ["applied", "retrying"]
+        assert set(harness.statuses(*stored[locked_index:])) == {"retrying"}
+        if store is LockingHarness.store_in_line:  # A locked dated row may delay its whole list.
+            assert harness.causes_of_events(thing) == stored[:locked_index]
+    harness.finish()
+    assert harness.causes_of_events(thing) == [*stored, later]
 
 
-def test_a_locked_dated_row_that_is_alone_keeps_its_place_and_other_rows_pass(world):
-    thing = world.new_thing()
-    locked, other = world.store_dated(*updates(thing, 1), message(CREATE, create()))
-    with world.locking_row_of(locked):
-        world.work()
-        (later,) = world.send(*updates(thing, 1))
-        world.work()
-        assert world.statuses(locked, later, other) == ["retrying", "retrying", "applied"]
-    world.finish()
-    assert world.causes_of_events(thing) == [locked, later]
+def test_a_locked_dated_row_that_is_alone_keeps_its_place_and_other_rows_pass(harness):
+    thing = harness.new_thing()
+    locked, other = harness.store_dated(*updates(thing, 1), message(CREATE, create()))
+    with harness.locking_row_of(locked):
+        harness.work()
+        (later,) = harness.send(*updates(thing, 1))
+        harness.work()
+        assert harness.statuses(locked, later, other) == ["retrying", "retrying", "applied"]
+    harness.finish()
+    assert harness.causes_of_events(thing) == [locked, later]
 
 
-def test_a_locked_row_without_an_aggregate_delays_nothing(world):
-    locked, due = world.store_dated(cancel(uuid4()), message(CREATE, create()))
-    with world.locking_row_of(locked):
-        (new,) = world.send(message(CREATE, create()))
-        world.work()
-        assert world.statuses(locked, due, new) == ["retrying", "applied", "applied"]
-    world.finish()
-    assert world.statuses(locked) == ["rejected"]
+def test_a_locked_row_without_an_aggregate_delays_nothing(harness):
+    locked, due = harness.store_dated(cancel(uuid4()), message(CREATE, create()))
+    with harness.locking_row_of(locked):
+        (new,) = harness.send(message(CREATE, create()))
+        harness.work()
+        assert harness.statuses(locked, due, new) == ["retrying", "applied", "applied"]
+    harness.finish()
+    assert harness.statuses(locked) == ["rejected"]
 
 
 @pytest.mark.parametrize("reply_to", [None, "replies"])
-def test_a_duplicate_of_a_locked_row_delays_nothing_and_gets_its_reply(world, reply_to):
-    thing = world.new_thing()
+def test_a_duplicate_of_a_locked_row_delays_nothing_and_gets_its_reply(harness, reply_to):
+    thing = harness.new_thing()
     (original,) = updates(thing, 1)
-    (locked,) = world.store_dated(original)
-    with world.locking_row_of(locked):
-        world.send(original._replace(reply_to=reply_to))
-        later, other = world.send(*updates(thing, 1), message(CREATE, create()))
-        world.work()
-        assert world.statuses(locked, later, other) == ["retrying", "retrying", "applied"]
-        assert not world.parts.loop.is_blocked_by_locked_tables
-    world.finish()
-    assert world.causes_of_events(thing) == [locked, later]
-    replies = [row for row in rows(world.database, outbox) if row["reply_to"]]
+    (locked,) = harness.store_dated(original)
+    with harness.locking_row_of(locked):
+        harness.send(original._replace(reply_to=reply_to))
+        later, other = harness.send(*updates(thing, 1), message(CREATE, create()))
+        harness.work()
+        assert harness.statuses(locked, later, other) == ["retrying", "retrying", "applied"]
+        assert not harness.parts.loop.is_blocked_by_locked_tables
+    harness.finish()
+    assert harness.causes_of_events(thing) == [locked, later]
+    replies = [row for row in rows(harness.database, outbox) if row["reply_to"]]
     assert len(replies) == (1 if reply_to else 0)
 
 
-def test_a_cancellation_of_a_locked_row_waits_and_delays_nothing(world):
-    (locked,) = world.send(message(CREATE, create(), headers=IN_AN_HOUR))
-    world.work()
-    with world.locking_row_of(locked):
-        cancellation, other = world.send(cancel(locked), message(CREATE, create()))
-        world.work()
-        assert world.statuses(cancellation, other) == ["retrying", "applied"]
-    world.finish()
-    assert world.statuses(locked, cancellation) == ["failed", "applied"]
+def test_a_cancellation_of_a_locked_row_waits_and_delays_nothing(harness):
+    (locked,) = harness.send(message(CREATE, create(), headers=IN_AN_HOUR))
+    harness.work()
+    with harness.locking_row_of(locked):
+        cancellation, other = harness.send(cancel(locked), message(CREATE, create()))
+        harness.work()
+        assert harness.statuses(cancellation, other) == ["retrying", "applied"]
+    harness.finish()
+    assert harness.statuses(locked, cancellation) == ["failed", "applied"]

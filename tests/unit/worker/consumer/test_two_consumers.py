@@ -26,7 +26,7 @@ class Bug(Exception):
     pass
 
 
-class World:
+class ConsumerPair:
     """Two consumers on one database; the handler fails as often as told."""
 
     def __init__(self, database: Database, other: Database) -> None:
@@ -56,57 +56,59 @@ class World:
 
 
 @pytest.fixture
-def world(postgresql: Database) -> Iterator[World]:
+def consumers(postgresql: Database) -> Iterator[ConsumerPair]:
     url = postgresql.url.render_as_string(hide_password=False)
     with Database(url, deadline=3) as other:  # it waits for a lock for a third of that
-        yield World(postgresql, other)
+        yield ConsumerPair(postgresql, other)
 
 
-def test_a_creation_that_leaves_the_id_to_us_makes_one_thing(world):
+def test_a_creation_that_leaves_the_id_to_us_makes_one_thing(consumers):
     content = create()
     del content["thing_id"]
-    world.both_apply(CREATE, content)
-    assert world.endings == [{"applied": 1}, {"duplicate": 1}]
-    assert len(rows(world.database, things)) == len(rows(world.database, outbox)) == 1
+    consumers.both_apply(CREATE, content)
+    assert consumers.endings == [{"applied": 1}, {"duplicate": 1}]
+    assert len(rows(consumers.database, things)) == len(rows(consumers.database, outbox)) == 1
 
 
-def test_a_rejection_is_announced_once(world):
-    world.both_apply(UPDATE, update(uuid4()))
-    assert world.endings == [{"rejected": 1}, {"duplicate": 1}]
-    assert len(rows(world.database, outbox)) == 1
+def test_a_rejection_is_announced_once(consumers):
+    consumers.both_apply(UPDATE, update(uuid4()))
+    assert consumers.endings == [{"rejected": 1}, {"duplicate": 1}]
+    assert len(rows(consumers.database, outbox)) == 1
 
 
-def test_a_failed_attempt_is_counted_once(world):
-    world.failures = 2
-    world.both_apply(CREATE, create())
-    assert world.endings == [{"retrying": 1}, {"duplicate": 1}]
-    assert [row["attempt"] for row in rows(world.database, retries)] == [2]
+def test_a_failed_attempt_is_counted_once(consumers):
+    consumers.failures = 2
+    consumers.both_apply(CREATE, create())
+    assert consumers.endings == [{"retrying": 1}, {"duplicate": 1}]
+    assert [row["attempt"] for row in rows(consumers.database, retries)] == [2]
 
 
-def test_a_command_is_given_up_once(world):
-    world.one = BatchProcessor(component(world.database, world._sabotage, max_attempts=1))
-    world.two._component.settings = world.one._component.settings
-    world.failures = 2
-    world.both_apply(CREATE, create())
-    assert world.endings == [{"failed": 1}, {"duplicate": 1}]
-    assert len(rows(world.database, dead_letters)) == len(rows(world.database, outbox)) == 1
+def test_a_command_is_given_up_once(consumers):
+    consumers.one = BatchProcessor(
+        component(consumers.database, consumers._sabotage, max_attempts=1)
+    )
+    consumers.two._component.settings = consumers.one._component.settings
+    consumers.failures = 2
+    consumers.both_apply(CREATE, create())
+    assert consumers.endings == [{"failed": 1}, {"duplicate": 1}]
+    assert len(rows(consumers.database, dead_letters)) == len(rows(consumers.database, outbox)) == 1
 
 
-def test_a_waiting_command_that_one_applies_is_locked_for_the_other(world):
+def test_a_waiting_command_that_one_applies_is_locked_for_the_other(consumers):
     """Both may have read it, if the first has lost the lock of those that wait."""
-    world.failures = 1
-    world.one.apply([read(CREATE, create())])
-    make_due(world.database)
-    due = read_due(world.database)
+    consumers.failures = 1
+    consumers.one.apply([read(CREATE, create())])
+    make_due(consumers.database)
+    due = read_due(consumers.database)
     write = UnitOfWork.write
 
     def after_the_other(unit: UnitOfWork) -> None:
         with patch.object(UnitOfWork, "write", write):
-            skipped = world.two.apply(due, LockPolicy(waits=False))
+            skipped = consumers.two.apply(due, LockPolicy(waits=False))
         assert (skipped, skipped.locked_rows) == ({}, due)
         write(unit)
 
     with patch.object(UnitOfWork, "write", after_the_other):
-        assert world.one.apply(due) == {"applied": 1}
-    assert world.two.apply(due) == {}, "its row is gone"
-    assert len(rows(world.database, things)) == len(rows(world.database, outbox)) == 1
+        assert consumers.one.apply(due) == {"applied": 1}
+    assert consumers.two.apply(due) == {}, "its row is gone"
+    assert len(rows(consumers.database, things)) == len(rows(consumers.database, outbox)) == 1

@@ -107,7 +107,7 @@ class Clock:
         self.now = 1000.0
 
 
-class World:
+class PublisherHarness:
     """One publisher with its session and its connection."""
 
     def __init__(self, kind: str, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -171,23 +171,23 @@ class World:
 
 
 @pytest.fixture
-def world(monkeypatch: pytest.MonkeyPatch) -> Callable[[str], World]:
-    return lambda kind: World(kind, monkeypatch)
+def make_harness(monkeypatch: pytest.MonkeyPatch) -> Callable[[str], PublisherHarness]:
+    return lambda kind: PublisherHarness(kind, monkeypatch)
 
 
 @pytest.fixture
-def events(world) -> World:
-    return world(EVENT_KIND)
+def events(make_harness) -> PublisherHarness:
+    return make_harness(EVENT_KIND)
 
 
 @pytest.fixture
-def replies(world) -> World:
-    return world(REPLY_KIND)
+def replies(make_harness) -> PublisherHarness:
+    return make_harness(REPLY_KIND)
 
 
 @pytest.fixture(params=[EVENT_KIND, REPLY_KIND])
-def any_kind(request: pytest.FixtureRequest, world) -> World:
-    return world(request.param)
+def any_kind(request: pytest.FixtureRequest, make_harness) -> PublisherHarness:
+    return make_harness(request.param)
 
 
 def event(number: int, aggregate: int | None = None, **changes: Any) -> OutboxRow:
@@ -198,8 +198,8 @@ def reply(number: int, **changes: Any) -> OutboxRow:
     return OutboxRow(number, "sender", None, MESSAGE._replace(**changes))
 
 
-def rows(world: World, *numbers: int, **changes: Any) -> list[OutboxRow]:
-    make = {"event": event, "reply": reply}[world.publisher.kind]
+def rows(make_harness: PublisherHarness, *numbers: int, **changes: Any) -> list[OutboxRow]:
+    make = {"event": event, "reply": reply}[make_harness.publisher.kind]
     return [make(number, **changes) for number in numbers]
 
 
@@ -322,12 +322,12 @@ def test_a_refused_reply_is_dropped(replies):
 
 
 @pytest.mark.parametrize("kind", [EVENT_KIND, REPLY_KIND])
-def test_what_nobody_takes_is_dropped_and_counted(world, kind):
-    world = world(kind)
-    world.store(*rows(world, 1, 2))
-    world.send(returns=2)
-    assert world.session.left == []
-    assert world.shown("returned_total") == 2
+def test_what_nobody_takes_is_dropped_and_counted(make_harness, kind):
+    make_harness = make_harness(kind)
+    make_harness.store(*rows(make_harness, 1, 2))
+    make_harness.send(returns=2)
+    assert make_harness.session.left == []
+    assert make_harness.shown("returned_total") == 2
 
 
 def test_under_dev_an_event_that_nobody_wants_is_no_error(events, monkeypatch):
@@ -335,7 +335,7 @@ def test_under_dev_an_event_that_nobody_wants_is_no_error(events, monkeypatch):
     assert unwanted(events, 1, 0) == []
 
 
-def unwanted(events: World, times: int, every: float) -> list[Any]:
+def unwanted(events: PublisherHarness, times: int, every: float) -> list[Any]:
     with capture_logs() as logs:
         for number in range(times):
             events.store(event(number))

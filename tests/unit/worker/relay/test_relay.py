@@ -32,7 +32,7 @@ class FakePublisher:
         self.told += 1
 
 
-class World:
+class RelayHarness:
     """A relay with one publisher; nothing of it is real."""
 
     def __init__(self, database: Database, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -79,131 +79,133 @@ class World:
 
 
 @pytest.fixture
-def world(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> World:
-    return World(sqlite, monkeypatch)
+def harness(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> RelayHarness:
+    return RelayHarness(sqlite, monkeypatch)
 
 
-def test_a_publisher_looks_only_for_news_of_its_own_kind(world):
-    world.relay._note_possible_notification()
-    world.notifications = {"reply"}
-    world.turn()
-    assert world.publisher.told == 0
-    world.relay._note_possible_notification()
-    world.notifications = {"reply", "event"}
-    world.turn()
-    assert world.publisher.told == 1
+def test_a_publisher_looks_only_for_news_of_its_own_kind(harness):
+    harness.relay._note_possible_notification()
+    harness.notifications = {"reply"}
+    harness.turn()
+    assert harness.publisher.told == 0
+    harness.relay._note_possible_notification()
+    harness.notifications = {"reply", "event"}
+    harness.turn()
+    assert harness.publisher.told == 1
 
 
-def test_news_that_came_with_another_answer_are_not_slept_over(world):
-    world.publisher.asks = True
-    world.notifications = {"event"}  # the driver read it together with our answer
-    world.turn()
-    assert world.waits == [0.0]
-    world.turn()
-    assert world.publisher.told == 1
+def test_news_that_came_with_another_answer_are_not_slept_over(harness):
+    harness.publisher.asks = True
+    harness.notifications = {"event"}  # the driver read it together with our answer
+    harness.turn()
+    assert harness.waits == [0.0]
+    harness.turn()
+    assert harness.publisher.told == 1
 
 
-def test_a_notified_publisher_has_its_turn_without_another_wait(world):
+def test_a_notified_publisher_has_its_turn_without_another_wait(harness):
     steps = []
-    world.publisher.wake_up = lambda: steps.append("woken")
-    world.publisher.take_turn = lambda session: steps.append("turn")
-    world.notifications = {"event"}
-    world.relay._note_possible_notification()
-    world.turn()
+    harness.publisher.wake_up = lambda: steps.append("woken")
+    harness.publisher.take_turn = lambda session: steps.append("turn")
+    harness.notifications = {"event"}
+    harness.relay._note_possible_notification()
+    harness.turn()
     assert steps == ["woken", "turn"]
 
 
-def test_where_nothing_was_asked_and_nothing_came_the_driver_is_left_alone(world):
-    world.turn()
-    assert (world.taken, world.publisher.told) == (0, 0)
+def test_where_nothing_was_asked_and_nothing_came_the_driver_is_left_alone(harness):
+    harness.turn()
+    assert (harness.taken, harness.publisher.told) == (0, 0)
 
 
-def test_what_the_descriptor_tells_is_taken(world):
-    world.notifications = {"event"}
-    world.relay._note_possible_notification()
-    world.turn()
-    assert (world.taken, world.publisher.told) == (1, 1)
+def test_what_the_descriptor_tells_is_taken(harness):
+    harness.notifications = {"event"}
+    harness.relay._note_possible_notification()
+    harness.turn()
+    assert (harness.taken, harness.publisher.told) == (1, 1)
 
 
-def test_without_news_it_looks_for_itself_now_and_then(world):
+def test_without_news_it_looks_for_itself_now_and_then(harness):
     for _ in range(7):
-        world.pass_by(1.0)
-        world.turn()
-    assert world.publisher.told == 2
+        harness.pass_by(1.0)
+        harness.turn()
+    assert harness.publisher.told == 2
 
 
 @pytest.mark.parametrize(("wake_in", "waits"), [(-5.0, 0.0), (0.25, 0.25), (inf, 1.0)])
-def test_no_wait_is_longer_than_a_publisher_or_the_heartbeats_allow(world, wake_in, waits):
-    world.publisher.next_turn_at = world.now + wake_in
-    world.turn()
-    assert world.waits == [pytest.approx(waits)]
+def test_no_wait_is_longer_than_a_publisher_or_the_heartbeats_allow(harness, wake_in, waits):
+    harness.publisher.next_turn_at = harness.now + wake_in
+    harness.turn()
+    assert harness.waits == [pytest.approx(waits)]
 
 
-def test_the_session_is_never_silent_for_long(world):
+def test_the_session_is_never_silent_for_long(harness):
     for _ in range(60):
-        world.pass_by(1.0)
-        world.turn()
-    assert world.touches >= 6
+        harness.pass_by(1.0)
+        harness.turn()
+    assert harness.touches >= 6
 
 
-def test_commands_that_cannot_be_forgotten_are_left_for_a_while(world):
+def test_commands_that_cannot_be_forgotten_are_left_for_a_while(harness):
     asked: list[float] = []
 
     def refused(ending: object, days: float) -> int:
-        asked.append(world.now)
+        asked.append(harness.now)
         raise StatementRefused("no right to delete")
 
-    world.session.purge = refused
-    world.pass_by(60)
+    harness.session.purge = refused
+    harness.pass_by(60)
     with pytest.raises(StatementRefused):
-        world.turn()
-    world.turn()  # in the next term
+        harness.turn()
+    harness.turn()  # in the next term
     assert len(asked) == 1
 
 
-def stand_by(world: World, *lowest: int | None) -> list[str | None]:
+def stand_by(harness: RelayHarness, *lowest: int | None) -> list[str | None]:
     """Return what health says after each look for the lowest row."""
     seen: list[str | None] = []
-    look: Callable[[], int | None] = world.session.lowest_outbox_id
+    look: Callable[[], int | None] = harness.session.lowest_outbox_id
 
     def looked() -> int | None:
-        seen.append(world.health.not_ready_reason)
+        seen.append(harness.health.not_ready_reason)
         return look()
 
-    world.session.lowest_outbox_id = looked
-    world.lowest = [*lowest, None]
-    world.relay._stand_by(world.session)
+    harness.session.lowest_outbox_id = looked
+    harness.lowest = [*lowest, None]
+    harness.relay._stand_by(harness.session)
     return seen[1:]
 
 
-def test_a_relay_that_stands_by_is_not_ready_while_the_leader_leaves_a_row(world):
-    assert stand_by(world, *[5] * 9)[-1] == "the relay that works leaves messages in the outbox"
+def test_a_relay_that_stands_by_is_not_ready_while_the_leader_leaves_a_row(harness):
+    assert stand_by(harness, *[5] * 9)[-1] == "the relay that works leaves messages in the outbox"
 
 
 @pytest.mark.parametrize(
     "lowest", [[None] * 12, [5, 6, 7, 8, 9, 10, 11, 12, 13, 14], [5, 5, 5, 5, None, 5, 5, 5, 5]]
 )
-def test_a_relay_that_stands_by_is_ready_while_the_outbox_moves(world, lowest):
-    assert set(stand_by(world, *lowest)) == {None}
+def test_a_relay_that_stands_by_is_ready_while_the_outbox_moves(harness, lowest):
+    assert set(stand_by(harness, *lowest)) == {None}
 
 
-def test_who_becomes_the_leader_is_not_in_trouble_any_more(world):
-    stand_by(world, *[5] * 9)
-    assert world.health.not_ready_reason is None
+def test_who_becomes_the_leader_is_not_in_trouble_any_more(harness):
+    stand_by(harness, *[5] * 9)
+    assert harness.health.not_ready_reason is None
 
 
-def test_a_stop_is_seen_while_standing_by(world):
-    world.lowest = [5] * 9
-    world.relay._stop.set()
+def test_a_stop_is_seen_while_standing_by(harness):
+    harness.lowest = [5] * 9
+    harness.relay._stop.set()
     with pytest.raises(StopRequested):
-        world.relay._stand_by(world.session)
+        harness.relay._stand_by(harness.session)
 
 
 @pytest.mark.parametrize(
     "error", [LockTimeout("lock timeout"), TransactionConflict("busy"), StatementRefused("no")]
 )
-def test_a_relay_waits_for_the_database_at_its_start_as_a_consumer_does(world, monkeypatch, error):
+def test_a_relay_waits_for_the_database_at_its_start_as_a_consumer_does(
+    harness, monkeypatch, error
+):
     check = Mock(side_effect=[error, StopRequested])
     monkeypatch.setattr(module, "require_schema", check)
-    world.relay.run()
+    harness.relay.run()
     assert check.call_count == 2

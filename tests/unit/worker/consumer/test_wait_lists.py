@@ -50,7 +50,7 @@ class Crash(BaseException):
     """The process dies here."""
 
 
-class World:
+class WaitListHarness:
     """A queue, consumers, and others who lock things."""
 
     def __init__(self, database: Database, seed: int, consumers: int = 1, **settings: Any) -> None:
@@ -205,310 +205,314 @@ def seeds(request: pytest.FixtureRequest, database: Database) -> Callable[[int],
     return lambda count: range(count // 2) if is_first else range(count // 2, count)
 
 
-def pass_by(world: World, seconds: float) -> None:
+def pass_by(harness: WaitListHarness, seconds: float) -> None:
     """Let so much time have passed for the commands that wait."""
-    waiting = world.waiting()
-    with world.database.engine.begin() as connection:
+    waiting = harness.waiting()
+    with harness.database.engine.begin() as connection:
         for row in waiting:
             this = retries.update().where(retries.c.id == row["id"])
             connection.execute(this.values(due_at=row["due_at"] - timedelta(seconds=seconds)))
 
 
-def trouble(world: World) -> None:
+def trouble(harness: WaitListHarness) -> None:
     """Do one thing of many."""
-    chance = world.chance
+    chance = harness.chance
     thing = chance.choice(THINGS)
     what = chance.random()
     if what < 0.4:
-        world.send(thing)
+        harness.send(thing)
     elif what < 0.6:
-        world.take(chance.randint(1, 8), acks=chance.random() < 0.9)
+        harness.take(chance.randint(1, 8), acks=chance.random() < 0.9)
     elif what < 0.7:
-        world.locked ^= {thing}
+        harness.locked ^= {thing}
     elif what < 0.75:
-        world.broken ^= {thing}
+        harness.broken ^= {thing}
     elif what < 0.8:
-        make_due(world.database)
-        world.take(chance.randint(1, 8))
+        make_due(harness.database)
+        harness.take(chance.randint(1, 8))
     elif what < 0.85:
-        world.die(chance.choice([world.take, world.take_due]))
+        harness.die(chance.choice([harness.take, harness.take_due]))
     else:
-        world.take_due()
+        harness.take_due()
 
 
 @pytest.mark.parametrize("consumers", [1, 2])
 def test_each_command_ends_once_and_the_lines_keep_their_order(empty, consumers, seeds):
     """One queue, and each delivery is settled before the next: so this is the order they came."""
     for seed in seeds(12 if consumers == 1 else 6):
-        world = World(empty(), seed, consumers)
+        harness = WaitListHarness(empty(), seed, consumers)
         for _ in range(60):
-            trouble(world)
-        world.end()
+            trouble(harness)
+        harness.end()
         for thing in THINGS:
-            assert world.applied(thing) == world.sent[thing], f"seed {seed}"
+            assert harness.applied(thing) == harness.sent[thing], f"seed {seed}"
 
 
 def test_a_new_command_waits_for_the_rest_of_a_line_whose_first_is_due(empty):
-    world, thing = World(empty(), 1), THINGS[0]
-    world.line(thing, 3)
-    make_due(world.database)
-    world.send(thing)
-    world.take()
-    world.end()
-    assert world.applied(thing) == world.sent[thing]
+    harness, thing = WaitListHarness(empty(), 1), THINGS[0]
+    harness.line(thing, 3)
+    make_due(harness.database)
+    harness.send(thing)
+    harness.take()
+    harness.end()
+    assert harness.applied(thing) == harness.sent[thing]
 
 
 def test_a_busy_aggregate_s_line_empties_while_new_commands_go_on_arriving(empty):
-    world, thing = World(empty(), 1), THINGS[0]
-    world.line(thing, 30)
+    harness, thing = WaitListHarness(empty(), 1), THINGS[0]
+    harness.line(thing, 30)
     for _ in range(5):
-        world.send(thing)
-        world.take()
-    assert not world.waiting()
-    assert world.applied(thing) == world.sent[thing]
+        harness.send(thing)
+        harness.take()
+    assert not harness.waiting()
+    assert harness.applied(thing) == harness.sent[thing]
 
 
 @pytest.mark.parametrize("batch_size", [1, 7])
 def test_a_list_empties_although_each_batch_brings_new_commands_for_it(empty, batch_size):
-    world, thing = World(empty(), 1), THINGS[0]
-    world.line(thing, 14)
+    harness, thing = WaitListHarness(empty(), 1), THINGS[0]
+    harness.line(thing, 14)
 
-    lengths = world.keep_busy(thing, batch_size, batches=20)
+    lengths = harness.keep_busy(thing, batch_size, batches=20)
 
     assert lengths[-3:] == [0, 0, 0]
     assert lengths[1:] == sorted(lengths[1:], reverse=True)
-    world.take()
-    assert world.applied(thing) == world.sent[thing]
+    harness.take()
+    assert harness.applied(thing) == harness.sent[thing]
 
 
 def test_another_aggregate_never_waits_for_a_line(empty):
-    world = World(empty(), 1)
-    world.locked = {THINGS[0]}
+    harness = WaitListHarness(empty(), 1)
+    harness.locked = {THINGS[0]}
     for thing in THINGS * 3:
-        world.send(thing)
-    world.take()
-    assert [len(world.applied(thing)) for thing in THINGS] == [0, 3, 3]
+        harness.send(thing)
+    harness.take()
+    assert [len(harness.applied(thing)) for thing in THINGS] == [0, 3, 3]
 
 
 def test_without_ordered_retries_a_failed_attempt_holds_nobody_back(empty):
-    world, thing = World(empty(), 1, ordered_retries=False), THINGS[0]
-    world.broken = {thing}
-    world.send(thing)
-    world.take()
-    world.broken = set()
-    world.send(thing)
-    world.take()
-    assert world.applied(thing) == world.sent[thing][1:]
-    world.end()
-    assert world.applied(thing) == world.sent[thing][::-1]
+    harness, thing = WaitListHarness(empty(), 1, ordered_retries=False), THINGS[0]
+    harness.broken = {thing}
+    harness.send(thing)
+    harness.take()
+    harness.broken = set()
+    harness.send(thing)
+    harness.take()
+    assert harness.applied(thing) == harness.sent[thing][1:]
+    harness.end()
+    assert harness.applied(thing) == harness.sent[thing][::-1]
 
 
 def test_one_that_ends_its_processes_is_applied_alone_and_the_others_soon(empty):
     """Each death is counted for all that were started, and only one is at fault."""
-    world, killer = World(empty(), 1, max_attempts=3), UUID(int=9)
-    world.queue.append(message(CREATE, create(killer)))
-    world.take()
-    world.locked = {*THINGS, killer}
-    bad = world.send(killer)
-    good = [world.send(thing) for thing in THINGS]
-    world.take()
-    world.locked.clear()
+    harness, killer = WaitListHarness(empty(), 1, max_attempts=3), UUID(int=9)
+    harness.queue.append(message(CREATE, create(killer)))
+    harness.take()
+    harness.locked = {*THINGS, killer}
+    bad = harness.send(killer)
+    good = [harness.send(thing) for thing in THINGS]
+    harness.take()
+    harness.locked.clear()
 
     def handle(handlers: CommandDispatcher, command: Command) -> Any:
         if str(command.command_id) == bad:
-            world.end_process()
+            harness.end_process()
         return applied(handlers, command)
 
     applied, deaths = CommandDispatcher.handle, 0
     with patch.object(CommandDispatcher, "handle", handle):
-        while world.waiting():
+        while harness.waiting():
             with suppress(Crash):
-                world.take_due()
+                harness.take_due()
                 continue
             deaths += 1
-            world.consumers = [world._consumer()]
+            harness.consumers = [harness._consumer()]
     assert deaths == 3
-    assert {world.endings()[each] for each in good} == {"applied"}
-    (letter,) = rows(world.database, dead_letters)
+    assert {harness.endings()[each] for each in good} == {"applied"}
+    (letter,) = rows(harness.database, dead_letters)
     assert (letter["kind"], str(letter["command_id"])) == ("crash", bad)
 
 
 def test_a_long_line_is_applied_a_command_at_a_time_where_each_takes_long(empty):
-    world, thing = World(empty(), 1), THINGS[0]
-    world.line(thing, 30)
-    world.consumers[0].processor._max_seconds = 0
-    world.send(thing)
-    world.take()
-    assert world.applied(thing) == world.sent[thing]
+    harness, thing = WaitListHarness(empty(), 1), THINGS[0]
+    harness.line(thing, 30)
+    harness.consumers[0].processor._max_seconds = 0
+    harness.send(thing)
+    harness.take()
+    assert harness.applied(thing) == harness.sent[thing]
 
 
-def anything(world: World) -> None:
+def anything(harness: WaitListHarness) -> None:
     """Do one thing of more: send with a date, cancel, or send a copy."""
-    chance, thing = world.chance, world.chance.choice(THINGS)
-    known = [command for commands in world.sent.values() for command in commands]
+    chance, thing = harness.chance, harness.chance.choice(THINGS)
+    known = [command for commands in harness.sent.values() for command in commands]
     what = chance.random()
     if what < 0.15:
-        world.send(thing, **{"x-delay": chance.choice([-5, 1000, 10**9])})
+        harness.send(thing, **{"x-delay": chance.choice([-5, 1000, 10**9])})
     elif what < 0.3 and known:
-        world.cancel(chance.choice(known))
-    elif what < 0.4 and world.queue:
-        world.queue.append(chance.choice(world.queue))
+        harness.cancel(chance.choice(known))
+    elif what < 0.4 and harness.queue:
+        harness.queue.append(chance.choice(harness.queue))
     else:
-        trouble(world)
+        trouble(harness)
 
 
 @pytest.mark.parametrize("consumers", [1, 2])
 def test_each_command_is_applied_or_cancelled_and_never_both(empty, consumers, seeds):
     for seed in seeds(8):
-        world = World(empty(), seed, consumers, ordered_retries=seed % 2 == 0)
+        harness = WaitListHarness(empty(), seed, consumers, ordered_retries=seed % 2 == 0)
         for _ in range(80):
-            anything(world)
-        world.end()
-        endings, letters = world.endings(), rows(world.database, dead_letters)
+            anything(harness)
+        harness.end()
+        endings, letters = harness.endings(), rows(harness.database, dead_letters)
         cancelled = {str(letter["command_id"]) for letter in letters}
         assert {letter["kind"] for letter in letters} <= {"cancelled"}
         for thing in THINGS:
-            applied = world.applied(thing)
+            applied = harness.applied(thing)
             assert len(applied) == len(set(applied))
-            assert set(applied) | cancelled >= set(world.sent[thing])
+            assert set(applied) | cancelled >= set(harness.sent[thing])
             assert not set(applied) & cancelled
             assert {endings[command] for command in applied} <= {"applied"}
 
 
 def test_a_command_with_a_date_waits_for_it_and_holds_nobody_back(empty):
-    world, thing = World(empty(), 1), THINGS[0]
-    year = world.database.now().year + 9
-    later = world.send(thing, **{"deliver-at": f"{year}-01-01T00:00:00Z"})
-    now = world.send(thing, **{"deliver-at": "2000-01-01T00:00:00Z"})
-    world.take()
-    assert world.applied(thing) == [now]
-    (row,) = world.waiting()
+    harness, thing = WaitListHarness(empty(), 1), THINGS[0]
+    year = harness.database.now().year + 9
+    later = harness.send(thing, **{"deliver-at": f"{year}-01-01T00:00:00Z"})
+    now = harness.send(thing, **{"deliver-at": "2000-01-01T00:00:00Z"})
+    harness.take()
+    assert harness.applied(thing) == [now]
+    (row,) = harness.waiting()
     assert (row["reason"], row["due_at"].year) == ("date", year)
-    world.end()
-    assert world.applied(thing) == [now, later]
+    harness.end()
+    assert harness.applied(thing) == [now, later]
 
 
 def test_a_replayed_dead_letter_joins_the_end_of_the_line(empty):
-    world, thing = World(empty(), 1), THINGS[0]
-    first = world.send(thing, **{"x-delay": 10**6})
-    world.take()
-    world.cancel(first)
-    world.take()
-    world.locked = {thing}
-    others = [world.send(thing) for _ in range(3)]
-    world.take()
-    (letter,) = rows(world.database, dead_letters)
-    replay_dead_letter(world.component, letter["id"], "ann")
-    world.take_due()
-    assert [row["reason"] for row in world.waiting()] == ["lock", "turn", "turn", "turn"]
-    world.end()
-    assert world.applied(thing) == [*others, first]
+    harness, thing = WaitListHarness(empty(), 1), THINGS[0]
+    first = harness.send(thing, **{"x-delay": 10**6})
+    harness.take()
+    harness.cancel(first)
+    harness.take()
+    harness.locked = {thing}
+    others = [harness.send(thing) for _ in range(3)]
+    harness.take()
+    (letter,) = rows(harness.database, dead_letters)
+    replay_dead_letter(harness.component, letter["id"], "ann")
+    harness.take_due()
+    assert [row["reason"] for row in harness.waiting()] == ["lock", "turn", "turn", "turn"]
+    harness.end()
+    assert harness.applied(thing) == [*others, first]
 
 
 def test_a_command_can_be_cancelled_in_the_batch_in_which_it_comes(empty):
-    world, thing = World(empty(), 1), THINGS[0]
-    waits = world.send(thing, **{"x-delay": 10**6})
-    cancels = world.cancel(waits)
-    world.take()
-    assert (world.endings()[waits], world.endings()[cancels]) == ("failed", "applied")
-    assert world.waiting() == []
+    harness, thing = WaitListHarness(empty(), 1), THINGS[0]
+    waits = harness.send(thing, **{"x-delay": 10**6})
+    cancels = harness.cancel(waits)
+    harness.take()
+    assert (harness.endings()[waits], harness.endings()[cancels]) == ("failed", "applied")
+    assert harness.waiting() == []
 
 
 def test_a_waiting_command_is_cancelled_once(empty):
-    world, thing = World(empty(), 1), THINGS[0]
-    waits = world.send(thing, **{"x-delay": 10**6})
-    world.take()
-    first, second, unknown = world.cancel(waits), world.cancel(waits), world.cancel(str(uuid4()))
-    world.take()
-    endings = world.endings()
+    harness, thing = WaitListHarness(empty(), 1), THINGS[0]
+    waits = harness.send(thing, **{"x-delay": 10**6})
+    harness.take()
+    first, second, unknown = (
+        harness.cancel(waits),
+        harness.cancel(waits),
+        harness.cancel(str(uuid4())),
+    )
+    harness.take()
+    endings = harness.endings()
     assert [endings[each] for each in (waits, first, second, unknown)] == [
         *("failed", "applied", "rejected", "rejected")
     ]
-    codes = [json.loads(row["body"]).get("code") for row in rows(world.database, outbox)]
+    codes = [json.loads(row["body"]).get("code") for row in rows(harness.database, outbox)]
     assert codes[-4:] == ["cancelled", None, "not-waiting", "not-found"]
-    assert world.applied(thing) == []
+    assert harness.applied(thing) == []
 
 
 def test_a_date_that_nobody_can_read_makes_the_command_invalid(empty):
-    world = World(empty(), 1)
-    world.send(THINGS[0], **{"deliver-at": "tomorrow"})
-    world.take()
-    assert [letter["kind"] for letter in rows(world.database, dead_letters)] == ["invalid"]
-    assert world.applied(THINGS[0]) == world.waiting() == []
+    harness = WaitListHarness(empty(), 1)
+    harness.send(THINGS[0], **{"deliver-at": "tomorrow"})
+    harness.take()
+    assert [letter["kind"] for letter in rows(harness.database, dead_letters)] == ["invalid"]
+    assert harness.applied(THINGS[0]) == harness.waiting() == []
 
 
 def test_a_date_joins_the_line_at_its_time(empty):
-    world, thing = World(empty(), 1), THINGS[0]
-    world.locked = {thing}
-    first = world.send(thing)
-    world.take()
+    harness, thing = WaitListHarness(empty(), 1), THINGS[0]
+    harness.locked = {thing}
+    first = harness.send(thing)
+    harness.take()
     soon = datetime.now(UTC) + timedelta(hours=1)
-    dated = world.send(thing, **{"deliver-at": soon.isoformat()})
-    second = world.send(thing)
-    world.take()
-    with world.database.engine.begin() as connection:
+    dated = harness.send(thing, **{"deliver-at": soon.isoformat()})
+    second = harness.send(thing)
+    harness.take()
+    with harness.database.engine.begin() as connection:
         has_date = retries.c.joins.is_not(None)
-        connection.execute(retries.update().where(has_date).values(due_at=world.database.now()))
-    world.consumers[0].scheduler.wake_up()
-    world._work(world.consumers[0])
-    third = world.send(thing)
-    world.take()
-    world.end()
-    assert world.applied(thing) == [first, second, dated, third]
+        connection.execute(retries.update().where(has_date).values(due_at=harness.database.now()))
+    harness.consumers[0].scheduler.wake_up()
+    harness._work(harness.consumers[0])
+    third = harness.send(thing)
+    harness.take()
+    harness.end()
+    assert harness.applied(thing) == [first, second, dated, third]
 
 
 def test_a_new_command_comes_behind_what_was_due_before_it(empty):
     """Thousands may be due at once, and a consumer takes only some with each batch."""
-    world, thing = World(empty(), 1, batch_size=2), THINGS[0]
+    harness, thing = WaitListHarness(empty(), 1, batch_size=2), THINGS[0]
     for other in THINGS[1:]:
-        world.send(other, **{"x-delay": 10**6})
-    dated = [world.send(thing, **{"x-delay": 10**6 + place}) for place in range(2)]
-    world.take()
-    pass_by(world, 1001)
-    new = world.send(thing)
-    world.take()
-    assert world.applied(thing) == [*dated, new]
+        harness.send(other, **{"x-delay": 10**6})
+    dated = [harness.send(thing, **{"x-delay": 10**6 + place}) for place in range(2)]
+    harness.take()
+    pass_by(harness, 1001)
+    new = harness.send(thing)
+    harness.take()
+    assert harness.applied(thing) == [*dated, new]
 
 
 def test_what_the_database_refuses_in_a_line_costs_its_neighbours_no_attempt(empty):
-    world, thing = World(empty(), 1), THINGS[0]
-    world.line(thing, 3)
-    leave_out(world.database, "INSERT ON outbox", """NEW.body LIKE '%"1"%'""")
+    harness, thing = WaitListHarness(empty(), 1), THINGS[0]
+    harness.line(thing, 3)
+    leave_out(harness.database, "INSERT ON outbox", """NEW.body LIKE '%"1"%'""")
     for _ in range(9):
-        world.take_due()
-    assert world.applied(thing) == world.sent[thing][:1]
-    assert [row["reason"] for row in world.waiting()] == ["turn", "attempt"]
+        harness.take_due()
+    assert harness.applied(thing) == harness.sent[thing][:1]
+    assert [row["reason"] for row in harness.waiting()] == ["turn", "attempt"]
 
 
 def test_a_wish_to_cancel_that_meets_a_lock_waits_like_any_command(empty):
-    world = World(empty(), 1)
+    harness = WaitListHarness(empty(), 1)
     wish = read("CancelCommand", {"command_id": str(uuid4()), "cancels": str(uuid4())})
-    wait = wait_after_error("LockTimeout: lock timeout", world.database.now())
-    assert world.consumers[0].processor.defer([wish], wait) == {"retrying": 1}
-    assert [(row["reason"], row["line"]) for row in world.waiting()] == [("lock", None)]
+    wait = wait_after_error("LockTimeout: lock timeout", harness.database.now())
+    assert harness.consumers[0].processor.defer([wish], wait) == {"retrying": 1}
+    assert [(row["reason"], row["line"]) for row in harness.waiting()] == [("lock", None)]
 
 
 def test_a_line_goes_on_whose_first_command_others_have_ended(empty):
     """Who ended it did not see the next one, which was not committed yet."""
-    world, thing = World(empty(), 1), THINGS[0]
-    world.line(thing, 3)
-    with world.database.engine.begin() as connection:
-        first = UUID(world.sent[thing][0])
+    harness, thing = WaitListHarness(empty(), 1), THINGS[0]
+    harness.line(thing, 3)
+    with harness.database.engine.begin() as connection:
+        first = UUID(harness.sent[thing][0])
         connection.execute(retries.delete().where(retries.c.command_id == first))
         ended = inbox.update().where(inbox.c.command_id == first)
         connection.execute(ended.values(status="failed"))
-    world.end()
-    assert world.applied(thing) == world.sent[thing][1:]
+    harness.end()
+    assert harness.applied(thing) == harness.sent[thing][1:]
 
 
 def test_a_line_that_others_have_locked_is_not_begun(empty):
     """Else a few busy consumers would count so many starts that all go through the queue."""
-    world, thing = World(empty(), 1, consumers=5), THINGS[0]
-    world.locked = {thing}
+    harness, thing = WaitListHarness(empty(), 1, consumers=5), THINGS[0]
+    harness.locked = {thing}
     for _ in range(20):
-        world.send(thing)
-        world.take()
-    assert {row["starts"] for row in world.waiting()} == {0}
+        harness.send(thing)
+        harness.take()
+    assert {row["starts"] for row in harness.waiting()} == {0}
 
 
 find_waiting = BuiltinHandlers._find_waiting
@@ -555,68 +559,68 @@ def test_a_mutant_is_caught(empty, mutant, finds):
 
 
 def test_the_first_batch_of_a_consumer_joins_the_end_of_a_line_whatever_its_clock_says(empty):
-    world, thing = World(empty(), 1), THINGS[0]
-    world.line(thing, 1)
-    with world.database.engine.begin() as connection:  # the last one's clock was an hour ahead
+    harness, thing = WaitListHarness(empty(), 1), THINGS[0]
+    harness.line(thing, 1)
+    with harness.database.engine.begin() as connection:  # the last one's clock was an hour ahead
         connection.execute(retries.update().values(place=retries.c.place + 3600 * 10**6))
-    world.consumers = [world._consumer()]
-    world.send(thing)
-    world.take()
-    world.end()
-    assert world.applied(thing) == world.sent[thing]
+    harness.consumers = [harness._consumer()]
+    harness.send(thing)
+    harness.take()
+    harness.end()
+    assert harness.applied(thing) == harness.sent[thing]
 
 
 def test_commands_of_a_line_that_are_due_together_keep_their_places(empty):
     """The date comes while the first waits for its next attempt, and no consumer looks."""
-    world, thing = World(empty(), 1), THINGS[0]
-    world.broken = {thing}
-    world.send(thing)
-    world.send(thing, **{"x-delay": 5000})
-    world.take()
-    world.broken.clear()
-    pass_by(world, 1000)
-    world.consumers = [world._consumer()]
-    world.take()
-    assert world.applied(thing) == world.sent[thing]
+    harness, thing = WaitListHarness(empty(), 1), THINGS[0]
+    harness.broken = {thing}
+    harness.send(thing)
+    harness.send(thing, **{"x-delay": 5000})
+    harness.take()
+    harness.broken.clear()
+    pass_by(harness, 1000)
+    harness.consumers = [harness._consumer()]
+    harness.take()
+    assert harness.applied(thing) == harness.sent[thing]
 
 
-def on_one_date(world: World, thing: UUID, count: int) -> None:
+def on_one_date(harness: WaitListHarness, thing: UUID, count: int) -> None:
     """Send commands that all have the same date, and let it come."""
-    date = (world.database.now() + timedelta(hours=1)).isoformat()
+    date = (harness.database.now() + timedelta(hours=1)).isoformat()
     for _ in range(count):
-        world.send(thing, **{"deliver-at": date})
-    world.take()
-    pass_by(world, 3601)
+        harness.send(thing, **{"deliver-at": date})
+    harness.take()
+    pass_by(harness, 3601)
 
 
 @pytest.mark.parametrize("size", [1, 50])
 @pytest.mark.parametrize("fault", ["broken", "locked"])
 def test_commands_of_one_date_keep_their_order_when_the_first_has_to_wait(empty, size, fault):
-    world, thing = World(empty(), 1, batch_size=size), THINGS[0]
-    on_one_date(world, thing, 3)
-    getattr(world, fault).add(thing)
-    world.take()
-    assert [row["reason"] for row in world.waiting()].count("turn") == 2
-    world.end()
-    assert world.applied(thing) == world.sent[thing]
+    harness, thing = WaitListHarness(empty(), 1, batch_size=size), THINGS[0]
+    on_one_date(harness, thing, 3)
+    getattr(harness, fault).add(thing)
+    harness.take()
+    assert [row["reason"] for row in harness.waiting()].count("turn") == 2
+    harness.end()
+    assert harness.applied(thing) == harness.sent[thing]
 
 
 def test_commands_of_one_date_keep_their_order_wherever_their_rows_lie(empty):
-    world, thing = World(empty(), 1, batch_size=1), THINGS[0]
-    on_one_date(world, thing, 3)
-    first = world.waiting()[0]
-    world.database.write(retries.delete().where(retries.c.id == first["id"]))
-    world.database.write(retries.insert(), first)  # the same row, at the end of the file
-    world.take()
-    assert world.applied(thing) == world.sent[thing]
+    harness, thing = WaitListHarness(empty(), 1, batch_size=1), THINGS[0]
+    on_one_date(harness, thing, 3)
+    first = harness.waiting()[0]
+    harness.database.write(retries.delete().where(retries.c.id == first["id"]))
+    harness.database.write(retries.insert(), first)  # the same row, at the end of the file
+    harness.take()
+    assert harness.applied(thing) == harness.sent[thing]
 
 
 def test_a_command_with_a_date_that_ends_its_processes_holds_its_line(empty):
-    world, thing = World(empty(), 1), THINGS[0]
-    on_one_date(world, thing, 1)
+    harness, thing = WaitListHarness(empty(), 1), THINGS[0]
+    on_one_date(harness, thing, 1)
     for _ in range(2):  # after the second, it has a pause
-        world.die(world.take)
-    world.send(thing)
-    world.take()
-    world.end()
-    assert world.applied(thing) == world.sent[thing]
+        harness.die(harness.take)
+    harness.send(thing)
+    harness.take()
+    harness.end()
+    assert harness.applied(thing) == harness.sent[thing]

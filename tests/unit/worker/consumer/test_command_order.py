@@ -93,7 +93,7 @@ VERSIONED = replace(THING, schemas=(thing_schemas.Create, Version1, Version2, Ve
 KEY_BY_VERSION = {1: "item", 2: "thing_id", 3: "Thing"}
 
 
-class World:
+class OrderingHarness:
     """A consumer's loop on a database whose clock moves by a millisecond with each reading."""
 
     def __init__(self, database: Database) -> None:
@@ -156,11 +156,11 @@ class World:
 
 
 @pytest.fixture
-def world(database: Database, monkeypatch: pytest.MonkeyPatch) -> Iterator[World]:
-    world = World(database)
-    monkeypatch.setattr(database, "now", world.now)
+def harness(database: Database, monkeypatch: pytest.MonkeyPatch) -> Iterator[OrderingHarness]:
+    harness = OrderingHarness(database)
+    monkeypatch.setattr(database, "now", harness.now)
     monkeypatch.setattr(thing.UpdateValue, "__init__", raising_in_class(thing.UpdateValue.__init__))
-    yield world
+    yield harness
     unmet_bugs = list(pending_bugs)
     pending_bugs.clear()
     assert unmet_bugs == []
@@ -184,10 +184,10 @@ def versioned(version: int, value: str, headers: Any = None, **properties: Any) 
     return message(UPDATE, body, headers=headers, **properties)
 
 
-def with_failing_handler(world: World, **changes: Any) -> None:
+def with_failing_handler(harness: OrderingHarness, **changes: Any) -> None:
     """Deploy a release whose handler raises once."""
     pending_bugs.append("handler")
-    world.deploy(component(world.database, lambda _: raise_if_pending("handler"), **changes))
+    harness.deploy(component(harness.database, lambda _: raise_if_pending("handler"), **changes))
 
 
 # Dates
@@ -195,88 +195,88 @@ def with_failing_handler(world: World, **changes: Any) -> None:
 
 @pytest.mark.parametrize(("batch_size", "milliseconds"), [(5, 25), (50, 7)])
 def test_commands_with_one_date_keep_their_order_if_it_passes_while_they_are_read(
-    world, batch_size, milliseconds
+    harness, batch_size, milliseconds
 ):
-    world.deploy(component(world.database, batch_size=batch_size))
-    date = world.time + timedelta(milliseconds=milliseconds)
+    harness.deploy(component(harness.database, batch_size=batch_size))
+    date = harness.time + timedelta(milliseconds=milliseconds)
     values = [f"{number}" for number in range(100)]
-    world.deliver(*(set_to(value, **{"deliver-at": date.isoformat()}) for value in values))
-    assert world.time > date
-    world.pass_time(1)
-    assert world.values() == values
+    harness.deliver(*(set_to(value, **{"deliver-at": date.isoformat()}) for value in values))
+    assert harness.time > date
+    harness.pass_time(1)
+    assert harness.values() == values
 
 
-def test_a_command_does_not_overtake_one_whose_date_has_just_passed(world):
-    world.deliver(set_to("dated", **{"x-delay": 60_000}), set_to("before"))
-    world.time += timedelta(minutes=2)
-    world.deliver(set_to("after"))
-    world.pass_time(0)
-    assert world.values() == ["before", "dated", "after"]
+def test_a_command_does_not_overtake_one_whose_date_has_just_passed(harness):
+    harness.deliver(set_to("dated", **{"x-delay": 60_000}), set_to("before"))
+    harness.time += timedelta(minutes=2)
+    harness.deliver(set_to("after"))
+    harness.pass_time(0)
+    assert harness.values() == ["before", "dated", "after"]
 
 
-def test_a_due_command_keeps_its_place_if_an_operator_has_it_applied_now(world):
-    world.deliver(set_to("dated", **{"x-delay": 60_000}))
-    world.time += timedelta(minutes=2)
-    world.consumer.scheduler.stop()
-    world.deliver(set_to("second"), set_to("third"))
-    command_ids = [row["command_id"] for row in rows(world.database, retries)]
+def test_a_due_command_keeps_its_place_if_an_operator_has_it_applied_now(harness):
+    harness.deliver(set_to("dated", **{"x-delay": 60_000}))
+    harness.time += timedelta(minutes=2)
+    harness.consumer.scheduler.stop()
+    harness.deliver(set_to("second"), set_to("third"))
+    command_ids = [row["command_id"] for row in rows(harness.database, retries)]
     for command_id in reversed(command_ids):
-        assert WaitingCommands(world.database, "tests").reschedule([command_id]) == {command_id}
-    world.deploy(world.component)
-    world.pass_time(0)
-    assert world.values() == ["dated", "second", "third"]
+        assert WaitingCommands(harness.database, "tests").reschedule([command_id]) == {command_id}
+    harness.deploy(harness.component)
+    harness.pass_time(0)
+    assert harness.values() == ["dated", "second", "third"]
 
 
 # Replays
 
 
-def test_a_new_command_does_not_overtake_a_replayed_one(world):
-    with_failing_handler(world, max_attempts=1)
-    world.deliver(set_to("replayed"))
-    world.pass_time(0)
-    world.replay()
-    world.deliver(set_to("new"))
-    world.pass_time(0)
-    assert world.values() == ["replayed", "new"]
+def test_a_new_command_does_not_overtake_a_replayed_one(harness):
+    with_failing_handler(harness, max_attempts=1)
+    harness.deliver(set_to("replayed"))
+    harness.pass_time(0)
+    harness.replay()
+    harness.deliver(set_to("new"))
+    harness.pass_time(0)
+    assert harness.values() == ["replayed", "new"]
 
 
-def test_a_replayed_command_is_a_dated_row_at_the_end_of_its_wait_list(world):
-    with_failing_handler(world, max_attempts=1)
-    world.deliver(set_to("replayed"))
-    with_failing_handler(world)
-    world.deliver(set_to("first"), set_to("second"))
-    world.replay()
-    assert world.row_keys() == [(THING_ID, None), (THING_ID, None), (None, THING_ID)]
-    world.deliver(set_to("new"))
-    world.pass_time(1000)
-    assert world.values() == ["first", "second", "replayed", "new"]
+def test_a_replayed_command_is_a_dated_row_at_the_end_of_its_wait_list(harness):
+    with_failing_handler(harness, max_attempts=1)
+    harness.deliver(set_to("replayed"))
+    with_failing_handler(harness)
+    harness.deliver(set_to("first"), set_to("second"))
+    harness.replay()
+    assert harness.row_keys() == [(THING_ID, None), (THING_ID, None), (None, THING_ID)]
+    harness.deliver(set_to("new"))
+    harness.pass_time(1000)
+    assert harness.values() == ["first", "second", "replayed", "new"]
 
 
 # ORDERED_RETRIES=false and SINGLE_ACTIVE_CONSUMER=false
 
 
-def test_an_unordered_attempt_is_a_dated_row_that_delays_others_only_once_it_is_due(world):
-    with_failing_handler(world, ordered_retries=False)
-    world.deliver(set_to("retried"), set_to("before"))
-    assert world.row_keys() == [(None, THING_ID)]
-    world.pass_time(0)
-    world.time += timedelta(seconds=1000)
-    world.deliver(set_to("after"))
-    world.pass_time(0)
-    assert world.values() == ["before", "retried", "after"]
+def test_an_unordered_attempt_is_a_dated_row_that_delays_others_only_once_it_is_due(harness):
+    with_failing_handler(harness, ordered_retries=False)
+    harness.deliver(set_to("retried"), set_to("before"))
+    assert harness.row_keys() == [(None, THING_ID)]
+    harness.pass_time(0)
+    harness.time += timedelta(seconds=1000)
+    harness.deliver(set_to("after"))
+    harness.pass_time(0)
+    assert harness.values() == ["before", "retried", "after"]
 
 
-def test_with_parallel_consumers_a_command_joins_a_blocked_list_but_no_ready_one(world):
-    with_failing_handler(world, single_active_consumer=False)
-    world.deliver(set_to("retried"))
-    world.deliver(set_to("blocked"))
-    world.time += timedelta(seconds=1000)
-    world.consumer.scheduler.stop()  # Another consumer takes the waiting commands.
-    world.deliver(set_to("passing"))
-    assert (world.values(), len(world.row_keys())) == (["passing"], 2)
-    world.deploy(world.component)
-    world.pass_time(0)
-    assert world.values() == ["passing", "retried", "blocked"]
+def test_with_parallel_consumers_a_command_joins_a_blocked_list_but_no_ready_one(harness):
+    with_failing_handler(harness, single_active_consumer=False)
+    harness.deliver(set_to("retried"))
+    harness.deliver(set_to("blocked"))
+    harness.time += timedelta(seconds=1000)
+    harness.consumer.scheduler.stop()  # Another consumer takes the waiting commands.
+    harness.deliver(set_to("passing"))
+    assert (harness.values(), len(harness.row_keys())) == (["passing"], 2)
+    harness.deploy(harness.component)
+    harness.pass_time(0)
+    assert harness.values() == ["passing", "retried", "blocked"]
 
 
 # Errors in decoding
@@ -299,86 +299,86 @@ class Bug(NamedTuple):
     ],
     ids=lambda bug: f"{bug.place}-version-{bug.version}",
 )
-def bug(world: World, request: pytest.FixtureRequest) -> Bug:
-    world.deploy_aggregate(VERSIONED)
+def bug(harness: OrderingHarness, request: pytest.FixtureRequest) -> Bug:
+    harness.deploy_aggregate(VERSIONED)
     pending_bugs.append(request.param.place)
     return request.param
 
 
-def test_a_command_that_cannot_be_decoded_once_keeps_its_place_and_its_reply(world, bug):
+def test_a_command_that_cannot_be_decoded_once_keeps_its_place_and_its_reply(harness, bug):
     first = versioned(bug.version, "first", reply_to="sender", correlation_id="7")
-    world.deliver(first, versioned(3, "same batch"))
-    world.deliver(versioned(3, "next batch"))
-    assert (world.values(), world.replies()) == ([], [])
-    world.pass_time(1000)
-    assert world.values() == ["first", "same batch", "next batch"]
-    assert world.replies() == [("sender", "7", "thing.Updated")]
+    harness.deliver(first, versioned(3, "same batch"))
+    harness.deliver(versioned(3, "next batch"))
+    assert (harness.values(), harness.replies()) == ([], [])
+    harness.pass_time(1000)
+    assert harness.values() == ["first", "same batch", "next batch"]
+    assert harness.replies() == [("sender", "7", "thing.Updated")]
 
 
-def test_a_command_that_cannot_be_decoded_once_keeps_its_date(world, bug):
-    world.deliver(versioned(bug.version, "dated", {"x-delay": 5_000_000}), versioned(3, "before"))
-    world.pass_time(1000)
-    assert world.values() == ["before"]
-    world.time += timedelta(seconds=5000)
-    world.deliver(versioned(3, "after"))
-    world.pass_time(0)
-    assert world.values() == ["before", "dated", "after"]
+def test_a_command_that_cannot_be_decoded_once_keeps_its_date(harness, bug):
+    harness.deliver(versioned(bug.version, "dated", {"x-delay": 5_000_000}), versioned(3, "before"))
+    harness.pass_time(1000)
+    assert harness.values() == ["before"]
+    harness.time += timedelta(seconds=5000)
+    harness.deliver(versioned(3, "after"))
+    harness.pass_time(0)
+    assert harness.values() == ["before", "dated", "after"]
 
 
 @pytest.mark.parametrize(("expected", "outcome"), [(1, "thing.Updated"), (2, "CommandRejected")])
 def test_a_command_that_cannot_be_decoded_once_keeps_its_expected_version(
-    world, bug, expected, outcome
+    harness, bug, expected, outcome
 ):
     headers = {"expected-version": expected}
     first = versioned(bug.version, "first", headers, reply_to="sender", correlation_id="7")
-    world.deliver(first, versioned(3, "second"))
-    world.pass_time(1000)
-    assert world.replies() == [("sender", "7", outcome)]
+    harness.deliver(first, versioned(3, "second"))
+    harness.pass_time(1000)
+    assert harness.replies() == [("sender", "7", outcome)]
 
 
-def test_a_waiting_command_that_cannot_be_decoded_once_keeps_its_place(world):
-    with_failing_handler(world)
-    world.deliver(set_to("first"), set_to("second"))
+def test_a_waiting_command_that_cannot_be_decoded_once_keeps_its_place(harness):
+    with_failing_handler(harness)
+    harness.deliver(set_to("first"), set_to("second"))
     pending_bugs.append("class")
-    world.pass_time(1000)
-    assert world.values() == []
-    world.pass_time(1000)
-    assert world.values() == ["first", "second"]
+    harness.pass_time(1000)
+    assert harness.values() == []
+    harness.pass_time(1000)
+    assert harness.values() == ["first", "second"]
 
 
 # Stored commands that a newer release has accepted
 
 
 @pytest.fixture(params=["type", "version"])
-def _command_of_newer_release(world: World, request: pytest.FixtureRequest) -> None:
+def _command_of_newer_release(harness: OrderingHarness, request: pytest.FixtureRequest) -> None:
     """Leave a due command of an unknown type or version to the present release."""
-    world.deploy_aggregate(VERSIONED)
-    world.deliver(versioned(3, "newer", {"x-delay": 60_000}))
-    world.time += timedelta(minutes=2)
+    harness.deploy_aggregate(VERSIONED)
+    harness.deliver(versioned(3, "newer", {"x-delay": 60_000}))
+    harness.time += timedelta(minutes=2)
     if request.param == "type":
         renamed = type("Renamed", (thing_schemas.UpdateValue,), {"type": "thing.Change"})
-        world.deploy_aggregate(replace(THING, schemas=(thing_schemas.Create, renamed, *EVENTS)))
+        harness.deploy_aggregate(replace(THING, schemas=(thing_schemas.Create, renamed, *EVENTS)))
     else:
-        world.deploy_aggregate(THING)
-    world.pass_time(0)
+        harness.deploy_aggregate(THING)
+    harness.pass_time(0)
 
 
 @pytest.mark.usefixtures("_command_of_newer_release")
-def test_a_stored_command_that_is_unknown_keeps_its_place_for_the_next_release(world):
-    (row,) = rows(world.database, retries)
+def test_a_stored_command_that_is_unknown_keeps_its_place_for_the_next_release(harness):
+    (row,) = rows(harness.database, retries)
     assert (row["attempt"], row["line"]) == (2, THING_ID)
     assert "There is no command 'thing.UpdateValue' in version 3." in row["error"]
-    world.deploy_aggregate(VERSIONED)
-    world.deliver(versioned(3, "later"))
-    world.pass_time(1000)
-    assert (world.values(), rows(world.database, dead_letters)) == (["newer", "later"], [])
+    harness.deploy_aggregate(VERSIONED)
+    harness.deliver(versioned(3, "later"))
+    harness.pass_time(1000)
+    assert (harness.values(), rows(harness.database, dead_letters)) == (["newer", "later"], [])
 
 
 @pytest.mark.usefixtures("_command_of_newer_release")
-def test_a_stored_command_that_stays_unknown_fails_after_its_last_attempt(world):
-    world.pass_time(1000)
-    assert rows(world.database, dead_letters) == []
-    world.pass_time(1000)
-    (dead_letter,) = rows(world.database, dead_letters)
+def test_a_stored_command_that_stays_unknown_fails_after_its_last_attempt(harness):
+    harness.pass_time(1000)
+    assert rows(harness.database, dead_letters) == []
+    harness.pass_time(1000)
+    (dead_letter,) = rows(harness.database, dead_letters)
     assert (dead_letter["kind"], len(dead_letter["attempts"])) == ("unknown-type", 3)
-    assert rows(world.database, retries) == []
+    assert rows(harness.database, retries) == []

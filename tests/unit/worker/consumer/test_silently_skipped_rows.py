@@ -20,30 +20,30 @@ ONE_FAILED = {"applied": 2, "retrying": 1}
 
 
 @pytest.fixture
-def world(database: Database) -> Iterator[OrdersHarness]:
-    world = OrdersHarness(database)
-    yield world
-    world.close()
+def harness(database: Database) -> Iterator[OrdersHarness]:
+    harness = OrdersHarness(database)
+    yield harness
+    harness.close()
 
 
 @pytest.mark.parametrize("count", [3, MIN_ROWS_FOR_COPY + 1])
-def test_a_new_row_that_is_left_out_costs_its_command_alone(world, count):
+def test_a_new_row_that_is_left_out_costs_its_command_alone(harness, count):
     first, *others = (uuid4() for _ in range(count))
-    key = first if world.database.is_postgresql else first.hex
-    leave_out(world.database, "INSERT ON sample_things", f"NEW.id = '{key}'")
-    endings = world.apply(*(message(CREATE, create(thing_id)) for thing_id in (first, *others)))
+    key = first if harness.database.is_postgresql else first.hex
+    leave_out(harness.database, "INSERT ON sample_things", f"NEW.id = '{key}'")
+    endings = harness.apply(*(message(CREATE, create(thing_id)) for thing_id in (first, *others)))
     assert endings == {"applied": count - 1, "retrying": 1}
-    assert {row["id"] for row in rows(world.database, things)} == set(others)
-    assert {row["aggregate_id"] for row in rows(world.database, outbox)} == set(others)
+    assert {row["id"] for row in rows(harness.database, things)} == set(others)
+    assert {row["aggregate_id"] for row in rows(harness.database, outbox)} == set(others)
 
 
-def test_a_change_that_is_left_out_costs_its_command_alone(world):
+def test_a_change_that_is_left_out_costs_its_command_alone(harness):
     ids = [uuid4() for _ in range(3)]
-    world.apply(*(message(CREATE, create(thing_id)) for thing_id in ids))
-    leave_out(world.database, "UPDATE ON sample_things", "NEW.value = 'no'")
+    harness.apply(*(message(CREATE, create(thing_id)) for thing_id in ids))
+    leave_out(harness.database, "UPDATE ON sample_things", "NEW.value = 'no'")
     values = zip(ids, ("yes", "no", "yes"), strict=True)
-    assert world.apply(*(message(UPDATE, update(*value)) for value in values)) == ONE_FAILED
-    found = {row["id"]: row["value"] for row in rows(world.database, things)}
+    assert harness.apply(*(message(UPDATE, update(*value)) for value in values)) == ONE_FAILED
+    found = {row["id"]: row["value"] for row in rows(harness.database, things)}
     assert [found[thing_id] for thing_id in ids] == ["yes", None, "yes"]
 
 
@@ -57,16 +57,16 @@ def test_a_change_that_is_left_out_costs_its_command_alone(world):
         ("DELETE ON sample_orders", "true", close),
     ],
 )
-def test_what_the_orm_writes_is_counted_too(world, change, when, command):
-    order_id, other_id = world.place("tea"), world.place("salt")
-    leave_out(world.database, change, when)
+def test_what_the_orm_writes_is_counted_too(harness, change, when, command):
+    order_id, other_id = harness.place("tea"), harness.place("salt")
+    leave_out(harness.database, change, when)
     batch = add(other_id, "sugar"), command(order_id), place(uuid4())
-    assert world.apply(*batch) == ONE_FAILED
-    assert world.order(order_id) == (2, {"tea": 1})
+    assert harness.apply(*batch) == ONE_FAILED
+    assert harness.order(order_id) == (2, {"tea": 1})
 
 
-def test_a_command_that_cannot_be_recorded_is_held(world):
-    leave_out(world.database, "INSERT ON inbox")
+def test_a_command_that_cannot_be_recorded_is_held(harness):
+    leave_out(harness.database, "INSERT ON inbox")
     with pytest.raises(DatabaseUnavailable, match="cannot be stored: 1 of 1 rows of inbox"):
-        world.apply(message(CREATE, create(uuid4())))
-    assert rows(world.database, inbox) == rows(world.database, things) == []
+        harness.apply(message(CREATE, create(uuid4())))
+    assert rows(harness.database, inbox) == rows(harness.database, things) == []

@@ -126,8 +126,8 @@ def action(page: ConsoleRoute) -> str:
 
 
 def test_each_action_leaves_the_row_that_the_table_tells(sqlite: Database):
-    world = ReplayScenario(sqlite)
-    first, second, third = world.failed(3)
+    scenario = ReplayScenario(sqlite)
+    first, second, third = scenario.failed(3)
     last = store_dead_letter(sqlite, wrong())
     waiting = create_waiting_command(sqlite)
     corrected = json.dumps(update(uuid4(), "x"))
