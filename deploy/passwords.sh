@@ -1,6 +1,6 @@
 #!/bin/sh
-# Writes a password for everything that docker-compose.yml asks for into .env, where Docker Compose
-# looks. What is there stays.
+# Generates the passwords that docker-compose.yml needs, and writes them to .env, which Docker Compose
+# reads. Existing values are kept.
 set -eu
 cd "$(dirname "$0")/.."
 umask 077

@@ -38,7 +38,7 @@ spec:
             - configMapRef: {name: component}
           ports:
             - {name: http, containerPort: 8080}
-          # Alive is what a restart can mend. Servers that are away are not: that is for readiness.
+          # Liveness fails only if a restart would help. An unavailable server affects readiness instead.
           startupProbe:
             httpGet: {path: /livez, port: http}
             periodSeconds: 2

@@ -1,4 +1,4 @@
-# The schema, brought up to date before a release starts: as the owner of the tables, whom nobody else is given.
+# Migrates the schema before a release starts. Only this job gets the credentials of the tables' owner.
 apiVersion: batch/v1
 kind: Job
 metadata:

@@ -1,5 +1,5 @@
-# Who may talk to the processes, and whom they may talk to. The probes of a node need no rule.
-# Narrower still: put a `to` with your broker's and your database's addresses beside their ports.
+# Limits the incoming and outgoing connections of the processes. A node's probes need no rule.
+# To restrict them further, put a `to` with your broker's and your database's addresses beside their ports.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

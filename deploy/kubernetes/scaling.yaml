@@ -1,5 +1,5 @@
 # Only with SINGLE_ACTIVE_CONSUMER "false" in settings.yaml: otherwise one consumer works, and further ones stand by.
-# Consumers by what senders feel: how many seconds the oldest command has waited. Needs KEDA and Prometheus.
+# Scales the consumers by how many seconds the oldest command has waited. Needs KEDA and Prometheus.
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject
 metadata:
@@ -19,7 +19,7 @@ spec:
       metricType: Value # an age is not shared out among the consumers
       metadata:
         serverAddress: http://prometheus.monitoring:9090
-        # While the database is away more consumers do not help: no answer then, and the number stays.
+        # More consumers do not help in a database outage: the query then returns nothing, and the count stays.
         query: >-
           max(component_oldest_waiting_command_seconds{component="component"})
           and on () min(component_database_available{component="component"}) > 0

@@ -1,4 +1,4 @@
-# What all processes share. URLs are secrets, made by hand and mounted as files (docs/operations.md).
+# The settings of all processes. URLs are secrets, made by hand and mounted as files (docs/operations.md).
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -16,7 +16,7 @@ data:
   DATABASE_URL_FILE: /run/secrets/component/database-url
   READ_DATABASE_URL_FILE: /run/secrets/component/read-database-url
 ---
-# The processes ask Kubernetes for nothing, so this account may do nothing.
+# The processes do not use the Kubernetes API, so this account has no permissions.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

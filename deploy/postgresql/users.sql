@@ -1,4 +1,4 @@
--- A new database `component` with its three users: who owns it, who works in it, who reads it.
+-- Creates the database `component` and its three users: the owner, the worker and a reader.
 -- Docker Compose runs this at its first start. On your own server, run it as a superuser or as a
 -- user with CREATEROLE and CREATEDB; see docs/security.md.
 \set ON_ERROR_STOP on
@@ -36,7 +36,7 @@ ALTER DEFAULT PRIVILEGES IN SCHEMA public
 ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT USAGE ON SEQUENCES TO component_worker;
 ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT SELECT ON TABLES TO component_reader;
 
--- Which revision the schema has is not the worker's to say, so the table is here before `migrate`.
+-- The worker must not change the schema revision, so its table is created here, before `migrate`.
 CREATE TABLE alembic_version (
     version_num varchar(32) CONSTRAINT alembic_version_pkc PRIMARY KEY
 );

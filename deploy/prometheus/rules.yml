@@ -1,6 +1,6 @@
-# Alerts of a component, for `rule_files` of Prometheus. Each links to what to do, and to the console:
+# Alerts of a component, for `rule_files` of Prometheus. Each links to its remedy, and to the console:
 # docs/metrics.md says how to put your addresses in.
-# Numbers are meant for a start: what is urgent depends on who waits for the events.
+# The thresholds are starting points: adjust them to the needs of your subscribers.
 groups:
   - name: component
     rules:
@@ -13,7 +13,7 @@ groups:
           runbook_url: https://docs.example.com/operations.html#events-unsent
           console_url: https://console.example.com/
       - alert: ComponentNoConsumer
-        # One that was seen within a day counts, although nothing may be left to scrape.
+        # Includes components that were seen within a day, even if no process is left to scrape.
         expr: >-
           group by (component) (last_over_time(component_consumer_attached[1d]))
           unless on (component) sum by (component) (component_consumer_attached) > 0
@@ -63,7 +63,7 @@ groups:
           runbook_url: https://docs.example.com/operations.html#retries-rising
           console_url: https://console.example.com/waiting
       - alert: ComponentCommandsStored
-        # A million is as far as they are counted.
+        # The count stops at one million.
         expr: >-
           sum by (component) (max by (component, reason) (component_waiting_bytes)) > 1e9
           or sum by (component) (max by (component, reason) (component_waiting_commands)) >= 1e6
