@@ -133,9 +133,9 @@ retries = _table_with_serial_id(
 
 # Messages that could not be processed, kept until an operator replays or discards them. A new
 # column needs a migration (see CONTRIBUTING.md), and a field in `DeadLetter`, in `DeadLetterView`
-# and in `DeadLetters.add`. The consumer and the relay must fill it, and the import of dead letters
-# must read it. The console shows it to users without the role `bodies` only if it is listed as
-# open. Mark it `PERSONAL_DATA` if it may hold personal data.
+# and in `DeadLetterStore.add`. The consumer and the relay must fill it, and the import of dead
+# letters must read it. The console shows it to users without the role `bodies` only if it is listed
+# as open. Mark it `PERSONAL_DATA` if it may hold personal data.
 dead_letters = _table_with_serial_id(
     "dead_letters",
     # The category of the failure, and its description.

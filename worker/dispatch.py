@@ -64,7 +64,7 @@ class CommandDispatcher:
             The kind and id of each aggregate that was skipped.
 
         Raises:
-            Locked: The wait for a lock timed out. The error's `kind` names the kind of aggregate.
+            LockTimeout: The wait for a lock timed out. The error names the kind of aggregate.
         """
         ids_by_kind: dict[str, set[UUID]] = {kind: set() for kind in self._repositories}
         for command in commands:

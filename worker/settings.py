@@ -177,9 +177,8 @@ def read_settings() -> Settings:
         ```
     """
     env = worker.environment.Environment()
-    register_secret(
-        os.environ.get("CONSOLE_TOKEN", "")
-    )  # in every process, because any of them could log it
+    # In every process, because any of them could log it.
+    register_secret(os.environ.get("CONSOLE_TOKEN", ""))
     _check_prometheus_folder()
     # A project's module may define `NAME` and `read_team_settings`. A clone uses worker/team.py.
     project_module = import_aggregates_module() if project.package() else None

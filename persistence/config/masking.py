@@ -175,9 +175,8 @@ def url_for_display(url: "URL") -> str:
 
 def mask_secrets(text: str) -> str:
     """Return the text with passwords of URLs, and values of names such as `api_token`, masked."""
-    for secret, pattern in list(
-        _registered_secrets.items()
-    ):  # a copy: another thread may register a secret
+    for secret, pattern in list(_registered_secrets.items()):
+        # A copy: another thread may register a secret.
         if secret in text:
             text = pattern.sub(_MASK, text)
     if "@" in text:

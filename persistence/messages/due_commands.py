@@ -118,9 +118,8 @@ class DueCommands:
             }
             movable_ids = [row_id for ids in movable.values() for row_id in ids]
             last_place = self._database.increasing_microseconds()
-            self._database.increasing_microseconds(
-                after=last_place + len(movable_ids)
-            )  # reserves these places
+            # Reserves these places.
+            self._database.increasing_microseconds(after=last_place + len(movable_ids))
             transaction.execute(_PLACE_DATED, {"ids": movable_ids, "last_place": last_place})
             wait_lists.make_first_rows_due(transaction, self._component, movable)
             transaction.commit()

@@ -193,9 +193,8 @@ class WaitingCommandStore(InsertBuffer):
         """Lock these rows, without waiting for any. A row that is gone is in neither result."""
         rows = self._transaction.read(_LOCK_ROWS, {"ids": list(row_ids)})
         for row_id, askers in rows:
-            self._reply_addresses.setdefault(
-                row_id, askers or []
-            )  # The batch may share an earlier list.
+            # The batch may share an earlier list.
+            self._reply_addresses.setdefault(row_id, askers or [])
         missing = [row_id for row_id in row_ids if row_id not in self._reply_addresses]
         existing = self._transaction.read(_READ_IDS, {"ids": missing}) if missing else []
         return RowLocks(self._reply_addresses, {row.id for row in existing})

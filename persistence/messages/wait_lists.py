@@ -1,7 +1,7 @@
 """SQL that reads the beginning of many wait lists, with one index lookup for each.
 
 No statement here reads a whole list, so its cost does not depend on the number of waiting rows.
-`retries.RetryRow` explains which rows form a list.
+`retries.WaitingRow` explains which rows form a list.
 """
 
 from collections.abc import Callable, Iterable, Sequence

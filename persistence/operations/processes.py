@@ -41,9 +41,8 @@ NOT_REPORTING = "without a sign of life"
 WAITING_TO_TAKE_OVER = "waiting to take over the queue"
 
 STATUS_INTERVAL_SECONDS = 2.0  # seconds between two status reports of a process
-STATUS_OVERDUE_SECONDS = (
-    4.5  # after this many seconds without a report, a process may be frozen or dead
-)
+# After this many seconds without a report, a process may be frozen or dead.
+STATUS_OVERDUE_SECONDS = 4.5
 GONE_AFTER_SECONDS = 30.0  # after this long without a report, a process counts as gone
 LIST_ENDED_PROCESSES_SECONDS = 3600.0  # a process is listed for this long after its last report
 REMEMBER_HUNG_COMMANDS_FOR = timedelta(days=1)

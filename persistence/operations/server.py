@@ -13,9 +13,8 @@ from persistence.columns import metadata
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
 
-LONG_TRANSACTION_SECONDS = (
-    300.0  # seconds from which a transaction is reported, because it holds back VACUUM
-)
+# Seconds from which a transaction is reported, because it holds back VACUUM.
+LONG_TRANSACTION_SECONDS = 300.0
 
 # The name of each visible sequence, and the fraction of its range that is `used`.
 SELECT_SEQUENCE_USAGE = sa.text("""

@@ -24,9 +24,8 @@ from persistence.tables import NEVER_DUE, inbox, retries
 
 COMMANDS_PER_RESCHEDULE_TRANSACTION = 1000
 MAX_GROUPED_ERRORS = 10_000  # only this many of the most frequent errors are grouped into causes
-MAX_LISTED_BODY_BYTES = (
-    4096  # a list reads bodies up to this many bytes; it needs them only for the aggregate id
-)
+# A list reads bodies up to this many bytes; it needs them only for the aggregate id.
+MAX_LISTED_BODY_BYTES = 4096
 FULL_BODIES_PER_PAGE = 50  # each body may be a megabyte large
 
 _has_due_time = retries.c.due_at != NEVER_DUE

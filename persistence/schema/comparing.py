@@ -46,7 +46,7 @@ def compare_with_migrations(database: Database) -> Comparison:
         database: Used instead if it is a PostgreSQL database and a migration only runs there.
 
     Raises:
-        Unsuitable: The migrations cannot be applied.
+        UnsuitableDatabase: The migrations cannot be applied.
     """
     load_all_tables()
     try:

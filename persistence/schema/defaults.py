@@ -64,7 +64,7 @@ def default_for_old_rows(column: sa.Column[Any]) -> ConstantDefault | ComputedDe
     """Return the default of a new column's field; None if it has none, or if that is None.
 
     Raises:
-        Unsuitable: The default cannot be stored, or would not be loaded as the same value.
+        UnsuitableDatabase: The default cannot be stored, or would not be loaded as the same value.
     """
     factory = default_factory(column)
     if factory is None:

@@ -56,7 +56,7 @@ def check_schema(database: Database) -> bool:
     """Check that all migrations are applied; return False if a later release has added more.
 
     Raises:
-        DatabaseBehind: A migration is missing.
+        SchemaOutdated: A migration is missing.
     """
     path = Path(database.url.database or "")
     if is_missing_sqlite_file(database) and not os.access(path.parent, os.W_OK | os.X_OK):

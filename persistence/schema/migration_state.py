@@ -24,7 +24,7 @@ class MigrationState:
         missing: The migrations that still have to be applied, the oldest first.
 
     Raises:
-        Unsuitable: Another program uses the version table, or an upgrade was interrupted.
+        UnsuitableDatabase: Another program uses the version table, or an upgrade was interrupted.
     """
 
     def __init__(self, history: History, connection: sa.Connection) -> None:

@@ -30,7 +30,7 @@ def check_number_columns(database: Database) -> None:
     A missing column is not reported here, so the check also works on a newer schema.
 
     Raises:
-        Unsuitable: There is such a column. The message names it.
+        UnsuitableDatabase: There is such a column. The message names it.
     """
     with translate_driver_errors(), database.autocommit_connection() as connection:
         _check(connection)

@@ -45,7 +45,7 @@ def scratch_database() -> Iterator[sa.Connection]:
     """Apply all migrations to an empty database, and yield a connection to it.
 
     Raises:
-        Unsuitable: A migration has failed or stopped.
+        UnsuitableDatabase: A migration has failed or stopped.
     """
     engine = sa.create_engine("sqlite://", poolclass=sa.NullPool)
     dialect: Any = engine.dialect

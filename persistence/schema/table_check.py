@@ -27,7 +27,7 @@ def check_tables(database: Database) -> None:
 
     Raises:
         MigrationMissing: No migration creates a table or column that the program has.
-        Unsuitable: An applied migration creates it, so its file was edited afterwards.
+        UnsuitableDatabase: An applied migration creates it, so its file was edited afterwards.
     """
     with translate_driver_errors(), database.autocommit_connection() as connection:
         missing = missing_tables_and_columns(connection, metadata.tables.values())

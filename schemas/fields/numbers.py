@@ -10,9 +10,8 @@ from schemas.fields.base import Field
 from schemas.fields.decimal_pattern import decimal_range_pattern
 from schemas.fields.json_numbers import RoundedFloat, is_spelling_of_float
 
-INT64_LIMIT = (
-    2**63
-)  # a signed integer of 64 bits is at least the negative of this, and less than this
+# A signed integer of 64 bits is at least the negative of this, and less than this.
+INT64_LIMIT = 2**63
 MAX_DECIMAL_DIGITS = 18  # every number of 18 digits fits into an integer of 64 bits
 
 
@@ -47,9 +46,8 @@ class Integer(Field[int]):
 
     def from_wire(self, value: Any) -> int:
         """Accept a whole number within the limits, and return it as an `int`."""
-        number = json_numbers.to_int_if_whole(
-            value
-        )  # many programs have only floats, and write 7 as 7.0
+        # Many programs have only floats, and write 7 as 7.0.
+        number = json_numbers.to_int_if_whole(value)
         if type(number) is not int or not self._min <= number <= self._max:
             raise self.refusal()
         return number

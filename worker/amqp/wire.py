@@ -15,9 +15,8 @@ from persistence.messages.outbox import ORIGIN_HEADER
 from worker.amqp.storable import to_storable_scalar, to_storable_text
 
 ATTEMPT_HEADER = "retry-attempt"  # the number of this attempt: 2 for the first retry
-FIRST_ATTEMPT_HEADER = (
-    "retry-first"  # the attempt that `MAX_ATTEMPTS` counts from: 1, more after a replay
-)
+# The attempt that `MAX_ATTEMPTS` counts from: 1, more after a replay.
+FIRST_ATTEMPT_HEADER = "retry-first"
 RETRY_HISTORY_HEADER = "retry-history"  # the times of the earlier attempts, separated by spaces
 SCHEMA_VERSION_HEADER = "schema-version"
 CAUSATION_HEADER = "causation-id"  # the id of the command that caused an event

@@ -53,9 +53,8 @@ def exit_with_error(error: Exception) -> None:
         message = _describe_unexpected_error(error)
     click.echo(f"Error: {escape_multiline(mask_secrets(message))}", err=True)
     if isinstance(error, OSError):
-        exit_immediately(
-            1
-        )  # a normal exit would flush the output again, which may be a broken pipe
+        # A normal exit would flush the output again, which may be a broken pipe.
+        exit_immediately(1)
     sys.exit(1)
 
 

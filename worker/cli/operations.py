@@ -102,7 +102,7 @@ class _ProgressReporter:
         """Show the operation's current counts, and warn once if it stops making progress.
 
         Raises:
-            Stopped: The user has pressed Ctrl-C.
+            StopRequested: The user has pressed Ctrl-C.
         """
         if self._is_interrupted:
             raise StopRequested

@@ -197,9 +197,8 @@ def run_console() -> None:
 def run_development(trial: bool) -> None:
     """Run `dev`. With `--trial`, only check the saved code and migrate the database."""
     if trial:
-        compose(
-            load_settings_and_logging()
-        )  # first, so that invalid code cannot migrate the database
+        # First, so that invalid code cannot migrate the database.
+        compose(load_settings_and_logging())
         migrate_database()
         return
     with require_extra("console"):

@@ -268,13 +268,11 @@ class BatchProcessor:
         for item in batch:
             if item.row is None:
                 to_settle.append(item)
-            elif (
-                item.row.id in locks.reply_addresses
-            ):  # We have locked it, and read its reply addresses.
+            elif item.row.id in locks.reply_addresses:
+                # We have locked it, and read its reply addresses.
                 item.row.askers[:] = locks.reply_addresses[item.row.id]
-                locks.reply_addresses[item.row.id] = (
-                    item.row.askers
-                )  # One list: a duplicate may extend it.
+                # One list: a duplicate may extend it.
+                locks.reply_addresses[item.row.id] = item.row.askers
                 to_settle.append(item)
             elif item.row.id in locks.held_by_others:
                 skipped.append(item)

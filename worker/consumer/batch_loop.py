@@ -248,9 +248,8 @@ class BatchLoop:
         )
         decision, self._tried = recovery.recover(failed, self._tried)
         self._failed_source = source
-        if isinstance(
-            error, LockTimeout
-        ):  # No batch waits for locks while this one keeps being met.
+        if isinstance(error, LockTimeout):
+            # No batch waits for locks while this one keeps being met.
             self._locks.note_long_lock()
         match decision:
             case recovery.Defer():
@@ -284,9 +283,8 @@ class BatchLoop:
         database = self._component.database
         try:
             if self._tried.database is not DatabaseState.WRITABLE:
-                check_database_writable(
-                    database
-                )  # If no command can be written, this one is not to blame.
+                # If no command can be written, this one is not to blame.
+                check_database_writable(database)
             wait = decisions.wait_after_error(f"{type(error).__name__}: {error}", database.now())
             result = self._processor.defer(batch, wait)
         except PersistenceError as second_error:

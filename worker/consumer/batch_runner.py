@@ -45,7 +45,7 @@ class BatchRunner:
         Raises:
             NotActive: The lock is lost, or the outage has lasted too long.
             BrokerUnavailable: The connection to the broker is lost.
-            Stopped: The time to drain is over.
+            StopRequested: The time to drain is over.
         """
         self._lock.ensure_held()
         started_at = monotonic()

@@ -65,7 +65,7 @@ class BuiltinHandlers:
     def _find_waiting(self, command_id: UUID) -> DecodedMessage:
         """Return a waiting command, and lock its row.
 
-        If another transaction settles the command before ours commits, ours raises a `Collision`.
+        If another transaction settles the command first, ours raises a `ConcurrentWrite`.
         """
         inbox = self._unit.inbox
         if inbox.get(command_id) is None:

@@ -89,7 +89,7 @@ class Consumer:
         """Consume until the stop flag is set, then drain.
 
         Raises:
-            Unsuitable: At the start, if the component cannot work with this database.
+            UnsuitableDatabase: At the start, if the component cannot work with this database.
         """
         with suppress(StopRequested):  # raised by a wait that a stop has ended
             self._database_outage.wait_until_usable()

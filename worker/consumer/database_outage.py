@@ -1,4 +1,4 @@
-"""Tracks an outage of the database, from the first batch that fails until one succeeds."""
+"""Waits out a database outage: retries with a backoff until the failed operation works again."""
 
 from collections import deque
 from contextlib import suppress
@@ -47,7 +47,7 @@ class DatabaseOutage(OutageRetrier):
         self._batches_for_dry_runs: deque[Batch] = deque(maxlen=MAX_BATCHES_FOR_DRY_RUNS)
 
     def wait_until_usable(self) -> None:
-        """Return when work can begin. Raises `Unsuitable` if no waiting would help."""
+        """Return when work can begin. Raises `UnsuitableDatabase` if no waiting would help."""
         self(self._require_usable)
 
     def wait_until_active(self) -> None:

@@ -22,9 +22,8 @@ def error_summary(error: Exception) -> str:
 
 def error_reason(error: Exception) -> str:
     """Return the class of the error and the beginning of its message, without secrets."""
-    message = (
-        getattr(error, "server_message", None) or error
-    )  # the database's own message has more detail
+    # The database's own message has more detail.
+    message = getattr(error, "server_message", None) or error
     text = mask_secrets(to_storable_text(message, _MAX_BYTES_TO_MASK))
     return f"{type(error).__name__}: {to_storable_text(text)}"
 

@@ -22,7 +22,7 @@ from worker.permissions import NOT_ALLOWED_CODE
 
 
 class NewWaitingRow(NamedTuple):
-    """When, why and where a command waits. `RetryRow` explains the columns."""
+    """When, why and where a command waits. `WaitingRow` explains the columns."""
 
     due_at: datetime
     reason: str

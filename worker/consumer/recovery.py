@@ -7,19 +7,19 @@ Only errors of the database come here. An exception in a handler fails one comma
 `batch.py` undoes that command, if need be by running the batch again with savepoints. In that mode,
 a value that the database refuses also fails its command directly.
 
-| Error                                      | First time | Then, several | Then, alone |
-|--------------------------------------------|------------|---------------|-------------|
-| Locked, in a batch that waited for locks   | Repeat (1) | see Locked    | see Locked  |
-| Locked, on a whole table of aggregates     | Repeat (2) | Repeat (2)    | Repeat (2)  |
-| Collision: a duplicate key                 | Repeat     | Split         | FailCommand |
-| Conflict: a deadlock                       | Repeat     | Split         | Defer       |
-| Stale: an outdated prepared statement      | Repeat     | Split         | Defer       |
-| Locked: any other lock timeout             | as "then"  | Split         | Defer       |
-| Doubtful: no privilege, table or function  | as "then"  | Split         | Defer       |
-| Refused: a value, or a constraint          | as "then"  | Split         | FailCommand |
-| TooSlow: a statement timeout               | as "then"  | Split         | FailCommand |
-| Silent: no answer within the deadline      | as "then"  | Split         | Outage      |
-| any other: the database is away            | Outage     | Outage        | Outage      |
+| Error                                           | First time | Then, several | Then, alone |
+|-------------------------------------------------|------------|---------------|-------------|
+| LockTimeout, in a batch that waited for locks   | Repeat (1) | see below     | see below   |
+| LockTimeout, on a whole table of aggregates     | Repeat (2) | Repeat (2)    | Repeat (2)  |
+| ConcurrentWrite: a duplicate key                | Repeat     | Split         | FailCommand |
+| TransactionConflict: a deadlock                 | Repeat     | Split         | Defer       |
+| StaleSession: an outdated prepared statement    | Repeat     | Split         | Defer       |
+| LockTimeout: any other                          | as "then"  | Split         | Defer       |
+| AmbiguousDatabaseError: no privilege or table   | as "then"  | Split         | Defer       |
+| StatementRefused: a value, or a constraint      | as "then"  | Split         | FailCommand |
+| StatementTimeout                                | as "then"  | Split         | FailCommand |
+| DatabaseTimeout: no answer within the deadline  | as "then"  | Split         | Outage      |
+| any other: the database is unavailable          | Outage     | Outage        | Outage      |
 
 (1) Skipping locked aggregates from now on. (2) Leaving out all aggregates of that kind.
 
@@ -30,7 +30,8 @@ Splitting goes on until the command at fault is alone, so the others are applied
 one command's trouble from an outage:
 
 - After an outage, a test write comes before the next batch. If it succeeds and the batch still
-  finds the database away, a command is the cause (its trigger may call another server): `Doubtful`.
+  cannot reach the database, a command is the cause (its trigger may call another server). That
+  counts as an `AmbiguousDatabaseError`.
 - A statement that somebody else has cancelled is not the command's fault: it is deferred.
 - If batch after batch has conflicts, no single command is the cause: it is an outage.
 

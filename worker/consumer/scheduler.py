@@ -143,13 +143,12 @@ class Scheduler:
             assert item.row is not None
             log.debug("skipped a waiting command whose row is locked", row=item.row.id)
             self._skip(item.row.list_key or item.row.id)
-        for item, ending in result.settled if self._rows_owed else ():
+        for item, command_result in result.settled if self._rows_owed else ():
             key = item.row.list_key if item.row else None
             if key is not None and key in self._rows_owed:
                 self._rows_owed[key] -= 1
-                if (
-                    ending == RETRYING or not self._rows_owed[key]
-                ):  # A blocked list is owed nothing.
+                is_blocked = command_result == RETRYING  # A blocked list is owed nothing.
+                if is_blocked or not self._rows_owed[key]:
                     del self._rows_owed[key]
         for key, joined in result.joined_ready_lists.items():
             self._rows_owed[key] += ROWS_OWED_PER_JOIN * joined

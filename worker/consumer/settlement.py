@@ -85,9 +85,8 @@ class Settlement:
     ) -> CommandResult:
         """Carry out a decision, and return the command's result. `entry` is its inbox entry."""
         if item.row is not None and not is_awaited_attempt(item, entry):
-            self._unit.retries.delete_by_ids(
-                [item.row.id]
-            )  # A stray copy, which no other step deletes.
+            # A stray copy, which no other step deletes.
+            self._unit.retries.delete_by_ids([item.row.id])
             item = item._replace(row=None)
         match decision:
             case Run():

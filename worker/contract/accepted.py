@@ -30,7 +30,7 @@ def read_accepted_changes(path: Path) -> list[AcceptedChange]:
     """Read the accepted changes from a TOML file. A missing file means that there are none.
 
     Raises:
-        Unusable: The file is not TOML, or has an invalid entry.
+        InvalidInput: The file is not TOML, or has an invalid entry.
     """
     if not path.is_file():
         return []

@@ -30,7 +30,7 @@ def read_released_contracts(paths: Iterable[Path]) -> dict[str, Json]:
     """Read the AsyncAPI documents of earlier releases, and return them by file name.
 
     Raises:
-        Unusable: A file cannot be read, or is not an AsyncAPI 3 document.
+        InvalidInput: A file cannot be read, or is not an AsyncAPI 3 document.
     """
     released = {}
     for path in paths:

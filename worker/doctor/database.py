@@ -67,7 +67,7 @@ def examine_connection(database: Database) -> Findings:
 
 
 def _require_sqlite_file(database: Database) -> None:
-    """Raise `DatabaseBehind` if the SQLite file is missing, because connecting would create it."""
+    """Raise `SchemaOutdated` if the SQLite file is missing, because connecting would create it."""
     path = database.url.database or ""
     if is_missing_sqlite_file(database) and not path.startswith("file:"):
         raise errors.SchemaOutdated(f"There is no file {path}.", f"Run `{program_name()} migrate`.")
@@ -106,7 +106,7 @@ def check_schema_version(database: Database) -> Finding:
     """Check that the database schema matches this release, and warn if it is newer.
 
     Raises:
-        Unsuitable: The schema is older than this release.
+        UnsuitableDatabase: The schema is older than this release.
     """
     is_current = check_schema(database)
     check_number_columns(database)

@@ -45,7 +45,7 @@ def read_queue_status(
     """Return the counts of a queue, or None if the queue is missing or may not be inspected.
 
     Raises:
-        NotAnswered: The management API failed.
+        ManagementApiError: The management API failed.
     """
     if not queue.exists:
         return None

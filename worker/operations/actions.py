@@ -78,8 +78,8 @@ class OperatorActions:
                 `held_until` (a time or a duration; without it, the hold must be released by hand).
 
         Raises:
-            Missing: The group has no dead letters.
-            Unusable: The changes are empty or invalid.
+            ItemNotFound: The group has no dead letters.
+            InvalidInput: The changes are empty or invalid.
         """
         group = self.groups.find(group_id)
         if not group:

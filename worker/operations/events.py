@@ -9,9 +9,8 @@ from worker.amqp.storable import to_storable_text
 from worker.amqp.wire import Message
 from worker.operations.drafts import parse_json_or_keep_text
 
-ReceivedOrStoredEvent = (
-    Message | OutgoingMessage
-)  # an event that was received from the broker or read from a table
+# An event that was received from the broker or read from a table.
+ReceivedOrStoredEvent = Message | OutgoingMessage
 
 
 def event_matches_filters(

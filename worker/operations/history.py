@@ -25,13 +25,14 @@ from worker.permissions import NOT_ALLOWED_CODE
 from worker.settings import Settings
 
 MAX_LISTED_ITEMS = 50  # the maximum length of each list in a report: dead letters, events, commands
+# The fields of a listed dead letter.
 LISTED_DEAD_LETTER_FIELDS = (
     "id",
     "died_at",
     "kind",
     "reason",
     "type",
-)  # the fields of a listed dead letter
+)
 
 _UUID_PATTERN = re.compile(rb"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}", re.IGNORECASE)
 

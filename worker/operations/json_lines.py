@@ -50,7 +50,7 @@ def from_json_line(line: str) -> DeadLetterView:
         The dead letter, with the id that it had in the database from which it was exported.
 
     Raises:
-        Unusable: The line is not JSON, or a field is missing or invalid.
+        InvalidInput: The line is not JSON, or a field is missing or invalid.
     """
     try:
         fields = json.loads(line)

@@ -99,8 +99,7 @@ class DeadLetterResender:
         entry = _inbox_entry_for_next_attempt(unit, decoded)
         headers = {
             wire.ATTEMPT_HEADER: entry.attempt,
-            wire.FIRST_ATTEMPT_HEADER: entry.attempt
-            - self.used_attempts,  # MAX_ATTEMPTS counts from here
+            wire.FIRST_ATTEMPT_HEADER: entry.attempt - self.used_attempts,
             wire.RETRY_HISTORY_HEADER: "",
             ORIGIN_HEADER: origin_header_for(letter),
         }

@@ -42,9 +42,8 @@ def cancel_waiting_command(component: Component, command_id: UUID) -> bool:
     cancellation, a copy of the command that is still in the queue counts as a duplicate.
     """
     for _ in range(MAX_CANCEL_ATTEMPTS):
-        with suppress(
-            ConcurrentWrite
-        ):  # A consumer's attempt has just failed, or has ended the command.
+        with suppress(ConcurrentWrite):
+            # A consumer's attempt has just failed, or has ended the command.
             return bool(cancel_in_one_transaction(component, [command_id]))
     raise ConcurrentWrite(
         f"The command {command_id} was not cancelled, because a consumer keeps retrying it."

@@ -69,7 +69,7 @@ class Relay:
         )
 
     def run(self) -> None:
-        """Relay until the stop flag is set. Raises `DatabaseBehind` at the start."""
+        """Relay until the stop flag is set. Raises `SchemaOutdated` at the start."""
         with suppress(StopRequested):  # a stop was requested during a wait
             self._patience_with_database(lambda: require_schema(self._component.database))
             while not self._stop:

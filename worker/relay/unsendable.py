@@ -14,9 +14,8 @@ from worker.component import Component
 from worker.consumer.log_lines import outgoing_log_line
 from worker.runtime.logger import log
 
-SENT_AS_PROPERTY = (
-    "sent-as"  # A property of the dead letter: `event` or `reply`. A command has none.
-)
+# A property of the dead letter: `event` or `reply`. A command has none.
+SENT_AS_PROPERTY = "sent-as"
 
 
 def give_up_message(component: Component, row: OutboxRow, kind: str, reason: str) -> bool:

@@ -33,9 +33,8 @@ class Activity:
     busy_seconds: float = 0.0  # wall-clock time spent on batches since the start
     cpu_seconds: float = 0.0  # the main thread's CPU time in those batches
     command: UUID | None = None  # the command whose handler is running
-    previously_hung_commands: set[UUID] = field(
-        default_factory=set
-    )  # commands whose handlers hung before
+    # Commands whose handlers hung before.
+    previously_hung_commands: set[UUID] = field(default_factory=set)
     crash_counts: CrashCounts = field(default_factory=CrashCounts)
 
     @contextmanager

@@ -14,9 +14,8 @@ from persistence.operations.backlog import Backlog, read_backlog
 from persistence.operations.processes import ROLES, STATES
 from worker.runtime.metric_family import build_metric_family
 
-BACKLOG_QUERY_TIMEOUT_SECONDS = (
-    2.0  # for each query; Prometheus allows ten seconds for the whole scrape
-)
+# For each query; Prometheus allows ten seconds for the whole scrape.
+BACKLOG_QUERY_TIMEOUT_SECONDS = 2.0
 CONCURRENT_SCRAPE_WAIT_SECONDS = 1.0
 
 

@@ -182,9 +182,8 @@ class Health:
             return "the database has not answered for more than a second"
         try:
             check_schema(self._database)
-            with suppress(
-                TransactionConflict
-            ):  # Others are writing. The main loop reports locks that matter.
+            with suppress(TransactionConflict):
+                # Others are writing. The main loop reports locks that matter.
                 check_database_writable(self._database)
         except PersistenceError as error:
             self._database.dispose()  # The problem may be limited to this session.

@@ -18,7 +18,7 @@ def generate_aggregate(name: Name) -> dict[str, str]:
     """Return the unformatted text of each file that a new aggregate creates or edits, by path.
 
     Raises:
-        Unusable: The name is in use, or the sample is missing.
+        InvalidInput: The name is in use, or the sample is missing.
     """
     entries = AggregatesSource.read_from_project()
     if name.package in entries.entries_by_name:

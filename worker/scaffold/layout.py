@@ -16,7 +16,7 @@ def editable_root() -> Path:
     """Return the root folder of the project or clone.
 
     Raises:
-        Unusable: The code runs from an installed package, and not from its source folder.
+        InvalidInput: The code runs from an installed package, and not from its source folder.
     """
     folder = project.root_folder()
     if (folder / "pyproject.toml").is_file():

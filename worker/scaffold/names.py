@@ -37,7 +37,7 @@ def parse_name(text: str) -> Name:
     """Parse a name. `ShoppingCart`, `shopping-cart` and `shopping_cart` give the same result.
 
     Raises:
-        Unusable: The text is too long, or does not consist of ASCII words.
+        InvalidInput: The text is too long, or does not consist of ASCII words.
     """
     if not _VALID_NAME_PATTERN.fullmatch(text):
         raise InvalidInput(

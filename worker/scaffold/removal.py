@@ -41,7 +41,7 @@ def plan_removal(name: Name, database: Database) -> RemovalPlan:
     """Work out the changes that remove an aggregate, without making them.
 
     Raises:
-        Unusable: The aggregate does not exist, other code needs it, the database still has its
+        InvalidInput: The aggregate does not exist, other code needs it, the database still has its
             data, or one of its files has uncommitted changes.
     """
     root = project.root_folder()

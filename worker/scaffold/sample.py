@@ -69,7 +69,7 @@ def read_templates() -> dict[str, str]:
     """Return the text of each template by its path, with the placeholder scenario appended.
 
     Raises:
-        Unusable: A file of the sample is missing.
+        InvalidInput: A file of the sample is missing.
     """
     templates = {}
     for path in TEMPLATE_PATHS:
