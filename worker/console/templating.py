@@ -4,6 +4,7 @@ import re
 from datetime import UTC, datetime
 
 from persistence.config.masking import mask_secrets
+from persistence.config.project import program_name
 from persistence.messages.causes import innermost_project_frame
 from worker.contract.page import create_template_environment
 from worker.doctor.locks import describe_lock_holders
