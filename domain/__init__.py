@@ -9,7 +9,7 @@ from domain.attributes import Meta
 from domain.command_handler import Change, CommandHandler, Listener, handles
 from domain.exceptions import AlreadyExists, DomainError, NotFound
 from domain.messages import Command, CommandID, Event, EventID
-from domain.old_paths import register_old_paths
+from domain.old_paths import register_legacy_import_paths
 from domain.query_handler import QueryHandler, Views
 from domain.repository import Repository
 
@@ -32,4 +32,4 @@ __all__ = [
     "handles",
 ]
 
-register_old_paths(old_sample.OLD_PATHS)
+register_legacy_import_paths(old_sample.OLD_PATHS)

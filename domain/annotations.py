@@ -6,7 +6,9 @@ from types import UnionType
 from typing import Any, Union, get_args, get_origin, get_type_hints
 
 
-def evaluate(annotation: Any, module: str, class_namespace: Mapping[str, Any]) -> Any:
+def resolve_forward_references(
+    annotation: Any, module: str, class_namespace: Mapping[str, Any]
+) -> Any:
     """Evaluate the quoted names in an annotation, as `typing.get_type_hints` does for a class.
 
     Args:
@@ -27,7 +29,7 @@ def evaluate(annotation: Any, module: str, class_namespace: Mapping[str, Any]) -
     return hints["value"]
 
 
-def expand_aliases(hint: Any, enclosing: tuple[Any, ...] = ()) -> Any:
+def expand_type_aliases(hint: Any, enclosing: tuple[Any, ...] = ()) -> Any:
     """Replace each alias such as `type Money = ...` by its value, at any depth.
 
     Args:
@@ -41,39 +43,41 @@ def expand_aliases(hint: Any, enclosing: tuple[Any, ...] = ()) -> Any:
         NameError: The value of an alias uses a name that does not exist at run time.
         TypeError: An alias contains itself, or has the wrong number of type arguments.
     """
-    if _is_alias(hint):
-        return _alias_value(hint, enclosing)
+    if _is_type_alias(hint):
+        return _type_alias_value(hint, enclosing)
 
     origin = get_origin(hint)
     arguments = get_args(hint)
-    expanded = tuple(expand_aliases(argument, enclosing) for argument in arguments)
-    if _is_alias(origin):
-        return _generic_alias_value(origin, expanded, enclosing)
+    expanded = tuple(expand_type_aliases(argument, enclosing) for argument in arguments)
+    if _is_type_alias(origin):
+        return _expand_generic_type_alias(origin, expanded, enclosing)
     if all(new is old for new, old in zip(expanded, arguments, strict=True)):
         return hint
     generic: Any = Union if origin is UnionType else origin
     return generic[expanded]
 
 
-def _is_alias(hint: Any) -> bool:
+def _is_type_alias(hint: Any) -> bool:
     # Compare by name: Python 3.11 lacks the class, and typing_extensions has one of its own.
     return type(hint).__name__ == "TypeAliasType"
 
 
-def _alias_value(alias: Any, enclosing: tuple[Any, ...]) -> Any:
+def _type_alias_value(alias: Any, enclosing: tuple[Any, ...]) -> Any:
     if alias in enclosing:
         raise TypeError(f"the alias {alias.__name__} contains itself")
     parameters = {parameter.__name__: parameter for parameter in alias.__type_params__}
-    value = evaluate(alias.__value__, alias.__module__, parameters)
-    return expand_aliases(value, (*enclosing, alias))
+    value = resolve_forward_references(alias.__value__, alias.__module__, parameters)
+    return expand_type_aliases(value, (*enclosing, alias))
 
 
-def _generic_alias_value(alias: Any, arguments: tuple[Any, ...], enclosing: tuple[Any, ...]) -> Any:
+def _expand_generic_type_alias(
+    alias: Any, arguments: tuple[Any, ...], enclosing: tuple[Any, ...]
+) -> Any:
     """Return the value of an alias such as `Many[Line]`, with its type parameters replaced."""
     if len(arguments) != len(alias.__type_params__):
         raise TypeError(f"the alias {alias.__name__} has the wrong number of type arguments")
     argument_of = dict(zip(alias.__type_params__, arguments, strict=True))
-    value = _alias_value(alias, enclosing)
+    value = _type_alias_value(alias, enclosing)
     if value in alias.__type_params__:
         return argument_of[value]
     # The value may use the parameters in another order than the alias declares them.

@@ -7,7 +7,7 @@ from inspect import get_annotations
 from types import NoneType, UnionType
 from typing import Annotated, Any, NamedTuple, NewType, Union, get_args, get_origin
 
-from domain.annotations import evaluate, expand_aliases
+from domain.annotations import expand_type_aliases, resolve_forward_references
 from domain.definition_error import DefinitionError
 
 
@@ -74,19 +74,19 @@ def parse_annotation(hint: Any) -> ParsedAnnotation:
     Raises:
         DefinitionError: An alias in the annotation cannot be resolved.
     """
-    layers = list(_unwrap_annotation(hint))
+    layers = list(_iter_annotation_layers(hint))
     meta: dict[str, Any] = {}
     for layer in reversed(layers):
         extras = get_args(layer)[1:] if get_origin(layer) is Annotated else ()
         for extra in extras:
             if isinstance(extra, Meta):
                 meta |= {name: value for name, value in vars(extra).items() if value is not None}
-    return ParsedAnnotation(layers[-1], meta, any(map(_is_optional, layers)))
+    return ParsedAnnotation(layers[-1], meta, any(map(_is_optional_annotation, layers)))
 
 
-def new_types_of(hint: Any) -> list[NewType]:
+def newtype_wrappers_of(hint: Any) -> list[NewType]:
     """Return the `NewType`s around the plain type of an annotation, the outermost first."""
-    return [layer for layer in _unwrap_annotation(hint) if isinstance(layer, NewType)]
+    return [layer for layer in _iter_annotation_layers(hint) if isinstance(layer, NewType)]
 
 
 def parse_field_annotations(cls: type[Any]) -> dict[str, ParsedAnnotation]:
@@ -95,19 +95,21 @@ def parse_field_annotations(cls: type[Any]) -> dict[str, ParsedAnnotation]:
     Raises:
         DefinitionError: The annotation of a field cannot be resolved.
     """
-    return {name: parse_annotation(hint) for name, hint in field_types(cls).items()}
+    return {
+        name: parse_annotation(hint) for name, hint in resolve_dataclass_field_types(cls).items()
+    }
 
 
-def field_types(cls: type[Any]) -> dict[str, Any]:
+def resolve_dataclass_field_types(cls: type[Any]) -> dict[str, Any]:
     """Return the resolved annotation of each field of a dataclass, by field name.
 
     Raises:
         DefinitionError: The annotation of a field cannot be resolved.
     """
-    return {field.name: field_type(cls, field.name) for field in fields(cls)}
+    return {field.name: resolve_field_annotation(cls, field.name) for field in fields(cls)}
 
 
-def field_type(cls: type[Any], name: str) -> Any:
+def resolve_field_annotation(cls: type[Any], name: str) -> Any:
     """Resolve the annotation of one field, regardless of the other fields.
 
     Args:
@@ -121,11 +123,13 @@ def field_type(cls: type[Any], name: str) -> Any:
         DefinitionError: The annotation cannot be resolved, for example because it uses a type that
             is imported under `TYPE_CHECKING`.
     """
-    place = f"{qualified_name(cls)}.{name}"
+    place = f"{qualified_class_name(cls)}.{name}"
     try:
         owner = next(base for base in cls.__mro__ if name in get_annotations(base))
-        hint = evaluate(get_annotations(owner)[name], owner.__module__, vars(owner))
-        hint = expand_aliases(hint)
+        hint = resolve_forward_references(
+            get_annotations(owner)[name], owner.__module__, vars(owner)
+        )
+        hint = expand_type_aliases(hint)
         parse_annotation(hint)  # resolves an alias inside a `NewType`, too
     except DefinitionError as error:
         raise unresolvable_type_error(place, error.__cause__ or error) from error
@@ -140,7 +144,7 @@ def field_type_or_any(cls: type[Any], name: str) -> Any:
     Use this where the annotation is optional, because the project defines the schema or the table.
     """
     try:
-        return field_type(cls, name)
+        return resolve_field_annotation(cls, name)
     except DefinitionError:
         return Any
 
@@ -170,33 +174,33 @@ def unresolvable_type_error(place: str, error: BaseException) -> DefinitionError
     return DefinitionError(f"The type of {place} cannot be resolved: {error}. {remedy}")
 
 
-def has_default(field: Field[Any]) -> bool:
+def dataclass_field_has_default(field: Field[Any]) -> bool:
     """Tell whether a dataclass field has a default value or a default factory."""
     return field.default is not MISSING or field.default_factory is not MISSING
 
 
-def qualified_name(cls: type[Any]) -> str:
+def qualified_class_name(cls: type[Any]) -> str:
     """Return the name of a class with that of its module, for use in messages."""
     return f"{cls.__module__}.{cls.__qualname__}"
 
 
-def _unwrap_annotation(hint: Any) -> Iterator[Any]:
+def _iter_annotation_layers(hint: Any) -> Iterator[Any]:
     """Yield the annotation, then each annotation that it wraps, down to the plain type."""
     try:
-        hint = expand_aliases(hint)
+        hint = expand_type_aliases(hint)
     except Exception as error:  # the value of an alias is an expression, too
         raise unresolvable_type_error(repr(hint), error) from error
 
     yield hint
     if isinstance(hint, NewType):
-        yield from _unwrap_annotation(hint.__supertype__)
+        yield from _iter_annotation_layers(hint.__supertype__)
     elif get_origin(hint) is Annotated:
-        yield from _unwrap_annotation(get_args(hint)[0])
-    elif _is_optional(hint):
+        yield from _iter_annotation_layers(get_args(hint)[0])
+    elif _is_optional_annotation(hint):
         (inner,) = (argument for argument in get_args(hint) if argument is not NoneType)
-        yield from _unwrap_annotation(inner)
+        yield from _iter_annotation_layers(inner)
 
 
-def _is_optional(hint: Any) -> bool:
+def _is_optional_annotation(hint: Any) -> bool:
     arguments = get_args(hint)
     return get_origin(hint) in (Union, UnionType) and len(arguments) == 2 and NoneType in arguments

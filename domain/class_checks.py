@@ -13,23 +13,28 @@ from domain.attributes import (
     field_type_or_any,
     is_compatible_with_type,
     parse_annotation,
-    qualified_name,
+    qualified_class_name,
 )
 from domain.definition_error import DefinitionError
 from domain.messages import Command, Event
-from domain.public_events import ENVELOPE_FIELDS, domain_event_of, id_fields_of, is_public_event
-from domain.reflection import marked_methods
+from domain.public_events import (
+    BASE_EVENT_FIELD_NAMES,
+    candidate_aggregate_id_fields,
+    domain_event_of,
+    is_public_event,
+)
+from domain.reflection import methods_decorated_with_handles
 
 # Without an inner `class Event`, a value object inside an aggregate counts as an event, too.
 _NOT_AN_EVENT_HINT = "If this class is not an event, derive the events from an inner `class Event`."
 
 
-def check_handler_methods(handler: type[Any]) -> None:
+def check_command_handler_methods(handler: type[Any]) -> None:
     """Check that the methods under `@handles` can be called, and that each command has one."""
     method_names: dict[type[Command], str] = {}
-    methods = marked_methods(handler)
+    methods = methods_decorated_with_handles(handler)
     for name, method in methods.items():
-        place = f"{qualified_name(handler)}.{name}"
+        place = f"{qualified_class_name(handler)}.{name}"
         command = method.handles
         if not (isinstance(command, type) and issubclass(command, Command)):
             raise DefinitionError(
@@ -41,17 +46,17 @@ def check_handler_methods(handler: type[Any]) -> None:
         # only if a subclass has added it.
         earlier_name = method_names.get(command, name)
         is_different_method = methods[earlier_name] != method
-        if is_different_method and not _is_defined_further_down(handler, name, earlier_name):
+        if is_different_method and not _is_defined_in_deeper_subclass(handler, name, earlier_name):
             raise DefinitionError(
-                f"{qualified_name(handler)} has two methods for {qualified_name(command)}:"
-                f" {earlier_name} and"
+                f"{qualified_class_name(handler)} has two methods for"
+                f" {qualified_class_name(command)}: {earlier_name} and"
                 f" {name}. Remove one, or give an overriding method the name of the one that it"
                 " replaces."
             )
         method_names[command] = name
 
 
-def check_command(command: type[Command]) -> None:
+def check_command_class(command: type[Command]) -> None:
     """Check that a command is a dataclass, and that it does not use `command_id` for other data."""
     _check_has_dataclass_decorator(command)
     if not is_compatible_with_type(field_type_or_any(command, "command_id"), UUID):
@@ -61,44 +66,44 @@ def check_command(command: type[Command]) -> None:
         )
 
 
-def check_event(event: object, handler: type[Any]) -> None:
+def check_public_event_class(event: object, handler: type[Any]) -> None:
     """Check that an item of a handler's `events` can be created from its domain event."""
     if not is_public_event(event):
         raise DefinitionError(
-            f"{qualified_name(handler)}.events lists {event!r}, which does not extend `Event`. For"
-            " the events of another aggregate, list the `events` of its handler."
+            f"{qualified_class_name(handler)}.events lists {event!r}, which does not extend"
+            " `Event`. For the events of another aggregate, list the `events` of its handler."
         )
     domain_event = domain_event_of(event)
     if domain_event is not None:
         _check_has_dataclass_decorator(domain_event)
-        _check_envelope_fields(domain_event)
-        _check_id_field(event, domain_event)
-        _check_constructor(event, domain_event)
+        _check_reserved_event_fields(domain_event)
+        _check_event_id_fields_not_shadowed(event, domain_event)
+        _check_event_constructor_arguments(event, domain_event)
 
 
-def check_dto(dto: type[Any]) -> None:
+def check_dto_is_trackable(dto: type[Any]) -> None:
     """Check that the repository can set and track the attributes of a DTO."""
     parameters = getattr(dto, "__dataclass_params__", None)
     if parameters is not None and parameters.frozen:
         raise DefinitionError(
-            f"{qualified_name(dto)} is frozen, but the repository has to set the fields of a DTO,"
-            " such as `version`. Remove `frozen=True`."
+            f"{qualified_class_name(dto)} is frozen, but the repository has to set the fields of a"
+            " DTO, such as `version`. Remove `frozen=True`."
         )
     if not any("__dict__" in vars(base) for base in dto.__mro__):
         raise DefinitionError(
-            f"{qualified_name(dto)} has slots, but the repository needs the `__dict__` of a DTO to"
-            " track its fields. Remove `slots=True` or `__slots__`."
+            f"{qualified_class_name(dto)} has slots, but the repository needs the `__dict__` of a"
+            " DTO to track its fields. Remove `slots=True` or `__slots__`."
         )
 
 
-def check_dto_fields(dto: type[Any]) -> None:
+def check_dto_has_id_and_version(dto: type[Any]) -> None:
     """Check that a table can be derived from a DTO: it is a dataclass with `id` and `version`."""
     check_is_dataclass(dto)
     _check_has_dataclass_decorator(dto)
     for name, declaration in {"id": "id: UUID", "version": "version: int = 0"}.items():
         if name not in dto.__dataclass_fields__:
             raise DefinitionError(
-                f"{qualified_name(dto)} has no field {name!r}, which every DTO needs. Add"
+                f"{qualified_class_name(dto)} has no field {name!r}, which every DTO needs. Add"
                 f" `{declaration}`."
             )
 
@@ -107,7 +112,7 @@ def check_is_dataclass(cls: type[Any]) -> None:
     """Check that a class is a dataclass, so that other parts can be derived from its fields."""
     if not is_dataclass(cls):
         raise DefinitionError(
-            f"{qualified_name(cls)} is not a dataclass. Put `@dataclass` before it."
+            f"{qualified_class_name(cls)} is not a dataclass. Put `@dataclass` before it."
         )
 
 
@@ -115,10 +120,10 @@ def describe_field_type(cls: type[Any], name: str) -> str:
     """Return the beginning of a message, such as `shop.Open.account_id has the type int`."""
     plain = parse_annotation(field_type_or_any(cls, name)).type
     type_name = plain.__name__ if isinstance(plain, type) else repr(plain)
-    return f"{qualified_name(cls)}.{name} has the type {type_name}"
+    return f"{qualified_class_name(cls)}.{name} has the type {type_name}"
 
 
-def _is_defined_further_down(cls: type[Any], attribute: str, other_attribute: str) -> bool:
+def _is_defined_in_deeper_subclass(cls: type[Any], attribute: str, other_attribute: str) -> bool:
     """Tell whether `attribute` comes from a more derived class than `other_attribute`."""
     return _inheritance_depth(cls, attribute) < _inheritance_depth(cls, other_attribute)
 
@@ -135,23 +140,23 @@ def _check_has_dataclass_decorator(cls: type[Any]) -> None:
         is_constant = hasattr(cls, name) and not isinstance(getattr(cls, name), Field)
         if not is_constant and "__dataclass_fields__" not in vars(cls):
             raise DefinitionError(
-                f"{qualified_name(cls)}.{name} is not a field, because the class has no decorator"
-                " of its own. Put the `@dataclass(...)` of its base class before it."
+                f"{qualified_class_name(cls)}.{name} is not a field, because the class has no"
+                " decorator of its own. Put the `@dataclass(...)` of its base class before it."
             )
 
 
-def _check_envelope_fields(domain_event: type[Any]) -> None:
+def _check_reserved_event_fields(domain_event: type[Any]) -> None:
     """Check a domain event's use of the reserved names `command_id`, `event_id`, `timestamp`."""
     own_fields = {field.name: field for field in fields(domain_event)}
     if "command_id" in own_fields:
         raise DefinitionError(
-            f"{qualified_name(domain_event)}.command_id has the name under which every event"
+            f"{qualified_class_name(domain_event)}.command_id has the name under which every event"
             " carries the id of its command. Rename or remove the field."
             f" {_NOT_AN_EVENT_HINT}"
         )
     if "event_id" in own_fields and own_fields["event_id"].default_factory is MISSING:
         raise DefinitionError(
-            f"{qualified_name(domain_event)}.event_id would become the id of the message, so"
+            f"{qualified_class_name(domain_event)}.event_id would become the id of the message, so"
             " subscribers"
             " would take different events for repeats. Rename the field or, if it is the id of the"
             " message, give it `field(default_factory=uuid4)`."
@@ -166,14 +171,14 @@ def _check_envelope_fields(domain_event: type[Any]) -> None:
         )
 
 
-def _check_id_field(event: type[Event], domain_event: type[Any]) -> None:
+def _check_event_id_fields_not_shadowed(event: type[Event], domain_event: type[Any]) -> None:
     """Check that a domain event does not shadow the id fields that its public event adds."""
-    id_fields = id_fields_of(event)
-    for name in sorted(ENVELOPE_FIELDS.union(id_fields)):
+    id_fields = candidate_aggregate_id_fields(event)
+    for name in sorted(BASE_EVENT_FIELD_NAMES.union(id_fields)):
         if isinstance(getattr(event, name, None), property):
             raise DefinitionError(
-                f"{qualified_name(domain_event)}.{name} is a property, but the published event has"
-                " a field of that name. Rename the property."
+                f"{qualified_class_name(domain_event)}.{name} is a property, but the published"
+                " event has a field of that name. Rename the property."
             )
     if len(id_fields) == 1 and not is_compatible_with_type(
         field_type_or_any(domain_event, id_fields[0]), UUID
@@ -185,13 +190,18 @@ def _check_id_field(event: type[Event], domain_event: type[Any]) -> None:
         )
 
 
-def _check_constructor(event: type[Event], domain_event: type[Any]) -> None:
+def _check_event_constructor_arguments(event: type[Event], domain_event: type[Any]) -> None:
     """Check that there is a value for each required parameter of a public event."""
-    available = {"command_id", *id_fields_of(event), *(f.name for f in fields(domain_event))}
+    available = {
+        "command_id",
+        *candidate_aggregate_id_fields(event),
+        *(f.name for f in fields(domain_event)),
+    }
     for name, parameter in signature(event).parameters.items():
         is_variadic = parameter.kind in (Parameter.VAR_POSITIONAL, Parameter.VAR_KEYWORD)
         if name not in available and parameter.default is Parameter.empty and not is_variadic:
             raise DefinitionError(
-                f"{qualified_name(event)}.{name} is required, but is not a field of"
-                f" {qualified_name(domain_event)}. Make it a field there, or give it a default."
+                f"{qualified_class_name(event)}.{name} is required, but is not a field of"
+                f" {qualified_class_name(domain_event)}. Make it a field there, or give it a"
+                " default."
             )

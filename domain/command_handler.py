@@ -5,10 +5,10 @@ from dataclasses import dataclass
 from typing import Any, ClassVar, Generic, ParamSpec, Protocol, TypeAlias, TypeVar, overload
 
 from domain.aggregate_root import A, HasID
-from domain.event_factory import EventFactory, factories_for
+from domain.event_factory import PublicEventFactory, event_factories_by_domain_event
 from domain.messages import Command, Event
-from domain.public_events import complete_events
-from domain.reflection import aggregate_class_of, marked_methods
+from domain.public_events import generate_missing_public_events
+from domain.reflection import aggregate_class_of, methods_decorated_with_handles
 from domain.repository import Repository
 
 Listener: TypeAlias = Callable[[Event], None]
@@ -46,7 +46,7 @@ R = TypeVar("R")
 R_co = TypeVar("R_co", covariant=True)
 
 
-class MethodAccepting(Protocol[C_contra, P, R_co]):
+class MethodAcceptingCommand(Protocol[C_contra, P, R_co]):
     """For type checkers: a method that can be called with a command of a given class.
 
     A method must match both overloads. The first one checks the type of its command. The second
@@ -63,7 +63,7 @@ class MethodAccepting(Protocol[C_contra, P, R_co]):
 class HandlesDecorator(Protocol[C_co]):
     """For type checkers: the decorator that `handles` returns for one class of commands."""
 
-    def __call__(self, method: MethodAccepting[C_co, P, R], /) -> Callable[P, R]:
+    def __call__(self, method: MethodAcceptingCommand[C_co, P, R], /) -> Callable[P, R]:
         """Mark the method, and return it with its signature unchanged."""
 
 
@@ -125,17 +125,19 @@ class CommandHandler(Generic[A]):
 
     events: ClassVar[tuple[type[Event], ...]] = ()
     _methods: ClassVar[dict[type[Command], HandlerMethod]] = {}
-    _event_factories: ClassVar[dict[type[Any], EventFactory]] = {}
+    _event_factories: ClassVar[dict[type[Any], PublicEventFactory]] = {}
 
     def __init_subclass__(cls) -> None:
         """Collect the methods under `@handles`, and generate the missing public events."""
-        cls._methods = {method.handles: method for method in marked_methods(cls).values()}
+        cls._methods = {
+            method.handles: method for method in methods_decorated_with_handles(cls).values()
+        }
         if not isinstance(cls.events, tuple | list):
             return  # Probably a tuple without its comma. The checks at startup report it.
         aggregate_class = aggregate_class_of(cls)
         if aggregate_class:
-            cls.events = complete_events(aggregate_class, cls.events, cls._methods)
-        cls._event_factories = factories_for(cls.events)
+            cls.events = generate_missing_public_events(aggregate_class, cls.events, cls._methods)
+        cls._event_factories = event_factories_by_domain_event(cls.events)
 
     def __init__(self, repository: Repository[A]) -> None:
         self.repository = repository
@@ -180,11 +182,11 @@ class CommandHandler(Generic[A]):
 
         result = method(self, command)
         if isinstance(result, Change):
-            events = self._store_change(result, command)
+            events = self._save_aggregate_and_events(result, command)
         else:
             events = []
             for change in result:
-                events += self._store_change(change, command)
+                events += self._save_aggregate_and_events(change, command)
         if not events:
             raise TypeError(
                 f"{type(self).__qualname__}.{method.__name__} returned no event. An applied command"
@@ -240,7 +242,7 @@ class CommandHandler(Generic[A]):
         """
         return Change((repository or self.repository).remove, aggregate, domain_events)
 
-    def _store_change(self, change: Change, command: Command) -> list[Event]:
+    def _save_aggregate_and_events(self, change: Change, command: Command) -> list[Event]:
         """Store the aggregate with the public events of the change, and return these events."""
         events = []
         for domain_event in change.domain_events:

@@ -4,12 +4,12 @@ from collections.abc import Iterable
 from dataclasses import fields
 from typing import Any
 
-from domain.attributes import qualified_name
+from domain.attributes import qualified_class_name
 from domain.messages import CommandID, Event
-from domain.public_events import domain_event_of, id_fields_of
+from domain.public_events import candidate_aggregate_id_fields, domain_event_of
 
 
-class EventFactory:
+class PublicEventFactory:
     """Creates the public events of one class. It inspects the classes once, in its constructor.
 
     Args:
@@ -20,7 +20,7 @@ class EventFactory:
     def __init__(self, public_event: type[Event], domain_event: type[Any]) -> None:
         self._public_event = public_event
         # An event without an id field is refused later, when the component starts.
-        self._id_field = next(iter(id_fields_of(public_event)), "")
+        self._id_field = next(iter(candidate_aggregate_id_fields(public_event)), "")
         names = [field.name for field in fields(domain_event)]
         self._domain_event_has_id = self._id_field in names
 
@@ -60,17 +60,20 @@ class EventFactory:
         value = getattr(source, self._id_field)
         if value != aggregate_id:
             raise ValueError(
-                f"{qualified_name(type(source))}.{self._id_field} is {value}, but the id of its"
+                f"{qualified_class_name(type(source))}.{self._id_field} is {value}, but the id of"
+                " its"
                 f" aggregate is {aggregate_id}. Subscribers read that field as the aggregate's id:"
                 " set it to the id, or rename the field."
             )
 
 
-def factories_for(public_events: Iterable[type[Event]]) -> dict[type[Any], EventFactory]:
+def event_factories_by_domain_event(
+    public_events: Iterable[type[Event]],
+) -> dict[type[Any], PublicEventFactory]:
     """Return a factory for each public event, by the class of its domain event."""
     factories = {}
     for public_event in public_events:
         domain_event = domain_event_of(public_event)
         if domain_event:
-            factories[domain_event] = EventFactory(public_event, domain_event)
+            factories[domain_event] = PublicEventFactory(public_event, domain_event)
     return factories

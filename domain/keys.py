@@ -6,18 +6,23 @@ from dataclasses import dataclass, fields
 from typing import Any, NewType
 from uuid import UUID
 
-from domain.attributes import field_type_or_any, new_types_of, parse_annotation, qualified_name
+from domain.attributes import (
+    field_type_or_any,
+    newtype_wrappers_of,
+    parse_annotation,
+    qualified_class_name,
+)
 from domain.definition_error import DefinitionError
 from domain.messages import Command
 
-FieldTypes = dict[str, Any]
+TypesByFieldName = dict[str, Any]
 
 
 class KeyNotFound(DefinitionError):
     """The field with the aggregate's id cannot be inferred, and must be named in `keys`."""
 
 
-def conventional_key(aggregate_name: str) -> str:
+def default_id_field_name(aggregate_name: str) -> str:
     """Return `bank_account_id` for `BankAccount`, `bank_account` or `bank-account`."""
     words = re.sub(r"(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])|\W+", "_", aggregate_name)
     return f"{words.lower()}_id"
@@ -48,14 +53,14 @@ def find_aggregate_id_field(
     Raises:
         KeyNotFound: No field fits, or several do.
     """
-    names = [conventional_key(name) for name in aggregate_names]
+    names = [default_id_field_name(name) for name in aggregate_names]
     if not commands:
         return next((name for name in names if name.isidentifier()), "id")
 
-    evidence = _KeyEvidence(
-        commands=[_own_field_types(command) for command in commands],
+    evidence = _AggregateIdFieldFinder(
+        commands=[_command_payload_field_types(command) for command in commands],
         conventional_names=names,
-        id_type=_id_new_type(dto),
+        id_type=_newtype_of_dto_id(dto),
         dto_fields=set(getattr(dto, "__dataclass_fields__", ())) - {"id"},
         other_kinds=other_kinds,
     )
@@ -67,14 +72,16 @@ def find_aggregate_id_field(
         first in marked or not (marked or evidence.points_to_another_key(first))
     ):
         return first
-    raise KeyNotFound(_key_not_found_message(commands, aggregate_names[0], evidence.candidates()))
+    raise KeyNotFound(
+        _id_field_not_found_message(commands, aggregate_names[0], evidence.candidates())
+    )
 
 
 @dataclass(frozen=True)
-class _KeyEvidence:
+class _AggregateIdFieldFinder:
     """The names and types from which the key of an aggregate is found."""
 
-    commands: list[FieldTypes]
+    commands: list[TypesByFieldName]
     conventional_names: list[str]
     id_type: NewType | None
     dto_fields: set[str]
@@ -83,7 +90,9 @@ class _KeyEvidence:
     def best_marked_fields(self) -> list[str]:
         """Return the shared fields with both the id's type and the key's name, or else either."""
         typed = [name for name in self._shared_field_names() if self._has_id_type(name)]
-        named = [name for name in self._shared_field_names() if self._has_key_name(name)]
+        named = [
+            name for name in self._shared_field_names() if self._has_conventional_id_name(name)
+        ]
         typed_and_named = [name for name in typed if name in named]
         if typed_and_named:
             return typed_and_named
@@ -96,13 +105,15 @@ class _KeyEvidence:
         shared = self._shared_field_names()
         first_uuid_fields = set()
         for command in self.commands:
-            uuids = (name for name, hint in command.items() if name in shared and _is_uuid(hint))
+            uuids = (
+                name for name, hint in command.items() if name in shared and _is_uuid_type(hint)
+            )
             first_uuid_fields.add(next(uuids, None))
         return first_uuid_fields.pop() if len(first_uuid_fields) == 1 else None
 
     def points_to_another_key(self, unmarked: str) -> bool:
         """Tell whether the classes suggest another key than this field, which is merely a UUID."""
-        if all(any(map(self._is_marked, command)) for command in self.commands):
+        if all(any(map(self._has_id_type_or_name, command)) for command in self.commands):
             return True
         is_another_id = (
             self._has_other_id_type(unmarked)
@@ -114,36 +125,45 @@ class _KeyEvidence:
     def candidates(self) -> list[str]:
         """Return the fields that could be the key, sorted by name, for an error message."""
         shared = {
-            name for name in self._shared_field_names() if any(map(_is_uuid, self._types_of(name)))
+            name
+            for name in self._shared_field_names()
+            if any(map(_is_uuid_type, self._field_types_in_commands(name)))
         }
-        marked = {name for command in self.commands for name in command if self._is_marked(name)}
+        marked = {
+            name for command in self.commands for name in command if self._has_id_type_or_name(name)
+        }
         return sorted(shared | marked)
 
     def _shared_field_names(self) -> list[str]:
         first, *others = self.commands
         return sorted(set(first).intersection(*others))
 
-    def _types_of(self, name: str) -> list[Any]:
+    def _field_types_in_commands(self, name: str) -> list[Any]:
         return [command[name] for command in self.commands if name in command]
 
-    def _is_marked(self, name: str) -> bool:
+    def _has_id_type_or_name(self, name: str) -> bool:
         """Tell whether a field has the `NewType` of the DTO's id, or the name `<aggregate>_id`."""
-        return self._has_id_type(name) or self._has_key_name(name)
+        return self._has_id_type(name) or self._has_conventional_id_name(name)
 
     def _has_id_type(self, name: str) -> bool:
-        return any(self.id_type in new_types_of(hint) for hint in self._types_of(name))
+        return any(
+            self.id_type in newtype_wrappers_of(hint)
+            for hint in self._field_types_in_commands(name)
+        )
 
     def _has_other_id_type(self, name: str) -> bool:
-        has_new_type = any(map(new_types_of, self._types_of(name)))
+        has_new_type = any(map(newtype_wrappers_of, self._field_types_in_commands(name)))
         return self.id_type is not None and has_new_type and not self._has_id_type(name)
 
-    def _has_key_name(self, name: str) -> bool:
+    def _has_conventional_id_name(self, name: str) -> bool:
         # An order may store a text `order_id`, such as a shop's number, beside its own id.
-        is_attribute = name in self.dto_fields and not any(map(_is_uuid, self._types_of(name)))
+        is_attribute = name in self.dto_fields and not any(
+            map(_is_uuid_type, self._field_types_in_commands(name))
+        )
         return name in self.conventional_names and not is_attribute
 
 
-def _own_field_types(command: type[Command]) -> FieldTypes:
+def _command_payload_field_types(command: type[Command]) -> TypesByFieldName:
     """Return the types of a command's fields, except `command_id` and `timestamp`."""
     names = (field.name for field in fields(command))
     return {
@@ -151,26 +171,26 @@ def _own_field_types(command: type[Command]) -> FieldTypes:
     }
 
 
-def _id_new_type(dto: type[Any] | None) -> NewType | None:
+def _newtype_of_dto_id(dto: type[Any] | None) -> NewType | None:
     """Return the `NewType` of a DTO's `id`, such as `AccountID`, or None if it has none."""
-    return next(iter(new_types_of(field_type_or_any(dto, "id"))), None) if dto else None
+    return next(iter(newtype_wrappers_of(field_type_or_any(dto, "id"))), None) if dto else None
 
 
-def _is_uuid(hint: Any) -> bool:
+def _is_uuid_type(hint: Any) -> bool:
     return parse_annotation(hint).type is UUID
 
 
-def _key_not_found_message(
+def _id_field_not_found_message(
     commands: Collection[type[Command]], aggregate: str, candidates: list[str]
 ) -> str:
-    classes = ", ".join(sorted(map(qualified_name, commands)))
+    classes = ", ".join(sorted(map(qualified_class_name, commands)))
     problem = f"Cannot tell which field of {classes} holds the id of the {aggregate}"
     if len(candidates) > 1:
         return (
             f"{problem}: {' or '.join(map(repr, candidates))}. Name it in the aggregate's entry,"
             ' as `keys=("<field>",)`; every command must have that field.'
         )
-    key = next(iter(candidates), conventional_key(aggregate))
+    key = next(iter(candidates), default_id_field_name(aggregate))
     return (
         f"{problem}: they have no UUID field in common. Give every command a field"
         f" `{key}: UUID`, or name another one in `keys` of the aggregate's entry."

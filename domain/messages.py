@@ -24,20 +24,22 @@ CommandType = Annotated[
 ]
 AggregateNames = Annotated[tuple[str, ...], Meta(description="The names of kinds of aggregates.")]
 
-_CODE_DESCRIPTION = "The cause, for programs. Be prepared for codes that you do not know."
-_REASON_DESCRIPTION = "The cause, as a sentence for people."
+_ERROR_CODE_FIELD_DESCRIPTION = (
+    "The cause, for programs. Be prepared for codes that you do not know."
+)
+_ERROR_REASON_FIELD_DESCRIPTION = "The cause, as a sentence for people."
 
 _utc_now = partial(datetime.now, UTC)
 
 # Event ids do not come from `uuid4`, which makes a system call for each id. The generator is
 # private, because any code may seed the global one. It is seeded again after a fork, so that two
 # processes do not generate the same ids.
-_event_id_generator = Random()  # noqa: S311 - an id is not a secret
-os.register_at_fork(after_in_child=_event_id_generator.seed)
+_event_id_random_source = Random()  # noqa: S311 - an id is not a secret
+os.register_at_fork(after_in_child=_event_id_random_source.seed)
 
 
 def _new_event_id() -> EventID:
-    return EventID(UUID(int=_event_id_generator.getrandbits(128), version=4))
+    return EventID(UUID(int=_event_id_random_source.getrandbits(128), version=4))
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -88,8 +90,10 @@ class CommandRejected(Event):
     """A business rule rejected the command, and nothing was changed."""
 
     command_type: CommandType
-    code: Annotated[str, Meta(description=_CODE_DESCRIPTION, example="not-found")]
-    reason: Annotated[str, Meta(description=_REASON_DESCRIPTION, example="There is no such thing.")]
+    code: Annotated[str, Meta(description=_ERROR_CODE_FIELD_DESCRIPTION, example="not-found")]
+    reason: Annotated[
+        str, Meta(description=_ERROR_REASON_FIELD_DESCRIPTION, example="There is no such thing.")
+    ]
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -101,9 +105,9 @@ class CommandFailed(Event):
 
     command_id: CommandID | None  # type: ignore[assignment]  # wider than in other events
     command_type: CommandType
-    code: Annotated[str, Meta(description=_CODE_DESCRIPTION, example="invalid")]
+    code: Annotated[str, Meta(description=_ERROR_CODE_FIELD_DESCRIPTION, example="invalid")]
     reason: Annotated[
-        str, Meta(description=_REASON_DESCRIPTION, example="value: Not a valid string.")
+        str, Meta(description=_ERROR_REASON_FIELD_DESCRIPTION, example="value: Not a valid string.")
     ]
 
 

@@ -11,14 +11,14 @@ from importlib.machinery import ModuleSpec, PathFinder
 from types import ModuleType
 
 # Returns the content of one old module: each name, with the object that it stands for today.
-ModuleContent = Callable[[], Mapping[str, object]]
+ModuleNamespaceFactory = Callable[[], Mapping[str, object]]
 
 
-class _OldPathImporter(MetaPathFinder, Loader):
+class _LegacyModuleImportHook(MetaPathFinder, Loader):
     """An import hook that builds the modules of the registered old paths."""
 
     def __init__(self) -> None:
-        self.contents: dict[str, ModuleContent] = {}
+        self.contents: dict[str, ModuleNamespaceFactory] = {}
         self.parents: set[str] = set()
 
     def find_spec(
@@ -41,15 +41,15 @@ class _OldPathImporter(MetaPathFinder, Loader):
         vars(module).update(self.contents[module.__name__]())
 
 
-_IMPORTER = _OldPathImporter()
+_LEGACY_IMPORT_HOOK = _LegacyModuleImportHook()
 
 
-def register_old_paths(contents: Mapping[str, ModuleContent]) -> None:
+def register_legacy_import_paths(contents: Mapping[str, ModuleNamespaceFactory]) -> None:
     """Make these module paths importable. A module's content is built when it is first imported."""
-    _IMPORTER.contents.update(contents)
+    _LEGACY_IMPORT_HOOK.contents.update(contents)
     for name in contents:
         parent, _, _ = name.rpartition(".")
         if "." in parent:
-            _IMPORTER.parents.add(parent)
-    if _IMPORTER not in sys.meta_path:
-        sys.meta_path.insert(0, _IMPORTER)
+            _LEGACY_IMPORT_HOOK.parents.add(parent)
+    if _LEGACY_IMPORT_HOOK not in sys.meta_path:
+        sys.meta_path.insert(0, _LEGACY_IMPORT_HOOK)

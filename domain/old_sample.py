@@ -5,46 +5,50 @@ from importlib import import_module
 from types import ModuleType
 from uuid import uuid4
 
-from domain.old_paths import ModuleContent
+from domain.old_paths import ModuleNamespaceFactory
 
 
-def _sample() -> ModuleType:
+def _import_sample_entity_module() -> ModuleType:
     """Import the sample on demand, because a clone may have removed it."""
     return import_module("domain.entity")
 
 
-def _names_of_sample(*names: str) -> dict[str, object]:
-    return {name: getattr(_sample(), name) for name in names}
+def _sample_module_exports(*names: str) -> dict[str, object]:
+    return {name: getattr(_import_sample_entity_module(), name) for name in names}
 
 
-def _public_events() -> dict[str, object]:
+def _legacy_events_module_exports() -> dict[str, object]:
     """Return the public events, which the sample's handler now generates."""
-    sample = _sample()
+    sample = _import_sample_entity_module()
     events: dict[str, object] = {event.__name__: event for event in sample.CommandHandler.events}
-    return events | _names_of_sample("Entity", "EntityID")
+    return events | _sample_module_exports("Entity", "EntityID")
 
 
-def _commands() -> dict[str, object]:
+def _legacy_commands_module_exports() -> dict[str, object]:
     # `Aggregate(commands=…)` takes the classes that were defined under the module's name.
-    return _names_of_sample("Create", "UpdateValue", "EntityID", "__name__")
+    return _sample_module_exports("Create", "UpdateValue", "EntityID", "__name__")
 
 
-def _identity() -> dict[str, object]:
-    return _names_of_sample("EntityID") | {"new_entity_id": uuid4}
+def _legacy_identity_module_exports() -> dict[str, object]:
+    return _sample_module_exports("EntityID") | {"new_entity_id": uuid4}
 
 
-def _queries() -> dict[str, object]:
-    fields = [("id", _sample().EntityID), ("value", str | None), ("version", int)]
+def _legacy_queries_module_exports() -> dict[str, object]:
+    fields = [
+        ("id", _import_sample_entity_module().EntityID),
+        ("value", str | None),
+        ("version", int),
+    ]
     view = make_dataclass("EntityView", fields, frozen=True)
     view.__module__ = "domain.entity.queries"
     return {"EntityView": view}
 
 
-OLD_PATHS: dict[str, ModuleContent] = {
-    "domain.entity.commands": _commands,
-    "domain.entity.entity": lambda: _names_of_sample("Entity", "EntityDTO", "EntityID"),
-    "domain.entity.events": _public_events,
-    "domain.entity.identity": _identity,
-    "domain.entity.queries": _queries,
-    "domain.entity.service": lambda: _names_of_sample("CommandHandler"),
+OLD_PATHS: dict[str, ModuleNamespaceFactory] = {
+    "domain.entity.commands": _legacy_commands_module_exports,
+    "domain.entity.entity": lambda: _sample_module_exports("Entity", "EntityDTO", "EntityID"),
+    "domain.entity.events": _legacy_events_module_exports,
+    "domain.entity.identity": _legacy_identity_module_exports,
+    "domain.entity.queries": _legacy_queries_module_exports,
+    "domain.entity.service": lambda: _sample_module_exports("CommandHandler"),
 }

@@ -13,26 +13,28 @@ from inspect import get_annotations
 from typing import Any, NamedTuple, TypeGuard
 from uuid import UUID
 
-from domain.attributes import qualified_name
+from domain.attributes import qualified_class_name
 from domain.definition_error import DefinitionError
-from domain.keys import KeyNotFound, conventional_key, find_aggregate_id_field
+from domain.keys import KeyNotFound, default_id_field_name, find_aggregate_id_field
 from domain.messages import Command, Event
 from domain.reflection import dto_class_of, nested_classes
 
-ENVELOPE_FIELDS = frozenset(field.name for field in fields(Event))
+BASE_EVENT_FIELD_NAMES = frozenset(field.name for field in fields(Event))
 """The fields that every public event has."""
 
-_ORIGIN_ATTRIBUTE = "__generated_from__"  # holds the `_GeneratedFor` of a generated class
+_GENERATED_FROM_ATTRIBUTE_NAME = (
+    "__generated_from__"  # holds the `_GeneratedEventOrigin` of a generated class
+)
 
 
-class _GeneratedFor(NamedTuple):
+class _GeneratedEventOrigin(NamedTuple):
     """The handler for which a public event was generated."""
 
     aggregate: type[Any]
     has_commands: bool
 
 
-def complete_events(
+def generate_missing_public_events(
     aggregate: type[Any], listed: Sequence[type[Event]], commands: Collection[type[Command]]
 ) -> tuple[type[Event], ...]:
     """Add a generated public event for each domain event of an aggregate that has none yet.
@@ -53,21 +55,30 @@ def complete_events(
         listed = [
             event
             for event in listed
-            if not (is_generated_for(event, aggregate) and _was_generated_without_commands(event))
+            if not (
+                is_event_generated_for_aggregate(event, aggregate)
+                and _is_event_generated_without_commands(event)
+            )
         ]
     covered = {domain_event_of(event) for event in listed}
-    missing = [event for event in _domain_events(aggregate, listed) if event not in covered]
+    missing = [
+        event for event in _domain_event_classes_of(aggregate, listed) if event not in covered
+    ]
     if not missing:
         return tuple(listed)
-    origin = _GeneratedFor(aggregate, has_commands=bool(commands))
-    key = _infer_key_from_classes(aggregate, commands)
+    origin = _GeneratedEventOrigin(aggregate, has_commands=bool(commands))
+    key = _infer_aggregate_id_field(aggregate, commands)
     return (*listed, *(_generate_public_event(event, key, origin) for event in missing))
 
 
 def event_class_with_id_field(event: type[Event], key: str) -> type[Event]:
     """Return a variant of a generated event that carries the aggregate's id in the field `key`."""
     generated: Any = event
-    return event if id_fields_of(event) == [key] else _regenerate_with_key(generated, key)
+    return (
+        event
+        if candidate_aggregate_id_fields(event) == [key]
+        else _regenerate_event_with_id_field(generated, key)
+    )
 
 
 def is_public_event(value: object) -> TypeGuard[type[Event]]:
@@ -77,13 +88,14 @@ def is_public_event(value: object) -> TypeGuard[type[Event]]:
 
 def is_generated_event(event: object) -> bool:
     """Tell whether a public event was generated, and not written in the project."""
-    return is_public_event(event) and _ORIGIN_ATTRIBUTE in vars(event)
+    return is_public_event(event) and _GENERATED_FROM_ATTRIBUTE_NAME in vars(event)
 
 
-def is_generated_for(event: type[Event], aggregate: type[Any]) -> bool:
+def is_event_generated_for_aggregate(event: type[Event], aggregate: type[Any]) -> bool:
     """Tell whether a public event was generated for this aggregate or one of its bases."""
     return (
-        is_generated_event(event) and vars(event)[_ORIGIN_ATTRIBUTE].aggregate in aggregate.__mro__
+        is_generated_event(event)
+        and vars(event)[_GENERATED_FROM_ATTRIBUTE_NAME].aggregate in aggregate.__mro__
     )
 
 
@@ -93,13 +105,13 @@ def domain_event_of(event: object) -> type[Any] | None:
     return next((b for b in bases if is_dataclass(b) and not issubclass(b, Event)), None)
 
 
-def id_fields_of(event: type[Event]) -> list[str]:
+def candidate_aggregate_id_fields(event: type[Event]) -> list[str]:
     """Return the fields of a public event that may be the aggregate's id. A valid event has one.
 
     These are the fields that it adds to its domain event. If it adds none, they are the fields of
     the domain event that it declares again.
     """
-    names = [field.name for field in fields(event) if field.name not in ENVELOPE_FIELDS]
+    names = [field.name for field in fields(event) if field.name not in BASE_EVENT_FIELD_NAMES]
     inherited = getattr(domain_event_of(event), "__dataclass_fields__", ())
     added = [name for name in names if name not in inherited]
     if added:
@@ -109,11 +121,13 @@ def id_fields_of(event: type[Event]) -> list[str]:
     return [name for name in names if name in declared]
 
 
-def _was_generated_without_commands(generated: type[Event]) -> bool:
-    return not vars(generated)[_ORIGIN_ATTRIBUTE].has_commands
+def _is_event_generated_without_commands(generated: type[Event]) -> bool:
+    return not vars(generated)[_GENERATED_FROM_ATTRIBUTE_NAME].has_commands
 
 
-def _domain_events(aggregate: type[Any], listed: Sequence[type[Event]]) -> list[type[Any]]:
+def _domain_event_classes_of(
+    aggregate: type[Any], listed: Sequence[type[Event]]
+) -> list[type[Any]]:
     """Return the dataclasses in an aggregate that are events, without their common bases.
 
     An inner class `Event` marks them. Without one, every dataclass in the aggregate is an event,
@@ -121,14 +135,14 @@ def _domain_events(aggregate: type[Any], listed: Sequence[type[Event]]) -> list[
     """
     nested = nested_classes(aggregate)
     marker = getattr(aggregate, "Event", object)
-    if marker is object and any(_is_handwritten_for(event, nested) for event in listed):
+    if marker is object and any(_is_handwritten_public_event(event, nested) for event in listed):
         return []
     events = [cls for cls in nested if is_dataclass(cls) and marker in cls.__mro__[1:]]
     common_bases = {base for event in events for base in event.__mro__[1:]}
     return [event for event in events if event not in common_bases]
 
 
-def _is_handwritten_for(event: type[Event], nested: list[type[Any]]) -> bool:
+def _is_handwritten_public_event(event: type[Event], nested: list[type[Any]]) -> bool:
     """Tell whether the project defines this public event itself, for this aggregate's event.
 
     A domain event outside any class counts as an event of this aggregate.
@@ -140,7 +154,7 @@ def _is_handwritten_for(event: type[Event], nested: list[type[Any]]) -> bool:
     return domain_event in nested or not is_inside_a_class
 
 
-def _infer_key_from_classes(aggregate: type[Any], commands: Collection[type[Command]]) -> str:
+def _infer_aggregate_id_field(aggregate: type[Any], commands: Collection[type[Command]]) -> str:
     """Return the name of the aggregate's id field, for a handler that is used unregistered.
 
     That happens in unit tests. An unknown DTO or key is no error here: the aggregate's entry may
@@ -154,23 +168,27 @@ def _infer_key_from_classes(aggregate: type[Any], commands: Collection[type[Comm
             list(filter(is_dataclass, commands)), dto, [aggregate.__name__]
         )
     except KeyNotFound:
-        key = conventional_key(aggregate.__name__)
-    return "id" if key in ENVELOPE_FIELDS else key
+        key = default_id_field_name(aggregate.__name__)
+    return "id" if key in BASE_EVENT_FIELD_NAMES else key
 
 
 @cache
-def _regenerate_with_key(generated: Any, key: str) -> type[Event]:
+def _regenerate_event_with_id_field(generated: Any, key: str) -> type[Event]:
     # Cached, so that a copy of an entry gets the classes that its schemas refer to.
     domain_event, _ = generated.__bases__
-    return _generate_public_event(domain_event, key, vars(generated)[_ORIGIN_ATTRIBUTE])
+    return _generate_public_event(
+        domain_event, key, vars(generated)[_GENERATED_FROM_ATTRIBUTE_NAME]
+    )
 
 
-def _generate_public_event(domain_event: type[Any], key: str, origin: _GeneratedFor) -> type[Event]:
+def _generate_public_event(
+    domain_event: type[Any], key: str, origin: _GeneratedEventOrigin
+) -> type[Event]:
     options: Any = {"frozen": True, "kw_only": True}
     namespace: dict[str, Any] = {
         "__doc__": domain_event.__doc__,
         "__module__": domain_event.__module__,
-        _ORIGIN_ATTRIBUTE: origin,
+        _GENERATED_FROM_ATTRIBUTE_NAME: origin,
     }
     if hasattr(domain_event, "__post_init__"):
         # It has run on the domain event. A second run could change the values again.
@@ -183,8 +201,8 @@ def _generate_public_event(domain_event: type[Any], key: str, origin: _Generated
         )
     except TypeError as error:
         raise DefinitionError(
-            f"{qualified_name(domain_event)} cannot be published with the key {key!r}: {error}."
-            " Declare it with `@dataclass(frozen=True, kw_only=True)`."
+            f"{qualified_class_name(domain_event)} cannot be published with the key {key!r}:"
+            f" {error}. Declare it with `@dataclass(frozen=True, kw_only=True)`."
         ) from error
     event.__module__ = domain_event.__module__  # from Python 3.12 on, `make_dataclass` resets it
     return event

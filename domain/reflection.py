@@ -3,12 +3,12 @@
 from inspect import get_annotations, getmembers
 from typing import Any, get_args
 
-from domain.annotations import evaluate, expand_aliases
-from domain.attributes import qualified_name, unresolvable_type_error
+from domain.annotations import expand_type_aliases, resolve_forward_references
+from domain.attributes import qualified_class_name, unresolvable_type_error
 from domain.definition_error import DefinitionError
 
 
-def marked_methods(handler: type[Any]) -> dict[str, Any]:
+def methods_decorated_with_handles(handler: type[Any]) -> dict[str, Any]:
     """Return the methods of a handler class that are marked with `@handles`, sorted by name."""
     return dict(getmembers(handler, lambda member: hasattr(member, "handles")))
 
@@ -32,14 +32,14 @@ def dto_class_of(aggregate: type[Any]) -> type[Any]:
         DefinitionError: The aggregate names no DTO, or one that cannot be resolved.
     """
     dto = (
-        _type_argument(aggregate)
+        _generic_base_type_argument(aggregate)
         or _constructor_parameter_type(aggregate)
         or _inherited_type_argument(aggregate)
     )
     if dto is None:
         name = aggregate.__name__
         raise DefinitionError(
-            f"{qualified_name(aggregate)} does not name the class of its DTO. Write"
+            f"{qualified_class_name(aggregate)} does not name the class of its DTO. Write"
             f" `class {name}(AggregateRoot[{name}DTO])`, with a class that is defined above it."
         )
     return dto
@@ -53,7 +53,7 @@ def nested_classes(aggregate: type[Any]) -> list[type[Any]]:
     return [member for member in members.values() if isinstance(member, type)]
 
 
-def _type_argument(cls: type[Any]) -> type[Any] | None:
+def _generic_base_type_argument(cls: type[Any]) -> type[Any] | None:
     """Return the first class that is a type argument of a direct base, as `X` in `Base[X]`."""
     for base in vars(cls).get("__orig_bases__", ()):
         for argument in get_args(base):
@@ -63,7 +63,7 @@ def _type_argument(cls: type[Any]) -> type[Any] | None:
 
 
 def _inherited_type_argument(cls: type[Any]) -> type[Any] | None:
-    return next(filter(None, map(_type_argument, cls.__mro__)), None)
+    return next(filter(None, map(_generic_base_type_argument, cls.__mro__)), None)
 
 
 def _constructor_parameter_type(cls: type[Any]) -> type[Any] | None:
@@ -73,8 +73,10 @@ def _constructor_parameter_type(cls: type[Any]) -> type[Any] | None:
     if parameter is None:
         return None
     try:
-        hint = expand_aliases(evaluate(annotations[parameter], cls.__init__.__module__, {}))
+        hint = expand_type_aliases(
+            resolve_forward_references(annotations[parameter], cls.__init__.__module__, {})
+        )
     except Exception as error:  # an annotation is an expression, which may raise anything
-        place = f"{parameter!r} in {qualified_name(cls)}.__init__"
+        place = f"{parameter!r} in {qualified_class_name(cls)}.__init__"
         raise unresolvable_type_error(place, error) from error
     return hint if isinstance(hint, type) else None

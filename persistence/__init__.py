@@ -3,7 +3,7 @@
 from importlib import import_module
 from typing import TYPE_CHECKING
 
-from domain.old_paths import register_old_paths
+from domain.old_paths import register_legacy_import_paths
 from persistence import old_sample
 
 __all__ = [
@@ -18,9 +18,9 @@ __all__ = [
     "steps",
 ]
 
-register_old_paths(old_sample.OLD_PATHS)
+register_legacy_import_paths(old_sample.OLD_PATHS)
 
-_DEFINING_MODULES = {
+_MODULE_BY_LAZY_EXPORT = {
     "Choice": "persistence.columns",
     "ExactDecimal": "persistence.columns",
     "Mapping": "persistence.mapping",
@@ -49,9 +49,9 @@ else:
         """Import a public name on its first use, so that importing the package stays cheap."""
         if name == "steps":
             return import_module("persistence.schema.steps")
-        if name not in _DEFINING_MODULES:
+        if name not in _MODULE_BY_LAZY_EXPORT:
             raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-        return getattr(import_module(_DEFINING_MODULES[name]), name)
+        return getattr(import_module(_MODULE_BY_LAZY_EXPORT[name]), name)
 
     def __dir__() -> list[str]:
         return sorted({*globals(), *__all__})

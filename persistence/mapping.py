@@ -12,7 +12,12 @@ from uuid import UUID
 import sqlalchemy as sa
 from sqlalchemy.orm import registry
 
-from domain.attributes import ParsedAnnotation, field_type, parse_annotation, qualified_name
+from domain.attributes import (
+    ParsedAnnotation,
+    parse_annotation,
+    qualified_class_name,
+    resolve_field_annotation,
+)
 from persistence.columns import (
     Choice,
     ExactDecimal,
@@ -23,7 +28,7 @@ from persistence.columns import (
     metadata,
 )
 from persistence.engine.errors import MappingError
-from persistence.engine.identifiers import check_column_name
+from persistence.engine.identifiers import check_column_name_for_postgresql
 
 _COLUMN_TYPE_BY_FIELD_TYPE: dict[Any, Any] = {
     str: sa.Text,
@@ -75,11 +80,11 @@ class Mapping:
         for dto_field in fields(self.dto):
             if dto_field.name in self.table.c or dto_field.name in self.properties:
                 continue
-            kind = parse_annotation(field_type(self.dto, dto_field.name))
+            kind = parse_annotation(resolve_field_annotation(self.dto, dto_field.name))
             try:
                 self.table.append_column(_column_for_field(dto_field.name, kind))
             except TypeError as error:
-                place = f"{qualified_name(self.dto)}.{dto_field.name}"
+                place = f"{qualified_class_name(self.dto)}.{dto_field.name}"
                 reason = str(error).removesuffix(".")  # The command line adds a period.
                 raise MappingError(f"{place} has no column: {reason}") from error
 
@@ -101,8 +106,8 @@ class Mapping:
             MappingError: There is such a column, and the database is PostgreSQL.
         """
         for column in self.table.columns:
-            place = f"{qualified_name(self.dto)}.{column.key}"
-            check_column_name(column, place, is_postgresql=is_postgresql)
+            place = f"{qualified_class_name(self.dto)}.{column.key}"
+            check_column_name_for_postgresql(column, place, is_postgresql=is_postgresql)
         for part in self.parts:
             part.check_column_names(is_postgresql=is_postgresql)
 
@@ -135,7 +140,7 @@ class Mapping:
         names = [
             dto_field.name for dto_field in fields(self.dto) if dto_field.name not in non_columns
         ]
-        columns = [(name, field_type(self.dto, name)) for name in names]
+        columns = [(name, resolve_field_annotation(self.dto, name)) for name in names]
         return make_dataclass(f"{self.dto.__name__.removesuffix('DTO')}View", columns, frozen=True)
 
 
@@ -164,7 +169,7 @@ def table(name: str) -> sa.Table:
     return sa.Table(name, metadata, is_positive)
 
 
-def register_aggregate(name: str, mapping: Mapping) -> None:
+def register_aggregate_mapping(name: str, mapping: Mapping) -> None:
     """Record that a mapping stores the aggregates of this name. Migrations need to know it."""
     mapping.table.info["aggregate"] = (name, mapping)
 
@@ -175,7 +180,7 @@ def aggregate_mappings() -> dict[str, Mapping]:
     return dict(table.info["aggregate"] for table in tables if "aggregate" in table.info)
 
 
-def shared_table(name: str) -> sa.Table:
+def get_or_create_aggregate_table(name: str) -> sa.Table:
     """Return the derived table of this name, which its aggregate may claim before or after."""
     if name not in metadata.tables:
         table(name).info["is_shared"] = True

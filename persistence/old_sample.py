@@ -2,19 +2,19 @@
 
 from importlib import import_module
 
-from domain.old_paths import ModuleContent
+from domain.old_paths import ModuleNamespaceFactory
 
 
-def _sample_table() -> dict[str, object]:
+def _example_entity_table_and_mapping() -> dict[str, object]:
     """Return the sample's table and its mapping. A clone may have removed the sample."""
     from persistence import mapping  # noqa: PLC0415 - importing `persistence` stays cheap
 
-    entities = mapping.shared_table("entities")
+    entities = mapping.get_or_create_aggregate_table("entities")
     dto = import_module("domain.entity").EntityDTO
     return {"entities": entities, "MAPPING": mapping.Mapping(dto, entities)}
 
 
-OLD_PATHS: dict[str, ModuleContent] = {
+OLD_PATHS: dict[str, ModuleNamespaceFactory] = {
     "persistence.entity": dict,
-    "persistence.entity.table": _sample_table,
+    "persistence.entity.table": _example_entity_table_and_mapping,
 }

@@ -7,9 +7,13 @@ import sqlalchemy as sa
 
 from persistence.engine.database import Database
 from persistence.engine.errors import StatementRefused, translate_driver_errors
-from persistence.engine.queries import OneOf, select_first_page, select_for_component
+from persistence.engine.queries import (
+    ColumnInListCondition,
+    select_filtered_by_component,
+    select_size_limited_first_page,
+)
 from persistence.messages.models import OutgoingMessage
-from persistence.messages.outbox import EVENT_KIND, REPLY_KIND
+from persistence.messages.outbox import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY
 from persistence.tables import outbox
 
 
@@ -28,20 +32,22 @@ class OutboxRow(NamedTuple):
         return value if isinstance(value, dict) else {}
 
 
-def _select_oldest_rows(is_of_kind: sa.ColumnElement[bool]) -> sa.Select[Any]:
+def _select_oldest_outbox_rows(is_of_kind: sa.ColumnElement[bool]) -> sa.Select[Any]:
     """Select the first rows above the parameter `mark`, with the columns of `OutboxRow`."""
-    query = select_first_page(outbox, outbox.c.id, is_of_kind, outbox.c.id > sa.bindparam("mark"))
+    query = select_size_limited_first_page(
+        outbox, outbox.c.id, is_of_kind, outbox.c.id > sa.bindparam("mark")
+    )
     names = "id", "reply_to", "aggregate_id", *OutgoingMessage._fields
     return query.with_only_columns(*(query.selected_columns[name] for name in names))
 
 
-SELECT_OLDEST_BY_KIND = {
-    EVENT_KIND: _select_oldest_rows(outbox.c.reply_to.is_(None)),
-    REPLY_KIND: _select_oldest_rows(outbox.c.reply_to.is_not(None)),
+SELECT_OLDEST_OUTBOX_ROWS_BY_KIND = {
+    MESSAGE_KIND_EVENT: _select_oldest_outbox_rows(outbox.c.reply_to.is_(None)),
+    MESSAGE_KIND_REPLY: _select_oldest_outbox_rows(outbox.c.reply_to.is_not(None)),
 }
-SELECT_LOWEST_ID = select_for_component(outbox, sa.func.min(outbox.c.id))
-DELETE_BY_IDS = outbox.delete().where(OneOf(outbox.c.id))
-SELECT_OPEN_WRITERS = sa.text(
+SELECT_LOWEST_OUTBOX_ID = select_filtered_by_component(outbox, sa.func.min(outbox.c.id))
+DELETE_OUTBOX_ROWS_BY_ID = outbox.delete().where(ColumnInListCondition(outbox.c.id))
+SELECT_OPEN_OUTBOX_TRANSACTIONS = sa.text(
     "SELECT virtualtransaction FROM pg_locks WHERE relation = CAST('outbox' AS regclass)"
     " AND database = (SELECT oid FROM pg_database WHERE datname = current_database())"
     " AND mode = 'RowExclusiveLock'"
@@ -56,9 +62,9 @@ def check_outbox_deletable(database: Database, component: str) -> None:
     """
     parameters = {"component": component, "limit": 1000, "mark": 0}
     with translate_driver_errors(), database.engine.connect() as connection:
-        for select_oldest in SELECT_OLDEST_BY_KIND.values():
+        for select_oldest in SELECT_OLDEST_OUTBOX_ROWS_BY_KIND.values():
             ids = set(connection.scalars(select_oldest, parameters))
-            connection.execute(DELETE_BY_IDS, {"ids": ids})
+            connection.execute(DELETE_OUTBOX_ROWS_BY_ID, {"ids": ids})
             # Another relay may delete them too, so check for remaining rows instead of counting.
             if remaining := ids.intersection(connection.scalars(select_oldest, parameters)):
                 raise StatementRefused(

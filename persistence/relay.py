@@ -7,44 +7,48 @@ from typing import Any
 import sqlalchemy as sa
 
 from persistence import outbox_rows, retention
-from persistence.engine.bulk import require_row_count
+from persistence.engine.bulk import check_affected_row_count
 from persistence.engine.database import Database
-from persistence.engine.locks import LockSession
-from persistence.engine.marks import LowWaterMark, ScanMark
+from persistence.engine.locks import LockHoldingConnection
+from persistence.engine.marks import LowWaterMark, TableScanStartPosition
 from persistence.messages.models import OutgoingMessage
-from persistence.messages.outbox import EVENT_KIND, relay_name
+from persistence.messages.outbox import MESSAGE_KIND_EVENT, relay_lock_and_channel_name
 from persistence.tables import outbox
 
 
-class RelaySession(LockSession):
+class RelayDatabaseSession(LockHoldingConnection):
     """The connection that holds the relay's lock. If it is lost, another relay may take over."""
 
     def __init__(self, database: Database, component: str) -> None:
-        super().__init__(database, relay_name(component))
+        super().__init__(database, relay_lock_and_channel_name(component))
         self._component = component
         self._outbox_marks = {
-            kind: LowWaterMark(self._open_outbox_writers)
-            for kind in outbox_rows.SELECT_OLDEST_BY_KIND
+            kind: LowWaterMark(self._find_uncommitted_outbox_writers)
+            for kind in outbox_rows.SELECT_OLDEST_OUTBOX_ROWS_BY_KIND
         }
         # The position of the oldest row that is left in each table.
-        self._purge_marks: dict[retention.PurgeRule, ScanMark[Any]] = {
-            retention.INBOX_PURGE_RULE: ScanMark(retention.INBOX_PURGE_RULE.initial_mark)
+        self._purge_marks: dict[retention.PurgeRule, TableScanStartPosition[Any]] = {
+            retention.INBOX_PURGE_RULE: TableScanStartPosition(
+                retention.INBOX_PURGE_RULE.initial_mark
+            )
         }
 
-    def _configure_session(self) -> None:
-        super()._configure_session()
+    def _set_session_timeouts(self) -> None:
+        super()._set_session_timeouts()
         # A delete need not wait for the disk. If a crash of the server undoes it, the rows are
         # published once more, which is allowed after a failure.
         self._connection.execute(sa.text("SET synchronous_commit = off"))
-        self.listen(relay_name(self._component))
+        self.listen(relay_lock_and_channel_name(self._component))
 
     def take_notified_kinds(self) -> set[str]:
         """Return the kinds of messages (event, reply) that were notified since the last call."""
         return {kind for payload in self.notifications() for kind in payload.split()}
 
-    def read_oldest(self, limit: int, kind: str = EVENT_KIND) -> Sequence[outbox_rows.OutboxRow]:
+    def read_oldest(
+        self, limit: int, kind: str = MESSAGE_KIND_EVENT
+    ) -> Sequence[outbox_rows.OutboxRow]:
         """Return the oldest events or replies: at most `limit`, and about `MAX_PAGE_BYTES`."""
-        query = outbox_rows.SELECT_OLDEST_BY_KIND[kind]
+        query = outbox_rows.SELECT_OLDEST_OUTBOX_ROWS_BY_KIND[kind]
         rows = self._outbox_marks[kind].read_and_advance(
             lambda mark: self._query(query, limit=limit, mark=mark)
         )
@@ -57,16 +61,16 @@ class RelaySession(LockSession):
         with self._translating_errors():
             return self._connection.execute(query, {"component": self._component, **values}).all()
 
-    def _open_outbox_writers(self) -> set[str]:
+    def _find_uncommitted_outbox_writers(self) -> set[str]:
         """Return the ids of the open transactions that have written to the outbox."""
         if not self._database.is_postgresql:
             return set()  # SQLite has one writer at a time, so ids are committed in order.
         # A writer locks the table before it draws an id, and holds the lock until it ends.
-        return {writer for (writer,) in self._query(outbox_rows.SELECT_OPEN_WRITERS)}
+        return {writer for (writer,) in self._query(outbox_rows.SELECT_OPEN_OUTBOX_TRANSACTIONS)}
 
     def lowest_outbox_id(self) -> int | None:
         """Return the lowest id of the component's outbox rows, or None if there are none."""
-        lowest: int | None = self._query(outbox_rows.SELECT_LOWEST_ID)[0][0]
+        lowest: int | None = self._query(outbox_rows.SELECT_LOWEST_OUTBOX_ID)[0][0]
         return lowest
 
     def delete_outbox(self, ids: Iterable[int]) -> None:
@@ -77,10 +81,10 @@ class RelaySession(LockSession):
         """
         ids = list(ids)
         with self._translating_errors():
-            result = self._connection.execute(outbox_rows.DELETE_BY_IDS, {"ids": ids})
-            require_row_count(outbox, len(ids), result.rowcount)
+            result = self._connection.execute(outbox_rows.DELETE_OUTBOX_ROWS_BY_ID, {"ids": ids})
+            check_affected_row_count(outbox, len(ids), result.rowcount)
 
-    def check_clock_before_purge(self, days: float) -> retention.ClockSuspicion | None:
+    def check_clock_before_purge(self, days: float) -> retention.WrongClockSuspicion | None:
         """Return a reason to distrust the clock before purging the inbox, or None.
 
         With a wrong clock, a purge could delete the whole inbox, and duplicates would no longer be
@@ -92,7 +96,7 @@ class RelaySession(LockSession):
             now = self._database.fetch_server_time(self._connection)
         clock_difference = max(abs(now - expected), abs(now - datetime.now(UTC)))
         if clock_difference > retention.MAX_CLOCK_DIFFERENCE:
-            return retention.ClockSuspicion(
+            return retention.WrongClockSuspicion(
                 f"two clocks, ours and the database's, are {clock_difference} apart",
                 is_temporary=False,
             )
@@ -106,14 +110,14 @@ class RelaySession(LockSession):
         if oldest:
             middle = oldest + (newest - oldest) / 2
         if days >= 1 and middle and now - timedelta(days=days) > middle:
-            return retention.ClockSuspicion(
+            return retention.WrongClockSuspicion(
                 f"it is {now} now, and most is older than {days:g} days", is_temporary=True
             )
         return None
 
     def purge(self, rule: retention.PurgeRule, days: float) -> int:
         """Delete up to `rule.limit` rows that are older than `days`, and return their number."""
-        mark = self._purge_marks.setdefault(rule, ScanMark(rule.initial_mark))
+        mark = self._purge_marks.setdefault(rule, TableScanStartPosition(rule.initial_mark))
         statements = rule.statements
         if self._database.is_postgresql and rule.on_postgresql:
             statements = rule.on_postgresql

@@ -82,7 +82,7 @@ def select_expired_ids(table: sa.Table, time_column: sa.Column[Any]) -> sa.Selec
     return sa.select(first_rows.c.id).where(first_rows.c.moment < sa.bindparam("border"))
 
 
-class ClockSuspicion(NamedTuple):
+class WrongClockSuspicion(NamedTuple):
     """A reason to suspect the clock, and so not to delete expired commands now.
 
     Attributes:

@@ -10,13 +10,13 @@ from typing import Any
 import sqlalchemy as sa
 
 from persistence.columns import SerialKey, Timestamp, metadata
-from persistence.columns.internal import OwnJSON
+from persistence.columns.internal import OrjsonColumnType
 
 # Marks a column that may hold personal data. Erasure searches these columns.
-PERSONAL_DATA = {"personal": True}
+PERSONAL_DATA_COLUMN_MARKER = {"personal": True}
 # Marks a table that large batches fill with a binary COPY. That needs the exact column types: after
 # one has changed, only small batches work.
-_BINARY_COPY = {"binary": True}
+_BINARY_COPY_TABLE_MARKER = {"binary": True}
 
 
 def _table_with_serial_id(name: str, *parts: Any, **options: Any) -> sa.Table:
@@ -26,16 +26,16 @@ def _table_with_serial_id(name: str, *parts: Any, **options: Any) -> sa.Table:
     return sa.Table(name, metadata, key, component, *parts, sqlite_autoincrement=True, **options)
 
 
-def _table_keyed_by_component(name: str, *parts: Any, **options: Any) -> sa.Table:
+def _table_with_component_primary_key(name: str, *parts: Any, **options: Any) -> sa.Table:
     """Define a table whose primary key starts with the column `component`."""
     component = sa.Column("component", sa.Text, primary_key=True)
     return sa.Table(name, metadata, component, *parts, **options)
 
 
 # One row for each processed command, so that a duplicate is answered and not applied again.
-inbox = _table_keyed_by_component(
+inbox = _table_with_component_primary_key(
     "inbox",
-    sa.Column("command_id", sa.Uuid, primary_key=True, info=PERSONAL_DATA),
+    sa.Column("command_id", sa.Uuid, primary_key=True, info=PERSONAL_DATA_COLUMN_MARKER),
     # A hash of the command's content, which detects an id that is reused for another command.
     sa.Column("digest", sa.Text, nullable=False),
     # The result, or `retrying` while the command waits.
@@ -43,16 +43,16 @@ inbox = _table_keyed_by_component(
     # The number of the latest attempt.
     sa.Column("attempt", sa.Integer, nullable=False),
     # The outcome, kept to answer duplicates.
-    sa.Column("outcome", OwnJSON, info=PERSONAL_DATA),
+    sa.Column("outcome", OrjsonColumnType, info=PERSONAL_DATA_COLUMN_MARKER),
     # When the status was written. Retention counts from here.
     sa.Column("recorded_at", Timestamp, nullable=False),
     sa.CheckConstraint("status IN ('applied', 'rejected', 'failed', 'retrying')", name="status"),
     sa.Index(None, "recorded_at"),
-    info=_BINARY_COPY,
+    info=_BINARY_COPY_TABLE_MARKER,
 )
 
 
-def _partial_index(condition: str) -> dict[str, Any]:
+def _partial_index_options(condition: str) -> dict[str, Any]:
     """Return the options that restrict an index to the rows that meet a condition."""
     return {f"{dialect}_where": sa.text(condition) for dialect in ("postgresql", "sqlite")}
 
@@ -61,21 +61,23 @@ def _partial_index(condition: str) -> dict[str, Any]:
 outbox = _table_with_serial_id(
     "outbox",
     # The queue that gets an outcome. NULL for an event, which goes to the exchange.
-    sa.Column("reply_to", sa.Text, info=PERSONAL_DATA),
+    sa.Column("reply_to", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
     # The relay keeps the rows of one aggregate in order.
-    sa.Column("aggregate_id", sa.Uuid, info=PERSONAL_DATA),
+    sa.Column("aggregate_id", sa.Uuid, info=PERSONAL_DATA_COLUMN_MARKER),
     # The rest is the AMQP message: its body and its properties.
     sa.Column("type", sa.Text, nullable=False),
-    sa.Column("body", sa.Text, nullable=False, info=PERSONAL_DATA),
+    sa.Column("body", sa.Text, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("message_id", sa.Text, nullable=False),
-    sa.Column("correlation_id", sa.Text, nullable=False, info=PERSONAL_DATA),
+    sa.Column("correlation_id", sa.Text, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("timestamp", sa.BigInteger, nullable=False),
-    sa.Column("headers", OwnJSON, nullable=False, info=PERSONAL_DATA),
+    sa.Column("headers", OrjsonColumnType, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
     # Separate indexes, so that a backlog of events does not slow the query for replies, or vice
     # versa.
-    sa.Index("ix_outbox_events", "component", "id", **_partial_index("reply_to IS NULL")),
-    sa.Index("ix_outbox_replies", "component", "id", **_partial_index("reply_to IS NOT NULL")),
-    info=_BINARY_COPY,
+    sa.Index("ix_outbox_events", "component", "id", **_partial_index_options("reply_to IS NULL")),
+    sa.Index(
+        "ix_outbox_replies", "component", "id", **_partial_index_options("reply_to IS NOT NULL")
+    ),
+    info=_BINARY_COPY_TABLE_MARKER,
     # Rows live for milliseconds, so vacuum after a fixed number of deletes.
     postgresql_with={
         "autovacuum_vacuum_scale_factor": "0",
@@ -84,7 +86,9 @@ outbox = _table_with_serial_id(
     },
 )
 
-NEVER_DUE = datetime(9000, 1, 1, tzinfo=UTC)  # The `due_at` of a command that waits behind others.
+NEVER_DUE_TIMESTAMP = datetime(
+    9000, 1, 1, tzinfo=UTC
+)  # The `due_at` of a command that waits behind others.
 
 # Waiting commands: stored and acknowledged, to be applied later.
 retries = _table_with_serial_id(
@@ -92,27 +96,27 @@ retries = _table_with_serial_id(
     # The earliest time for the next attempt.
     sa.Column("due_at", Timestamp, nullable=False),
     # The message as it was delivered: its body and its AMQP properties.
-    sa.Column("body", sa.LargeBinary, nullable=False, info=PERSONAL_DATA),
-    sa.Column("properties", sa.JSON, nullable=False, info=PERSONAL_DATA),
+    sa.Column("body", sa.LargeBinary, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
+    sa.Column("properties", sa.JSON, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
     # These two match the command's inbox entry. A row where they do not is treated as a duplicate.
-    sa.Column("command_id", sa.Uuid, info=PERSONAL_DATA),
+    sa.Column("command_id", sa.Uuid, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("attempt", sa.Integer),
     # Unused. The previous release reads it, so the column and its index go in the next one.
     sa.Column("sends", sa.Integer, nullable=False, server_default="0"),
     # The error of the previous attempt, in one line. NULL if no attempt has failed.
-    sa.Column("error", sa.Text, info=PERSONAL_DATA),
+    sa.Column("error", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
     # Why the command waits: for a `lock`, another `attempt`, its `date`, or its `turn`.
     sa.Column("reason", sa.Text),
     # `line` is the id of the aggregate in whose wait list the command is, if later commands must
     # wait for it. The list is sorted by `place`: the time, in microseconds, from which the command
     # could be applied. Only the order matters; rows that a migration has converted have their id
     # there.
-    sa.Column("line", sa.Uuid, info=PERSONAL_DATA),
+    sa.Column("line", sa.Uuid, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("place", sa.BigInteger),
     # For a command that waits for its date: the aggregate whose wait list it then joins at the end.
     sa.Column("joins", sa.Uuid),
     # Further recipients of the outcome: a `reply_to` and a `correlation_id` for each.
-    sa.Column("askers", OwnJSON),
+    sa.Column("askers", OrjsonColumnType),
     # The crash count: how many processes started to apply the command and did not finish.
     sa.Column("starts", sa.Integer, nullable=False, server_default="0"),
     sa.Index("ix_retries_due", "component", "due_at", "id"),
@@ -123,36 +127,40 @@ retries = _table_with_serial_id(
         "line",
         "place",
         "id",
-        **_partial_index("line IS NOT NULL"),
+        **_partial_index_options("line IS NOT NULL"),
     ),
     sa.Index(
-        "ix_retries_joins_order", "joins", "due_at", "id", **_partial_index("joins IS NOT NULL")
+        "ix_retries_joins_order",
+        "joins",
+        "due_at",
+        "id",
+        **_partial_index_options("joins IS NOT NULL"),
     ),
-    sa.Index("ix_retries_sent", "component", **_partial_index("sends > 0")),
+    sa.Index("ix_retries_sent", "component", **_partial_index_options("sends > 0")),
 )
 
 # Messages that could not be processed, kept until an operator replays or discards them. A new
 # column needs a migration (see CONTRIBUTING.md), and a field in `DeadLetter`, in `DeadLetterView`
 # and in `DeadLetterStore.add`. The consumer and the relay must fill it, and the import of dead
 # letters must read it. The console shows it to users without the role `bodies` only if it is listed
-# as open. Mark it `PERSONAL_DATA` if it may hold personal data.
+# as open. Mark it `PERSONAL_DATA_COLUMN_MARKER` if it may hold personal data.
 dead_letters = _table_with_serial_id(
     "dead_letters",
     # The category of the failure, and its description.
     sa.Column("kind", sa.Text, nullable=False),
-    sa.Column("reason", sa.Text, nullable=False, info=PERSONAL_DATA),
+    sa.Column("reason", sa.Text, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
     # The id and the type of the message, if they could be read.
-    sa.Column("command_id", sa.Uuid, info=PERSONAL_DATA),
-    sa.Column("type", sa.Text, info=PERSONAL_DATA),
+    sa.Column("command_id", sa.Uuid, info=PERSONAL_DATA_COLUMN_MARKER),
+    sa.Column("type", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
     # The validation errors.
-    sa.Column("errors", sa.JSON, nullable=False, info=PERSONAL_DATA),
-    sa.Column("traceback", sa.Text, info=PERSONAL_DATA),
+    sa.Column("errors", sa.JSON, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
+    sa.Column("traceback", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
     # The history of the failed attempts.
     sa.Column("attempts", sa.JSON, nullable=False),
     # The message: its body, the body's original size, and its AMQP properties.
-    sa.Column("body", sa.LargeBinary, nullable=False, info=PERSONAL_DATA),
+    sa.Column("body", sa.LargeBinary, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("body_bytes", sa.Integer, nullable=False),
-    sa.Column("properties", sa.JSON, nullable=False, info=PERSONAL_DATA),
+    sa.Column("properties", sa.JSON, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
     # When the message became a dead letter.
     sa.Column("died_at", Timestamp, nullable=False),
     # The hash of the cause, which groups dead letters. NULL in rows of older releases.
@@ -164,11 +172,11 @@ dead_letters = _table_with_serial_id(
 
 # Operators' notes on the causes of dead letters. A row outlives its dead letters, so that a
 # returning cause is recognized.
-dead_letter_groups = _table_keyed_by_component(
+dead_letter_groups = _table_with_component_primary_key(
     "dead_letter_groups",
     sa.Column("fingerprint", sa.Text, primary_key=True),
-    sa.Column("note", sa.Text, info=PERSONAL_DATA),
-    sa.Column("owner", sa.Text, info=PERSONAL_DATA),
+    sa.Column("note", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
+    sa.Column("owner", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("on_hold", sa.Boolean, nullable=False, server_default=sa.false()),
     # When the hold expires. NULL if it lasts until an operator releases it.
     sa.Column("held_until", Timestamp),
@@ -176,14 +184,22 @@ dead_letter_groups = _table_keyed_by_component(
 )
 
 # The last version of each removed aggregate. A new aggregate with its id continues from there.
-removed = _table_keyed_by_component(
+removed = _table_with_component_primary_key(
     "removed",
     sa.Column("aggregate_type", sa.Text, primary_key=True),
-    sa.Column("aggregate_id", sa.Uuid, primary_key=True, info=PERSONAL_DATA),
+    sa.Column("aggregate_id", sa.Uuid, primary_key=True, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("version", sa.Integer, nullable=False),
 )
 
-_OPERATION_COUNTERS = "asked", "sent", "applied", "rejected", "failed_again", "skipped", "cancelled"
+_OPERATION_COUNTER_COLUMNS = (
+    "asked",
+    "sent",
+    "applied",
+    "rejected",
+    "failed_again",
+    "skipped",
+    "cancelled",
+)
 
 # Long-running operations and their progress: replays of dead letters, and snapshots.
 operations = _table_with_serial_id(
@@ -191,21 +207,23 @@ operations = _table_with_serial_id(
     # The name of the operator that started it.
     sa.Column("actor", sa.Text, nullable=False),
     # Which dead letters or aggregates it covers.
-    sa.Column("selection", sa.JSON, nullable=False, info=PERSONAL_DATA),
+    sa.Column("selection", sa.JSON, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("began_at", Timestamp, nullable=False),
     # When it last reported progress.
     sa.Column("seen_at", Timestamp, nullable=False),
     sa.Column("state", sa.Text, nullable=False),
     # Why it stopped early, if it did.
-    sa.Column("reason", sa.Text, info=PERSONAL_DATA),
+    sa.Column("reason", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
     *(
         sa.Column(name, sa.Integer, nullable=False, server_default="0")
-        for name in _OPERATION_COUNTERS
+        for name in _OPERATION_COUNTER_COLUMNS
     ),
     # The progress of a snapshot. NULL for a replay.
-    sa.Column("snapshot", OwnJSON),
+    sa.Column("snapshot", OrjsonColumnType),
     sa.Index(None, "component", "id"),
-    sa.Index("ix_operations_snapshots", "component", **_partial_index("snapshot IS NOT NULL")),
+    sa.Index(
+        "ix_operations_snapshots", "component", **_partial_index_options("snapshot IS NOT NULL")
+    ),
 )
 
 # The commands that a replay has sent, and whose result it has not seen yet.
@@ -219,11 +237,11 @@ operation_commands = sa.Table(
 )
 
 # Which sender uses which version of a command type, to tell when a version can be retired.
-senders = _table_keyed_by_component(
+senders = _table_with_component_primary_key(
     "senders",
     sa.Column("type", sa.Text, primary_key=True),
     sa.Column("version", sa.Integer, primary_key=True, autoincrement=False),
-    sa.Column("sender", sa.Text, primary_key=True, info=PERSONAL_DATA),
+    sa.Column("sender", sa.Text, primary_key=True, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("first_seen", Timestamp, nullable=False),
     sa.Column("last_seen", Timestamp, nullable=False),
     # The number of commands seen.
@@ -236,7 +254,7 @@ audit = _table_with_serial_id(
     sa.Column("at", Timestamp, nullable=False),
     sa.Column("actor", sa.Text, nullable=False),
     sa.Column("action", sa.Text, nullable=False),
-    sa.Column("parameters", sa.JSON, nullable=False, info=PERSONAL_DATA),
+    sa.Column("parameters", sa.JSON, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
     # The operating system's user, regardless of `actor`. NULL in rows of older releases.
     sa.Column("os_user", sa.Text),
     sa.Index(None, "component", "id"),
@@ -265,7 +283,7 @@ processes = sa.Table(
     # The share of the busy time in which it did not use the CPU.
     sa.Column("waiting", sa.Float, nullable=False),
     # The recent periods in which it was in a particular state, such as an outage.
-    sa.Column("spans", OwnJSON, nullable=False),
+    sa.Column("spans", OrjsonColumnType, nullable=False),
     # The command in whose handler it is stuck, if any.
     sa.Column("command", sa.Uuid),
     # Whether it has shut down in an orderly way.

@@ -11,22 +11,29 @@ from sqlalchemy import Table, text
 from sqlalchemy.exc import NotSupportedError, SQLAlchemyError
 
 from domain.aggregate_root import D
-from persistence.aggregates.columns_map import FlatIdentityMap, is_columns_only
-from persistence.aggregates.identity_map import IdentityMap, RemovedVersions, SavedEvent
-from persistence.aggregates.mapped_values import enable_value_checks
-from persistence.aggregates.mapping_checks import check_mapping
+from persistence.aggregates.columns_map import (
+    SingleTableIdentityMap,
+    is_mapped_to_plain_columns_only,
+)
+from persistence.aggregates.identity_map import (
+    EventWithAggregateVersion,
+    IdentityMap,
+    RemovedAggregateVersionStore,
+)
+from persistence.aggregates.mapped_values import enable_value_checks_before_write
+from persistence.aggregates.mapping_checks import check_dto_table_mapping
 from persistence.aggregates.objects_map import ORMIdentityMap
 from persistence.aggregates.orm_session import UnitOfWorkSession
-from persistence.aggregates.unknown_parts import LostParts
+from persistence.aggregates.unknown_parts import DroppedJsonKeys
 from persistence.engine import errors
-from persistence.engine.bulk import TableRows, WriteStatement
-from persistence.engine.combined_writes import plan_writes
+from persistence.engine.bulk import TableRowsToWrite, WriteStatementWithCallback
+from persistence.engine.combined_writes import plan_combined_database_writes
 from persistence.engine.database import Database, Transaction
-from persistence.engine.errors import translate_driver_errors, translate_own_database_error
+from persistence.engine.errors import translate_driver_errors, translate_error_if_from_our_database
 from persistence.messages.dead_letters import DeadLetterStore
 from persistence.messages.inbox import Inbox
-from persistence.messages.list_heads import ListHead, read_list_heads
-from persistence.messages.outbox import Outbox, relay_name
+from persistence.messages.list_heads import WaitListHead, read_wait_list_heads
+from persistence.messages.outbox import Outbox, relay_lock_and_channel_name
 from persistence.messages.retries import WaitingCommandStore
 
 
@@ -74,9 +81,9 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         self._session: UnitOfWorkSession | None = None
         self._uses_savepoints = False
         self._is_written = False
-        self._combined_update: TableRows | None = None
+        self._combined_update: TableRowsToWrite | None = None
         self._identity_maps: dict[type[Any], IdentityMap[Any]] = {}
-        self._saved_events: list[SavedEvent] = []  # of the current command
+        self._saved_events: list[EventWithAggregateVersion] = []  # of the current command
         self.inbox = Inbox(self._transaction, component)
         self.outbox = Outbox(self._transaction, component)
         self.retries = WaitingCommandStore(self._transaction, component)
@@ -135,14 +142,18 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             MappingError: The class does not fit its tables.
         """
         if dto_class not in self._identity_maps:
-            check_mapping(dto_class)
-            enable_value_checks(dto_class)
+            check_dto_table_mapping(dto_class)
+            enable_value_checks_before_write(dto_class)
             removed_versions = None
             if removable:
-                removed_versions = RemovedVersions(self._transaction, self._component, name)
+                removed_versions = RemovedAggregateVersionStore(
+                    self._transaction, self._component, name
+                )
             arguments = (dto_class, name, removed_versions, self._saved_events)
-            if is_columns_only(dto_class):
-                self._identity_maps[dto_class] = FlatIdentityMap(self._transaction, *arguments)
+            if is_mapped_to_plain_columns_only(dto_class):
+                self._identity_maps[dto_class] = SingleTableIdentityMap(
+                    self._transaction, *arguments
+                )
             else:
                 self._identity_maps[dto_class] = ORMIdentityMap(self.session, *arguments)
         return self._identity_maps[dto_class]
@@ -165,14 +176,14 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         if self._session:
             self._session.begin_command()
         return (
-            self._undo_by_savepoint()
+            self._run_command_in_savepoint()
             if self._uses_savepoints
-            else _UndoOnError(self._undo_in_memory)
+            else _UndoOnError(self._undo_command_in_memory)
         )
 
-    def _undo_in_memory(self, error: Exception) -> None:
+    def _undo_command_in_memory(self, error: Exception) -> None:
         """Restore the aggregates after a command has raised, without using the database."""
-        _command_refusal_or_raise(error)
+        _rejection_from_database_error(error)
         session_may_have_changed = self._session is not None and self._session.may_have_changed
         if session_may_have_changed or not all(
             identity_map.is_undoable for identity_map in self._identity_maps.values()
@@ -185,18 +196,18 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             identity_map.undo_command()
 
     @contextmanager
-    def _undo_by_savepoint(self) -> Iterator[None]:
+    def _run_command_in_savepoint(self) -> Iterator[None]:
         """Run a command in a savepoint, and write its changes before the savepoint ends."""
         try:
             with self.session.begin_nested():
                 self.session.connection()  # SQLAlchemy sends the SAVEPOINT only now.
                 yield
-                with _write_errors():
+                with _translate_write_errors():
                     for identity_map in self._identity_maps.values():
                         identity_map.write_command()
                     self.session.flush()
         except Exception as error:
-            refusal = _command_refusal_or_raise(error)
+            refusal = _rejection_from_database_error(error)
             self._saved_events.clear()
             for identity_map in self._identity_maps.values():
                 identity_map.undo_command(to_savepoint=True)
@@ -204,13 +215,13 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
                 raise errors.CommandRefused(refusal).with_traceback(error.__traceback__) from None
             raise
 
-    def saved_events(self) -> list[SavedEvent]:
+    def saved_events(self) -> list[EventWithAggregateVersion]:
         """Return the events of the current command, in the order in which they were saved."""
         return self._saved_events
 
     def list_heads(
         self, keys: Iterable[UUID], ignored_row_ids: Iterable[int], now: datetime
-    ) -> dict[UUID, ListHead]:
+    ) -> dict[UUID, WaitListHead]:
         """Return the first waiting command of each of these aggregates.
 
         Args:
@@ -221,9 +232,9 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         Returns:
             The head of each wait list, by the id of its aggregate.
         """
-        return read_list_heads(self._transaction, self._component, keys, ignored_row_ids, now)
+        return read_wait_list_heads(self._transaction, self._component, keys, ignored_row_ids, now)
 
-    def lost_parts(self) -> list[LostParts]:
+    def lost_parts(self) -> list[DroppedJsonKeys]:
         """Return the stored parts of value objects that the written changes have dropped."""
         return [
             lost
@@ -259,36 +270,38 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             PersistenceError: A write failed.
         """
         self._is_written = True
-        for step in self._write_steps():
+        for step in self._yield_batch_write_steps():
             self._alive()
-            with _write_errors():
+            with _translate_write_errors():
                 step()
 
-    def _write_steps(self) -> Iterator[Callable[[], None]]:
+    def _yield_batch_write_steps(self) -> Iterator[Callable[[], None]]:
         """Yield the functions that write the batch. Call each before taking the next."""
-        yield self._take_combined_update
+        yield self._defer_small_update_to_message_writes
         for identity_map in self._identity_maps.values():
             yield identity_map.write
         if self._session:
             yield self._session.flush
         buffers = (self.inbox, self.outbox, self.retries, self.dead_letters)
         inserts = [buffer.pending_inserts for buffer in buffers]
-        channel = relay_name(self._component)
+        channel = relay_lock_and_channel_name(self._component)
         payload = " ".join(self.outbox.kinds)
-        writes: list[WriteStatement | TableRows] = [
+        writes: list[WriteStatementWithCallback | TableRowsToWrite] = [
             self.inbox.pending_updates,
             *self.retries.changes,
             *inserts,
         ]
         if update := self._combined_update:
-            for step in plan_writes(self._transaction, [update, *writes], channel, payload):
-                yield partial(self._run_combined_step, step, update.table)
+            for step in plan_combined_database_writes(
+                self._transaction, [update, *writes], channel, payload
+            ):
+                yield partial(self._run_write_step_or_repeat_batch, step, update.table)
         else:
-            yield from plan_writes(self._transaction, writes, channel, payload)
+            yield from plan_combined_database_writes(self._transaction, writes, channel, payload)
         yield self.retries.write_postponements
         yield self.retries.advance_wait_lists
 
-    def _take_combined_update(self) -> None:
+    def _defer_small_update_to_message_writes(self) -> None:
         """Save a round trip: let a small UPDATE of aggregates go with the inbox and the outbox.
 
         This delays the UPDATE. So it is done only if the transaction has used no other type of
@@ -300,12 +313,12 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         if len(used_maps) == 1 and self._session is None:
             self._combined_update = used_maps[0].take_small_update()
 
-    def _run_combined_step(self, step: Callable[[], None], table: Table) -> None:
+    def _run_write_step_or_repeat_batch(self, step: Callable[[], None], table: Table) -> None:
         """Run a step. If PostgreSQL refuses it because of a rule, have the batch repeated."""
         try:
             step()
         except NotSupportedError as error:
-            if errors.classify_error(error) is not errors.StatementRefused:
+            if errors.classify_database_error(error) is not errors.StatementRefused:
                 raise
             self._database.mark_table_with_rules(table)
             raise errors.TransactionConflict(
@@ -324,13 +337,13 @@ class _UndoOnError(AbstractContextManager[None]):
             self._undo_in_memory(error)
 
 
-def _command_refusal_or_raise(error: Exception) -> errors.PersistenceError | None:
+def _rejection_from_database_error(error: Exception) -> errors.PersistenceError | None:
     """Return the database's rejection of a command's writes, or None for a non-database error.
 
     Raises:
         PersistenceError: The error affects the whole batch, as an outage or a deadlock does.
     """
-    database_error = translate_own_database_error(error)
+    database_error = translate_error_if_from_our_database(error)
     if database_error is None or isinstance(
         database_error, errors.StatementRefused | errors.ConcurrentWrite
     ):
@@ -341,7 +354,7 @@ def _command_refusal_or_raise(error: Exception) -> errors.PersistenceError | Non
 
 
 @contextmanager
-def _write_errors() -> Iterator[None]:
+def _translate_write_errors() -> Iterator[None]:
     """Translate every exception of a write into a `PersistenceError`."""
     with translate_driver_errors():
         try:

@@ -9,7 +9,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
 from persistence.messages.inbox import InboxEntry
 from persistence.messages.models import OutgoingMessage
-from persistence.messages.outbox import relay_name
+from persistence.messages.outbox import relay_lock_and_channel_name
 from persistence.messages.results import RETRYING
 from persistence.unit_of_work import UnitOfWork
 
@@ -36,7 +36,9 @@ def check_database_writable(database: Database) -> None:
         with translate_driver_errors():
             write_to_wal = func.pg_logical_emit_message(True, "", "")
             # Commits that notify, as those of commands do, take a global lock. Wait for it too.
-            unit.session.execute(select(write_to_wal, func.pg_notify(relay_name(""), "")))
+            unit.session.execute(
+                select(write_to_wal, func.pg_notify(relay_lock_and_channel_name(""), ""))
+            )
         try:
             unit.commit()
         except errors.LockTimeout as error:

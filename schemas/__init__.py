@@ -7,14 +7,14 @@ form of a message, or to keep an older version of it.
 from importlib import import_module
 from typing import TYPE_CHECKING
 
-from domain.old_paths import register_old_paths
+from domain.old_paths import register_legacy_import_paths
 from schemas import old_sample
 
 __all__ = ["CommandSchema", "EventSchema", "PartSchema", "fields"]
 
-register_old_paths(old_sample.OLD_PATHS)
+register_legacy_import_paths(old_sample.OLD_PATHS)
 
-_DEFINING_MODULES = {
+_MODULE_BY_LAZY_EXPORT = {
     "CommandSchema": "schemas.base",
     "EventSchema": "schemas.base",
     "PartSchema": "schemas.fields",
@@ -30,9 +30,9 @@ else:
         """Import a public name on its first use, so that importing the package stays cheap."""
         if name == "fields":
             return import_module("schemas.fields")
-        if name not in _DEFINING_MODULES:
+        if name not in _MODULE_BY_LAZY_EXPORT:
             raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-        return getattr(import_module(_DEFINING_MODULES[name]), name)
+        return getattr(import_module(_MODULE_BY_LAZY_EXPORT[name]), name)
 
     def __dir__() -> list[str]:
         return sorted({*globals(), *__all__})

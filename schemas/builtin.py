@@ -5,7 +5,7 @@ from typing import Any
 
 from domain import messages
 from schemas.base import EventSchema
-from schemas.catalogue import complete_schemas
+from schemas.catalogue import derive_missing_schemas_and_fields
 from schemas.fields import Uuid
 from schemas.fields.base import said
 
@@ -35,7 +35,16 @@ class CommandFailed(EventSchema):
 
 
 # The schemas of the other built-in messages are derived from their classes.
-_DERIVED_COMMANDS = messages.CancelCommand, messages.SendSnapshot
-_DERIVED_EVENTS = messages.CommandCancelled, messages.SnapshotBegun, messages.SnapshotSent
-_PUBLIC_NAMES = {message: message.__name__ for message in (*_DERIVED_COMMANDS, *_DERIVED_EVENTS)}
-BUILTIN_SCHEMAS = complete_schemas([CommandRejected, CommandFailed], _PUBLIC_NAMES, published={})
+_COMMANDS_WITH_GENERATED_SCHEMAS = messages.CancelCommand, messages.SendSnapshot
+_EVENTS_WITH_GENERATED_SCHEMAS = (
+    messages.CommandCancelled,
+    messages.SnapshotBegun,
+    messages.SnapshotSent,
+)
+_PUBLIC_NAME_BY_MESSAGE_CLASS = {
+    message: message.__name__
+    for message in (*_COMMANDS_WITH_GENERATED_SCHEMAS, *_EVENTS_WITH_GENERATED_SCHEMAS)
+}
+BUILTIN_SCHEMAS = derive_missing_schemas_and_fields(
+    [CommandRejected, CommandFailed], _PUBLIC_NAME_BY_MESSAGE_CLASS, published={}
+)

@@ -7,19 +7,19 @@ from typing import Any
 
 from marshmallow import ValidationError
 
-from domain.attributes import qualified_name
+from domain.attributes import qualified_class_name
 from domain.definition_error import DefinitionError
 from domain.messages import Command
 from schemas.base import CommandSchema, EventSchema, MessageClass, SchemaClass
-from schemas.checks import check_schema, walk_fields
+from schemas.checks import check_schema_matches_message_class, walk_schema_fields
 from schemas.errors import CatalogueError, NotUpcast
-from schemas.fields.parts import add_derived_fields, make_schema_class
-from schemas.fields.rounding import forbid_rounding
+from schemas.fields.parts import add_schema_fields_from_dataclass, make_schema_class
+from schemas.fields.rounding import make_field_refuse_rounding
 
-_schema_version = attrgetter("version")
+_get_schema_version = attrgetter("version")
 
 
-class Catalogue:
+class MessageSchemaCatalogue:
     """An index of all message schemas of a component. Creating it validates them.
 
     Args:
@@ -39,22 +39,22 @@ class Catalogue:
         commands = [schema for schema in instances if isinstance(schema, CommandSchema)]
         events = [schema for schema in instances if isinstance(schema, EventSchema)]
 
-        oldest_first = sorted(instances, key=_schema_version)
+        oldest_first = sorted(instances, key=_get_schema_version)
         self.by_class = {schema.message: schema for schema in oldest_first}
         self.commands = {(schema.type, schema.version): schema for schema in commands}
         self.events: dict[MessageClass, list[EventSchema]] = {
             schema.message: [] for schema in events
         }
-        for event_schema in sorted(events, key=_schema_version):
+        for event_schema in sorted(events, key=_get_schema_version):
             self.events[event_schema.message].append(event_schema)
 
         self._check_each_event_has_one_name()
-        _check_names_are_unique(instances)
+        _check_message_names_are_unique(instances)
         for schema in instances:
-            check_schema(schema)
+            check_schema_matches_message_class(schema)
         for event_schema in events:
-            for field in walk_fields(event_schema):
-                forbid_rounding(field)
+            for field in walk_schema_fields(event_schema):
+                make_field_refuse_rounding(field)
         self._check_upcasters_have_targets()
 
     def upcast(self, schema: CommandSchema, content: dict[str, Any]) -> dict[str, Any]:
@@ -89,10 +89,10 @@ class Catalogue:
             for other in others:
                 if other.type != first.type:
                     raise CatalogueError(
-                        f"{qualified_name(type(first))} and {qualified_name(type(other))} are both"
-                        " schemas of the"
-                        f" event {qualified_name(first.message)}, which can be published under one"
-                        " name only"
+                        f"{qualified_class_name(type(first))} and"
+                        f" {qualified_class_name(type(other))} are both schemas of the"
+                        f" event {qualified_class_name(first.message)}, which can be published"
+                        " under one name only"
                     )
 
     def _check_upcasters_have_targets(self) -> None:
@@ -104,14 +104,14 @@ class Catalogue:
                 )
 
 
-def _check_names_are_unique(schemas: Iterable[CommandSchema | EventSchema]) -> None:
+def _check_message_names_are_unique(schemas: Iterable[CommandSchema | EventSchema]) -> None:
     counts = Counter((schema.type, schema.version) for schema in schemas)
     for (name, version), count in counts.items():
         if count > 1:
             raise CatalogueError(f"two schemas are named {name} version {version}")
 
 
-def complete_schemas(
+def derive_missing_schemas_and_fields(
     written: Sequence[SchemaClass],
     names: Mapping[type[Any], str],
     published: Mapping[type[Any], MessageClass],
@@ -138,21 +138,25 @@ def complete_schemas(
         public_name = getattr(schema, "type", None) or names.get(message, message.__name__)
         schemas.append(make_schema_class(schema, schema, message=message, type=public_name))
 
-    newest = {schema.message: schema for schema in sorted(schemas, key=_schema_version)}
+    newest = {schema.message: schema for schema in sorted(schemas, key=_get_schema_version)}
     for message, public_name in names.items():
         latest = newest.get(message)
         if latest is None:
-            newest[message] = _empty_schema(message, type=public_name)
+            newest[message] = _create_envelope_only_schema(message, type=public_name)
         elif getattr(latest, "upcast", None):
             # The last upcaster converts to the class as it is now, which is one version further.
-            newest[message] = _empty_schema(message, type=latest.type, version=latest.version + 1)
+            newest[message] = _create_envelope_only_schema(
+                message, type=latest.type, version=latest.version + 1
+            )
         else:
             continue
         schemas.append(newest[message])
 
     try:
         return tuple(
-            add_derived_fields(schema, schema.message) if schema in newest.values() else schema
+            add_schema_fields_from_dataclass(schema, schema.message)
+            if schema in newest.values()
+            else schema
             for schema in schemas
         )
     except DefinitionError:
@@ -161,7 +165,7 @@ def complete_schemas(
         raise CatalogueError(str(error)) from error
 
 
-def _empty_schema(message: type[Any], **attributes: Any) -> type[Any]:
+def _create_envelope_only_schema(message: type[Any], **attributes: Any) -> type[Any]:
     """Create a schema class for a message, with only the fields that every message has."""
     base = CommandSchema if issubclass(message, Command) else EventSchema
     return make_schema_class(base, message, message=message, **attributes)

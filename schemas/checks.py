@@ -6,16 +6,16 @@ from typing import Any
 
 from marshmallow import Schema, fields, missing
 
-from domain.attributes import has_default, qualified_name
+from domain.attributes import dataclass_field_has_default, qualified_class_name
 from schemas import fields as wire_fields
 from schemas.base import CommandSchema, EventSchema
 from schemas.errors import CatalogueError
-from schemas.fields.fast_schema import FastSchema
+from schemas.fields.fast_schema import FastMarshmallowSchema
 
 _COMPUTED_FIELD_TYPES = (fields.Constant, fields.Function, fields.Method)  # they read no attribute
 
 
-def check_schema(schema: CommandSchema | EventSchema) -> None:
+def check_schema_matches_message_class(schema: CommandSchema | EventSchema) -> None:
     """Check that a schema matches its class, and that its fields produce valid JSON.
 
     The fields of a schema with hooks or an upcaster are not compared with the class, because these
@@ -28,39 +28,39 @@ def check_schema(schema: CommandSchema | EventSchema) -> None:
     has_hooks = schema._hooks[f"pre_{direction}"] or schema._hooks[f"post_{direction}"]
     if not (has_hooks or getattr(schema, "upcast", None)):
         _check_fields_match_class(schema, schema.message)
-    for field in walk_fields(schema):
+    for field in walk_schema_fields(schema):
         replacement = _replacement_for_non_json_field(field)
         if replacement:
             raise CatalogueError(
-                f"field {field.name!r} of {qualified_name(type(schema))} is marshmallow's"
+                f"field {field.name!r} of {qualified_class_name(type(schema))} is marshmallow's"
                 f" {type(field).__name__}, whose values JSON cannot take: use {replacement}"
             )
         if isinstance(field, wire_fields.Nested):
             _check_fields_match_class(field.schema, field.schema.part)
 
 
-def _check_fields_match_class(schema: FastSchema, message: type[Any]) -> None:
+def _check_fields_match_class(schema: FastMarshmallowSchema, message: type[Any]) -> None:
     """Check that a schema requires each field without a default, and has no unknown field."""
     is_event = isinstance(schema, EventSchema)
     unmatched = {field.attribute or name: field for name, field in schema.fields.items()}
     for field in dataclasses.fields(message):
         schema_field = unmatched.pop(field.name, None)
-        if is_event or has_default(field) or not field.init:
+        if is_event or dataclass_field_has_default(field) or not field.init:
             continue
         if schema_field is None or not (
             schema_field.required or schema_field.load_default is not missing
         ):
             raise CatalogueError(
-                f"{qualified_name(type(schema))} must have a field {field.name!r} that is required,"
-                f" as {qualified_name(message)} has no default"
+                f"{qualified_class_name(type(schema))} must have a field {field.name!r} that is"
+                f" required, as {qualified_class_name(message)} has no default"
             )
     for name, schema_field in unmatched.items():
         # The class has no such field, but an event may publish a property.
         is_property = is_event and hasattr(message, name)
         if not is_property and not isinstance(schema_field, _COMPUTED_FIELD_TYPES):
             raise CatalogueError(
-                f"{qualified_name(type(schema))} has a field {name!r}, which"
-                f" {qualified_name(message)} does not have"
+                f"{qualified_class_name(type(schema))} has a field {name!r}, which"
+                f" {qualified_class_name(message)} does not have"
             )
 
 
@@ -77,7 +77,9 @@ def _replacement_for_non_json_field(field: fields.Field[Any]) -> str | None:
     return None
 
 
-def walk_fields(schema: Schema, seen: frozenset[type] = frozenset()) -> Iterator[fields.Field[Any]]:
+def walk_schema_fields(
+    schema: Schema, seen: frozenset[type] = frozenset()
+) -> Iterator[fields.Field[Any]]:
     """Yield all fields of a schema, including the items of containers and nested schemas.
 
     Args:
@@ -90,7 +92,7 @@ def walk_fields(schema: Schema, seen: frozenset[type] = frozenset()) -> Iterator
     for field in pending:  # the loop appends to this list
         yield field
         if isinstance(field, wire_fields.Nested | fields.Nested):
-            yield from walk_fields(field.schema, seen | {type(schema)})
+            yield from walk_schema_fields(field.schema, seen | {type(schema)})
         elif isinstance(field, wire_fields.List | wire_fields.Mapping | fields.List):
             pending.append(field.inner)
         elif isinstance(field, fields.Dict):

@@ -9,19 +9,19 @@ from marshmallow import ValidationError
 
 from domain.messages import Command, CommandID, Event
 from schemas import json_body
-from schemas.catalogue import Catalogue
-from schemas.errors import Undecodable, nested_too_deeply_error
+from schemas.catalogue import MessageSchemaCatalogue
+from schemas.errors import Undecodable, json_nested_too_deeply_error
 from schemas.fields import Uuid
-from schemas.fields.fast_schema import normalize_json
+from schemas.fields.fast_schema import normalize_nulls_and_whole_floats
 from schemas.fields.json_numbers import to_int_if_whole
 
 EncodedEvent = tuple[str, int, str]  # a message's public type, its schema version, and its body
 
 # The sender controls the number and the size of validation errors, so both are limited.
-_MAX_REPORTED_FIELDS = 10
+_MAX_INVALID_FIELDS_IN_ERROR = 10
 _MAX_FIELD_PATH_LENGTH = 80
 _MAX_ERROR_TEXT_LENGTH = 200
-_MAX_SUGGESTED_TYPES = 10
+_MAX_SUGGESTED_COMMAND_TYPES = 10
 
 _UUID_FIELD = Uuid()
 
@@ -34,10 +34,10 @@ def uuid_or_none(value: object) -> CommandID | None:
         return None
 
 
-class Codec:
+class MessageCodec:
     """Decodes commands and encodes messages, with the schemas of a component."""
 
-    def __init__(self, catalogue: Catalogue) -> None:
+    def __init__(self, catalogue: MessageSchemaCatalogue) -> None:
         self._catalogue = catalogue
 
     def command_types(self) -> list[str]:
@@ -69,25 +69,29 @@ class Codec:
         """
         schema = self._catalogue.commands.get((type, version))
         if schema is None:
-            raise self._unknown_type_error(type, version)
+            raise self._unknown_command_type_error(type, version)
         try:
             arguments = schema.read(content)
         except ValidationError as error:
             error.__traceback__ = None  # break the reference cycle with marshmallow's frames
             raise _invalid_content_error(error) from error
         except RecursionError as error:
-            raise nested_too_deeply_error() from error
+            raise json_nested_too_deeply_error() from error
         if schema.__class__.upcast:
-            arguments = self._catalogue.upcast(schema, normalize_json(schema, content))
+            arguments = self._catalogue.upcast(
+                schema, normalize_nulls_and_whole_floats(schema, content)
+            )
         return schema.message(**arguments)
 
-    def _unknown_type_error(self, type: str, version: int) -> Undecodable:
+    def _unknown_command_type_error(self, type: str, version: int) -> Undecodable:
         """Build the error for an unknown command, listing its versions or similar names."""
         versions = [str(number) for name, number in self._catalogue.commands if name == type]
         if versions:
             hint = f"Its versions: {', '.join(versions)}."
         else:
-            nearest = get_close_matches(type, self.command_types(), _MAX_SUGGESTED_TYPES, cutoff=0)
+            nearest = get_close_matches(
+                type, self.command_types(), _MAX_SUGGESTED_COMMAND_TYPES, cutoff=0
+            )
             hint = f"The nearest: {', '.join(nearest)}."
         reason = f"There is no command {type!r} in version {version}. {hint}"
         return Undecodable("unknown-type", reason)
@@ -137,22 +141,29 @@ class Codec:
 
 def _invalid_content_error(error: ValidationError) -> Undecodable:
     """Convert marshmallow's validation error to one that names the first invalid fields."""
-    errors = dict(sorted(_flatten_errors(error.messages_dict))[:_MAX_REPORTED_FIELDS])
+    errors = dict(
+        sorted(_flatten_validation_errors(error.messages_dict))[:_MAX_INVALID_FIELDS_IN_ERROR]
+    )
     reason = " ".join(f"{path}: {' '.join(texts)}" for path, texts in errors.items())
     return Undecodable("invalid", reason, errors)
 
 
-def _flatten_errors(messages: dict[Any, Any], prefix: str = "") -> Iterator[tuple[str, list[str]]]:
+def _flatten_validation_errors(
+    messages: dict[Any, Any], prefix: str = ""
+) -> Iterator[tuple[str, list[str]]]:
     """Yield the path of each invalid field, such as `lines.0.price`, with its error messages."""
     for name, errors in messages.items():
         if isinstance(errors, dict):
-            yield from _flatten_errors(errors, f"{prefix}{name}.")
+            yield from _flatten_validation_errors(errors, f"{prefix}{name}.")
             continue
-        path = _escape_unstorable(f"{prefix}{name}")[:_MAX_FIELD_PATH_LENGTH]
+        path = _escape_nul_and_surrogates(f"{prefix}{name}")[:_MAX_FIELD_PATH_LENGTH]
         texts = [errors] if isinstance(errors, str) else errors
-        yield path, [_escape_unstorable(str(text))[:_MAX_ERROR_TEXT_LENGTH] for text in texts]
+        yield (
+            path,
+            [_escape_nul_and_surrogates(str(text))[:_MAX_ERROR_TEXT_LENGTH] for text in texts],
+        )
 
 
-def _escape_unstorable(text: str) -> str:
+def _escape_nul_and_surrogates(text: str) -> str:
     """Escape NUL characters and lone surrogates, which the database cannot store."""
     return text.encode(errors="backslashreplace").decode().replace("\0", "\\x00")

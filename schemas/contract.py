@@ -9,9 +9,9 @@ from marshmallow import RAISE, Schema, fields
 
 from schemas import fields as wire_fields
 from schemas.base import CommandSchema, EventSchema, MessageSchema
-from schemas.catalogue import Catalogue
-from schemas.checks import walk_fields
-from schemas.examples import Json, example_bodies
+from schemas.catalogue import MessageSchemaCatalogue
+from schemas.checks import walk_schema_fields
+from schemas.examples import JsonObject, example_message_bodies
 
 # apispec emits these keywords of OpenAPI, which draft-07 of JSON Schema does not have.
 _OPENAPI_ONLY_KEYWORDS = {
@@ -25,12 +25,12 @@ _OPENAPI_ONLY_KEYWORDS = {
 }
 # Matches a regular expression that uses syntax which Go, PHP, Java, .NET or JavaScript may lack: a
 # group that begins with a question mark, except `(?:`, or an escape such as `\Z` or `\1`.
-_NON_PORTABLE_REGEX = re.compile(
+_PYTHON_ONLY_REGEX_SYNTAX = re.compile(
     r"(?:[^\\]|\\.)*?(?:\(\?(?!:)|\\(?![dDwWsSbBtnrfv\W]|x[0-9a-fA-F]{2}))", re.DOTALL
 )
 # The methods of apispec that describe defaults and validators. These apply only when a message is
 # read, so they promise nothing about an event.
-_INPUT_ONLY_CONVERTERS = {
+_APISPEC_CONVERTERS_FOR_INPUT_ONLY = {
     "field2default",
     "field2choices",
     "field2range",
@@ -54,12 +54,12 @@ class MessageDescription(NamedTuple):
     type: str
     version: int
     message: Any
-    payload: Json
-    examples: list[Json]
+    payload: JsonObject
+    examples: list[JsonObject]
     wire_names: dict[str, str]
 
 
-class Contract(NamedTuple):
+class MessageContract(NamedTuple):
     """The descriptions of all commands and events of a component.
 
     Attributes:
@@ -70,10 +70,10 @@ class Contract(NamedTuple):
 
     commands: list[MessageDescription]
     events: list[MessageDescription]
-    parts: dict[str, Json]
+    parts: dict[str, JsonObject]
 
 
-def describe_messages(catalogue: Catalogue) -> Contract:
+def build_message_contract(catalogue: MessageSchemaCatalogue) -> MessageContract:
     """Generate the JSON Schema and the examples of every message in the catalogue."""
     command_converter = JsonSchemaConverter(for_events=False)
     event_converter = JsonSchemaConverter(for_events=True)
@@ -85,7 +85,7 @@ def describe_messages(catalogue: Catalogue) -> Contract:
         for versions in catalogue.events.values()
         for schema in versions
     ]
-    return Contract(commands, events, command_converter.parts | event_converter.parts)
+    return MessageContract(commands, events, command_converter.parts | event_converter.parts)
 
 
 class JsonSchemaConverter(OpenAPIConverter):
@@ -100,15 +100,15 @@ class JsonSchemaConverter(OpenAPIConverter):
     """
 
     def __init__(self, *, for_events: bool) -> None:
-        super().__init__("3.1.0", self._reference_name, APISpec("", "", "3.1.0"))
-        self.parts: dict[str, Json] = {}
+        super().__init__("3.1.0", self._recursive_schema_ref_name, APISpec("", "", "3.1.0"))
+        self.parts: dict[str, JsonObject] = {}
         self._enclosing_title = ""
         self._for_events = for_events
         if for_events:
             self.attribute_functions = [
                 function
                 for function in self.attribute_functions
-                if function.__name__ not in _INPUT_ONLY_CONVERTERS
+                if function.__name__ not in _APISPEC_CONVERTERS_FOR_INPUT_ONLY
             ]
 
     def describe_message(self, schema: CommandSchema | EventSchema) -> MessageDescription:
@@ -120,16 +120,16 @@ class JsonSchemaConverter(OpenAPIConverter):
             version=schema.version,
             message=schema.message,
             payload=payload,
-            examples=example_bodies(payload, self.parts),
+            examples=example_message_bodies(payload, self.parts),
             wire_names={name: schema.wire_name(name) for name in attributes},
         )
 
-    def field2property(self, field: fields.Field[Any]) -> Json:
+    def field2property(self, field: fields.Field[Any]) -> JsonObject:
         """Return the JSON Schema of a field, including null if the field allows it."""
         result = super().field2property(field)
         if isinstance(field, wire_fields.Field):
-            result = {**self._schema_declared_by(field), **result}
-        if _NON_PORTABLE_REGEX.match(result.get("pattern", "")):
+            result = {**self._json_schema_declared_by_field(field), **result}
+        if _PYTHON_ONLY_REGEX_SYNTAX.match(result.get("pattern", "")):
             result["x-pattern"] = result.pop("pattern")
         if "example" in result:
             result["examples"] = [result["example"]]
@@ -141,10 +141,10 @@ class JsonSchemaConverter(OpenAPIConverter):
         # In an optional field, null means the same as omitting it, in commands and in events.
         is_optional = isinstance(field.parent, Schema) and not field.required
         if field.allow_none or is_optional:
-            return _make_nullable(result)
+            return _make_json_schema_nullable(result)
         return result
 
-    def schema2jsonschema(self, schema: Schema) -> Json:
+    def schema2jsonschema(self, schema: Schema) -> JsonObject:
         """Return the JSON Schema of an object. That of an event allows additional properties."""
         title = self._dotted_title(schema)
         outer_title = self._enclosing_title
@@ -156,16 +156,16 @@ class JsonSchemaConverter(OpenAPIConverter):
 
         # Code generators name a class after the title: order.Place.v2 becomes `OrderPlaceV2`.
         class_name = "".join(word[:1].upper() + word[1:] for word in re.split(r"[\W_]+", title))
-        result: Json = {"title": class_name, **converted}
+        result: JsonObject = {"title": class_name, **converted}
         if not self._for_events and schema.unknown == RAISE:
             result["additionalProperties"] = False
         return result
 
-    def resolve_nested_schema(self, schema: Schema) -> Json:
+    def resolve_nested_schema(self, schema: Schema) -> JsonObject:
         """Return the JSON Schema of a nested object: inline, or a `$ref` if it is recursive."""
         if schema.many:
             return {"type": "array", "items": self.resolve_nested_schema(type(schema)())}
-        name = self._reference_name(schema)
+        name = self._recursive_schema_ref_name(schema)
         if name is None:
             return self.schema2jsonschema(schema)
         if name not in self.parts:
@@ -173,7 +173,7 @@ class JsonSchemaConverter(OpenAPIConverter):
             self.parts[name] = self.schema2jsonschema(schema)
         return {"$ref": f"#/components/schemas/{name}"}
 
-    def _schema_declared_by(self, field: wire_fields.Field[Any]) -> Json:
+    def _json_schema_declared_by_field(self, field: wire_fields.Field[Any]) -> JsonObject:
         """Return the JSON Schema that a field of `schemas.fields` declares, with its contents."""
         declared = field.written_schema() if self._for_events else field.json_schema()
         if isinstance(field, wire_fields.Nested):
@@ -189,14 +189,14 @@ class JsonSchemaConverter(OpenAPIConverter):
         if isinstance(schema, MessageSchema):
             return schema.type if schema.version == 1 else f"{schema.type}.v{schema.version}"
         part = getattr(schema, "part", type(schema))
-        return self._reference_name(schema) or f"{self._enclosing_title}.{part.__name__}"
+        return self._recursive_schema_ref_name(schema) or f"{self._enclosing_title}.{part.__name__}"
 
-    def _reference_name(self, schema: Schema) -> str | None:
+    def _recursive_schema_ref_name(self, schema: Schema) -> str | None:
         """Return the name for a `$ref` to a recursive schema, or None if it is not recursive."""
         is_recursive = any(
             isinstance(field, wire_fields.Nested | fields.Nested)
             and type(field.schema) is type(schema)
-            for field in walk_fields(schema)
+            for field in walk_schema_fields(schema)
         )
         if not is_recursive:
             return None
@@ -204,7 +204,7 @@ class JsonSchemaConverter(OpenAPIConverter):
         return f"{prefix}.{type(schema).__name__}"
 
 
-def _make_nullable(schema: Json) -> Json:
+def _make_json_schema_nullable(schema: JsonObject) -> JsonObject:
     """Return a JSON Schema that accepts null in addition to the values of `schema`."""
     if "$ref" in schema:
         return {"anyOf": [schema, {"type": "null"}]}

@@ -9,16 +9,18 @@ from typing import Any
 
 import orjson
 
-from schemas.errors import Undecodable, nested_too_deeply_error
+from schemas.errors import Undecodable, json_nested_too_deeply_error
 from schemas.fields.json_numbers import to_int_if_whole
 from schemas.fields.numbers import INT64_LIMIT
 
 # The most characters of JSON that are hashed in order to try all combinations of 7 and 7.0.
-MAX_VARIANT_SEARCH_CHARACTERS = 2**16
-_FAST_PATH_VALUE_TYPES = {str, bool}  # orjson and json write these alike, unlike numbers
+MAX_CHARS_HASHED_FOR_NUMBER_VARIANTS = 2**16
+_ORJSON_SAFE_VALUE_TYPES = {str, bool}  # orjson and json write these alike, unlike numbers
 _canonical_json = json.JSONEncoder(sort_keys=True, separators=(",", ":")).encode
-_UPPERCASE_UUID_START = re.compile('"[0-9a-f-]*+[A-F]')  # a quick test before the full pattern
-_QUOTED_UUID = re.compile('"[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}"')
+_UPPERCASE_UUID_PREFIX_PATTERN = re.compile(
+    '"[0-9a-f-]*+[A-F]'
+)  # a quick test before the full pattern
+_QUOTED_UUID_PATTERN = re.compile('"[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}"')
 
 
 def command_digest(
@@ -42,13 +44,13 @@ def command_digest(
         if not skip_normalization and ":null" in text:
             text = _canonical_json(_drop_null_members(content))
     except RecursionError as error:
-        raise nested_too_deeply_error() from error
-    if not skip_normalization and _UPPERCASE_UUID_START.search(text):
-        text = _QUOTED_UUID.sub(lambda uuid: uuid[0].lower(), text)
+        raise json_nested_too_deeply_error() from error
+    if not skip_normalization and _UPPERCASE_UUID_PREFIX_PATTERN.search(text):
+        text = _QUOTED_UUID_PATTERN.sub(lambda uuid: uuid[0].lower(), text)
     return sha256(f"{type}\n{text}".encode()).hexdigest()
 
 
-def digests_of_number_variants(type: str, content: Mapping[str, Any]) -> Iterator[str]:
+def digests_of_int_and_float_spellings(type: str, content: Mapping[str, Any]) -> Iterator[str]:
     """Yield the digests that the content would have with its whole numbers written as 7 or 7.0.
 
     A sender may write 7 in the repeat of a command that had 7.0. All numbers under the same key are
@@ -57,21 +59,23 @@ def digests_of_number_variants(type: str, content: Mapping[str, Any]) -> Iterato
     """
     number_keys: set[str] = set()
     try:
-        with_integers = _rewrite_whole_numbers(content, frozenset(), number_keys)
+        with_integers = _cast_whole_numbers_to_int_or_float(content, frozenset(), number_keys)
         yield command_digest(type, with_integers)
     except (RecursionError, Undecodable):
         return  # content that is nested so deeply is compared only as it was written
 
     characters_to_hash = len(_canonical_json(with_integers)) * 2 ** len(number_keys)
-    can_try_all = characters_to_hash <= MAX_VARIANT_SEARCH_CHARACTERS
+    can_try_all = characters_to_hash <= MAX_CHARS_HASHED_FOR_NUMBER_VARIANTS
     fewest_floats = 1 if can_try_all else len(number_keys)
     for float_count in range(fewest_floats, len(number_keys) + 1):
         for float_keys in combinations(number_keys, float_count):
-            variant = _rewrite_whole_numbers(with_integers, frozenset(float_keys), number_keys)
+            variant = _cast_whole_numbers_to_int_or_float(
+                with_integers, frozenset(float_keys), number_keys
+            )
             yield command_digest(type, variant)
 
 
-def _rewrite_whole_numbers(
+def _cast_whole_numbers_to_int_or_float(
     value: Any, float_keys: frozenset[str], seen_keys: set[str], key: str = ""
 ) -> Any:
     """Copy a JSON value, with its whole numbers as floats under some keys and integers elsewhere.
@@ -84,11 +88,13 @@ def _rewrite_whole_numbers(
     """
     if isinstance(value, dict):
         return {
-            name: _rewrite_whole_numbers(item, float_keys, seen_keys, name)
+            name: _cast_whole_numbers_to_int_or_float(item, float_keys, seen_keys, name)
             for name, item in value.items()
         }
     if isinstance(value, list):
-        return [_rewrite_whole_numbers(item, float_keys, seen_keys, key) for item in value]
+        return [
+            _cast_whole_numbers_to_int_or_float(item, float_keys, seen_keys, key) for item in value
+        ]
     number = to_int_if_whole(value)
     if type(number) is not int or not -INT64_LIMIT <= number < INT64_LIMIT:
         return value
@@ -101,7 +107,7 @@ def _fast_canonical_json(content: Mapping[str, Any]) -> str | None:
 
     Return None if the text could differ from that of `json`.
     """
-    if not set(map(type, content.values())) <= _FAST_PATH_VALUE_TYPES:
+    if not set(map(type, content.values())) <= _ORJSON_SAFE_VALUE_TYPES:
         return None
     try:
         text = orjson.dumps(content, option=orjson.OPT_SORT_KEYS).decode()

@@ -31,6 +31,6 @@ class Undecodable(Exception):
         return self.reason
 
 
-def nested_too_deeply_error() -> Undecodable:
+def json_nested_too_deeply_error() -> Undecodable:
     """Build the error for a JSON body whose nesting exceeds Python's recursion limit."""
     return Undecodable("malformed", "The body is nested too deeply.")

@@ -6,12 +6,14 @@ from uuid import UUID, uuid5
 from schemas.fields.containers import set_item_sort_key
 from schemas.fields.text import STORABLE_TEXT_PATTERN
 
-Json = dict[str, Any]  # a JSON object, such as a schema or a body
+JsonObject = dict[str, Any]  # a JSON object, such as a schema or a body
 
 _EXAMPLE_NUMBER = 7
 
 
-def example_bodies(schema: Json, definitions: dict[str, Json]) -> list[Json]:
+def example_message_bodies(
+    schema: JsonObject, definitions: dict[str, JsonObject]
+) -> list[JsonObject]:
     """Return a body with all fields and, if it differs, a body with only the required ones.
 
     The list is empty if a field has no example, as a project's custom field may.
@@ -21,20 +23,20 @@ def example_bodies(schema: Json, definitions: dict[str, Json]) -> list[Json]:
         definitions: The schemas that a `$ref` can refer to, by name.
     """
     try:
-        full = _example_value(schema, definitions, include_optional=True)
-        minimal = _example_value(schema, definitions, include_optional=False)
+        full = _example_value_for_json_schema(schema, definitions, include_optional=True)
+        minimal = _example_value_for_json_schema(schema, definitions, include_optional=False)
     except LookupError:
         return []
     return [full] if full == minimal else [full, minimal]
 
 
-def _example_value(  # noqa: PLR0911 - one return for each kind of schema
-    schema: Json, definitions: dict[str, Json], include_optional: bool
+def _example_value_for_json_schema(  # noqa: PLR0911 - one return for each kind of schema
+    schema: JsonObject, definitions: dict[str, JsonObject], include_optional: bool
 ) -> Any:
     """Return a value that is valid for a JSON Schema, or raise `LookupError` if none is known."""
 
-    def example_of(inner_schema: Json) -> Any:
-        return _example_value(inner_schema, definitions, include_optional)
+    def example_of(inner_schema: JsonObject) -> Any:
+        return _example_value_for_json_schema(inner_schema, definitions, include_optional)
 
     if "examples" in schema or "enum" in schema:
         return (schema.get("examples") or schema["enum"])[0]
@@ -43,7 +45,9 @@ def _example_value(  # noqa: PLR0911 - one return for each kind of schema
     if "$ref" in schema:
         # The schema is recursive: with its optional fields, the example would be infinite.
         name = schema["$ref"].rpartition("/")[2]
-        return _example_value(definitions[name], definitions, include_optional=False)
+        return _example_value_for_json_schema(
+            definitions[name], definitions, include_optional=False
+        )
     if "properties" in schema:
         names = schema["properties"] if include_optional else schema.get("required", ())
         return {name: example_of(schema["properties"][name]) for name in names}
@@ -60,7 +64,7 @@ def _example_value(  # noqa: PLR0911 - one return for each kind of schema
     return _scalar_example(schema)
 
 
-def _scalar_example(schema: Json) -> Any:
+def _scalar_example(schema: JsonObject) -> Any:
     """Make up a boolean, number or string for a marshmallow field, which has no example."""
     types = schema.get("type", "anything")
     json_type = types if isinstance(types, str) else types[0]
@@ -74,7 +78,7 @@ def _scalar_example(schema: Json) -> Any:
     raise LookupError(f"no example of {schema}")
 
 
-def _distinct_examples(schema: Json, example: Any, count: int) -> list[Any]:
+def _distinct_examples(schema: JsonObject, example: Any, count: int) -> list[Any]:
     """Return `count` different values of a schema; raise `LookupError` if too few are known."""
     values: list[Any] = []
     if "enum" in schema:

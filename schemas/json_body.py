@@ -9,7 +9,7 @@ from uuid import UUID
 
 import orjson
 
-from schemas.errors import Undecodable, nested_too_deeply_error
+from schemas.errors import Undecodable, json_nested_too_deeply_error
 from schemas.fields.json_numbers import parse_json_float
 
 # Explanations for bodies in other formats, by their first bytes. The first match is used. No JSON
@@ -63,7 +63,7 @@ def parse_json_body(body: bytes) -> dict[str, Any]:
         bad_byte = f"byte {error.start} is {body[error.start]:#04x}"
         raise _malformed_body_error(body, f"is not UTF-8: {bad_byte}; send UTF-8") from error
     except RecursionError as error:
-        raise nested_too_deeply_error() from error
+        raise json_nested_too_deeply_error() from error
     except ValueError as error:
         raise _malformed_body_error(body, "has a number of too many digits") from error
     if not isinstance(value, dict):

@@ -2,18 +2,18 @@
 
 from importlib import import_module
 
-from domain.old_paths import ModuleContent
+from domain.old_paths import ModuleNamespaceFactory
 
 
-def _sample_schemas() -> dict[str, object]:
+def _derive_legacy_sample_schemas() -> dict[str, object]:
     """Derive the schemas that the module had. A clone may have removed the sample."""
-    from schemas.catalogue import complete_schemas  # noqa: PLC0415 - importing `schemas` stays cheap
+    from schemas.catalogue import derive_missing_schemas_and_fields  # noqa: PLC0415 - importing `schemas` stays cheap
 
     sample = import_module("domain.entity")
     messages = [sample.Create, sample.UpdateValue, *sample.CommandHandler.events]
     types = {message: f"entity.{message.__name__}" for message in messages}
-    schemas = complete_schemas([], types, published={})
+    schemas = derive_missing_schemas_and_fields([], types, published={})
     return {"SCHEMAS": schemas} | {schema.message.__name__: schema for schema in schemas}
 
 
-OLD_PATHS: dict[str, ModuleContent] = {"schemas.entity": _sample_schemas}
+OLD_PATHS: dict[str, ModuleNamespaceFactory] = {"schemas.entity": _derive_legacy_sample_schemas}

@@ -22,7 +22,7 @@ from tests.support.shared_broker import SharedBroker, shared_url
 from tests.support.statement_cache import share_compiled
 from worker.dev import ports
 from worker.dev.processes import ServerProcess
-from worker.project import aggregates_module
+from worker.project import load_aggregates_module
 
 pytest_plugins = ["worker.testing.fixtures"]  # in the clone, some are replaced here
 
@@ -52,13 +52,13 @@ def pytest_configure(config: pytest.Config) -> None:
     # Each test process has its own ports, because a free port is bound only seconds later.
     if worker := getattr(config, "workerinput", None):
         number, count = int(worker["workerid"].removeprefix("gw")), worker["workercount"]
-        ports.LISTENING_PORTS = ports.LISTENING_PORTS[number % count :: count + 1]
+        ports.CANDIDATE_PORT_RANGE = ports.CANDIDATE_PORT_RANGE[number % count :: count + 1]
 
 
 @pytest.hookimpl(optionalhook=True)
 def pytest_xdist_setupnodes(config: pytest.Config, specs: list[Any]) -> None:
     """Let the xdist controller own the shared broker, on ports that no xdist worker uses."""
-    ports.LISTENING_PORTS = ports.LISTENING_PORTS[len(specs) :: len(specs) + 1]
+    ports.CANDIDATE_PORT_RANGE = ports.CANDIDATE_PORT_RANGE[len(specs) :: len(specs) + 1]
     config.stash[_BROKER] = SharedBroker()
     config.add_cleanup(config.stash[_BROKER].close)
 
@@ -250,7 +250,7 @@ def empty_database_url(request: pytest.FixtureRequest) -> str:
 
 
 def _migrate(url: str) -> None:
-    aggregates_module()
+    load_aggregates_module()
     database = Database(url)
     migrate(database)
     make_table(database.engine)

@@ -19,7 +19,7 @@ from tools.servers import server_folder
 from tools.workers import ROOT
 from worker.dev import docker_compose
 from worker.dev.errors import ServerFailed
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 from worker.dev.processes import interrupt_on_termination_signals
 
 Words = Callable[..., list[str]]
@@ -38,7 +38,7 @@ class Stage:
         ports = ("BROKER_PORT", "MANAGEMENT_PORT", "DATABASE_PORT", "CONSOLE_PORT")
         self._settings = {
             "TAG": self._project,
-            **{name: str(free_port()) for name in ports},
+            **{name: str(find_free_port()) for name in ports},
             **docker_compose.generate_compose_passwords(),
         }
 
@@ -164,7 +164,7 @@ class _Clock:
 
 @contextmanager
 def _stage(folder: Path) -> Iterator[Stage]:
-    if docker_compose.has_compose():
+    if docker_compose.is_docker_compose_available():
         yield Stage(lambda *words: ["docker", *words], lambda *words: [*words])
     else:
         with engine(folder) as ours:

@@ -12,7 +12,7 @@ from tools.packages import found_or_installed
 from tools.postgresql import server_user
 from tools.processes import as_user
 from tools.servers import server_folder
-from worker.dev.ports import LOOPBACK, free_port
+from worker.dev.ports import LOOPBACK, find_free_port
 from worker.dev.processes import ServerProcess, wait_until_ready
 
 _PLACES = f"{os.environ.get('PATH', '')}:/usr/sbin:/usr/local/sbin"
@@ -25,7 +25,7 @@ def pgbouncer(url: str, pool_mode: str, pool_size: int = 20, ignored: str = "") 
     `ignored`: parameters of connections that it leaves out.
     """
     program = _program()
-    target, port, user = urlsplit(url), free_port(), server_user()
+    target, port, user = urlsplit(url), find_free_port(), server_user()
     pooled = f"postgresql+psycopg://anybody@{LOOPBACK}:{port}{target.path}"
     with server_folder("pgbouncer") as folder:
         configuration, log = folder / "pgbouncer.ini", folder / "pgbouncer.log"

@@ -14,7 +14,7 @@ from psycopg import sql
 
 from tools.processes import as_user, start_on_a_free_port
 from worker.dev.errors import ServerFailed
-from worker.dev.ports import LOOPBACK, free_port
+from worker.dev.ports import LOOPBACK, find_free_port
 from worker.dev.processes import ServerProcess, run_program, wait_until_ready
 
 _HOMES = ("usr/lib/postgresql/*/bin", "usr/pgsql-*/bin", "opt/homebrew/opt/postgresql@*/bin")
@@ -60,7 +60,7 @@ class PostgreSQLCluster:
         self._folder = folder.resolve()
         self._user = server_user()
         self._any_port = port is None
-        self._port = port or free_port()
+        self._port = port or find_free_port()
         self._settings = dict(settings or {})
         self._server: ServerProcess | None = None
 
@@ -141,7 +141,7 @@ class PostgreSQLCluster:
 
     def _change_port(self) -> bool:
         if self._any_port:
-            self._port = free_port()
+            self._port = find_free_port()
         return self._any_port
 
     def _end(self, by: signal.Signals) -> None:

@@ -9,7 +9,7 @@ from urllib.request import urlopen
 
 from tools.packages import found_or_installed
 from tools.servers import server_folder
-from worker.dev.ports import LOOPBACK, free_port
+from worker.dev.ports import LOOPBACK, find_free_port
 from worker.dev.processes import ServerProcess, wait_until_ready
 
 _EVERY = "200ms"  # between two scrapes, so that a test need not wait
@@ -34,7 +34,7 @@ def programs() -> tuple[str, str]:
 def prometheus(ports: Sequence[int], rules: Path) -> Iterator[str]:
     """Yield the address of a Prometheus that scrapes these ports and evaluates these rules."""
     program, _ = programs()
-    port = free_port()
+    port = find_free_port()
     address = f"http://{LOOPBACK}:{port}"
     with server_folder("prometheus") as folder:
         configuration, log = folder / "prometheus.yml", folder / "prometheus.log"

@@ -11,10 +11,10 @@ from tools.processes import start_on_a_free_port
 from tools.servers import server_folder
 from worker.dev import docker_compose, servers
 from worker.dev.errors import ServerFailed
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 from worker.dev.private_rabbitmq import (
     ERLANG_ISOLATION_ARGUMENTS,
-    PrivateRabbitMQ,
+    IsolatedRabbitMQNode,
     find_rabbitmq_scripts,
     installed_rabbitmq_version,
 )
@@ -31,7 +31,7 @@ def rabbitmq(say: Say = in_silence) -> Iterator[str]:
     It is the one that `worker dev` would have, but one is installed where there is none.
     """
     with interrupt_on_termination_signals():
-        if os.environ.get("AMQP_URL") or docker_compose.has_compose():
+        if os.environ.get("AMQP_URL") or docker_compose.is_docker_compose_available():
             with servers.provide_rabbitmq(say) as url:
                 yield url
         else:
@@ -39,7 +39,7 @@ def rabbitmq(say: Say = in_silence) -> Iterator[str]:
                 yield node.url
 
 
-class RabbitMQNode(PrivateRabbitMQ):
+class RabbitMQNode(IsolatedRabbitMQNode):
     """One node; `config` is added to rabbitmq.conf, `plugins` are enabled.
 
     `advanced`: settings of the application `rabbit` for which rabbitmq.conf has no name.
@@ -55,7 +55,7 @@ class RabbitMQNode(PrivateRabbitMQ):
         plugins: Sequence[str] = (),
         advanced: Mapping[str, int] | None = None,
     ) -> None:
-        super().__init__(folder, port or free_port())
+        super().__init__(folder, port or find_free_port())
         self._any_port = port is None
         self._config += config + "\n"
         self._plugins = ",".join(plugins)
@@ -96,13 +96,13 @@ class RabbitMQNode(PrivateRabbitMQ):
 
     def _change_ports(self) -> bool:
         if self._any_port:
-            self.port = free_port()
+            self.port = find_free_port()
             self._take_ports()
         return self._any_port
 
     def _take_ports(self) -> None:
-        self._distribution_port, self._ctl_port = free_port(), free_port()
-        self._epmd_port = self._peer._epmd_port if self._peer else free_port()
+        self._distribution_port, self._ctl_port = find_free_port(), find_free_port()
+        self._epmd_port = self._peer._epmd_port if self._peer else find_free_port()
 
     def _start(self, timeout: float) -> None:
         is_new = not any((self._folder / "data").glob("*"))

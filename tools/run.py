@@ -4,11 +4,11 @@ import os
 import sys
 
 from tools.packages import install_rabbitmq
-from worker.dev.docker_compose import has_compose
+from worker.dev.docker_compose import is_docker_compose_available
 from worker.dev.errors import ServerFailed
 
 if __name__ == "__main__":
-    if not ({"AMQP_URL", "AMQP_URL_FILE"} & os.environ.keys() or has_compose()):
+    if not ({"AMQP_URL", "AMQP_URL_FILE"} & os.environ.keys() or is_docker_compose_available()):
         try:
             install_rabbitmq(print)
         except ServerFailed as error:

@@ -9,7 +9,11 @@ from pathlib import Path
 
 from tools.packages import Say, found_or_installed, in_silence, install_rabbitmq
 from tools.postgresql import PostgreSQLCluster, postgresql_programs, server_user
-from worker.dev.docker_compose import ADMIN_NAME_AND_PASSWORD, has_compose, run_compose_service
+from worker.dev.docker_compose import (
+    ADMIN_NAME_AND_PASSWORD,
+    is_docker_compose_available,
+    run_compose_service,
+)
 from worker.dev.processes import interrupt_on_termination_signals
 
 _MAKE_ADMIN = (
@@ -26,7 +30,7 @@ def postgresql(say: Say = in_silence) -> Iterator[str]:
         if url.startswith("postgresql"):
             say("Using the PostgreSQL of DATABASE_URL")
             yield url
-        elif has_compose():
+        elif is_docker_compose_available():
             say("Starting PostgreSQL with Docker Compose")
             with run_compose_service("database", _MAKE_ADMIN) as address:
                 yield f"postgresql+psycopg://{address}/component"

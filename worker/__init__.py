@@ -17,7 +17,7 @@ __all__ = [
     "read_settings",
 ]
 
-_DEFINING_MODULES = {
+_MODULE_BY_LAZY_EXPORT = {
     "Aggregate": "worker.aggregate_entry",
     "Component": "worker.component",
     "Settings": "worker.settings",
@@ -40,9 +40,9 @@ else:
 
     def __getattr__(name: str) -> object:
         """Import a public name on its first use, so that importing the package stays cheap."""
-        if name not in _DEFINING_MODULES:
+        if name not in _MODULE_BY_LAZY_EXPORT:
             raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-        return getattr(import_module(_DEFINING_MODULES[name]), name)
+        return getattr(import_module(_MODULE_BY_LAZY_EXPORT[name]), name)
 
     def __dir__() -> list[str]:
         return sorted({*globals(), *__all__})

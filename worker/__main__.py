@@ -8,12 +8,12 @@ from importlib import import_module
 from pathlib import Path
 from types import FrameType
 
-SERVICE_COMMANDS = ("run", "consume", "relay")
+LONG_RUNNING_CLI_COMMANDS = ("run", "consume", "relay")
 TOP_LEVEL_PACKAGES = ("domain", "schemas", "persistence", "worker")
 INSTALL_FOLDER = Path(__file__).parents[1]
 # These two match lines of a RECORD file, which lists the files of an installed distribution.
-_RECORD_LINE_IN_OUR_PACKAGES = re.compile(rf"\n({'|'.join(TOP_LEVEL_PACKAGES)})/".encode())
-_RECORD_LINE_OF_THIS_FILE = b"\nworker/__main__.py,"
+_PIP_RECORD_OUR_PACKAGES_PATTERN = re.compile(rf"\n({'|'.join(TOP_LEVEL_PACKAGES)})/".encode())
+_PIP_RECORD_LINE_OF_THIS_FILE = b"\nworker/__main__.py,"
 
 
 def main() -> None:
@@ -32,7 +32,7 @@ def main() -> None:
         ```
     """
     _install_startup_signal_handlers()
-    conflict = find_package_conflict()
+    conflict = import_packages_or_report_conflict()
     if conflict:
         sys.exit(f"Error: {conflict}")
     from worker.cli import main as command_line  # noqa: PLC0415
@@ -58,11 +58,11 @@ def _exit_on_signal(signal_number: int, frame: FrameType | None) -> None:
 
     A service has taken no message yet, so it stops cleanly. Any other command has not done its job.
     """
-    is_service = len(sys.argv) > 1 and sys.argv[1] in SERVICE_COMMANDS
+    is_service = len(sys.argv) > 1 and sys.argv[1] in LONG_RUNNING_CLI_COMMANDS
     os._exit(0 if is_service else 128 + signal_number)
 
 
-def find_package_conflict() -> str | None:
+def import_packages_or_report_conflict() -> str | None:
     """Import the four top-level packages, even if others with their names come first on the path.
 
     Returns:
@@ -88,8 +88,8 @@ def _find_overlapping_distribution() -> str | None:
     # or two milliseconds; `importlib.metadata` would take thirty.
     for record in INSTALL_FOLDER.glob("*.dist-info/RECORD"):
         lines = b"\n" + record.read_bytes()
-        overlap = _RECORD_LINE_IN_OUR_PACKAGES.search(lines)
-        if overlap and _RECORD_LINE_OF_THIS_FILE not in lines:
+        overlap = _PIP_RECORD_OUR_PACKAGES_PATTERN.search(lines)
+        if overlap and _PIP_RECORD_LINE_OF_THIS_FILE not in lines:
             distribution = record.parent.name.partition("-")[0]
             return (
                 f"The distribution {distribution} has a package {overlap[1].decode()}, as"

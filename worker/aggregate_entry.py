@@ -8,7 +8,7 @@ from typing import Any
 from uuid import UUID
 
 from domain import class_checks
-from domain.attributes import field_types
+from domain.attributes import resolve_dataclass_field_types
 from domain.handling import CommandHandler, Listener
 from domain.keys import find_aggregate_id_field
 from domain.messages import Command, Event, Snapshot
@@ -17,14 +17,14 @@ from persistence.aggregates.repository import ORMRepository
 from persistence.aggregates.views import SQLViews
 from persistence.engine.database import Database
 from persistence.mapping import Mapping as TableMapping
-from persistence.mapping import register_aggregate
+from persistence.mapping import register_aggregate_mapping
 from persistence.unit_of_work import UnitOfWork
 from schemas.message import CommandSchema, EventSchema
 from worker import derivation
 from worker.runtime.exceptions import SettingsError
 from worker.settings import Settings
 
-KindAndId = tuple[str, UUID]  # the kind of an aggregate, and its id
+AggregateKindAndId = tuple[str, UUID]  # the kind of an aggregate, and its id
 DERIVED: Any = None  # the default of a part that is derived from the classes
 
 
@@ -94,23 +94,23 @@ class Aggregate:
     snapshot: bool = False
 
     def __post_init__(self) -> None:
-        self._check_collections()
-        self._derive_classes()
-        self._derive_storage()
-        self._derive_keys()
-        self._derive_messages()
-        register_aggregate(self.name, self.mapping)
+        self._check_tuple_arguments()
+        self._derive_commands_and_root_class()
+        self._derive_table_mapping_and_view()
+        self._derive_id_field_name()
+        self._derive_public_events_and_schemas()
+        register_aggregate_mapping(self.name, self.mapping)
 
     @property
     def snapshot_class(self) -> type[Snapshot] | None:
         """The class of this aggregate's snapshot messages, or None if it offers none."""
         view: Any = self.view
-        return derivation.snapshot_class(view, self.name) if self.snapshot else None
+        return derivation.build_snapshot_message_class(view, self.name) if self.snapshot else None
 
     @property
     def events(self) -> list[type[Event]]:
         """The public events of this aggregate. Its handler may also publish those of others."""
-        return derivation.own_public_events(self.handler, self.aggregate)
+        return derivation.public_event_classes_of_aggregate(self.handler, self.aggregate)
 
     def repository(self, unit_of_work: UnitOfWork) -> ORMRepository[Any]:
         """Create the repository of this kind of aggregate.
@@ -150,7 +150,7 @@ class Aggregate:
         aggregate_id: UUID = getattr(command, self.keys[0])
         return aggregate_id
 
-    def referenced_aggregates(self, command: Command) -> Iterable[KindAndId]:
+    def referenced_aggregates(self, command: Command) -> Iterable[AggregateKindAndId]:
         """List all aggregates that a command refers to by `keys` and `others`.
 
         Args:
@@ -159,16 +159,16 @@ class Aggregate:
         Yields:
             The kind and id of each aggregate. Fields that are missing or None are skipped.
         """
-        for name, kind in self._kind_by_field.items():
+        for name, kind in self._aggregate_kind_by_id_field.items():
             aggregate_id = getattr(command, name, None)
             if aggregate_id is not None:
                 yield kind, aggregate_id
 
     @cached_property
-    def _kind_by_field(self) -> dict[str, str]:
+    def _aggregate_kind_by_id_field(self) -> dict[str, str]:
         return {**dict.fromkeys(self.keys, self.name), **self.others}
 
-    def _check_collections(self) -> None:
+    def _check_tuple_arguments(self) -> None:
         """Reject a single value where a tuple is required, as in `("account_id")` with no comma."""
         sequences = {
             "keys": () if self.keys is DERIVED else self.keys,
@@ -190,12 +190,12 @@ class Aggregate:
                 ' such as others={"customer_id": "customer"}.'
             )
 
-    def _derive_classes(self) -> None:
-        class_checks.check_handler_methods(self.handler)
-        for command in derivation.sorted_commands(self.handler):
-            class_checks.check_command(command)
+    def _derive_commands_and_root_class(self) -> None:
+        class_checks.check_command_handler_methods(self.handler)
+        for command in derivation.sorted_command_classes(self.handler):
+            class_checks.check_command_class(command)
         if self.commands is DERIVED:
-            self._set_frozen_field("commands", derivation.command_module(self.handler))
+            self._set_frozen_field("commands", derivation.command_module_of_handler(self.handler))
         if self.aggregate is DERIVED:
             self._set_frozen_field("aggregate", aggregate_class_of(self.handler))
         if self.aggregate is None:
@@ -204,39 +204,49 @@ class Aggregate:
                 " in brackets, as in `class AccountHandler(CommandHandler[Account])`."
             )
 
-    def _derive_storage(self) -> None:
+    def _derive_table_mapping_and_view(self) -> None:
         if self.mapping is DERIVED:
-            self._set_frozen_field("mapping", derivation.derive_mapping(self.name, self.aggregate))
+            self._set_frozen_field(
+                "mapping", derivation.derive_aggregate_table_mapping(self.name, self.aggregate)
+            )
         mappings = [self.mapping]
         while mappings:
             mapping = mappings.pop()
-            class_checks.check_dto(mapping.dto)
+            class_checks.check_dto_is_trackable(mapping.dto)
             mappings += mapping.parts
         if self.view is DERIVED:
             class_checks.check_is_dataclass(self.mapping.dto)
             self._set_frozen_field("view", self.mapping.view())
 
-    def _derive_keys(self) -> None:
+    def _derive_id_field_name(self) -> None:
         if not self.keys:
-            for command in derivation.sorted_commands(self.handler):
-                field_types(command)  # report an unresolvable type, which may be that of the key
+            for command in derivation.sorted_command_classes(self.handler):
+                resolve_dataclass_field_types(
+                    command
+                )  # report an unresolvable type, which may be that of the key
             names = [self.name, self.aggregate.__name__]
             key = find_aggregate_id_field(
                 self.handler.commands(), self.mapping.dto, names, self.others
             )
             self._set_frozen_field("keys", (key,))
 
-    def _derive_messages(self) -> None:
-        replacements = derivation.events_with_key(self.handler, self.aggregate, self.keys[0])
-        self._set_frozen_field("handler", derivation.replace_events(self.handler, replacements))
+    def _derive_public_events_and_schemas(self) -> None:
+        replacements = derivation.event_classes_with_aggregate_id(
+            self.handler, self.aggregate, self.keys[0]
+        )
+        self._set_frozen_field(
+            "handler", derivation.subclass_handler_with_other_events(self.handler, replacements)
+        )
         for event in self.handler.events:
-            class_checks.check_event(event, self.handler)
+            class_checks.check_public_event_class(event, self.handler)
 
         handled = self.handler.commands()
-        commands = [cls for cls in derivation.commands_of(self.commands) if cls in handled]
+        commands = [
+            cls for cls in derivation.command_classes_in_module(self.commands) if cls in handled
+        ]
         snapshots = [self.snapshot_class] if self.snapshot_class else []
         messages: list[type[Command | Event]] = [*commands, *self.events, *snapshots]
-        schemas = derivation.derive_schemas(
+        schemas = derivation.derive_missing_message_schemas(
             self.name, messages, self.schemas, self.handler, replacements
         )
         self._set_frozen_field("schemas", schemas)

@@ -8,9 +8,9 @@ from uuid import UUID
 from domain.handling import QueryHandler
 from domain.messages import CancelCommand, Command
 from persistence.engine.database import Database
-from persistence.schema.number_check import guard_number_columns
+from persistence.schema.number_check import install_number_column_check
 from persistence.unit_of_work import UnitOfWork
-from schemas.codec import Codec
+from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
 from worker import dispatch, permissions
 from worker.aggregate_entry import Aggregate
@@ -48,7 +48,9 @@ class Component:
         ```
     """
 
-    def __init__(self, settings: Settings, aggregates: Iterable[Aggregate], codec: Codec) -> None:
+    def __init__(
+        self, settings: Settings, aggregates: Iterable[Aggregate], codec: MessageCodec
+    ) -> None:
         self.settings = settings
         self.aggregates = tuple(aggregates)
         self.aggregate_by_command = {
@@ -57,7 +59,7 @@ class Component:
             for command_class in aggregate.handler.commands()
         }
         self.codec = codec
-        self.why_not_allowed = lru_cache(_PERMISSION_CACHE_SIZE)(self._check_permission)
+        self.why_not_allowed = lru_cache(_PERMISSION_CACHE_SIZE)(self._sender_denial_reason)
         self.tracing = Tracing()
         self.database = settings.open_database()
 
@@ -69,14 +71,14 @@ class Component:
         """
         return frozenset(self.codec.command_types()) - {CancelCommand.__name__}
 
-    def _check_permission(self, command_type: str, user: str | None) -> str | None:
+    def _sender_denial_reason(self, command_type: str, user: str | None) -> str | None:
         """Return the reason why a user may not send a type of command, or None if the user may."""
         rules = self.settings.allowed_senders
         if command_type in self.restrictable_command_types:
-            return permissions.why_not_allowed(rules, command_type, user)
+            return permissions.why_sender_is_not_allowed(rules, command_type, user)
         # `CancelCommand` and unknown types are open to every user who may send some command.
         for known_type in self.restrictable_command_types:
-            if permissions.why_not_allowed(rules, known_type, user) is None:
+            if permissions.why_sender_is_not_allowed(rules, known_type, user) is None:
                 return None
         return f"Only users in ALLOWED_SENDERS may send commands; your user_id is {user!r}."
 
@@ -155,7 +157,9 @@ class Component:
             raise Undecodable("invalid", reason)
         return tuple(dict.fromkeys(names))
 
-    def unit_of_work(self, heartbeat: dispatch.Heartbeat = dispatch.no_heartbeat) -> UnitOfWork:
+    def unit_of_work(
+        self, heartbeat: dispatch.HeartbeatCallback = dispatch.noop_heartbeat
+    ) -> UnitOfWork:
         """Create a unit of work on the component's database.
 
         Args:
@@ -167,7 +171,9 @@ class Component:
         return UnitOfWork(self.database, self.settings.component_name, heartbeat)
 
     def handlers(
-        self, unit_of_work: UnitOfWork, heartbeat: dispatch.Heartbeat = dispatch.no_heartbeat
+        self,
+        unit_of_work: UnitOfWork,
+        heartbeat: dispatch.HeartbeatCallback = dispatch.noop_heartbeat,
     ) -> dispatch.CommandDispatcher:
         """Create the command handlers of all aggregates, with their dependencies and listeners.
 
@@ -221,14 +227,14 @@ class Component:
         if isinstance(name, str):
             aggregate = self._aggregate_with_name(name)
         else:
-            aggregate = self._aggregate_with_view(name)
-        guard_number_columns(database)
+            aggregate = self._find_aggregate_by_view_class(name)
+        install_number_column_check(database)
         return QueryHandler(aggregate.views(database))
 
     def _aggregate_with_name(self, name: str) -> Aggregate:
         return {aggregate.name: aggregate for aggregate in self.aggregates}[name]
 
-    def _aggregate_with_view(self, view: type[Any]) -> Aggregate:
+    def _find_aggregate_by_view_class(self, view: type[Any]) -> Aggregate:
         matches = [aggregate for aggregate in self.aggregates if aggregate.view is view]
         view_name = getattr(view, "__qualname__", repr(view))
         if not matches:

@@ -6,13 +6,13 @@ from itertools import chain
 
 import schemas.builtin
 from domain.public_events import domain_event_of, is_generated_event
-from schemas.catalogue import Catalogue
-from schemas.codec import Codec
+from schemas.catalogue import MessageSchemaCatalogue
+from schemas.codec import MessageCodec
 from worker.aggregate_entry import Aggregate
 from worker.component import Component
-from worker.composition_checks import check_dependencies, check_entries
-from worker.derivation import replace_events
-from worker.permissions import check_rule_types
+from worker.composition_checks import check_aggregate_definitions, check_handler_dependencies
+from worker.derivation import subclass_handler_with_other_events
+from worker.permissions import check_sender_rule_command_types
 from worker.runtime.exceptions import SettingsError
 from worker.settings import Settings, import_aggregates_module
 
@@ -41,16 +41,16 @@ def compose(settings: Settings, aggregates: Iterable[Aggregate] | None = None) -
         ```
     """
     if aggregates is None:
-        aggregates = load_aggregates()
+        aggregates = import_aggregate_definitions()
     else:
-        aggregates = _link_foreign_events(tuple(aggregates))
+        aggregates = _rekey_events_of_other_aggregates(tuple(aggregates))
     entries = tuple(aggregates)
-    component = Component(settings, entries, Codec(catalogue(entries)))
-    check_rule_types(settings.allowed_senders, component.restrictable_command_types)
+    component = Component(settings, entries, MessageCodec(build_message_catalogue(entries)))
+    check_sender_rule_command_types(settings.allowed_senders, component.restrictable_command_types)
     unit_of_work = component.unit_of_work()
     for entry in entries:
         dependencies = entry.dependencies(unit_of_work, settings) if entry.dependencies else {}
-        check_dependencies(entry, dependencies)
+        check_handler_dependencies(entry, dependencies)
     # Creating the repositories and the views checks their mappings.
     component.handlers(unit_of_work)
     for entry in entries:
@@ -59,7 +59,7 @@ def compose(settings: Settings, aggregates: Iterable[Aggregate] | None = None) -
     return component
 
 
-def check_classes(settings: Settings) -> None:
+def check_aggregate_classes(settings: Settings) -> None:
     """Check the classes of the project's aggregates, without creating a handler or a dependency.
 
     Raises:
@@ -67,14 +67,14 @@ def check_classes(settings: Settings) -> None:
         CatalogueError: Messages, schemas and handlers do not fit each other.
         MappingError: The database cannot have a column for a field.
     """
-    entries = load_aggregates()
-    catalogue(entries)
+    entries = import_aggregate_definitions()
+    build_message_catalogue(entries)
     with settings.open_database() as database:  # no connection is opened
         for entry in entries:
             entry.mapping.check_column_names(is_postgresql=database.is_postgresql)
 
 
-def load_aggregates() -> tuple[Aggregate, ...]:
+def import_aggregate_definitions() -> tuple[Aggregate, ...]:
     """Return the entries of the module that the environment variable `AGGREGATES` names.
 
     Raises:
@@ -87,25 +87,25 @@ def load_aggregates() -> tuple[Aggregate, ...]:
         raise SettingsError(f"AGGREGATES: the module {name} has no AGGREGATES.")
     if isinstance(aggregates, Aggregate):
         raise SettingsError(f"AGGREGATES of {name} must be a tuple. Add a comma after its entry.")
-    return _link_foreign_events(tuple(aggregates))
+    return _rekey_events_of_other_aggregates(tuple(aggregates))
 
 
-def catalogue(aggregates: Sequence[Aggregate]) -> Catalogue:
+def build_message_catalogue(aggregates: Sequence[Aggregate]) -> MessageSchemaCatalogue:
     """Return the catalogue of the component's own messages and those of the aggregates.
 
     Raises:
         CatalogueError: Messages, schemas and handlers do not fit each other.
         DefinitionError: An id, a key or a command's `timestamp` has the wrong type.
     """
-    entries = _link_foreign_events(aggregates)
-    result = Catalogue(
+    entries = _rekey_events_of_other_aggregates(aggregates)
+    result = MessageSchemaCatalogue(
         chain(schemas.builtin.BUILTIN_SCHEMAS, *(entry.schemas for entry in entries))
     )
-    check_entries(entries, result)
+    check_aggregate_definitions(entries, result)
     return result
 
 
-def _link_foreign_events(entries: Sequence[Aggregate]) -> tuple[Aggregate, ...]:
+def _rekey_events_of_other_aggregates(entries: Sequence[Aggregate]) -> tuple[Aggregate, ...]:
     """Make each handler publish another aggregate's events with the key of that aggregate's entry.
 
     A handler copies those events from the other handler's class, before any entry has named a key.
@@ -119,6 +119,6 @@ def _link_foreign_events(entries: Sequence[Aggregate]) -> tuple[Aggregate, ...]:
             for event in entry.handler.events
             if is_generated_event(event) and event not in published
         }
-        handler = replace_events(entry.handler, replacements)
+        handler = subclass_handler_with_other_events(entry.handler, replacements)
         linked.append(entry if handler is entry.handler else replace(entry, handler=handler))
     return tuple(linked)

@@ -8,42 +8,44 @@ from inspect import signature
 from typing import Any
 from uuid import UUID
 
-from domain.attributes import field_type_or_any, is_compatible_with_type, qualified_name
+from domain.attributes import field_type_or_any, is_compatible_with_type, qualified_class_name
 from domain.class_checks import describe_field_type
 from domain.definition_error import DefinitionError
 from domain.messages import Command
-from domain.public_events import domain_event_of, id_fields_of
+from domain.public_events import candidate_aggregate_id_fields, domain_event_of
 from domain.reflection import nested_classes
 from schemas import fields
 from schemas.base import MessageSchema
-from schemas.catalogue import Catalogue
+from schemas.catalogue import MessageSchemaCatalogue
 from schemas.errors import CatalogueError
 from worker.aggregate_entry import Aggregate
-from worker.derivation import commands_of, sorted_commands
+from worker.derivation import command_classes_in_module, sorted_command_classes
 from worker.runtime.exceptions import SettingsError
 
 
-def check_entries(entries: Sequence[Aggregate], catalogue: Catalogue) -> None:
+def check_aggregate_definitions(
+    entries: Sequence[Aggregate], catalogue: MessageSchemaCatalogue
+) -> None:
     """Check the entries against each other, and against the schemas of their messages.
 
     Raises:
         CatalogueError: A schema, handler, key or event is missing, duplicated or inconsistent.
         DefinitionError: An id, a key or a command's `timestamp` has the wrong type.
     """
-    mistake = next(_describe_mistakes(entries, catalogue), None)
+    mistake = next(_describe_definition_mistakes(entries, catalogue), None)
     if mistake:
         raise CatalogueError(mistake)
     for entry in entries:
-        _check_id_type(entry)
-        for command in sorted_commands(entry.handler):
+        _require_uuid_aggregate_id(entry)
+        for command in sorted_command_classes(entry.handler):
             schema = catalogue.by_class[command]
             _check_timestamp_type(command, schema)
             for key in (*entry.keys, *entry.others):
                 if key in command.__dataclass_fields__:
-                    _check_key_type(command, key, schema)
+                    _require_uuid_key_field(command, key, schema)
 
 
-def check_dependencies(entry: Aggregate, dependencies: Mapping[str, Any]) -> None:
+def check_handler_dependencies(entry: Aggregate, dependencies: Mapping[str, Any]) -> None:
     """Raise `SettingsError` unless the handler takes a repository and exactly these arguments."""
     try:
         signature(entry.handler).bind(None, **dependencies)
@@ -56,57 +58,60 @@ def check_dependencies(entry: Aggregate, dependencies: Mapping[str, Any]) -> Non
             problem = f"does not take {parameter!r}, which `dependencies` gives."
         else:
             problem = f"needs {parameter!r}: name it in `dependencies`."
-        handler = f"{qualified_name(entry.handler)}, the handler of {entry.name},"
+        handler = f"{qualified_class_name(entry.handler)}, the handler of {entry.name},"
         raise SettingsError(f"AGGREGATES: {handler} {problem}") from error
 
 
-def _describe_mistakes(entries: Sequence[Aggregate], catalogue: Catalogue) -> Iterator[str]:
+def _describe_definition_mistakes(
+    entries: Sequence[Aggregate], catalogue: MessageSchemaCatalogue
+) -> Iterator[str]:
     """Describe each mistake, in an order that is the same at every start."""
     for entry in entries:
-        for message in (*sorted_commands(entry.handler), *entry.handler.events):
+        for message in (*sorted_command_classes(entry.handler), *entry.handler.events):
             if message not in catalogue.by_class:
-                yield f"{qualified_name(message)} has no schema"
+                yield f"{qualified_class_name(message)} has no schema"
 
     name_counts = Counter(entry.name for entry in entries)
     handler_counts = Counter(
-        command for entry in entries for command in sorted_commands(entry.handler)
+        command for entry in entries for command in sorted_command_classes(entry.handler)
     )
     for name, count in name_counts.items():
         if count > 1:
             yield f"two aggregates are named {name}"
     for entry in entries:
-        for command in commands_of(entry.commands):
+        for command in command_classes_in_module(entry.commands):
             if command not in handler_counts:
-                yield f"{qualified_name(command)} has no handler"
+                yield f"{qualified_class_name(command)} has no handler"
         for kind in entry.others.values():
             if kind not in name_counts:
                 yield f"{entry.name} names the unknown aggregate {kind} in `others`"
-        yield from _describe_undecorated_events(entry)
-        yield from _describe_missing_keys(entry)
+        yield from _describe_non_dataclass_events(entry)
+        yield from _describe_missing_command_id_fields(entry)
         yield from _describe_invalid_public_events(entry)
     for command, count in handler_counts.items():
         if count > 1:
             yield f"{command.__qualname__} has two handlers"
 
 
-def _describe_undecorated_events(entry: Aggregate) -> Iterator[str]:
+def _describe_non_dataclass_events(entry: Aggregate) -> Iterator[str]:
     """Describe each domain event that lacks the `dataclass` decorator."""
     event_base = getattr(entry.aggregate, "Event", None)
     events = [cls for cls in nested_classes(entry.aggregate) if event_base in cls.__mro__[1:]]
     common_bases = {base for event in events for base in event.__mro__[1:]}
     for event in events:
         if not is_dataclass(event) and event not in common_bases:
-            yield f"{qualified_name(event)} needs `@dataclass(frozen=True, kw_only=True)` before it"
+            name = qualified_class_name(event)
+            yield f"{name} needs `@dataclass(frozen=True, kw_only=True)` before it"
 
 
-def _describe_missing_keys(entry: Aggregate) -> Iterator[str]:
+def _describe_missing_command_id_fields(entry: Aggregate) -> Iterator[str]:
     """Describe each command that lacks the first key, and each further key that none has."""
-    commands = sorted_commands(entry.handler)
+    commands = sorted_command_classes(entry.handler)
     key = entry.keys[0]
     further_keys = [*entry.keys[1:], *entry.others]
     for command in commands:
         if key not in command.__dataclass_fields__:
-            yield f"{qualified_name(command)} has no field {key!r}, its aggregate's key"
+            yield f"{qualified_class_name(command)} has no field {key!r}, its aggregate's key"
     for name in further_keys:
         if not any(name in command.__dataclass_fields__ for command in commands):
             yield f"{entry.name} names a key {name!r}, which is a field of none of its commands"
@@ -116,23 +121,24 @@ def _describe_invalid_public_events(entry: Aggregate) -> Iterator[str]:
     """Describe each public event that is not a domain event with exactly one added id field."""
     for event in entry.handler.events:
         domain_event = domain_event_of(event)
-        id_fields = id_fields_of(event)
+        id_fields = candidate_aggregate_id_fields(event)
         if domain_event is None:
             aggregate_name = entry.aggregate.__qualname__
-            yield f"{qualified_name(event)} extends none of the events of {aggregate_name}"
+            yield f"{qualified_class_name(event)} extends none of the events of {aggregate_name}"
         elif not id_fields and entry.keys[0] in domain_event.__dataclass_fields__:
             yield (
-                f"{qualified_name(event)} must repeat `{entry.keys[0]}: UUID`, to mark it as the id"
+                f"{qualified_class_name(event)} must repeat `{entry.keys[0]}: UUID`, to mark it as"
+                " the id"
             )
         elif len(id_fields) != 1:
             yield (
-                f"{qualified_name(event)} must have one field more than"
+                f"{qualified_class_name(event)} must have one field more than"
                 f" {domain_event.__qualname__}, the"
                 f" id of its {entry.name}, and has {id_fields or 'none'}"
             )
 
 
-def _check_id_type(entry: Aggregate) -> None:
+def _require_uuid_aggregate_id(entry: Aggregate) -> None:
     """Raise `DefinitionError` unless the id of an entry's DTO is a UUID."""
     dto = entry.mapping.dto
     if is_compatible_with_type(field_type_or_any(dto, "id"), UUID):
@@ -145,9 +151,9 @@ def _check_id_type(entry: Aggregate) -> None:
         )
 
 
-def _check_key_type(command: type[Command], key: str, schema: MessageSchema) -> None:
+def _require_uuid_key_field(command: type[Command], key: str, schema: MessageSchema) -> None:
     """Refuse a key whose values are not UUIDs, because they cannot be locked or looked up."""
-    wire_field = _wire_field(schema, key)
+    wire_field = _schema_field_for_attribute(schema, key)
     if isinstance(wire_field, fields.Uuid):
         return  # an explicit schema takes precedence over the annotation
     if not is_compatible_with_type(field_type_or_any(command, key), UUID):
@@ -159,14 +165,17 @@ def _check_key_type(command: type[Command], key: str, schema: MessageSchema) -> 
     may_be_converted = any(schema._hooks.values()) or hasattr(command, "__post_init__")
     if type(wire_field) in (fields.Text, fields.Integer) and not may_be_converted:
         raise DefinitionError(
-            f"{qualified_name(type(schema))} reads the key {key!r} of {qualified_name(command)} as"
+            f"{qualified_class_name(type(schema))} reads the key {key!r} of"
+            f" {qualified_class_name(command)} as"
             f" {type(wire_field).__name__}, but the id of an aggregate must be a UUID. Use `Uuid`."
         )
 
 
 def _check_timestamp_type(command: type[Command], schema: MessageSchema) -> None:
     """Refuse a field `timestamp` that would get a datetime although it declares another type."""
-    is_read_as_datetime = isinstance(_wire_field(schema, "timestamp"), fields.Timestamp)
+    is_read_as_datetime = isinstance(
+        _schema_field_for_attribute(schema, "timestamp"), fields.Timestamp
+    )
     if is_read_as_datetime and not is_compatible_with_type(
         field_type_or_any(command, "timestamp"), datetime
     ):
@@ -176,7 +185,7 @@ def _check_timestamp_type(command: type[Command], schema: MessageSchema) -> None
         )
 
 
-def _wire_field(schema: MessageSchema, attribute: str) -> object:
+def _schema_field_for_attribute(schema: MessageSchema, attribute: str) -> object:
     """Return the field of a schema that fills an attribute of the message, or None."""
     by_attribute = {field.attribute or name: field for name, field in schema.fields.items()}
     return by_attribute.get(attribute)

@@ -7,48 +7,48 @@ from functools import cache
 from types import ModuleType
 from typing import Any
 
-from domain.attributes import field_types, qualified_name
-from domain.class_checks import check_dto_fields
+from domain.attributes import qualified_class_name, resolve_dataclass_field_types
+from domain.class_checks import check_dto_has_id_and_version
 from domain.definition_error import DefinitionError
 from domain.handling import CommandHandler
 from domain.messages import Command, Event, Snapshot
 from domain.public_events import (
-    ENVELOPE_FIELDS,
+    BASE_EVENT_FIELD_NAMES,
     domain_event_of,
     event_class_with_id_field,
-    is_generated_for,
+    is_event_generated_for_aggregate,
 )
 from domain.reflection import dto_class_of, nested_classes
 from persistence.mapping import Mapping as TableMapping
 from persistence.mapping import plural, table
 from schemas.base import SchemaClass
-from schemas.catalogue import complete_schemas
+from schemas.catalogue import derive_missing_schemas_and_fields
 from worker.runtime.exceptions import SettingsError
 
-HandlerClass = type[CommandHandler[Any]]
-EventReplacements = Mapping[type[Event], type[Event]]
+CommandHandlerClass = type[CommandHandler[Any]]
+EventClassReplacements = Mapping[type[Event], type[Event]]
 
 
-def sorted_commands(handler: HandlerClass) -> list[type[Command]]:
+def sorted_command_classes(handler: CommandHandlerClass) -> list[type[Command]]:
     """Return the commands of a handler in an order that is the same at every start."""
-    return sorted(handler.commands(), key=qualified_name)
+    return sorted(handler.commands(), key=qualified_class_name)
 
 
-def command_module(handler: HandlerClass) -> ModuleType:
+def command_module_of_handler(handler: CommandHandlerClass) -> ModuleType:
     """Return the module of a handler's commands, or that of the handler if it has none."""
-    commands = sorted_commands(handler)
+    commands = sorted_command_classes(handler)
     defining_class = commands[0] if commands else handler
     return sys.modules[defining_class.__module__]
 
 
-def commands_of(module: ModuleType) -> list[type[Command]]:
+def command_classes_in_module(module: ModuleType) -> list[type[Command]]:
     """Return the commands that a module defines, in their order; imported ones are left out."""
     classes = (value for value in vars(module).values() if isinstance(value, type))
     commands = (cls for cls in classes if issubclass(cls, Command))
     return [command for command in commands if command.__module__ == module.__name__]
 
 
-def derive_mapping(name: str, aggregate: type[Any]) -> TableMapping:
+def derive_aggregate_table_mapping(name: str, aggregate: type[Any]) -> TableMapping:
     """Map the DTO of an aggregate to a new table, whose name is the plural of `name`.
 
     Raises:
@@ -56,11 +56,13 @@ def derive_mapping(name: str, aggregate: type[Any]) -> TableMapping:
         MappingError: The table exists already, or a field cannot be stored.
     """
     dto = dto_class_of(aggregate)
-    check_dto_fields(dto)
+    check_dto_has_id_and_version(dto)
     return TableMapping(dto, table(plural(name)))
 
 
-def events_with_key(handler: HandlerClass, aggregate: type[Any], key: str) -> EventReplacements:
+def event_classes_with_aggregate_id(
+    handler: CommandHandlerClass, aggregate: type[Any], key: str
+) -> EventClassReplacements:
     """Build variants of an aggregate's generated events that carry its id in the field `key`.
 
     A handler generates its events when its class is defined, before the entry names the key.
@@ -76,19 +78,23 @@ def events_with_key(handler: HandlerClass, aggregate: type[Any], key: str) -> Ev
     Raises:
         DefinitionError: Events cannot have a field with the name of the key.
     """
-    generated = [event for event in handler.events if is_generated_for(event, aggregate)]
+    generated = [
+        event for event in handler.events if is_event_generated_for_aggregate(event, aggregate)
+    ]
     if key == "command_id":
         # Each command creates an aggregate with the command's id. In events, `command_id` is taken.
         key = "id"
-    if generated and key in ENVELOPE_FIELDS:
+    if generated and key in BASE_EVENT_FIELD_NAMES:
         raise DefinitionError(
-            f"The key of {qualified_name(aggregate)} is {key!r}, but in every event that name"
+            f"The key of {qualified_class_name(aggregate)} is {key!r}, but in every event that name"
             " belongs to the message itself. Rename the field in the aggregate's commands."
         )
     return {event: event_class_with_id_field(event, key) for event in generated}
 
 
-def replace_events(handler: HandlerClass, replacements: EventReplacements) -> HandlerClass:
+def subclass_handler_with_other_events(
+    handler: CommandHandlerClass, replacements: EventClassReplacements
+) -> CommandHandlerClass:
     """Return a subclass of a handler that publishes other events, or the handler if none differs.
 
     The handler itself is never changed, so that one entry cannot affect another.
@@ -104,18 +110,20 @@ def replace_events(handler: HandlerClass, replacements: EventReplacements) -> Ha
     return type(handler.__name__, (handler,), namespace)
 
 
-def own_public_events(handler: HandlerClass, aggregate: type[Any]) -> list[type[Event]]:
+def public_event_classes_of_aggregate(
+    handler: CommandHandlerClass, aggregate: type[Any]
+) -> list[type[Event]]:
     """Return the public events for the domain events inside an aggregate, in their order."""
-    public = _index_by_domain_event(handler.events)
+    public = _public_events_by_domain_event(handler.events)
     return [public[cls] for cls in nested_classes(aggregate) if cls in public]
 
 
-def derive_schemas(
+def derive_missing_message_schemas(
     name: str,
     messages: Iterable[type[Command | Event]],
     written: Sequence[SchemaClass],
-    handler: HandlerClass,
-    replacements: EventReplacements,
+    handler: CommandHandlerClass,
+    replacements: EventClassReplacements,
 ) -> tuple[SchemaClass, ...]:
     """Complete the schemas that an entry lists, and derive one for every other message.
 
@@ -134,20 +142,20 @@ def derive_schemas(
         CatalogueError: A field has no form in JSON.
     """
     types = {message: f"{name}.{message.__name__}" for message in messages}
-    return complete_schemas(
-        written, types, {**_index_by_domain_event(handler.events), **replacements}
+    return derive_missing_schemas_and_fields(
+        written, types, {**_public_events_by_domain_event(handler.events), **replacements}
     )
 
 
 @cache
-def snapshot_class(view: Any, name: str) -> type[Snapshot]:
+def build_snapshot_message_class(view: Any, name: str) -> type[Snapshot]:
     """Build the message that carries the fields of a view to a subscriber.
 
     Raises:
         SettingsError: The view has a field with a name that every event uses.
     """
-    types = field_types(view)
-    reserved = sorted(ENVELOPE_FIELDS.intersection(types))
+    types = resolve_dataclass_field_types(view)
+    reserved = sorted(BASE_EVENT_FIELD_NAMES.intersection(types))
     if reserved:
         raise SettingsError(
             f"AGGREGATES: {name} cannot be in snapshots: its view has a field {reserved[0]!r}, as"
@@ -159,7 +167,7 @@ def snapshot_class(view: Any, name: str) -> type[Snapshot]:
     return snapshot
 
 
-def _index_by_domain_event(events: Iterable[type[Event]]) -> dict[type[Any], type[Event]]:
+def _public_events_by_domain_event(events: Iterable[type[Event]]) -> dict[type[Any], type[Event]]:
     """Map each domain event class to the public event class that extends it."""
     public_events = {}
     for event in events:

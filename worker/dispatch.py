@@ -11,15 +11,15 @@ from domain.messages import Command, Event
 from persistence.aggregates.repository import ORMRepository
 from persistence.engine.errors import LockTimeout
 from persistence.unit_of_work import UnitOfWork
-from worker.aggregate_entry import Aggregate, KindAndId
+from worker.aggregate_entry import Aggregate, AggregateKindAndId
 from worker.runtime.exceptions import Quit
 from worker.settings import Settings
 
 # Called between the steps of a batch, each of which may be slow. It may raise to end the batch.
-Heartbeat = Callable[[], None]
+HeartbeatCallback = Callable[[], None]
 
 
-def no_heartbeat() -> None:
+def noop_heartbeat() -> None:
     """Do nothing. This is the heartbeat for code that has no broker connection to keep alive."""
 
 
@@ -32,7 +32,7 @@ class CommandDispatcher:
         aggregate_by_command: Mapping[type[Command], Aggregate],
         settings: Settings,
         unit_of_work: UnitOfWork,
-        heartbeat: Heartbeat,
+        heartbeat: HeartbeatCallback,
     ) -> None:
         self._process_id = os.getpid()
         self._heartbeat = heartbeat
@@ -52,7 +52,7 @@ class CommandDispatcher:
 
     def lock(
         self, commands: Iterable[Command], *, wait: bool = True, skipped_kinds: Collection[str] = ()
-    ) -> set[KindAndId]:
+    ) -> set[AggregateKindAndId]:
         """Lock and load the aggregates that the commands refer to.
 
         Args:
@@ -73,7 +73,7 @@ class CommandDispatcher:
                 for kind, aggregate_id in aggregate.referenced_aggregates(command):
                     ids_by_kind[kind].add(aggregate_id)
 
-        skipped: set[KindAndId] = set()
+        skipped: set[AggregateKindAndId] = set()
         for kind, ids in ids_by_kind.items():
             if kind in skipped_kinds:
                 skipped.update((kind, aggregate_id) for aggregate_id in ids)

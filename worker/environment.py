@@ -13,17 +13,17 @@ from worker.runtime.exceptions import SettingsError
 T = TypeVar("T")
 
 
-class Environment(Env):
+class EnvVariableReader(Env):
     """An `environs.Env` that treats empty variables as unset, and rejects stray quotes."""
 
     def _get_value(self, env_key: str, default: Any) -> Any:
-        value = environment.read_variable(env_key)
+        value = environment.read_env_var(env_key)
         return default if value is None else value
 
     def read_parsed(self, name: str, default: str, parse: Callable[[str], T]) -> T:
         """Read a variable and convert it with `parse`. A `ValueError` gets the variable's name."""
         text = self.str(name, default)
-        with environment.errors_naming_variable(name):
+        with environment.naming_env_var_in_errors(name):
             return parse(text)
 
     def one_of(self, choices: tuple[str, ...], name: str, default: str) -> str:
@@ -34,7 +34,7 @@ class Environment(Env):
 
     def optional(self, name: str, parse: Callable[[str], T]) -> T | None:
         """Read a variable and convert it with `parse`, or return None if it is unset."""
-        if environment.read_variable(name) is None:
+        if environment.read_env_var(name) is None:
             return None
         return self.read_parsed(name, "", parse)
 

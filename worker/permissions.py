@@ -5,13 +5,15 @@ from collections.abc import Collection, Mapping
 from domain.messages import SendSnapshot
 from worker.runtime.exceptions import SettingsError
 
-UsersByCommandType = Mapping[str, frozenset[str]]
+AllowedUsersByCommandType = Mapping[str, frozenset[str]]
 
-NOT_ALLOWED_CODE = "not-allowed"  # the error code of the outcome, and the kind of the dead letter
+SENDER_NOT_ALLOWED_ERROR_CODE = (
+    "not-allowed"  # the error code of the outcome, and the kind of the dead letter
+)
 _ANY_COMMAND_TYPE = "*"
 
 
-def allowed_senders(text: str) -> UsersByCommandType:
+def parse_allowed_senders(text: str) -> AllowedUsersByCommandType:
     """Parse rules of the form `type=user,user; *=user` into the allowed users for each type.
 
     Raises:
@@ -30,7 +32,9 @@ def allowed_senders(text: str) -> UsersByCommandType:
     return rules
 
 
-def check_rule_types(rules: UsersByCommandType, command_types: Collection[str]) -> None:
+def check_sender_rule_command_types(
+    rules: AllowedUsersByCommandType, command_types: Collection[str]
+) -> None:
     """Raise `SettingsError` if a rule names an unknown command type, and so protects nothing."""
     unknown_types = rules.keys() - {_ANY_COMMAND_TYPE, *command_types}
     if unknown_types:
@@ -40,7 +44,9 @@ def check_rule_types(rules: UsersByCommandType, command_types: Collection[str]) 
         )
 
 
-def why_not_allowed(rules: UsersByCommandType, command_type: str, user: str | None) -> str | None:
+def why_sender_is_not_allowed(
+    rules: AllowedUsersByCommandType, command_type: str, user: str | None
+) -> str | None:
     """Return the reason why a user may not send a type of command, or None if the user may.
 
     Anyone may send a type to which no rule applies, except `SendSnapshot`, which requires a rule.

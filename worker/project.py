@@ -3,16 +3,16 @@
 from importlib import import_module
 from types import ModuleType
 
-from persistence.config.project import configured_module_name
+from persistence.config.project import aggregates_module_name_from_env
 
 DEFAULT_AGGREGATES_MODULE = "worker.aggregates"  # in a clone, or with the sample alone
 
 
 def aggregates_module_name() -> str:
     """Return the name of the module that defines `AGGREGATES`."""
-    return configured_module_name() or DEFAULT_AGGREGATES_MODULE
+    return aggregates_module_name_from_env() or DEFAULT_AGGREGATES_MODULE
 
 
-def aggregates_module() -> ModuleType:
+def load_aggregates_module() -> ModuleType:
     """Import the module that defines `AGGREGATES`, which also defines the aggregates' tables."""
     return import_module(aggregates_module_name())

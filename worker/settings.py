@@ -13,14 +13,17 @@ from environs import validate
 
 import worker.environment
 from persistence.config import environment, project
-from persistence.config.masking import register_secret, register_url_passwords
+from persistence.config.masking import (
+    register_secret_for_masking,
+    register_url_passwords_for_masking,
+)
 from persistence.engine.database import Database
 from worker import permissions
 from worker.amqp.broker import Broker
 from worker.amqp.correlation import parse_correlation_header_names
 from worker.amqp.declarations import BrokerSettings
-from worker.amqp.url import first_node, split_node_urls, validate_amqp_urls
-from worker.project import aggregates_module, aggregates_module_name
+from worker.amqp.url import parse_first_amqp_url, split_amqp_urls, validate_amqp_urls
+from worker.project import aggregates_module_name, load_aggregates_module
 from worker.runtime.exceptions import SettingsError
 from worker.runtime.logger import log
 from worker.team import TeamSettings, read_team_settings
@@ -29,7 +32,7 @@ ProjectSettingsT = TypeVar("ProjectSettingsT", bound=TeamSettings)
 
 _COMPONENT_NAME_PATTERN = re.compile(r"(?!amq(\.|\Z))[A-Za-z0-9][A-Za-z0-9._-]{0,47}")
 _RETENTION_DAYS_RANGE = validate.Range(0, 36_500)
-_MAX_BROKER_NAME_BYTES = 250
+_MAX_QUEUE_OR_EXCHANGE_NAME_BYTES = 250
 _RETRY_DELAY_LIMIT_SECONDS = 1e6
 
 
@@ -89,13 +92,13 @@ class Settings(BrokerSettings):
     log_level: str
     log_format: str
     correlation_headers: tuple[str, ...] = ("user-id", "session-id")
-    allowed_senders: permissions.UsersByCommandType = field(default_factory=dict)
+    allowed_senders: permissions.AllowedUsersByCommandType = field(default_factory=dict)
     team: TeamSettings = field(default_factory=TeamSettings)
 
     @property
     def heartbeat(self) -> int:
         """The AMQP heartbeat timeout in seconds. With several broker nodes, that of the first."""
-        return first_node(self.amqp_url).heartbeat
+        return parse_first_amqp_url(self.amqp_url).heartbeat
 
     @property
     def database_deadline(self) -> float:
@@ -176,12 +179,12 @@ def read_settings() -> Settings:
         component = compose(read_settings())
         ```
     """
-    env = worker.environment.Environment()
+    env = worker.environment.EnvVariableReader()
     # In every process, because any of them could log it.
-    register_secret(os.environ.get("CONSOLE_TOKEN", ""))
-    _check_prometheus_folder()
+    register_secret_for_masking(os.environ.get("CONSOLE_TOKEN", ""))
+    _check_prometheus_folder_writable()
     # A project's module may define `NAME` and `read_team_settings`. A clone uses worker/team.py.
-    project_module = import_aggregates_module() if project.package() else None
+    project_module = import_aggregates_module() if project.project_package_name() else None
     default_name = getattr(project_module, "NAME", "component")
     read_project_settings = getattr(project_module, "read_team_settings", read_team_settings)
 
@@ -201,7 +204,7 @@ def read_settings() -> Settings:
         read_database_url=environment.read_database_url(
             "READ_DATABASE_URL", database_url, _warn_of_unreadable_url_file
         ),
-        amqp_url=environment.read_secret_url(
+        amqp_url=environment.read_url_from_env_or_file(
             "AMQP_URL",
             "amqp://guest:guest@127.0.0.1:5672/%2F",
             _check_and_mask_amqp_urls,
@@ -209,10 +212,10 @@ def read_settings() -> Settings:
         ),
         component_name=name,
         command_queue=env.read_parsed(
-            "COMMAND_QUEUE", f"{name}.commands", _parse_queue_or_exchange
+            "COMMAND_QUEUE", f"{name}.commands", _parse_queue_or_exchange_name
         ),
         event_exchange=env.read_parsed(
-            "EVENT_EXCHANGE", f"{name}.events", _parse_queue_or_exchange
+            "EVENT_EXCHANGE", f"{name}.events", _parse_queue_or_exchange_name
         ),
         declare=env.bool("DECLARE", True),
         management_url=env.optional("MANAGEMENT_URL", _parse_management_url),
@@ -236,7 +239,7 @@ def read_settings() -> Settings:
         log_level=env.one_of(("info", "debug", "warning", "error"), "LOG_LEVEL", "info"),
         log_format=env.one_of(("console", "json"), "LOG_FORMAT", default_log_format),
         correlation_headers=correlation_headers,
-        allowed_senders=env.optional("ALLOWED_SENDERS", permissions.allowed_senders) or {},
+        allowed_senders=env.optional("ALLOWED_SENDERS", permissions.parse_allowed_senders) or {},
         team=read_project_settings(env),
     )
 
@@ -249,19 +252,19 @@ def import_aggregates_module() -> ModuleType:
     """
     name = aggregates_module_name()
     try:
-        return aggregates_module()
+        return load_aggregates_module()
     except ModuleNotFoundError as error:
         if error.name is None or not name.startswith(error.name):
             raise  # The module exists, but one of its own imports failed.
         raise SettingsError(f"AGGREGATES: there is no module {name}.") from error
 
 
-def _check_prometheus_folder() -> None:
+def _check_prometheus_folder_writable() -> None:
     """Reject an unwritable `PROMETHEUS_MULTIPROC_DIR`, with which creating a metric would crash."""
     variable = "PROMETHEUS_MULTIPROC_DIR"
     path = os.environ.get(variable)
     if path is not None and not os.access(path or ".", os.W_OK | os.X_OK):
-        with environment.errors_naming_variable(variable):
+        with environment.naming_env_var_in_errors(variable):
             raise ValueError(
                 f"There is no folder {path} to write to."
                 " Unset the variable: each process serves its own metrics."
@@ -274,11 +277,11 @@ def _warn_of_unreadable_url_file(error: str) -> None:
 
 def _check_and_mask_amqp_urls(urls: str) -> None:
     """Validate the URL of each broker node, and register its password for masking."""
-    for url in split_node_urls(urls):
+    for url in split_amqp_urls(urls):
         environment.reject_unescaped_at_sign(url)
     validate_amqp_urls(urls)
-    for url in split_node_urls(urls):
-        register_url_passwords(url)
+    for url in split_amqp_urls(urls):
+        register_url_passwords_for_masking(url)
 
 
 def _parse_management_url(url: str) -> str:
@@ -287,7 +290,7 @@ def _parse_management_url(url: str) -> str:
     with suppress(ValueError):
         parts = urlsplit(url)
         if parts.scheme in ("http", "https") and parts.hostname and parts.port != 0:
-            register_url_passwords(url)
+            register_url_passwords_for_masking(url)
             return url
     raise ValueError("Must be http://host:port or https://host:port.")
 
@@ -300,11 +303,13 @@ def _parse_component_name(name: str) -> str:
     return name
 
 
-def _parse_queue_or_exchange(name: str) -> str:
+def _parse_queue_or_exchange_name(name: str) -> str:
     """Return the name of a queue or exchange, or raise `ValueError` if RabbitMQ would reject it."""
     size = len(name.encode(errors="surrogateescape"))
-    if not 1 <= size <= _MAX_BROKER_NAME_BYTES or not name.isprintable():
-        raise ValueError(f"Must be 1 to {_MAX_BROKER_NAME_BYTES} bytes of printable text.")
+    if not 1 <= size <= _MAX_QUEUE_OR_EXCHANGE_NAME_BYTES or not name.isprintable():
+        raise ValueError(
+            f"Must be 1 to {_MAX_QUEUE_OR_EXCHANGE_NAME_BYTES} bytes of printable text."
+        )
     if name.startswith("amq."):
         raise ValueError("Must not begin with amq.: RabbitMQ reserves such names.")
     return name

@@ -5,32 +5,41 @@ from collections.abc import Iterator, Sequence
 from time import monotonic
 from typing import Any, NamedTuple
 
-from persistence.aggregates.verification import CheckedPage, Problem, UnknownParts, check_pages
+from persistence.aggregates.verification import (
+    AggregatePageCheckResult,
+    StoredAggregateProblem,
+    UnknownStoredJsonKeys,
+    verify_stored_aggregates_by_page,
+)
 from persistence.config.masking import mask_secrets
-from persistence.config.project import program_name
+from persistence.config.project import cli_program_name
 from persistence.engine.database import Database
 from worker.aggregate_entry import Aggregate
 from worker.amqp.storable import to_storable_text
-from worker.runtime.units import format_count
+from worker.runtime.units import format_count_with_noun
 
 SAMPLE_SECONDS = 2.0
-CANNOT_BE_LOADED = "cannot-be-loaded"
-UNKNOWN_PARTS = "unknown-parts"
+PROBLEM_AGGREGATE_NOT_LOADABLE = "cannot-be-loaded"
+PROBLEM_UNKNOWN_STORED_FIELDS = "unknown-parts"
 
 
-def check_all_stored(aggregate: Aggregate, database: Database) -> Iterator[CheckedPage]:
+def verify_all_stored_aggregates(
+    aggregate: Aggregate, database: Database
+) -> Iterator[AggregatePageCheckResult]:
     """Load every stored aggregate of one kind, and yield the result of each page."""
     aggregate.mapping.apply()
-    return check_pages(database, aggregate.mapping.dto, aggregate.aggregate)
+    return verify_stored_aggregates_by_page(database, aggregate.mapping.dto, aggregate.aggregate)
 
 
-def describe_problem(aggregate: Aggregate, problem: Problem) -> dict[str, Any]:
+def aggregate_problem_to_json(
+    aggregate: Aggregate, problem: StoredAggregateProblem
+) -> dict[str, Any]:
     """Return a problem with a stored aggregate as the JSON object that `verify` prints."""
-    if isinstance(problem, UnknownParts):
-        kind = UNKNOWN_PARTS
+    if isinstance(problem, UnknownStoredJsonKeys):
+        kind = PROBLEM_UNKNOWN_STORED_FIELDS
         reason = f"The class does not know the stored parts {', '.join(problem.parts)}."
     else:
-        kind = CANNOT_BE_LOADED
+        kind = PROBLEM_AGGREGATE_NOT_LOADABLE
         reason = problem.cause
     return {
         "aggregate": aggregate.name,
@@ -42,14 +51,16 @@ def describe_problem(aggregate: Aggregate, problem: Problem) -> dict[str, Any]:
     }
 
 
-class SampleWarning(NamedTuple):
+class StoredAggregateWarning(NamedTuple):
     """A warning about a problem found in a sample of stored aggregates, without stored values."""
 
     sentence: str
     remedy: str
 
 
-def check_sample(aggregates: Sequence[Aggregate], database: Database) -> list[SampleWarning]:
+def spot_check_stored_aggregates(
+    aggregates: Sequence[Aggregate], database: Database
+) -> list[StoredAggregateWarning]:
     """Check stored aggregates for about `SAMPLE_SECONDS`, and at least one page of each kind.
 
     Raises:
@@ -60,8 +71,8 @@ def check_sample(aggregates: Sequence[Aggregate], database: Database) -> list[Sa
         deadline = monotonic() + SAMPLE_SECONDS / len(aggregates)
         checked = 0
         counts = Counter[tuple[type, str]]()
-        examples: dict[tuple[type, str], Problem] = {}
-        for page in check_all_stored(aggregate, database):
+        examples: dict[tuple[type, str], StoredAggregateProblem] = {}
+        for page in verify_all_stored_aggregates(aggregate, database):
             checked += page.aggregate_count
             for problem in page.problems:
                 group = (type(problem), problem.place)
@@ -69,19 +80,24 @@ def check_sample(aggregates: Sequence[Aggregate], database: Database) -> list[Sa
                 examples.setdefault(group, problem)
             if monotonic() > deadline:
                 break
-        warnings += [_build_warning(examples[group], counts[group], checked) for group in examples]
+        warnings += [
+            _build_stored_aggregate_warning(examples[group], counts[group], checked)
+            for group in examples
+        ]
     return warnings
 
 
-def _build_warning(example: Problem, count: int, checked: int) -> SampleWarning:
-    checked_text = format_count(checked, "aggregate")
+def _build_stored_aggregate_warning(
+    example: StoredAggregateProblem, count: int, checked: int
+) -> StoredAggregateWarning:
+    checked_text = format_count_with_noun(checked, "aggregate")
     scope = f"in {count:,} of {checked_text} checked, such as {example.aggregate_id}"
-    if isinstance(example, UnknownParts):
+    if isinstance(example, UnknownStoredJsonKeys):
         parts = ", ".join(example.parts)
         sentence = f"{example.place} has parts that its class does not know ({parts}) {scope}."
         consequence = "A command that changes such a value loses them."
     else:
         sentence = f"{example.place} cannot be loaded {scope}."
         consequence = "Their commands fail."
-    remedy = f"{consequence} Run `{program_name()} verify`, and see docs/changing-classes.md."
-    return SampleWarning(sentence, remedy)
+    remedy = f"{consequence} Run `{cli_program_name()} verify`, and see docs/changing-classes.md."
+    return StoredAggregateWarning(sentence, remedy)

@@ -17,17 +17,21 @@ from persistence.aggregates.identity_map import (
     IMMUTABLE_TYPES,
     IdentityMap,
     TrackedAggregate,
-    id_column,
+    aggregate_id_column,
 )
-from persistence.aggregates.unknown_parts import Originals, merge_with_originals, originals_of
+from persistence.aggregates.unknown_parts import (
+    OriginalJsonByField,
+    merge_fields_with_stored_json,
+    original_json_by_field,
+)
 from persistence.columns import ExactDecimal
-from persistence.columns.value_objects import recording_originals
+from persistence.columns.value_objects import recording_original_json_on_load
 from persistence.engine import bulk
-from persistence.engine.queries import OneOf
-from persistence.engine.value_checks import checked_rows
+from persistence.engine.queries import ColumnInListCondition
+from persistence.engine.value_checks import check_rows_before_storing
 
 
-class FlatIdentityMap(IdentityMap[D]):
+class SingleTableIdentityMap(IdentityMap[D]):
     """The fast identity map for DTOs that are plain columns of one table.
 
     It bypasses the ORM's session, undoes a command from copies of the values, and writes in bulk.
@@ -40,26 +44,26 @@ class FlatIdentityMap(IdentityMap[D]):
         self._column_keys = _column_keys_by_field(self._dto_class)
         # The DTOs belong to no ORM session, so nothing flushes them implicitly.
         self._new_instance = mapper.class_manager.new_instance
-        self._originals: dict[UUID, Originals] = {}
-        self._decimal_types = _decimal_types(self._dto_class)
+        self._originals: dict[UUID, OriginalJsonByField] = {}
+        self._decimal_types = _decimal_column_types(self._dto_class)
         self._oversized_by_id: dict[UUID, dict[str, Decimal]] = {}
 
-    def _load(self, ids: Iterable[UUID], *, wait: bool) -> dict[UUID, D]:
+    def _lock_and_load_aggregates(self, ids: Iterable[UUID], *, wait: bool) -> dict[UUID, D]:
         query = select_for_update(self._dto_class, wait=wait)
         dtos: dict[UUID, D] = {}
-        with recording_originals() as recorded:
+        with recording_original_json_on_load() as recorded:
             rows = self._transaction.execute(query, {"ids": list(ids)}).all()
         for row in rows:
             dto = self._new_instance()  # without calling `__init__`, as the ORM does
             vars(dto).update(zip(self._column_keys, row, strict=True))
             dtos[dto.id] = dto
             if recorded or self._originals:
-                self._originals[dto.id] = originals_of(dto, recorded)
+                self._originals[dto.id] = original_json_by_field(dto, recorded)
             if self._decimal_types:
-                self._oversized_by_id[dto.id] = self._oversized_decimals(dto)
+                self._oversized_by_id[dto.id] = self._decimals_exceeding_column_type(dto)
         return dtos
 
-    def _oversized_decimals(self, dto: D) -> dict[str, Decimal]:
+    def _decimals_exceeding_column_type(self, dto: D) -> dict[str, Decimal]:
         """Return the loaded decimals that exceed their column type, by field.
 
         A release that allows more digits may have stored them.
@@ -78,7 +82,7 @@ class FlatIdentityMap(IdentityMap[D]):
         attributes = vars(dto)  # faster than the ORM's descriptors
         return tuple([attributes.get(name) for name in self._column_keys])
 
-    def _capture_state(self, dto: D) -> tuple[Any, ...]:
+    def _copy_dto_state_for_undo(self, dto: D) -> tuple[Any, ...]:
         return tuple(
             [
                 value if isinstance(value, IMMUTABLE_TYPES) else deepcopy(value)
@@ -93,7 +97,7 @@ class FlatIdentityMap(IdentityMap[D]):
     def _set_version(self, dto: D, version: int) -> None:
         vars(dto)["version"] = version  # skips the ORM's change tracking
 
-    def take_small_update(self) -> bulk.TableRows | None:
+    def take_small_update(self) -> bulk.TableRowsToWrite | None:
         if len(
             self._tracked
         ) >= bulk.MIN_ROWS_FOR_COPY or not self._transaction.database.can_combine_writes(
@@ -107,11 +111,13 @@ class FlatIdentityMap(IdentityMap[D]):
             return None
         changed.sort(key=attrgetter("key.int"))
         values = [self._values_to_update(entry) for entry in changed]
-        checked = checked_rows(self._table, values, self._transaction.database.engine.name)
+        checked = check_rows_before_storing(
+            self._table, values, self._transaction.database.engine.name
+        )
         self._mark_written(changed)
-        return bulk.TableRows(self._table, checked, key=(self._column_keys["id"],))
+        return bulk.TableRowsToWrite(self._table, checked, key=(self._column_keys["id"],))
 
-    def _write_changed(self, changed: Sequence[TrackedAggregate[D]]) -> None:
+    def _write_changed_aggregates(self, changed: Sequence[TrackedAggregate[D]]) -> None:
         if new := [
             self._column_values(entry.latest_dto) for entry in changed if entry.stored is None
         ]:
@@ -125,7 +131,7 @@ class FlatIdentityMap(IdentityMap[D]):
             bulk.update_rows(self._transaction, self._table, [self._column_keys["id"]], entries)
         if removed := [entry.key for entry in changed if entry.dto is None]:
             result = self._transaction.execute(_delete_by_ids(self._dto_class), {"ids": removed})
-            bulk.require_row_count(self._table, len(removed), result.rowcount)
+            bulk.check_affected_row_count(self._table, len(removed), result.rowcount)
 
     def _column_values(self, dto: D | None) -> dict[str, Any]:
         return dict(zip(self._column_keys.values(), self._field_values(dto), strict=True))
@@ -137,7 +143,7 @@ class FlatIdentityMap(IdentityMap[D]):
         if is_recreated or not (self._originals or self._oversized_by_id):
             return values
         originals = self._originals.get(entry.key, {})
-        merged = merge_with_originals(entry.dto, entry.key, originals, self.lost_parts)
+        merged = merge_fields_with_stored_json(entry.dto, entry.key, originals, self.lost_parts)
         for name, value in merged.items():
             values[self._column_keys[name]] = value
         for name, number in self._oversized_by_id.get(entry.key, {}).items():
@@ -146,7 +152,7 @@ class FlatIdentityMap(IdentityMap[D]):
         return values
 
 
-def is_columns_only(dto_class: type[Any]) -> bool:
+def is_mapped_to_plain_columns_only(dto_class: type[Any]) -> bool:
     """Tell whether the class is mapped to plain columns of one table, and to nothing else."""
     mapper: Mapper[Any] = sa.inspect(dto_class)
     if not isinstance(mapper.local_table, sa.Table):
@@ -178,7 +184,7 @@ def _column_keys_by_field(dto_class: type[Any]) -> dict[str, str]:
 
 
 @cache
-def _decimal_types(dto_class: type[Any]) -> dict[str, ExactDecimal]:
+def _decimal_column_types(dto_class: type[Any]) -> dict[str, ExactDecimal]:
     types = {
         attribute.key: attribute.columns[0].type for attribute in sa.inspect(dto_class).column_attrs
     }
@@ -194,11 +200,11 @@ def select_for_update(
     dto_class: type[Any], *, wait: bool, keys_only: bool = False
 ) -> sa.Select[Any]:
     """Build the query that locks aggregates by id. It does not block foreign keys to them."""
-    key = id_column(dto_class)
+    key = aggregate_id_column(dto_class)
     columns = [attribute.columns[0] for attribute in sa.inspect(dto_class).column_attrs]
     return (
         sa.select(*([key] if keys_only else columns))
-        .where(OneOf(key))
+        .where(ColumnInListCondition(key))
         .order_by(key)
         .with_for_update(key_share=True, skip_locked=not wait)
         .execution_options(of_unit_of_work=True)
@@ -207,5 +213,5 @@ def select_for_update(
 
 @cache
 def _delete_by_ids(dto_class: type[Any]) -> sa.Delete:
-    key = id_column(dto_class)
-    return sa.delete(key.table).where(OneOf(key))
+    key = aggregate_id_column(dto_class)
+    return sa.delete(key.table).where(ColumnInListCondition(key))

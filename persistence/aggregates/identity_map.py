@@ -15,12 +15,16 @@ from sqlalchemy import Connection, bindparam, delete, inspect, select
 
 from domain.aggregate_root import D
 from domain.messages import Event
-from persistence.aggregates.load_errors import AggregateLoadError, LoadFailure, TolerantLoader
-from persistence.aggregates.unknown_parts import LostParts
-from persistence.engine.bulk import TableRows, insert_rows
+from persistence.aggregates.load_errors import (
+    AggregateLoadError,
+    AggregateLoadFailure,
+    FaultTolerantAggregateLoader,
+)
+from persistence.aggregates.unknown_parts import DroppedJsonKeys
+from persistence.engine.bulk import TableRowsToWrite, insert_rows
 from persistence.engine.database import Transaction
 from persistence.engine.errors import ConcurrentWrite, translate_driver_errors
-from persistence.engine.queries import OneOf, uuid_sort_key
+from persistence.engine.queries import ColumnInListCondition, uuid_sort_key
 from persistence.tables import removed
 
 IMMUTABLE_TYPES = (
@@ -38,19 +42,23 @@ IMMUTABLE_TYPES = (
     Enum,
 )
 
-_VERSION_COLUMNS = removed.c.aggregate_id, removed.c.version
-_MATCHES_IDS = (
+_REMOVED_ID_AND_VERSION_COLUMNS = removed.c.aggregate_id, removed.c.version
+_WHERE_REMOVED_AGGREGATE_IDS = (
     removed.c.component == bindparam("component"),
     removed.c.aggregate_type == bindparam("aggregate_type"),
-    OneOf(removed.c.aggregate_id),
+    ColumnInListCondition(removed.c.aggregate_id),
 )
-_SELECT_VERSIONS = (
-    select(*_VERSION_COLUMNS).where(*_MATCHES_IDS).execution_options(of_unit_of_work=True)
+_SELECT_REMOVED_VERSIONS = (
+    select(*_REMOVED_ID_AND_VERSION_COLUMNS)
+    .where(*_WHERE_REMOVED_AGGREGATE_IDS)
+    .execution_options(of_unit_of_work=True)
 )
-_DELETE_VERSIONS = delete(removed).where(*_MATCHES_IDS).returning(*_VERSION_COLUMNS)
+_DELETE_REMOVED_VERSIONS = (
+    delete(removed).where(*_WHERE_REMOVED_AGGREGATE_IDS).returning(*_REMOVED_ID_AND_VERSION_COLUMNS)
+)
 
 
-class RemovedVersions:
+class RemovedAggregateVersionStore:
     """Reads and writes the table `removed`, which keeps the last version of removed aggregates.
 
     Only the transaction that has locked an aggregate's row writes its entry.
@@ -60,7 +68,9 @@ class RemovedVersions:
         self._transaction = transaction
         self._scope = {"component": component, "aggregate_type": aggregate_type}
 
-    def versions(self, ids: Iterable[UUID], statement: Any = _SELECT_VERSIONS) -> dict[UUID, int]:
+    def versions(
+        self, ids: Iterable[UUID], statement: Any = _SELECT_REMOVED_VERSIONS
+    ) -> dict[UUID, int]:
         """Return the last version of each of these aggregates that was removed."""
         rows = self._transaction.execute(statement, {**self._scope, "ids": list(ids)})
         return {row.aggregate_id: row.version for row in rows}
@@ -72,7 +82,7 @@ class RemovedVersions:
             ConcurrentWrite: The stored version of a created aggregate has changed since it was
                 read.
         """
-        versions = self.versions(created.keys() | deleted.keys(), _DELETE_VERSIONS)
+        versions = self.versions(created.keys() | deleted.keys(), _DELETE_REMOVED_VERSIONS)
         if any(
             versions.get(aggregate_id, 0) != version for aggregate_id, version in created.items()
         ):
@@ -85,7 +95,7 @@ class RemovedVersions:
             insert_rows(self._transaction, removed, rows)
 
 
-class SavedEvent(NamedTuple):
+class EventWithAggregateVersion(NamedTuple):
     """An event, with its aggregate and the version that the event gave it."""
 
     event: Event
@@ -134,16 +144,20 @@ class IdentityMap(ABC, Generic[D]):
     _transaction: Transaction
     _dto_class: type[D]
     _aggregate_type: str
-    _removed_versions: RemovedVersions | None  # None: no aggregate of this type is ever removed
-    _saved_events: list[SavedEvent]  # of the current command, also those of other types
+    _removed_versions: (
+        RemovedAggregateVersionStore | None
+    )  # None: no aggregate of this type is ever removed
+    _saved_events: list[
+        EventWithAggregateVersion
+    ]  # of the current command, also those of other types
 
     def __post_init__(self) -> None:
         self._tracked: dict[UUID, TrackedAggregate[D]] = {}
         self._touched: list[TrackedAggregate[D]] = []
         self._locked_by_command: list[UUID] = []
         self._absent_ids: set[UUID] = set()  # ids that commands looked up and did not find
-        self._unloadable: dict[UUID, LoadFailure] = {}
-        self.lost_parts: list[LostParts] = []
+        self._unloadable: dict[UUID, AggregateLoadFailure] = {}
+        self.lost_parts: list[DroppedJsonKeys] = []
 
     def lock(self, ids: Iterable[UUID], *, wait: bool = True) -> set[UUID]:
         """Lock and load aggregates, in the order of their ids.
@@ -158,8 +172,10 @@ class IdentityMap(ABC, Generic[D]):
         if not ids:
             return set()
         with translate_driver_errors():
-            load_all = partial(self._load, wait=wait)
-            loader = TolerantLoader(self._transaction.connection, self._dto_class, load_all)
+            load_all = partial(self._lock_and_load_aggregates, wait=wait)
+            loader = FaultTolerantAggregateLoader(
+                self._transaction.connection, self._dto_class, load_all
+            )
             dtos, failures = loader.load(list(ids))
             self._unloadable |= failures
             ids -= failures.keys()
@@ -182,16 +198,16 @@ class IdentityMap(ABC, Generic[D]):
 
     def get(self, aggregate_id: UUID) -> D | None:
         """Return an aggregate's DTO, loading it if necessary, or None if it does not exist."""
-        return self._track_for_command(aggregate_id).dto
+        return self._get_entry_and_save_undo_state(aggregate_id).dto
 
     def version(self, aggregate_id: UUID) -> int:
         """Return the aggregate's version, which is its number of events, even after removal."""
-        entry = self._track_for_command(aggregate_id)
+        entry = self._get_entry_and_save_undo_state(aggregate_id)
         return entry.last_version if entry.dto is None else entry.dto.version
 
     def put(self, dto: D, events: Sequence[Event]) -> None:
         """Mark a DTO to be written, and record its new events."""
-        self._record_events(dto, events).dto = dto
+        self._record_events_and_bump_version(dto, events).dto = dto
 
     def remove(self, dto: D, events: Sequence[Event]) -> None:
         """Mark an aggregate to be deleted, and record its final events."""
@@ -201,7 +217,7 @@ class IdentityMap(ABC, Generic[D]):
                 " repository removable=True, so that a new aggregate with the same id continues"
                 " its versions."
             )
-        entry = self._record_events(dto, events)
+        entry = self._record_events_and_bump_version(dto, events)
         entry.dto = None
         entry.removed = dto
 
@@ -238,7 +254,7 @@ class IdentityMap(ABC, Generic[D]):
         if to_savepoint:  # The rollback has released the command's locks.
             for aggregate_id in self._locked_by_command:
                 self._tracked.pop(aggregate_id, None)
-            self._discard_unsaved_changes(self._touched)  # They are loaded again when needed.
+            self._evict_unsaved_aggregates(self._touched)  # They are loaded again when needed.
         self.begin_command()
 
     @property
@@ -246,7 +262,7 @@ class IdentityMap(ABC, Generic[D]):
         """Whether the transaction has looked up any aggregate of this type."""
         return bool(self._tracked)
 
-    def take_small_update(self) -> TableRows | None:
+    def take_small_update(self) -> TableRowsToWrite | None:
         """Hand the changes to the caller if they are one small UPDATE; `write` then omits them."""
         return None
 
@@ -257,7 +273,7 @@ class IdentityMap(ABC, Generic[D]):
             ConcurrentWrite: An aggregate that was not found exists by now. It had no row to lock,
                 so another consumer could create it.
         """
-        self._write_entries(self._tracked.values())
+        self._write_tracked_aggregates(self._tracked.values())
         with translate_driver_errors():
             if self._absent_ids and self._existing_ids(self._absent_ids):
                 raise ConcurrentWrite("An aggregate was created by another transaction.")
@@ -267,12 +283,12 @@ class IdentityMap(ABC, Generic[D]):
 
         The next command loads them again, and so sees the changes made by triggers.
         """
-        self._write_entries(self._touched)
-        self._discard_unsaved_changes(self._touched)
+        self._write_tracked_aggregates(self._touched)
+        self._evict_unsaved_aggregates(self._touched)
         for entry in self._touched:
             self._tracked.pop(entry.key, None)
 
-    def _write_entries(self, entries: Iterable[TrackedAggregate[D]]) -> None:
+    def _write_tracked_aggregates(self, entries: Iterable[TrackedAggregate[D]]) -> None:
         # Integers sort as PostgreSQL sorts UUIDs, and faster than UUIDs do here.
         changed = sorted(
             (entry for entry in entries if entry.is_changed), key=attrgetter("key.int")
@@ -280,10 +296,10 @@ class IdentityMap(ABC, Generic[D]):
         self._absent_ids |= {
             entry.key for entry in entries if entry.latest_dto is None and not entry.is_changed
         }
-        self._discard_unsaved_changes([entry for entry in entries if not entry.is_changed])
+        self._evict_unsaved_aggregates([entry for entry in entries if not entry.is_changed])
         if not changed:
             return
-        self._write_changed(changed)
+        self._write_changed_aggregates(changed)
         if self._removed_versions:
             created = {
                 entry.key: entry.version_at_removal for entry in changed if entry.stored is None
@@ -307,21 +323,25 @@ class IdentityMap(ABC, Generic[D]):
         self._unloadable.clear()
         self._touched.clear()
 
-    def _record_events(self, dto: D, events: Sequence[Event]) -> TrackedAggregate[D]:
+    def _record_events_and_bump_version(
+        self, dto: D, events: Sequence[Event]
+    ) -> TrackedAggregate[D]:
         """Give each event the next version, and mark the aggregate as changed.
 
         If the id belonged to a removed aggregate, the versions continue from that one.
         """
-        entry = self._track_for_command(dto.id)
+        entry = self._get_entry_and_save_undo_state(dto.id)
         version = entry.last_version if entry.dto is None and entry.last_version else dto.version
         for event in events:
             version += 1
-            self._saved_events.append(SavedEvent(event, self._aggregate_type, entry.key, version))
+            self._saved_events.append(
+                EventWithAggregateVersion(event, self._aggregate_type, entry.key, version)
+            )
         self._set_version(dto, version)
         entry.is_changed = True
         return entry
 
-    def _track_for_command(self, aggregate_id: UUID) -> TrackedAggregate[D]:
+    def _get_entry_and_save_undo_state(self, aggregate_id: UUID) -> TrackedAggregate[D]:
         """Return an aggregate's entry, and save its undo state at a command's first use."""
         entry = self._tracked.get(aggregate_id)
         if entry is None:
@@ -331,7 +351,7 @@ class IdentityMap(ABC, Generic[D]):
                 raise AggregateLoadError(self._unloadable[aggregate_id])
             entry = self._tracked[aggregate_id]
         if entry.undo_state is None:
-            state = () if entry.dto is None else self._capture_state(entry.dto)
+            state = () if entry.dto is None else self._copy_dto_state_for_undo(entry.dto)
             entry.undo_state = (
                 entry.dto,
                 entry.removed,
@@ -344,16 +364,18 @@ class IdentityMap(ABC, Generic[D]):
         return entry
 
     @abstractmethod
-    def _load(self, ids: Iterable[UUID], *, wait: bool) -> dict[UUID, D]:
+    def _lock_and_load_aggregates(self, ids: Iterable[UUID], *, wait: bool) -> dict[UUID, D]:
         """Lock and load the aggregates that exist. Without `wait`, skip the locked ones."""
 
     def _existing_ids(self, ids: Iterable[UUID]) -> set[UUID]:
         """Return the ids that have a row, whether it is locked or not."""
-        key = id_column(self._dto_class)
-        query = select(key).where(OneOf(key)).execution_options(of_unit_of_work=True)
+        key = aggregate_id_column(self._dto_class)
+        query = (
+            select(key).where(ColumnInListCondition(key)).execution_options(of_unit_of_work=True)
+        )
         return set(self._transaction.execute(query, {"ids": list(ids)}).scalars())
 
-    def _capture_state(self, dto: D) -> tuple[Any, ...]:
+    def _copy_dto_state_for_undo(self, dto: D) -> tuple[Any, ...]:
         """Return a copy of the DTO's values, for `_restore_state`."""
         return ()
 
@@ -363,11 +385,11 @@ class IdentityMap(ABC, Generic[D]):
     def _set_version(self, dto: D, version: int) -> None:
         dto.version = version
 
-    def _discard_unsaved_changes(self, entries: Iterable[TrackedAggregate[D]]) -> None:
+    def _evict_unsaved_aggregates(self, entries: Iterable[TrackedAggregate[D]]) -> None:
         """Keep the ORM from writing changes of these aggregates that were never saved."""
 
     @abstractmethod
-    def _write_changed(self, changed: Sequence[TrackedAggregate[D]]) -> None:
+    def _write_changed_aggregates(self, changed: Sequence[TrackedAggregate[D]]) -> None:
         """Insert, update or delete the rows of changed aggregates.
 
         An aggregate that was created and removed in one batch is inserted and deleted, so that two
@@ -375,16 +397,16 @@ class IdentityMap(ABC, Generic[D]):
         """
 
 
-def id_column(dto_class: type[Any]) -> Any:
+def aggregate_id_column(dto_class: type[Any]) -> Any:
     """Return the id column of a DTO's base table, in which every aggregate has a row."""
     return inspect(dto_class).base_mapper.column_attrs["id"].columns[0]
 
 
-def page_of_ids(
+def read_page_of_aggregate_ids(
     connection: Connection, dto_class: type[Any], after: UUID | None, limit: int
 ) -> Sequence[UUID]:
     """Return the ids of the stored aggregates that follow `after`, in their order."""
-    key = id_column(dto_class)
+    key = aggregate_id_column(dto_class)
     query = select(key).order_by(key).limit(limit)
     if after is not None:
         query = query.where(key > after)

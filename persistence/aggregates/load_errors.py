@@ -11,16 +11,16 @@ from sqlalchemy.orm import Mapper, Session, aliased
 from sqlalchemy.types import TypeEngine
 
 from persistence.engine.errors import is_database_failure
-from persistence.engine.queries import OneOf
+from persistence.engine.queries import ColumnInListCondition
 
 T = TypeVar("T")
 
 # The code of a project's classes runs during loading, and may even call `sys.exit()`.
-CLASS_ERRORS = (Exception, SystemExit)
+ERRORS_RAISED_BY_USER_CLASSES = (Exception, SystemExit)
 
 
 @dataclass(frozen=True)
-class LoadFailure:
+class AggregateLoadFailure:
     """Why a stored aggregate cannot be loaded. `field` is None if no single field is the cause."""
 
     table: str
@@ -43,7 +43,7 @@ class LoadFailure:
 class AggregateLoadError(Exception):
     """A command needs an aggregate whose stored row does not fit the present classes."""
 
-    def __init__(self, failure: LoadFailure) -> None:
+    def __init__(self, failure: AggregateLoadFailure) -> None:
         super().__init__(
             f"Cannot load {failure.place} of aggregate {failure.aggregate_id}: {failure.cause}"
         )
@@ -51,15 +51,15 @@ class AggregateLoadError(Exception):
         self.__cause__ = failure.error
 
 
-class Loaded(NamedTuple, Generic[T]):
+class LoadedAggregatesAndFailures(NamedTuple, Generic[T]):
     """The aggregates that were loaded, and the failures of the others, by id."""
 
     values: dict[UUID, T]
-    failures: dict[UUID, LoadFailure]
+    failures: dict[UUID, AggregateLoadFailure]
 
 
 @dataclass(frozen=True)
-class TolerantLoader(Generic[T]):
+class FaultTolerantAggregateLoader(Generic[T]):
     """Loads many aggregates at once, and isolates those that cannot be loaded.
 
     Attributes:
@@ -74,46 +74,50 @@ class TolerantLoader(Generic[T]):
     load_all: Callable[[Sequence[UUID]], dict[UUID, T]]
     fields: Collection[str] | None = None
 
-    def load(self, ids: Sequence[UUID]) -> Loaded[T]:
+    def load(self, ids: Sequence[UUID]) -> LoadedAggregatesAndFailures[T]:
         """Load the aggregates. Errors of the database itself are raised."""
         try:
-            return Loaded(self.load_all(ids), {})
-        except CLASS_ERRORS as error:
+            return LoadedAggregatesAndFailures(self.load_all(ids), {})
+        except ERRORS_RAISED_BY_USER_CLASSES as error:
             if is_database_failure(error):
                 raise
             load_error = error
         failures = self._find_failing_fields(ids)
         if not failures and len(ids) == 1:
-            failures = {ids[0]: LoadFailure(table_of(self.dto_class), ids[0], None, load_error)}
+            failures = {
+                ids[0]: AggregateLoadFailure(
+                    table_name_of_mapped_class(self.dto_class), ids[0], None, load_error
+                )
+            }
         others = [aggregate_id for aggregate_id in ids if aggregate_id not in failures]
         middle = len(others) // 2
         parts = [others] if failures else [others[:middle], others[middle:]]
-        result = Loaded[T]({}, failures)
+        result = LoadedAggregatesAndFailures[T]({}, failures)
         for part in filter(None, parts):
             loaded = self.load(part)
             result.values.update(loaded.values)
             result.failures.update(loaded.failures)
         return result
 
-    def _find_failing_fields(self, ids: Sequence[UUID]) -> dict[UUID, LoadFailure]:
+    def _find_failing_fields(self, ids: Sequence[UUID]) -> dict[UUID, AggregateLoadFailure]:
         """Read each field with a query of its own; return the first failure of each aggregate."""
-        failures: dict[UUID, LoadFailure] = {}
+        failures: dict[UUID, AggregateLoadFailure] = {}
         with Session(self.connection, join_transaction_mode="rollback_only") as session:
-            for probe in _probes(sa.inspect(self.dto_class)):
+            for probe in _single_field_queries_for_dto(sa.inspect(self.dto_class)):
                 if self.fields is not None and probe.root_field not in self.fields:
                     continue
-                for aggregate_id, error in _run_probe(probe, session, ids):
-                    failure = LoadFailure(probe.table, aggregate_id, probe.field, error)
+                for aggregate_id, error in _find_rows_with_unreadable_field(probe, session, ids):
+                    failure = AggregateLoadFailure(probe.table, aggregate_id, probe.field, error)
                     failures.setdefault(aggregate_id, failure)
         return failures
 
 
-def table_of(dto_class: type[Any]) -> str:
+def table_name_of_mapped_class(dto_class: type[Any]) -> str:
     """Return the name of the table of a mapped class."""
     return str(sa.inspect(dto_class).local_table.description)
 
 
-class _FieldProbe(NamedTuple):
+class _SingleFieldQuery(NamedTuple):
     """A query for the aggregate's id and one field. `root_field` leads to it from the DTO."""
 
     table: str
@@ -122,64 +126,70 @@ class _FieldProbe(NamedTuple):
     query: sa.Select[Any]
 
 
-def _run_probe(
-    probe: _FieldProbe, session: Session, ids: Sequence[UUID]
+def _find_rows_with_unreadable_field(
+    probe: _SingleFieldQuery, session: Session, ids: Sequence[UUID]
 ) -> list[tuple[UUID, BaseException]]:
     """Return the ids of the aggregates whose field cannot be read, each with its error."""
     try:
         rows = session.execute(probe.query, {"ids": ids}).all()
-    except CLASS_ERRORS as error:
+    except ERRORS_RAISED_BY_USER_CLASSES as error:
         if is_database_failure(error):
             raise
         # An error of the driver or of a composite does not tell its row. The caller splits the ids.
         return [(ids[0], error)] if len(ids) == 1 else []
-    return [(key, value.error) for key, value in rows if isinstance(value, _UnreadableValue)]
+    return [(key, value.error) for key, value in rows if isinstance(value, _UnreadableColumnValue)]
 
 
 @cache
-def _probes(dto_mapper: Mapper[Any]) -> list[_FieldProbe]:
+def _single_field_queries_for_dto(dto_mapper: Mapper[Any]) -> list[_SingleFieldQuery]:
     """Return a probe for each field of the DTO, of its subclasses and of its parts."""
-    probes: list[_FieldProbe] = []
+    probes: list[_SingleFieldQuery] = []
     for mapper in dto_mapper.self_and_descendants:
         root = aliased(mapper, flat=True)
-        query = sa.select(root.id).where(OneOf(root.id.expression))
+        query = sa.select(root.id).where(ColumnInListCondition(root.id.expression))
         query = query.execution_options(of_unit_of_work=True)
-        probes += _probes_of_entity(mapper, root, query, root_field=None, visited={mapper})
+        probes += _single_field_queries_for_entity(
+            mapper, root, query, root_field=None, visited={mapper}
+        )
     return probes
 
 
-def _probes_of_entity(
+def _single_field_queries_for_entity(
     mapper: Mapper[Any],
     entity: Any,
     query: sa.Select[Any],
     root_field: str | None,
     visited: set[Mapper[Any]],
-) -> Iterator[_FieldProbe]:
+) -> Iterator[_SingleFieldQuery]:
     """Yield probes for an entity that `query` has joined, and for the entities related to it."""
-    table = table_of(mapper.class_)
+    table = table_name_of_mapped_class(mapper.class_)
     for name, attribute in mapper.column_attrs.items():
         guarded = sa.type_coerce(
-            getattr(entity, name), _ErrorCapturingType(attribute.columns[0].type)
+            getattr(entity, name), _ReadErrorCapturingColumnType(attribute.columns[0].type)
         )
-        yield _FieldProbe(table, name, root_field or name, query.add_columns(guarded.label(None)))
+        yield _SingleFieldQuery(
+            table, name, root_field or name, query.add_columns(guarded.label(None))
+        )
     for name in mapper.composites.keys():  # noqa: SIM118 - iterating gives values
-        yield _FieldProbe(table, name, root_field or name, query.add_columns(getattr(entity, name)))
+        yield _SingleFieldQuery(
+            table, name, root_field or name, query.add_columns(getattr(entity, name))
+        )
     for name, relationship in mapper.relationships.items():
         if relationship.mapper in visited:
             continue
         part = aliased(relationship.mapper, flat=True)
         joined = query.join(getattr(entity, name).of_type(part))
-        yield from _probes_of_entity(
+        yield from _single_field_queries_for_entity(
             relationship.mapper, part, joined, root_field or name, visited | {relationship.mapper}
         )
 
 
-class _UnreadableValue(NamedTuple):
+class _UnreadableColumnValue(NamedTuple):
     error: BaseException
 
 
-class _ErrorCapturingType(sa.TypeDecorator[Any]):
-    """Reads as the wrapped type does, but returns an `_UnreadableValue` instead of raising."""
+class _ReadErrorCapturingColumnType(sa.TypeDecorator[Any]):
+    """Reads like the wrapped type, but returns an `_UnreadableColumnValue` instead of raising."""
 
     impl = sa.types.NullType
     cache_ok = False
@@ -196,7 +206,7 @@ class _ErrorCapturingType(sa.TypeDecorator[Any]):
         def guarded_read(value: Any) -> Any:
             try:
                 return read(value)
-            except CLASS_ERRORS as error:
-                return _UnreadableValue(error)
+            except ERRORS_RAISED_BY_USER_CLASSES as error:
+                return _UnreadableColumnValue(error)
 
         return guarded_read

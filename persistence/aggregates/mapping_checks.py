@@ -11,21 +11,21 @@ from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import Mapper
 from sqlalchemy.orm.exc import UnmappedClassError
 
-from domain.attributes import field_type, parse_annotation, qualified_name
+from domain.attributes import parse_annotation, qualified_class_name, resolve_field_annotation
 from persistence.columns import FiniteFloat
 from persistence.engine.errors import MappingError
-from persistence.engine.row_encoding import underlying_type
+from persistence.engine.row_encoding import unwrap_type_decorators
 
 _EXACT_DECIMAL_ADVICE = "use Decimal and a column ExactDecimal(digits, places)"
 
 
 @cache
-def check_mapping(dto_class: type[Any]) -> None:
+def check_dto_table_mapping(dto_class: type[Any]) -> None:
     """Raise `MappingError` if a DTO's fields and columns do not match, or would round numbers."""
     root: Mapper[Any] | None = sa.inspect(dto_class, raiseerr=False)
     if root is None:
         raise MappingError(f"{dto_class.__qualname__} is not mapped to a table")
-    dto_name = qualified_name(dto_class)
+    dto_name = qualified_class_name(dto_class)
     try:
         root.registry.configure(cascade=True)
     except SQLAlchemyError as error:  # A relationship is invalid.
@@ -41,22 +41,22 @@ def check_mapping(dto_class: type[Any]) -> None:
     for mapper in walk_mappers(root, set()):
         _check_columns_have_fields(mapper, is_part=mapper is not root)
         for name, column in mapped_columns(mapper):
-            _check_no_rounding(mapper.class_, name, column)
+            _check_column_does_not_round(mapper.class_, name, column)
 
 
-def _check_no_rounding(dto_class: type[Any], name: str, column: sa.Column[Any]) -> None:
+def _check_column_does_not_round(dto_class: type[Any], name: str, column: sa.Column[Any]) -> None:
     """Raise `MappingError` if the column would round the numbers of the attribute `name`."""
-    place = f"{qualified_name(dto_class)}.{name}"
-    stored_as = underlying_type(column.type.dialect_impl(sqlite()))
+    place = f"{qualified_class_name(dto_class)}.{name}"
+    stored_as = unwrap_type_decorators(column.type.dialect_impl(sqlite()))
     may_round = isinstance(stored_as, sa.Numeric | sa.Float)
     field = getattr(dto_class, "__dataclass_fields__", {}).get(name)
     if field is None:  # such as a column of a composite
         is_float = isinstance(column.type, FiniteFloat)
     elif may_round:
-        is_float = parse_annotation(field_type(dto_class, name)).type is float
+        is_float = parse_annotation(resolve_field_annotation(dto_class, name)).type is float
     else:  # annotations stay unresolved: a table that is written in full does not need them
         is_float = field.type in (float, float | None, "float", "float | None")
-    declared = underlying_type(column.type)
+    declared = unwrap_type_decorators(column.type)
     holds_floats = isinstance(declared, sa.Double) and not declared.asdecimal
     if is_float and not holds_floats:
         raise MappingError(
@@ -72,7 +72,7 @@ def _check_columns_have_fields(mapper: Mapper[Any], *, is_part: bool) -> None:
     """Raise `MappingError` if a mapped column has no field in the dataclass."""
     if not is_dataclass(mapper.class_):
         return  # Only a dataclass declares its fields.
-    dto_name = qualified_name(mapper.class_)
+    dto_name = qualified_class_name(mapper.class_)
     names = {field.name for field in fields(mapper.class_)}
     if mapper.composites or mapper.inherits or mapper.polymorphic_on is not None:
         return  # Columns and fields do not correspond one to one.
@@ -107,7 +107,7 @@ def walk_mappers(mapper: Mapper[Any], seen: set[Mapper[Any]]) -> Iterator[Mapper
     for relationship in mapper.relationships:
         if relationship.lazy in ("dynamic", "write_only"):
             raise MappingError(
-                f"{qualified_name(mapper.class_)}.{relationship.key} is read later"
+                f"{qualified_class_name(mapper.class_)}.{relationship.key} is read later"
                 f" (lazy={relationship.lazy!r}); an aggregate is loaded whole: leave that out"
             )
         yield from walk_mappers(relationship.mapper, seen)

@@ -22,9 +22,13 @@ from persistence.aggregates.columns_map import select_for_update
 from persistence.aggregates.identity_map import IMMUTABLE_TYPES, IdentityMap, TrackedAggregate
 from persistence.aggregates.mapping_checks import walk_mappers
 from persistence.aggregates.orm_session import UnitOfWorkSession
-from persistence.aggregates.unknown_parts import Originals, merge_with_originals, originals_of
-from persistence.columns.value_objects import recording_originals
-from persistence.engine.queries import OneOf
+from persistence.aggregates.unknown_parts import (
+    OriginalJsonByField,
+    merge_fields_with_stored_json,
+    original_json_by_field,
+)
+from persistence.columns.value_objects import recording_original_json_on_load
+from persistence.engine.queries import ColumnInListCondition
 
 
 class ORMIdentityMap(IdentityMap[D]):
@@ -37,33 +41,35 @@ class ORMIdentityMap(IdentityMap[D]):
     def __init__(self, session: UnitOfWorkSession, *arguments: Any) -> None:
         super().__init__(session.shared_transaction, *arguments)
         self._session = session
-        session.aggregate_classes |= _class_and_parts(self._dto_class)
-        self._originals: dict[InstanceState[Any], Originals] = {}
+        session.aggregate_classes |= _dto_class_and_child_classes(self._dto_class)
+        self._originals: dict[InstanceState[Any], OriginalJsonByField] = {}
 
     @property
     def is_undoable(self) -> bool:
         return not any(
-            _may_have_changed(entry.undo_state[0]) for entry in self._touched if entry.undo_state
+            _dto_may_differ_from_stored_row(entry.undo_state[0])
+            for entry in self._touched
+            if entry.undo_state
         )
 
-    def _load(self, ids: Iterable[UUID], *, wait: bool) -> dict[UUID, D]:
+    def _lock_and_load_aggregates(self, ids: Iterable[UUID], *, wait: bool) -> dict[UUID, D]:
         query = select_for_update(self._dto_class, wait=wait, keys_only=True)
         locked = self._session.scalars(query, {"ids": list(ids)}).all()
-        with recording_originals() as recorded:
-            dtos = load_with_parts(self._session, self._dto_class, locked)
+        with recording_original_json_on_load() as recorded:
+            dtos = load_dtos_with_child_objects(self._session, self._dto_class, locked)
         if recorded or self._originals:
             for dto in dtos.values():
-                for state in orm_states(dto):
-                    self._originals[state] = originals_of(state.obj(), recorded)
+                for state in orm_states_of_dto_and_children(dto):
+                    self._originals[state] = original_json_by_field(state.obj(), recorded)
         return dtos
 
-    def _discard_unsaved_changes(self, entries: Iterable[TrackedAggregate[D]]) -> None:
+    def _evict_unsaved_aggregates(self, entries: Iterable[TrackedAggregate[D]]) -> None:
         for entry in entries:
-            if entry.stored is not None and _may_have_changed(entry.stored):
+            if entry.stored is not None and _dto_may_differ_from_stored_row(entry.stored):
                 self._session.expunge(entry.stored)
                 self._tracked.pop(entry.key, None)
 
-    def _write_changed(self, changed: Sequence[TrackedAggregate[D]]) -> None:
+    def _write_changed_aggregates(self, changed: Sequence[TrackedAggregate[D]]) -> None:
         for entry in changed:
             if entry.stored is None:
                 self._session.add(entry.latest_dto)
@@ -71,12 +77,14 @@ class ORMIdentityMap(IdentityMap[D]):
                 self._session.delete(entry.stored)
             elif entry.dto is entry.stored:
                 # The ORM misses changes inside a value, such as a list. Always write those.
-                for state in orm_states(entry.dto):
-                    for name in {*_mutable_attributes(state)} & {*state.mapper.column_attrs.keys()}:
+                for state in orm_states_of_dto_and_children(entry.dto):
+                    for name in {*_untracked_mutable_attributes(state)} & {
+                        *state.mapper.column_attrs.keys()
+                    }:
                         flag_modified(state.obj(), name)
             else:  # created with the id of an aggregate that this batch has removed
                 entry.dto = self._session.merge(entry.dto)
-        with self._preserving_unknown_parts(changed):
+        with self._preserving_unknown_json_keys(changed):
             self._session.flush()
         created_and_removed = [
             entry.removed for entry in changed if entry.stored is entry.dto is None
@@ -87,16 +95,18 @@ class ORMIdentityMap(IdentityMap[D]):
             self._session.flush()
 
     @contextmanager
-    def _preserving_unknown_parts(self, changed: Sequence[TrackedAggregate[D]]) -> Iterator[None]:
+    def _preserving_unknown_json_keys(
+        self, changed: Sequence[TrackedAggregate[D]]
+    ) -> Iterator[None]:
         """Replace value objects by their merged JSON in the block, so that a flush stores it."""
         replaced: list[tuple[InstanceState[Any], str, Any]] = []
         try:
             for entry in changed if self._originals else ():
                 if entry.dto is None or entry.removed is not None:
                     continue  # A new aggregate inherits nothing from a removed one.
-                for state in orm_states(entry.dto):
+                for state in orm_states_of_dto_and_children(entry.dto):
                     originals = self._originals.get(state, {})
-                    merged = merge_with_originals(
+                    merged = merge_fields_with_stored_json(
                         state.obj(), entry.key, originals, self.lost_parts
                     )
                     for name, value in merged.items():
@@ -109,21 +119,23 @@ class ORMIdentityMap(IdentityMap[D]):
                 state.dict[name] = value
 
 
-def load_with_parts(session: Session, dto_class: type[D], ids: Sequence[UUID]) -> dict[UUID, D]:
+def load_dtos_with_child_objects(
+    session: Session, dto_class: type[D], ids: Sequence[UUID]
+) -> dict[UUID, D]:
     """Return the DTOs with these ids, each with all its parts."""
-    dtos = session.scalars(_select_with_parts(inspect(dto_class)), {"ids": ids}).unique()
+    dtos = session.scalars(_select_with_child_objects(inspect(dto_class)), {"ids": ids}).unique()
     return {dto.id: dto for dto in dtos}
 
 
-def _may_have_changed(dto: Any) -> bool:
+def _dto_may_differ_from_stored_row(dto: Any) -> bool:
     """Tell whether a DTO or one of its parts may differ from its stored row."""
     return dto is not None and any(
-        state.modified or not state.persistent or any(_mutable_attributes(state))
-        for state in orm_states(dto)
+        state.modified or not state.persistent or any(_untracked_mutable_attributes(state))
+        for state in orm_states_of_dto_and_children(dto)
     )
 
 
-def orm_states(dto: Any) -> Iterator[InstanceState[Any]]:
+def orm_states_of_dto_and_children(dto: Any) -> Iterator[InstanceState[Any]]:
     """Yield the ORM's state of the DTO, and that of each of its parts."""
     state: InstanceState[Any] = inspect(dto)
     yield state
@@ -131,7 +143,7 @@ def orm_states(dto: Any) -> Iterator[InstanceState[Any]]:
         yield part
 
 
-def _mutable_attributes(state: InstanceState[Any]) -> Iterator[str]:
+def _untracked_mutable_attributes(state: InstanceState[Any]) -> Iterator[str]:
     """Yield the attributes whose values can change without the ORM noticing."""
     relationships = state.mapper.relationships.keys()
     for name, value in state.dict.items():
@@ -140,15 +152,15 @@ def _mutable_attributes(state: InstanceState[Any]) -> Iterator[str]:
 
 
 @cache
-def _class_and_parts(dto_class: type[Any]) -> frozenset[type[Any]]:
+def _dto_class_and_child_classes(dto_class: type[Any]) -> frozenset[type[Any]]:
     return frozenset(mapper.class_ for mapper in walk_mappers(inspect(dto_class), set()))
 
 
 @cache
-def _select_with_parts(mapper: Mapper[Any]) -> Select[Any]:
+def _select_with_child_objects(mapper: Mapper[Any]) -> Select[Any]:
     """Build the query that loads aggregates with all parts, and refreshes loaded objects."""
     options: list[Any] = [selectinload("*"), undefer("*")]
     if subclasses := [submapper.class_ for submapper in mapper.self_and_descendants][1:]:
         options.append(selectin_polymorphic(mapper, subclasses))
-    query = select(mapper).where(OneOf(mapper.attrs["id"].class_attribute))
+    query = select(mapper).where(ColumnInListCondition(mapper.attrs["id"].class_attribute))
     return query.options(*options).execution_options(of_unit_of_work=True, populate_existing=True)

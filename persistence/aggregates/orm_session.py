@@ -8,7 +8,7 @@ from sqlalchemy.orm import (
     Session,
 )
 
-from persistence.engine.bulk import require_row_count
+from persistence.engine.bulk import check_affected_row_count
 from persistence.engine.database import Transaction
 
 # Matches a SET statement that would outlast the transaction, and affect later commands.
@@ -45,7 +45,9 @@ class UnitOfWorkSession(Session):
     def get_bind(self, *_: Any, **__: Any) -> Connection:
         if self._connection_in_use is None:
             self._connection_in_use = self.shared_transaction.connection
-            event.listen(self._connection_in_use, "before_cursor_execute", self._before_statement)
+            event.listen(
+                self._connection_in_use, "before_cursor_execute", self._check_and_track_statement
+            )
             event.listen(
                 self._connection_in_use, "after_cursor_execute", self._check_flushed_row_count
             )
@@ -63,7 +65,9 @@ class UnitOfWorkSession(Session):
 
     rollback = commit
 
-    def _before_statement(self, connection: Any, cursor: Any, sql: str, *rest: Any) -> None:
+    def _check_and_track_statement(
+        self, connection: Any, cursor: Any, sql: str, *rest: Any
+    ) -> None:
         """Refuse a session-wide SET, and note statements that a handler runs itself."""
         if _SESSION_WIDE_SET_PATTERN.match(sql):
             raise RuntimeError(
@@ -80,7 +84,9 @@ class UnitOfWorkSession(Session):
         has_row_count = context.dialect.supports_sane_rowcount_returning or not cursor.description
         if self._flushing and (context.isinsert or context.isdelete) and has_row_count:
             expected_rows = len(parameters) if isinstance(parameters, list) else 1
-            require_row_count(context.invoked_statement.table, expected_rows, cursor.rowcount)
+            check_affected_row_count(
+                context.invoked_statement.table, expected_rows, cursor.rowcount
+            )
 
     def _on_object_attached(self, session: Session, instance: object) -> None:
         # No event reports later changes of the object, so assume them for every command.

@@ -9,10 +9,10 @@ from domain.handling import Repository
 from domain.messages import Event
 from persistence.aggregates.identity_map import IdentityMap
 from persistence.aggregates.load_errors import (
-    CLASS_ERRORS,
+    ERRORS_RAISED_BY_USER_CLASSES,
     AggregateLoadError,
-    LoadFailure,
-    table_of,
+    AggregateLoadFailure,
+    table_name_of_mapped_class,
 )
 
 A = TypeVar("A", bound=Any)
@@ -39,8 +39,12 @@ class ORMRepository(Repository[A]):
             return None
         try:
             aggregate: A = self._aggregate_class(dto)
-        except CLASS_ERRORS as error:  # Even a `DomainError` here is no rejection of the command.
-            failure = LoadFailure(table_of(type(dto)), aggregate_id, None, error)
+        except (
+            ERRORS_RAISED_BY_USER_CLASSES
+        ) as error:  # Even a `DomainError` here is no rejection of the command.
+            failure = AggregateLoadFailure(
+                table_name_of_mapped_class(type(dto)), aggregate_id, None, error
+            )
             raise AggregateLoadError(failure) from error
         return aggregate
 

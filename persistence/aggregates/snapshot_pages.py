@@ -8,11 +8,15 @@ from uuid import UUID
 
 import sqlalchemy as sa
 
-from persistence.aggregates.identity_map import page_of_ids
-from persistence.aggregates.load_errors import Loaded, LoadFailure, TolerantLoader
+from persistence.aggregates.identity_map import read_page_of_aggregate_ids
+from persistence.aggregates.load_errors import (
+    AggregateLoadFailure,
+    FaultTolerantAggregateLoader,
+    LoadedAggregatesAndFailures,
+)
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
-from persistence.engine.queries import OneOf
+from persistence.engine.queries import ColumnInListCondition
 from persistence.mapping import Mapping
 from persistence.tables import removed
 
@@ -28,7 +32,7 @@ class SnapshotPage(NamedTuple):
 
     states: dict[UUID, dict[str, Any]]
     removed_versions: dict[UUID, int]
-    failures: dict[UUID, LoadFailure]
+    failures: dict[UUID, AggregateLoadFailure]
 
 
 @dataclass(frozen=True)
@@ -51,16 +55,16 @@ class SnapshotPageReader:
         Raises:
             PersistenceError: The database fails, or one of the two tables is locked.
         """
-        with translate_driver_errors(), self._consistent_reads() as connection:
-            stored_ids = set(page_of_ids(connection, self.mapping.dto, after, limit))
-            versions = self._removed_versions(connection, after, limit)
+        with translate_driver_errors(), self._consistent_read_transaction() as connection:
+            stored_ids = set(read_page_of_aggregate_ids(connection, self.mapping.dto, after, limit))
+            versions = self._versions_of_removed_aggregates(connection, after, limit)
             ids = sorted(stored_ids | versions.keys())[:limit]
-            loaded = self._load(connection, [id for id in ids if id in stored_ids])
+            loaded = self._load_aggregates(connection, [id for id in ids if id in stored_ids])
         removed_versions = {id: versions[id] for id in ids if id not in stored_ids}
         return SnapshotPage(loaded.values, removed_versions, loaded.failures)
 
     @contextmanager
-    def _consistent_reads(self) -> Iterator[sa.Connection]:
+    def _consistent_read_transaction(self) -> Iterator[sa.Connection]:
         """Open a transaction in which all queries see the same state."""
         with self.database.autocommit_connection() as connection:
             if self.database.is_postgresql:
@@ -76,7 +80,7 @@ class SnapshotPageReader:
                 connection.exec_driver_sql("BEGIN")
             yield connection
 
-    def _removed_versions(
+    def _versions_of_removed_aggregates(
         self, connection: sa.Connection, after: UUID | None, limit: int
     ) -> dict[UUID, int]:
         query = (
@@ -89,14 +93,18 @@ class SnapshotPageReader:
             query = query.where(removed.c.aggregate_id > after)
         return {row.aggregate_id: row.version for row in connection.execute(query)}
 
-    def _load(self, connection: sa.Connection, ids: Sequence[UUID]) -> Loaded[dict[str, Any]]:
+    def _load_aggregates(
+        self, connection: sa.Connection, ids: Sequence[UUID]
+    ) -> LoadedAggregatesAndFailures[dict[str, Any]]:
         columns = {name: self.mapping.column(name) for name in (*self.fields, "version")}
         key = self.mapping.column("id")
         query = sa.select(key, *(column.label(name) for name, column in columns.items()))
-        query = query.where(OneOf(key))
+        query = query.where(ColumnInListCondition(key))
 
         def load_all(some_ids: Sequence[UUID]) -> dict[UUID, dict[str, Any]]:
             rows = connection.execute(query, {"ids": some_ids}).all()
             return {row[0]: dict(zip(columns, row[1:], strict=True)) for row in rows}
 
-        return TolerantLoader(connection, self.mapping.dto, load_all, fields=columns).load(ids)
+        return FaultTolerantAggregateLoader(
+            connection, self.mapping.dto, load_all, fields=columns
+        ).load(ids)

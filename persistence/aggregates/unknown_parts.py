@@ -8,13 +8,13 @@ from uuid import UUID
 import sqlalchemy as sa
 from sqlalchemy.orm import Mapper
 
-from persistence.aggregates.load_errors import table_of
-from persistence.columns.value_objects import MergedValue, Original, ValueObject
+from persistence.aggregates.load_errors import table_name_of_mapped_class
+from persistence.columns.value_objects import OriginalStoredJson, PreEncodedJsonText, ValueObject
 
-Originals = dict[str, Original]  # by the name of the field
+OriginalJsonByField = dict[str, OriginalStoredJson]  # by the name of the field
 
 
-class LostParts(NamedTuple):
+class DroppedJsonKeys(NamedTuple):
     """Stored parts, such as `address.zip`, that were dropped because their value was changed."""
 
     table: str
@@ -22,7 +22,9 @@ class LostParts(NamedTuple):
     parts: list[str]
 
 
-def originals_of(dto: Any, recorded: Mapping[int, Original]) -> Originals:
+def original_json_by_field(
+    dto: Any, recorded: Mapping[int, OriginalStoredJson]
+) -> OriginalJsonByField:
     """Return the originals of an object's fields; `recorded` comes from `recording_originals`."""
     values = vars(dto)
     return {
@@ -32,16 +34,20 @@ def originals_of(dto: Any, recorded: Mapping[int, Original]) -> Originals:
     }
 
 
-def merge_with_originals(
-    dto: Any, aggregate_id: UUID, originals: Originals, lost: list[LostParts]
-) -> dict[str, MergedValue | None]:
+def merge_fields_with_stored_json(
+    dto: Any, aggregate_id: UUID, originals: OriginalJsonByField, lost: list[DroppedJsonKeys]
+) -> dict[str, PreEncodedJsonText | None]:
     """Return the values to store for these fields, and add the parts that they lose to `lost`."""
     values = {}
     for name, original in originals.items():
         merge = original.merge(name, getattr(dto, name))
         values[name] = merge.value
         if merge.lost_parts:
-            lost.append(LostParts(table_of(type(dto)), aggregate_id, merge.lost_parts))
+            lost.append(
+                DroppedJsonKeys(
+                    table_name_of_mapped_class(type(dto)), aggregate_id, merge.lost_parts
+                )
+            )
     return values
 
 

@@ -7,18 +7,26 @@ from uuid import UUID
 import sqlalchemy as sa
 from sqlalchemy.orm import Session
 
-from persistence.aggregates.identity_map import page_of_ids
-from persistence.aggregates.load_errors import CLASS_ERRORS, LoadFailure, TolerantLoader, table_of
-from persistence.aggregates.objects_map import load_with_parts, orm_states
-from persistence.aggregates.unknown_parts import originals_of
-from persistence.columns.value_objects import Original, recording_originals
+from persistence.aggregates.identity_map import read_page_of_aggregate_ids
+from persistence.aggregates.load_errors import (
+    ERRORS_RAISED_BY_USER_CLASSES,
+    AggregateLoadFailure,
+    FaultTolerantAggregateLoader,
+    table_name_of_mapped_class,
+)
+from persistence.aggregates.objects_map import (
+    load_dtos_with_child_objects,
+    orm_states_of_dto_and_children,
+)
+from persistence.aggregates.unknown_parts import original_json_by_field
+from persistence.columns.value_objects import OriginalStoredJson, recording_original_json_on_load
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
 
 AGGREGATES_PER_PAGE = 500
 
 
-class UnknownParts(NamedTuple):
+class UnknownStoredJsonKeys(NamedTuple):
     """The stored parts of one field, such as `address.zip`, that its class does not know."""
 
     table: str
@@ -31,19 +39,19 @@ class UnknownParts(NamedTuple):
         return f"{self.table}.{self.field}"
 
 
-Problem = LoadFailure | UnknownParts
+StoredAggregateProblem = AggregateLoadFailure | UnknownStoredJsonKeys
 
 
-class CheckedPage(NamedTuple):
+class AggregatePageCheckResult(NamedTuple):
     """The number of aggregates that were checked in one transaction, and their problems."""
 
     aggregate_count: int
-    problems: list[Problem]
+    problems: list[StoredAggregateProblem]
 
 
-def check_pages(
+def verify_stored_aggregates_by_page(
     database: Database, dto_class: type[Any], make_aggregate: Callable[[Any], object]
-) -> Iterator[CheckedPage]:
+) -> Iterator[AggregatePageCheckResult]:
     """Load all stored aggregates of one kind, in the order of their ids, without locking any.
 
     Each page has a short transaction of its own, so neither memory nor a snapshot is held.
@@ -54,40 +62,50 @@ def check_pages(
     last_id = None
     while True:
         with translate_driver_errors(), database.engine.connect() as connection:
-            ids = page_of_ids(connection, dto_class, last_id, AGGREGATES_PER_PAGE)
+            ids = read_page_of_aggregate_ids(connection, dto_class, last_id, AGGREGATES_PER_PAGE)
             if not ids:
                 return
-            problems = _check_page(connection, dto_class, make_aggregate, ids)
-        yield CheckedPage(len(ids), problems)
+            problems = _verify_page_of_aggregates(connection, dto_class, make_aggregate, ids)
+        yield AggregatePageCheckResult(len(ids), problems)
         last_id = ids[-1]
 
 
-def _check_page(
+def _verify_page_of_aggregates(
     connection: sa.Connection,
     dto_class: type[Any],
     make_aggregate: Callable[[Any], object],
     ids: Sequence[UUID],
-) -> list[Problem]:
+) -> list[StoredAggregateProblem]:
     with Session(connection, autoflush=False) as session:
-        loader = TolerantLoader(
-            connection, dto_class, lambda some_ids: load_with_parts(session, dto_class, some_ids)
+        loader = FaultTolerantAggregateLoader(
+            connection,
+            dto_class,
+            lambda some_ids: load_dtos_with_child_objects(session, dto_class, some_ids),
         )
-        with recording_originals() as recorded:
+        with recording_original_json_on_load() as recorded:
             dtos, failures = loader.load(ids)
-        problems: list[Problem] = list(failures.values())
+        problems: list[StoredAggregateProblem] = list(failures.values())
         for aggregate_id, dto in dtos.items():
             if recorded:
-                problems += _unknown_parts(dto, recorded)
+                problems += _find_unknown_json_keys(dto, recorded)
             try:
                 make_aggregate(dto)
-            except CLASS_ERRORS as error:
-                problems.append(LoadFailure(table_of(dto_class), aggregate_id, None, error))
+            except ERRORS_RAISED_BY_USER_CLASSES as error:
+                problems.append(
+                    AggregateLoadFailure(
+                        table_name_of_mapped_class(dto_class), aggregate_id, None, error
+                    )
+                )
     return sorted(problems, key=lambda problem: problem.aggregate_id)
 
 
-def _unknown_parts(dto: Any, recorded: Mapping[int, Original]) -> Iterator[UnknownParts]:
-    for state in orm_states(dto):
-        for field, original in originals_of(state.obj(), recorded).items():
+def _find_unknown_json_keys(
+    dto: Any, recorded: Mapping[int, OriginalStoredJson]
+) -> Iterator[UnknownStoredJsonKeys]:
+    for state in orm_states_of_dto_and_children(dto):
+        for field, original in original_json_by_field(state.obj(), recorded).items():
             parts = original.unknown_parts(field)
             if parts:
-                yield UnknownParts(table_of(state.class_), dto.id, field, parts)
+                yield UnknownStoredJsonKeys(
+                    table_name_of_mapped_class(state.class_), dto.id, field, parts
+                )

@@ -79,12 +79,12 @@ class LiteralText(sa.TypeDecorator[str]):
         return sa.Text()
 
     def process_bind_param(self, value: str | None, dialect: sa.Dialect) -> str | None:
-        return None if value is None else self._checked(value)
+        return None if value is None else self._require_allowed_value(value)
 
     def process_result_value(self, value: Any, dialect: sa.Dialect) -> str | None:
-        return None if value is None else self._checked(value)
+        return None if value is None else self._require_allowed_value(value)
 
-    def _checked(self, value: object) -> str:
+    def _require_allowed_value(self, value: object) -> str:
         if not isinstance(value, str) or value not in self._allowed:
             raise ValueError(f"the value is not one of {', '.join(map(repr, self.values))}")
         return self._allowed[value]

@@ -8,10 +8,10 @@ from sqlalchemy.dialects.sqlite.base import SQLiteDialect
 from sqlalchemy.ext.compiler import compiles
 from sqlalchemy.sql import operators
 
-MAX_DIGITS = 18  # Every number of this many digits fits into 64 bits.
+MAX_DECIMAL_DIGITS = 18  # Every number of this many digits fits into 64 bits.
 
 
-class DecimalInt(sa.BigInteger):
+class ScaledIntegerDecimalType(sa.BigInteger):
     """SQLite's column for a decimal: an integer of the smallest unit, such as cents.
 
     The declared type, `DECIMAL_INT(18,2)`, records the unit. SQLite treats the column as an integer
@@ -23,29 +23,33 @@ class DecimalInt(sa.BigInteger):
         self.places = places
 
 
-@compiles(DecimalInt)
-def _declare_decimal_int(column_type: DecimalInt, compiler: object, **options: object) -> str:
+@compiles(ScaledIntegerDecimalType)
+def _compile_scaled_integer_type(
+    column_type: ScaledIntegerDecimalType, compiler: object, **options: object
+) -> str:
     return f"DECIMAL_INT({column_type.digits},{column_type.places})"
 
 
 # Alembic rebuilds a table from its reflection, which would otherwise turn the type into INTEGER.
-SQLiteDialect.ischema_names["DECIMAL_INT"] = DecimalInt
+SQLiteDialect.ischema_names["DECIMAL_INT"] = ScaledIntegerDecimalType
 
 
-class _ExactComparator(sa.TypeDecorator.Comparator[Decimal], sa.Numeric.Comparator[Decimal]):
+class _ExactDecimalOperatorGuard(
+    sa.TypeDecorator.Comparator[Decimal], sa.Numeric.Comparator[Decimal]
+):
     """Rejects SQL operations that would give wrong results on SQLite's scaled integers."""
 
     _SCALING_OPERATORS = (operators.mul, operators.truediv, operators.floordiv, operators.mod)
 
     def operate(self, op: Any, *other: Any, **options: Any) -> sa.ColumnElement[Any]:
-        self._check(op, other)
+        self._reject_inexact_operation(op, other)
         return super().operate(op, *other, **options)
 
     def reverse_operate(self, op: Any, other: Any, **options: Any) -> sa.ColumnElement[Any]:
-        self._check(op, (other,))
+        self._reject_inexact_operation(op, (other,))
         return super().reverse_operate(op, other, **options)
 
-    def _check(self, op: Any, others: tuple[Any, ...]) -> None:
+    def _reject_inexact_operation(self, op: Any, others: tuple[Any, ...]) -> None:
         if op in self._SCALING_OPERATORS:
             raise TypeError("ExactDecimal is not multiplied or divided in SQL: do it in Python")
         own_type: Any = self.type
@@ -78,16 +82,18 @@ class ExactDecimal(sa.TypeDecorator[Decimal]):
 
     impl = sa.Numeric
     cache_ok = True
-    comparator_factory = _ExactComparator
+    comparator_factory = _ExactDecimalOperatorGuard
 
     def __init__(self, digits: int, places: int) -> None:
-        if not 0 <= places <= digits <= MAX_DIGITS:
+        if not 0 <= places <= digits <= MAX_DECIMAL_DIGITS:
             raise ValueError(
-                f"ExactDecimal({digits}, {places}): at most {MAX_DIGITS} digits can be stored"
-                " exactly, and no more places than digits"
+                f"ExactDecimal({digits}, {places}): at most {MAX_DECIMAL_DIGITS} digits can be"
+                " stored exactly, and no more places than digits"
             )
         super().__init__(digits, places)
-        stored_type = self.impl_instance.with_variant(DecimalInt(digits, places), "sqlite")
+        stored_type = self.impl_instance.with_variant(
+            ScaledIntegerDecimalType(digits, places), "sqlite"
+        )
         self.impl = self.impl_instance = stored_type  # type: ignore[assignment]  # of this very column
         self.digits = digits
         self.places = places

@@ -16,13 +16,13 @@ class FiniteFloat(sa.TypeDecorator[float]):
     cache_ok = True
 
     def process_bind_param(self, value: float | None, dialect: sa.Dialect) -> float | None:
-        return None if value is None else finite_float(value)
+        return None if value is None else to_finite_float(value)
 
     def process_result_value(self, value: Any, dialect: sa.Dialect) -> float | None:
-        return None if value is None else finite_float(value)
+        return None if value is None else to_finite_float(value)
 
 
-def finite_float(value: object) -> float:
+def to_finite_float(value: object) -> float:
     """Return the finite float that equals a float or an integer.
 
     Raises:

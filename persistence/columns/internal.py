@@ -16,7 +16,7 @@ Example:
 """
 
 
-class OwnJSON(sa.TypeDecorator[Any]):
+class OrjsonColumnType(sa.TypeDecorator[Any]):
     """A JSON column that is encoded with orjson, for the component's own strings and integers."""
 
     impl = sa.JSON(none_as_null=True)

@@ -11,27 +11,29 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, fields
 from typing import Any
 
-encode = json.JSONEncoder(ensure_ascii=False, separators=(",", ":"), allow_nan=False).encode
+encode_compact_json = json.JSONEncoder(
+    ensure_ascii=False, separators=(",", ":"), allow_nan=False
+).encode
 
 
 class StoredTypeMismatch(ValueError):
     """Stored JSON does not have the type that the class declares."""
 
 
-def require_type(value: Any, expected: type) -> None:
+def require_exact_type(value: Any, expected: type) -> None:
     """Raise `TypeError` unless the value has this very type: a subclass would lose data."""
     if type(value) is not expected:
         raise TypeError(f"a {type(value).__name__} stands where a {expected.__name__} should")
 
 
-def require_stored_type(stored: Any, json_type: type, declared: type) -> None:
+def require_stored_json_type(stored: Any, json_type: type, declared: type) -> None:
     """Raise `StoredTypeMismatch` unless the stored JSON value has the type `json_type`."""
     if type(stored) is not json_type:
         found = "null" if stored is None else f"a {type(stored).__name__}"
         raise StoredTypeMismatch(f"{found} is stored, but the class declares {declared.__name__}")
 
 
-class Form(ABC):
+class JsonConverter(ABC):
     """Converts the values of one Python type to JSON values and back."""
 
     @abstractmethod
@@ -54,18 +56,18 @@ class Form(ABC):
             loaded: The result of `write` for the value that was loaded from it.
             current: The result of `write` for the value that is now to be stored.
         """
-        if encode(loaded) == encode(current):
+        if encode_compact_json(loaded) == encode_compact_json(current):
             return stored
         if loaded is None or current is None:
             return current
-        return self._merge_changed(stored, loaded, current)
+        return self._merge_with_stored(stored, loaded, current)
 
-    def _merge_changed(self, stored: Any, loaded: Any, current: Any) -> Any:
+    def _merge_with_stored(self, stored: Any, loaded: Any, current: Any) -> Any:
         return current
 
 
 @dataclass(frozen=True)
-class ScalarForm(Form):
+class ScalarJsonConverter(JsonConverter):
     """A value without parts, such as a number or a date."""
 
     python_type: type
@@ -73,7 +75,7 @@ class ScalarForm(Form):
     from_json: Callable[[Any], Any]
 
     def write(self, value: Any) -> Any:
-        require_type(value, self.python_type)
+        require_exact_type(value, self.python_type)
         return self.to_json(value)
 
     def read(self, stored: Any) -> Any:
@@ -81,10 +83,10 @@ class ScalarForm(Form):
 
 
 @dataclass(frozen=True)
-class OptionalForm(Form):
+class OptionalJsonConverter(JsonConverter):
     """A value that may be `None`."""
 
-    inner: Form
+    inner: JsonConverter
 
     def write(self, value: Any) -> Any:
         return None if value is None else self.inner.write(value)
@@ -96,26 +98,26 @@ class OptionalForm(Form):
         if stored is not None:
             yield from self.inner.unknown_parts(stored, path)
 
-    def _merge_changed(self, stored: Any, loaded: Any, current: Any) -> Any:
+    def _merge_with_stored(self, stored: Any, loaded: Any, current: Any) -> Any:
         return self.inner.merge(stored, loaded, current)
 
 
-class DataclassForm(Form):
+class DataclassJsonConverter(JsonConverter):
     """A dataclass, stored as an object with the arguments of its constructor."""
 
-    def __init__(self, dataclass_type: type[Any], parts: Mapping[str, Form]) -> None:
+    def __init__(self, dataclass_type: type[Any], parts: Mapping[str, JsonConverter]) -> None:
         self._class = dataclass_type
         self._parts = parts
         self._computed = [f.name for f in fields(dataclass_type) if f.compare and not f.init]
 
     def write(self, value: Any) -> Any:
-        require_type(value, self._class)
+        require_exact_type(value, self._class)
         if self._computed:
-            self._require_computed_fields_to_return(value)
+            self._check_non_init_fields_round_trip(value)
         return {name: form.write(getattr(value, name)) for name, form in self._parts.items()}
 
     def read(self, stored: Any) -> Any:
-        require_stored_type(stored, dict, self._class)
+        require_stored_json_type(stored, dict, self._class)
         arguments = {}
         for name, form in self._parts.items():
             if name not in stored:
@@ -133,13 +135,13 @@ class DataclassForm(Form):
             else:
                 yield f"{path}.{name}"
 
-    def _merge_changed(self, stored: Any, loaded: Any, current: Any) -> Any:
+    def _merge_with_stored(self, stored: Any, loaded: Any, current: Any) -> Any:
         merged = dict(current)
         for name in self._parts.keys() & stored.keys():
             merged[name] = self._parts[name].merge(stored[name], loaded[name], current[name])
         return merged
 
-    def _require_computed_fields_to_return(self, value: Any) -> None:
+    def _check_non_init_fields_round_trip(self, value: Any) -> None:
         """Refuse a value with an `init=False` field that loading would not compute again."""
         rebuilt = self._class(**{name: getattr(value, name) for name in self._parts})
         for name in self._computed:
@@ -151,18 +153,18 @@ class DataclassForm(Form):
 
 
 @dataclass(frozen=True)
-class CollectionForm(Form):
+class CollectionJsonConverter(JsonConverter):
     """A collection of values of one type, stored as an array."""
 
     python_type: type
-    item: Form
+    item: JsonConverter
 
     def write(self, value: Any) -> Any:
-        require_type(value, self.python_type)
+        require_exact_type(value, self.python_type)
         return [self.item.write(item) for item in value]
 
     def read(self, stored: Any) -> Any:
-        require_stored_type(stored, list, self.python_type)
+        require_stored_json_type(stored, list, self.python_type)
         return self.python_type(map(self.item.read, stored))
 
     def unknown_parts(self, stored: Any, path: str) -> Iterator[str]:
@@ -170,24 +172,26 @@ class CollectionForm(Form):
             yield from self.item.unknown_parts(item, path)
 
 
-class SequenceForm(CollectionForm):
+class SequenceJsonConverter(CollectionJsonConverter):
     """A tuple or a list."""
 
-    def _merge_changed(self, stored: Any, loaded: Any, current: Any) -> Any:
-        origins = match_equal_items([*map(encode, loaded)], [*map(encode, current)])
+    def _merge_with_stored(self, stored: Any, loaded: Any, current: Any) -> Any:
+        origins = match_indexes_of_equal_items(
+            [*map(encode_compact_json, loaded)], [*map(encode_compact_json, current)]
+        )
         return [
             stored[origins[index]] if index in origins else item
             for index, item in enumerate(current)
         ]
 
 
-def match_equal_items(before: Sequence[str], after: Sequence[str]) -> dict[int, int]:
+def match_indexes_of_equal_items(before: Sequence[str], after: Sequence[str]) -> dict[int, int]:
     """Return, for each index in `after`, the index of an equal item in `before` if there is one.
 
     Equal items may have been stored with different unknown parts. So items that have kept their
     position are matched first, and the others in their order.
     """
-    matches = dict(_unmoved_items(before, after))
+    matches = dict(_index_pairs_of_unmoved_items(before, after))
     taken = set(matches.values())
     unmatched: dict[str, deque[int]] = defaultdict(deque)
     for index, item in enumerate(before):
@@ -199,7 +203,9 @@ def match_equal_items(before: Sequence[str], after: Sequence[str]) -> dict[int, 
     return matches
 
 
-def _unmoved_items(before: Sequence[str], after: Sequence[str]) -> Iterator[tuple[int, int]]:
+def _index_pairs_of_unmoved_items(
+    before: Sequence[str], after: Sequence[str]
+) -> Iterator[tuple[int, int]]:
     """Yield index pairs of the common prefix, then of equal items at one distance from the end."""
     shorter = min(len(before), len(after))
     prefix = 0
@@ -213,45 +219,45 @@ def _unmoved_items(before: Sequence[str], after: Sequence[str]) -> Iterator[tupl
             return  # An item was added or removed here, so the earlier ones may have moved.
 
 
-class SetForm(CollectionForm):
+class SetJsonConverter(CollectionJsonConverter):
     """A set or a frozenset. Its items are sorted, so that equal sets have equal text."""
 
     def write(self, value: Any) -> Any:
-        return sorted(super().write(value), key=encode)
+        return sorted(super().write(value), key=encode_compact_json)
 
-    def _merge_changed(self, stored: Any, loaded: Any, current: Any) -> Any:
+    def _merge_with_stored(self, stored: Any, loaded: Any, current: Any) -> Any:
         # The class may sort the items differently, so each stored item is read again to match it.
         stored_by_text: dict[str, list[Any]] = defaultdict(list)
         for stored_item in stored:
             loaded_item = self.item.write(self.item.read(stored_item))
-            stored_by_text[encode(loaded_item)].append(stored_item)
+            stored_by_text[encode_compact_json(loaded_item)].append(stored_item)
         merged = []
         for item in current:
-            merged += stored_by_text.get(encode(item), [item])
+            merged += stored_by_text.get(encode_compact_json(item), [item])
         return merged
 
 
 @dataclass(frozen=True)
-class DictForm(Form):
+class DictJsonConverter(JsonConverter):
     """A dictionary with text keys, stored as an object."""
 
-    item: Form
+    item: JsonConverter
 
     def write(self, value: Any) -> Any:
-        require_type(value, dict)
+        require_exact_type(value, dict)
         for key in value:
-            require_type(key, str)
+            require_exact_type(key, str)
         return {key: self.item.write(item) for key, item in value.items()}
 
     def read(self, stored: Any) -> Any:
-        require_stored_type(stored, dict, dict)
+        require_stored_json_type(stored, dict, dict)
         return {key: self.item.read(item) for key, item in stored.items()}
 
     def unknown_parts(self, stored: Any, path: str) -> Iterator[str]:
         for item in stored.values():
             yield from self.item.unknown_parts(item, path)
 
-    def _merge_changed(self, stored: Any, loaded: Any, current: Any) -> Any:
+    def _merge_with_stored(self, stored: Any, loaded: Any, current: Any) -> Any:
         merged = dict(current)
         for key in current.keys() & stored.keys() & loaded.keys():
             merged[key] = self.item.merge(stored[key], loaded[key], current[key])

@@ -15,72 +15,83 @@ from domain.attributes import (
     ParsedAnnotation,
     parse_annotation,
     parse_field_annotations,
-    qualified_name,
+    qualified_class_name,
 )
 from persistence.columns.decimals import ExactDecimal
 from persistence.columns.json_forms import (
-    DataclassForm,
-    DictForm,
-    Form,
-    OptionalForm,
-    ScalarForm,
-    SequenceForm,
-    SetForm,
+    DataclassJsonConverter,
+    DictJsonConverter,
+    JsonConverter,
+    OptionalJsonConverter,
+    ScalarJsonConverter,
+    SequenceJsonConverter,
+    SetJsonConverter,
     StoredTypeMismatch,
-    require_stored_type,
+    require_stored_json_type,
 )
 
-_INTEGER_TEXT = re.compile(r"0|-?[1-9][0-9]*")
-_DATE_LENGTH = len("2026-01-31")
-_SUPPORTED = (
+_INTEGER_TEXT_PATTERN = re.compile(r"0|-?[1-9][0-9]*")
+_ISO_DATE_STRING_LENGTH = len("2026-01-31")
+_SUPPORTED_TYPES_DESCRIPTION = (
     "str, int, bool, float, Decimal, UUID, date, datetime, an Enum or a Literal of texts, X | None,"
     " tuple[X, ...], list[X], set[X], frozenset[X], dict[str, X], or a dataclass of them"
 )
 
 
-def form_of(annotation: Any) -> Form:
+def json_converter_for_type(annotation: Any) -> JsonConverter:
     """Return the form of a type. Raise `TypeError` if its values cannot be stored exactly."""
-    return _form(parse_annotation(annotation), enclosing=())
+    return _build_json_converter(parse_annotation(annotation), enclosing=())
 
 
-def _form(kind: ParsedAnnotation, enclosing: tuple[type, ...]) -> Form:
+def _build_json_converter(kind: ParsedAnnotation, enclosing: tuple[type, ...]) -> JsonConverter:
     """Return the form of a type that is used inside the dataclasses `enclosing`."""
-    form = _scalar_form(kind) or _composite_form(kind.type, enclosing)
+    form = _scalar_json_converter(kind) or _composite_json_converter(kind.type, enclosing)
     if form is None:
         raise TypeError(
-            f"{kind.type!r} cannot be stored exactly in a ValueObject: use {_SUPPORTED}"
+            f"{kind.type!r} cannot be stored exactly in a ValueObject: use"
+            f" {_SUPPORTED_TYPES_DESCRIPTION}"
         )
-    return OptionalForm(form) if kind.is_optional else form
+    return OptionalJsonConverter(form) if kind.is_optional else form
 
 
-def _scalar_form(kind: ParsedAnnotation) -> Form | None:
+def _scalar_json_converter(kind: ParsedAnnotation) -> JsonConverter | None:
     if kind.type is Decimal and {"digits", "places"} <= kind.meta.keys():
-        return _limited_decimal_form(ExactDecimal(kind.meta["digits"], kind.meta["places"]))
+        return _fixed_precision_decimal_converter(
+            ExactDecimal(kind.meta["digits"], kind.meta["places"])
+        )
     if get_origin(kind.type) is Literal:
-        return _literal_form(get_args(kind.type))
+        return _literal_json_converter(get_args(kind.type))
     if isinstance(kind.type, type) and issubclass(kind.type, enum.Enum):
-        return _enum_form(kind.type)
+        return _enum_json_converter(kind.type)
     return _PLAIN_FORMS.get(kind.type) if isinstance(kind.type, type) else None
 
 
-def _composite_form(python_type: Any, enclosing: tuple[type, ...]) -> Form | None:
+def _composite_json_converter(
+    python_type: Any, enclosing: tuple[type, ...]
+) -> JsonConverter | None:
     if isinstance(python_type, type) and is_dataclass(python_type):
-        return _dataclass_form(python_type, enclosing)
+        return _dataclass_json_converter(python_type, enclosing)
     origin = get_origin(python_type)
     arguments = get_args(python_type)
     if not arguments:
         return None
     if origin is list or (origin is tuple and arguments[1:] == (...,)):
-        return SequenceForm(origin, _form(parse_annotation(arguments[0]), enclosing))
+        return SequenceJsonConverter(
+            origin, _build_json_converter(parse_annotation(arguments[0]), enclosing)
+        )
     if origin in (set, frozenset):
-        return SetForm(origin, _form(parse_annotation(arguments[0]), enclosing))
+        return SetJsonConverter(
+            origin, _build_json_converter(parse_annotation(arguments[0]), enclosing)
+        )
     if origin is dict and parse_annotation(arguments[0]).type is str:
-        return DictForm(_form(parse_annotation(arguments[-1]), enclosing))
+        return DictJsonConverter(_build_json_converter(parse_annotation(arguments[-1]), enclosing))
     return None
 
 
-def _dataclass_form(dataclass_type: type[Any], enclosing: tuple[type, ...]) -> Form:
-    name = qualified_name(dataclass_type)
+def _dataclass_json_converter(
+    dataclass_type: type[Any], enclosing: tuple[type, ...]
+) -> JsonConverter:
+    name = qualified_class_name(dataclass_type)
     if dataclass_type in enclosing:
         raise TypeError(f"{name} contains itself: store the inner values as a flat tuple")
     field_kinds = parse_field_annotations(dataclass_type)
@@ -89,7 +100,9 @@ def _dataclass_form(dataclass_type: type[Any], enclosing: tuple[type, ...]) -> F
         if not field.init:
             continue
         try:
-            parts[field.name] = _form(field_kinds[field.name], (*enclosing, dataclass_type))
+            parts[field.name] = _build_json_converter(
+                field_kinds[field.name], (*enclosing, dataclass_type)
+            )
         except (TypeError, ValueError) as error:
             raise TypeError(f"{name}.{field.name}: {error}") from error
     try:
@@ -99,16 +112,16 @@ def _dataclass_form(dataclass_type: type[Any], enclosing: tuple[type, ...]) -> F
             f"{name} cannot be loaded from its fields ({error}): its constructor must take exactly"
             " them, so give each InitVar a default"
         ) from error
-    return DataclassForm(dataclass_type, parts)
+    return DataclassJsonConverter(dataclass_type, parts)
 
 
-def _enum_form(members: type[enum.Enum]) -> Form | None:
+def _enum_json_converter(members: type[enum.Enum]) -> JsonConverter | None:
     if not all(isinstance(member.value, str) for member in members):
         return None
-    return ScalarForm(members, lambda member: member.value, members)
+    return ScalarJsonConverter(members, lambda member: member.value, members)
 
 
-def _literal_form(allowed: tuple[Any, ...]) -> Form | None:
+def _literal_json_converter(allowed: tuple[Any, ...]) -> JsonConverter | None:
     if not all(type(text) is str for text in allowed):
         return None
 
@@ -117,70 +130,70 @@ def _literal_form(allowed: tuple[Any, ...]) -> Form | None:
             raise ValueError(f"{text!r} is not one of {', '.join(map(repr, allowed))}")
         return text
 
-    return ScalarForm(str, check, check)
+    return ScalarJsonConverter(str, check, check)
 
 
-def _limited_decimal_form(limits: ExactDecimal) -> Form:
+def _fixed_precision_decimal_converter(limits: ExactDecimal) -> JsonConverter:
     def write(number: Decimal) -> str:
         return str(limits.fitting(number))
 
     def read(stored: Any) -> Decimal:
-        number = _read_decimal(stored)
+        number = _decimal_from_json(stored)
         try:
             limits.fitting(number)
         except ValueError:
             raise StoredTypeMismatch(f"the stored number does not fit {limits!r}") from None
         return number
 
-    return ScalarForm(Decimal, write, read)
+    return ScalarJsonConverter(Decimal, write, read)
 
 
 # A part may have had another type when it was stored. It is read if the conversion is exact.
 
 
-def _read_text(stored: Any) -> str:
+def _str_from_json(stored: Any) -> str:
     if type(stored) is not int:
-        require_stored_type(stored, str, str)
+        require_stored_json_type(stored, str, str)
     return str(stored)
 
 
-def _read_integer(stored: Any) -> int:
-    if not (type(stored) is str and _INTEGER_TEXT.fullmatch(stored)):
-        require_stored_type(stored, int, int)
+def _int_from_json(stored: Any) -> int:
+    if not (type(stored) is str and _INTEGER_TEXT_PATTERN.fullmatch(stored)):
+        require_stored_json_type(stored, int, int)
     return int(stored)
 
 
-def _read_boolean(stored: Any) -> bool:
-    require_stored_type(stored, bool, bool)
+def _bool_from_json(stored: Any) -> bool:
+    require_stored_json_type(stored, bool, bool)
     return bool(stored)
 
 
-def _read_decimal(stored: Any) -> Decimal:
+def _decimal_from_json(stored: Any) -> Decimal:
     if type(stored) is not int:
-        require_stored_type(stored, str, Decimal)
+        require_stored_json_type(stored, str, Decimal)
     try:
         return Decimal(stored)
     except InvalidOperation:
         raise StoredTypeMismatch("the stored text is not a number") from None
 
 
-def _read_datetime(text: str) -> datetime:
-    if len(text) <= _DATE_LENGTH:  # Python would add midnight.
+def _datetime_from_json(text: str) -> datetime:
+    if len(text) <= _ISO_DATE_STRING_LENGTH:  # Python would add midnight.
         raise StoredTypeMismatch("no time is stored, but the class declares datetime")
     return datetime.fromisoformat(text)
 
 
-def _text_form(
+def _json_string_converter(
     python_type: type, to_text: Callable[[Any], str], from_text: Callable[[str], Any]
-) -> Form:
+) -> JsonConverter:
     def read(stored: Any) -> Any:
-        require_stored_type(stored, str, python_type)
+        require_stored_json_type(stored, str, python_type)
         return from_text(stored)
 
-    return ScalarForm(python_type, to_text, read)
+    return ScalarJsonConverter(python_type, to_text, read)
 
 
-class _FloatForm(Form):
+class _FloatJsonConverter(JsonConverter):
     """A finite float. As in annotations, an int is accepted too, if a float holds it exactly."""
 
     def write(self, value: Any) -> float:
@@ -193,17 +206,17 @@ class _FloatForm(Form):
 
     def read(self, stored: Any) -> float:
         if type(stored) is not int:
-            require_stored_type(stored, float, float)
+            require_stored_json_type(stored, float, float)
         return self.write(stored)
 
 
-_PLAIN_FORMS: dict[type, Form] = {
-    str: ScalarForm(str, str, _read_text),
-    int: ScalarForm(int, int, _read_integer),
-    bool: ScalarForm(bool, bool, _read_boolean),
-    float: _FloatForm(),
-    Decimal: ScalarForm(Decimal, str, _read_decimal),
-    UUID: _text_form(UUID, str, UUID),
-    date: _text_form(date, date.isoformat, date.fromisoformat),
-    datetime: _text_form(datetime, datetime.isoformat, _read_datetime),
+_PLAIN_FORMS: dict[type, JsonConverter] = {
+    str: ScalarJsonConverter(str, str, _str_from_json),
+    int: ScalarJsonConverter(int, int, _int_from_json),
+    bool: ScalarJsonConverter(bool, bool, _bool_from_json),
+    float: _FloatJsonConverter(),
+    Decimal: ScalarJsonConverter(Decimal, str, _decimal_from_json),
+    UUID: _json_string_converter(UUID, str, UUID),
+    date: _json_string_converter(date, date.isoformat, date.fromisoformat),
+    datetime: _json_string_converter(datetime, datetime.isoformat, _datetime_from_json),
 }

@@ -10,8 +10,8 @@ from typing import Any, NamedTuple, TypeVar
 
 import sqlalchemy as sa
 
-from persistence.columns.json_forms import Form, encode
-from persistence.columns.json_types import form_of
+from persistence.columns.json_forms import JsonConverter, encode_compact_json
+from persistence.columns.json_types import json_converter_for_type
 
 T = TypeVar("T")
 
@@ -40,15 +40,15 @@ class ValueObject(sa.TypeDecorator[T]):
     def __init__(self, kind: type[T]) -> None:
         super().__init__()
         self.kind = kind
-        self._form = form_of(kind)
+        self._form = json_converter_for_type(kind)
 
     def process_bind_param(self, value: Any, dialect: sa.Dialect) -> str | None:
         """Encode a value as JSON text."""
         if value is None:
             return None
-        if type(value) is MergedValue:
+        if type(value) is PreEncodedJsonText:
             return value.text
-        return encode(self._form.write(value))
+        return encode_compact_json(self._form.write(value))
 
     def process_result_value(self, value: Any, dialect: sa.Dialect) -> T | None:
         """Decode stored JSON text into a value of the column's type."""
@@ -59,33 +59,33 @@ class ValueObject(sa.TypeDecorator[T]):
         originals = _originals.get()
         if originals is not None:
             written = self._form.write(loaded)
-            if encode(written) != value:
-                originals[id(loaded)] = Original(self._form, loaded, stored, written)
+            if encode_compact_json(written) != value:
+                originals[id(loaded)] = OriginalStoredJson(self._form, loaded, stored, written)
         return loaded
 
 
 @dataclass(frozen=True)
-class MergedValue:
+class PreEncodedJsonText:
     """JSON text that a `ValueObject` column stores as it is."""
 
     text: str
 
 
-class Merge(NamedTuple):
+class JsonMergeResult(NamedTuple):
     """The value to store in a column, and the paths of the stored parts that it no longer has."""
 
-    value: MergedValue | None
+    value: PreEncodedJsonText | None
     lost_parts: list[str]
 
 
 @dataclass(frozen=True)
-class Original:
+class OriginalStoredJson:
     """The stored JSON of a value that its class would write differently.
 
     Another release has stored it: with parts that the class does not know, for example.
     """
 
-    form: Form
+    form: JsonConverter
     value: object  # Referenced so that no other object can get its `id()`.
     stored: Any
     written_at_load: Any
@@ -94,27 +94,29 @@ class Original:
         """Return the paths of the stored parts that the class does not know."""
         return sorted(set(self.form.unknown_parts(self.stored, field)))
 
-    def merge(self, field: str, value: object) -> Merge:
+    def merge(self, field: str, value: object) -> JsonMergeResult:
         """Combine the field's present value with the stored form of its unchanged parts."""
         if value is None:
-            return Merge(None, self.unknown_parts(field))
+            return JsonMergeResult(None, self.unknown_parts(field))
         merged = self.form.merge(self.stored, self.written_at_load, self.form.write(value))
         parts_before = Counter(self.form.unknown_parts(self.stored, field))
         parts_after = Counter(self.form.unknown_parts(merged, field))
-        return Merge(MergedValue(encode(merged)), sorted(parts_before - parts_after))
+        return JsonMergeResult(
+            PreEncodedJsonText(encode_compact_json(merged)), sorted(parts_before - parts_after)
+        )
 
 
-_originals: ContextVar[dict[int, Original] | None] = ContextVar("originals", default=None)
+_originals: ContextVar[dict[int, OriginalStoredJson] | None] = ContextVar("originals", default=None)
 
 
 @contextmanager
-def recording_originals() -> Iterator[dict[int, Original]]:
-    """Record the `Original` of each value that is loaded in the block, by the `id()` of the value.
+def recording_original_json_on_load() -> Iterator[dict[int, OriginalStoredJson]]:
+    """Record the `OriginalStoredJson` of each value loaded in the block, by the value's `id()`.
 
     A column type does not know its row, and the ORM does not pass on the stored text. So the type
     records the text here, and the caller looks it up by the values of the loaded objects.
     """
-    originals: dict[int, Original] = {}
+    originals: dict[int, OriginalStoredJson] = {}
     token = _originals.set(originals)
     try:
         yield originals

@@ -10,16 +10,16 @@ import sqlalchemy as sa
 from psycopg import pq
 
 from persistence.config import text_files
-from persistence.config.hosts import SEVERAL_HOSTS_EXAMPLE, check_hosts
-from persistence.config.masking import register_url_passwords
+from persistence.config.hosts import MULTI_HOST_URL_EXAMPLE, check_database_url_hosts
+from persistence.config.masking import register_url_passwords_for_masking
 from persistence.config.reloadable_url import ReloadableUrl
 
 _QUOTE_CHARACTERS = "\"'`\xab\xbb\u2018-\u201f"  # including typographic quotes
-_QUOTED_PATTERN = re.compile(f"[{_QUOTE_CHARACTERS}].*[{_QUOTE_CHARACTERS}]", re.DOTALL)
-_COMMENT_PATTERN = re.compile(r"(?:^|\s)#")
-_KUBERNETES_SERVICE_PATTERN = re.compile(r"(?:tcp|udp|sctp)://")
-_INVALID_VARIABLE_MESSAGE = 'Environment variable "{}" invalid: {}'
-_SUPPORTED_DRIVERS = "sqlite", "sqlite+pysqlite", "postgresql", "postgresql+psycopg"
+_QUOTED_VALUE_PATTERN = re.compile(f"[{_QUOTE_CHARACTERS}].*[{_QUOTE_CHARACTERS}]", re.DOTALL)
+_HASH_COMMENT_PATTERN = re.compile(r"(?:^|\s)#")
+_KUBERNETES_SERVICE_URL_PATTERN = re.compile(r"(?:tcp|udp|sctp)://")
+_INVALID_ENV_VAR_MESSAGE = 'Environment variable "{}" invalid: {}'
+_SUPPORTED_DATABASE_DRIVERS = "sqlite", "sqlite+pysqlite", "postgresql", "postgresql+psycopg"
 _SQLITE_URL_PARAMETERS = {
     "timeout",
     "isolation_level",
@@ -35,15 +35,15 @@ class InvalidVariable(ValueError):
 
 
 @contextmanager
-def errors_naming_variable(variable: str) -> Iterator[None]:
+def naming_env_var_in_errors(variable: str) -> Iterator[None]:
     """Turn a `ValueError` of the block into an `InvalidVariable` that names the variable."""
     try:
         yield
     except ValueError as error:
-        raise InvalidVariable(_INVALID_VARIABLE_MESSAGE.format(variable, error)) from error
+        raise InvalidVariable(_INVALID_ENV_VAR_MESSAGE.format(variable, error)) from error
 
 
-def read_variable(name: str) -> str | None:
+def read_env_var(name: str) -> str | None:
     """Return the value of an environment variable, or None if it is unset or empty.
 
     Docker Compose passes an unset variable on as an empty one. Kubernetes sets `CONSOLE_PORT` to
@@ -53,13 +53,13 @@ def read_variable(name: str) -> str | None:
         InvalidVariable: The value has quotes, a comment or surrounding whitespace.
     """
     value = os.environ.get(name)
-    if not value or (name.endswith("_PORT") and _KUBERNETES_SERVICE_PATTERN.match(value)):
+    if not value or (name.endswith("_PORT") and _KUBERNETES_SERVICE_URL_PATTERN.match(value)):
         return None
-    with errors_naming_variable(name):
-        return _validate_raw_value(value)
+    with naming_env_var_in_errors(name):
+        return _validate_env_var_syntax(value)
 
 
-def _validate_raw_value(value: str) -> str:
+def _validate_env_var_syntax(value: str) -> str:
     """Return the value, or raise `ValueError` if it has quotes, a comment or outer whitespace.
 
     A shell removes these, but Docker's env files, Kubernetes and systemd each keep some of them,
@@ -68,16 +68,16 @@ def _validate_raw_value(value: str) -> str:
     """
     if "://" in value:
         value = value.strip()
-    if _COMMENT_PATTERN.search(value):
+    if _HASH_COMMENT_PATTERN.search(value):
         raise ValueError("There is a comment in it: write the value alone.")
-    if _QUOTED_PATTERN.fullmatch(value):
+    if _QUOTED_VALUE_PATTERN.fullmatch(value):
         raise ValueError("There are quotes around it: write it without.")
     if value != value.strip():
         raise ValueError("There are blanks or line ends around it: write it without.")
     return value
 
 
-def read_secret_url(
+def read_url_from_env_or_file(
     name: str, default: str, check: Callable[[str], None], warn: Callable[[str], None]
 ) -> str:
     """Return the URL in a variable, or in the file that the variable `<name>_FILE` names.
@@ -94,10 +94,10 @@ def read_secret_url(
     Raises:
         InvalidVariable: The URL is invalid or unreadable, or both variables are set.
     """
-    value = read_variable(name)
-    path = read_variable(f"{name}_FILE")
+    value = read_env_var(name)
+    path = read_env_var(f"{name}_FILE")
     if path is None:
-        with errors_naming_variable(name):
+        with naming_env_var_in_errors(name):
             check(value or default)
         return value or default
     if value is not None:
@@ -108,12 +108,12 @@ def read_secret_url(
     def read_url_file() -> str:
         nonlocal last_valid_url, last_warning
         try:
-            url = _validate_raw_value(text_files.read_text_file(Path(path)).strip())
+            url = _validate_env_var_syntax(text_files.read_text_file(Path(path)).strip())
             check(url)
             last_valid_url = url
         except (OSError, ValueError) as error:
-            reason = _describe_read_error(error)
-            message = _INVALID_VARIABLE_MESSAGE.format(f"{name}_FILE", f"{path}: {reason}")
+            reason = _describe_file_read_error(error)
+            message = _INVALID_ENV_VAR_MESSAGE.format(f"{name}_FILE", f"{path}: {reason}")
             if not last_valid_url:
                 raise InvalidVariable(message) from error
             if message != last_warning:
@@ -124,7 +124,7 @@ def read_secret_url(
     return ReloadableUrl.from_loader(read_url_file)
 
 
-def _describe_read_error(error: OSError | ValueError) -> str:
+def _describe_file_read_error(error: OSError | ValueError) -> str:
     if isinstance(error, UnicodeError):
         return "It is not UTF-8."
     if isinstance(error, OSError):
@@ -134,7 +134,7 @@ def _describe_read_error(error: OSError | ValueError) -> str:
 
 def read_database_url(name: str, default: str, warn: Callable[[str], None]) -> str:
     """Return the validated database URL from a variable, or from its `_FILE` variant."""
-    return read_secret_url(name, default, check_database_url, warn)
+    return read_url_from_env_or_file(name, default, check_database_url, warn)
 
 
 def reject_unescaped_at_sign(url: str) -> None:
@@ -158,10 +158,10 @@ def check_database_url(url: str) -> None:
         parsed = sa.make_url(url)
     except (sa.exc.ArgumentError, ValueError):
         parsed = None
-    if parsed is None or parsed.drivername not in _SUPPORTED_DRIVERS:
+    if parsed is None or parsed.drivername not in _SUPPORTED_DATABASE_DRIVERS:
         message = "Must be sqlite:///file or postgresql+psycopg://user:password@host/name."
         if "," in url.partition("@")[2]:  # libpq's own list of hosts and ports
-            message += f" Several hosts are written as user:password@/name{SEVERAL_HOSTS_EXAMPLE}."
+            message += f" Several hosts are written as user:password@/name{MULTI_HOST_URL_EXAMPLE}."
         raise ValueError(message)
     known_parameters = {default.keyword.decode() for default in pq.Conninfo.get_defaults()}
     if parsed.get_backend_name() == "sqlite":
@@ -180,5 +180,5 @@ def check_database_url(url: str) -> None:
     except (sa.exc.ArgumentError, ValueError):  # Their messages may contain the password.
         raise ValueError("A parameter behind its ? cannot be used.") from None
     if parsed.get_backend_name() == "postgresql":
-        check_hosts(parsed)
-    register_url_passwords(url)
+        check_database_url_hosts(parsed)
+    register_url_passwords_for_masking(url)

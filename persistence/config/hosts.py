@@ -6,95 +6,103 @@ from typing import Any
 
 from sqlalchemy import URL
 
-SEVERAL_HOSTS_EXAMPLE = "?host=a:5432&host=b:5432&target_session_attrs=read-write"
-_PRIMARY_ONLY = ("read-write", "primary")
-_SESSION_ATTRIBUTES = ("any", *_PRIMARY_ONLY, "read-only", "standby", "prefer-standby")
-_SOCKET_PREFIXES = ("/", "@")
+MULTI_HOST_URL_EXAMPLE = "?host=a:5432&host=b:5432&target_session_attrs=read-write"
+_PRIMARY_ONLY_SESSION_ATTRS = ("read-write", "primary")
+_VALID_TARGET_SESSION_ATTRS = (
+    "any",
+    *_PRIMARY_ONLY_SESSION_ATTRS,
+    "read-only",
+    "standby",
+    "prefer-standby",
+)
+_UNIX_SOCKET_HOST_PREFIXES = ("/", "@")
 
 # The host and port at which this process last found the primary, by the hosts and ports of a URL.
 _last_primary: dict[tuple[str, str], tuple[str, str]] = {}
 
-Options = Mapping[str, Any]  # the parameters of libpq
+LibpqOptions = Mapping[str, Any]  # the parameters of libpq
 
 
-def connection_options(url: URL) -> Options:
+def libpq_options_from_url(url: URL) -> LibpqOptions:
     """Return the parameters of libpq for a URL; `host` and `port` are lists with commas."""
     _, options = url.get_dialect()().create_connect_args(url)
     return options
 
 
-def check_hosts(url: URL) -> None:
+def check_database_url_hosts(url: URL) -> None:
     """Raise `ValueError` for hosts, or a choice among them, with which no connection can work."""
-    options = connection_options(url)
-    if not all(_is_valid_host(host) for host in _split_option(options, "host")):
+    options = libpq_options_from_url(url)
+    if not all(_is_valid_host(host) for host in _split_comma_separated_option(options, "host")):
         raise ValueError(
-            f"A host cannot be read. Write several hosts as {SEVERAL_HOSTS_EXAMPLE}, or with IPv6"
+            f"A host cannot be read. Write several hosts as {MULTI_HOST_URL_EXAMPLE}, or with IPv6"
             " addresses as ?host=fd00::a,fd00::b&port=5432,5432."
         )
-    if options.get("target_session_attrs", "any") not in ("", *_SESSION_ATTRIBUTES):
-        raise ValueError(f"target_session_attrs must be one of {', '.join(_SESSION_ATTRIBUTES)}.")
+    if options.get("target_session_attrs", "any") not in ("", *_VALID_TARGET_SESSION_ATTRS):
+        raise ValueError(
+            f"target_session_attrs must be one of {', '.join(_VALID_TARGET_SESSION_ATTRS)}."
+        )
 
 
 def may_connect_to_standby(url: URL) -> bool:
     """Tell whether a URL names several hosts without asking for the primary among them."""
-    options = connection_options(url)
-    return has_several_hosts(options) and not _wants_primary(options)
+    options = libpq_options_from_url(url)
+    return has_several_hosts(options) and not _requires_primary_server(options)
 
 
-def has_several_hosts(options: Options) -> bool:
-    return len(_split_option(options, "host")) > 1
+def has_several_hosts(options: LibpqOptions) -> bool:
+    return len(_split_comma_separated_option(options, "host")) > 1
 
 
-def with_last_primary_first(options: Options) -> dict[str, Any]:
+def with_last_primary_host_first(options: LibpqOptions) -> dict[str, Any]:
     """Return the options with the host at which the primary was last found as the first one.
 
     A failed machine does not refuse connections. If it stayed first in the list, every new
     connection would wait for its timeout for as long as it is down.
     """
     reordered = dict(options)
-    addresses = _addresses(options)
-    primary = _last_primary.get(_host_list_key(options))
-    if primary in addresses and _wants_primary(options):
+    addresses = _host_port_pairs(options)
+    primary = _last_primary.get(_host_list_cache_key(options))
+    if primary in addresses and _requires_primary_server(options):
         index = addresses.index(primary)
         for name in ("host", "hostaddr", "port"):
-            values = _split_option(options, name)
+            values = _split_comma_separated_option(options, name)
             if len(values) == len(addresses):
                 reordered[name] = ",".join(values[index:] + values[:index])
     return reordered
 
 
-def remember_primary(options: Options, host: str, port: str) -> None:
-    """Note the host to which these options have led, for `with_last_primary_first`."""
-    if not (has_several_hosts(options) and _wants_primary(options)):
+def remember_primary_database_host(options: LibpqOptions, host: str, port: str) -> None:
+    """Note the host to which these options have led, for `with_last_primary_host_first`."""
+    if not (has_several_hosts(options) and _requires_primary_server(options)):
         return
-    has_port = (host, port) in _addresses(options)
-    _last_primary[_host_list_key(options)] = host, port if has_port else ""
+    has_port = (host, port) in _host_port_pairs(options)
+    _last_primary[_host_list_cache_key(options)] = host, port if has_port else ""
 
 
-def _wants_primary(options: Options) -> bool:
-    return options.get("target_session_attrs") in _PRIMARY_ONLY
+def _requires_primary_server(options: LibpqOptions) -> bool:
+    return options.get("target_session_attrs") in _PRIMARY_ONLY_SESSION_ATTRS
 
 
-def _host_list_key(options: Options) -> tuple[str, str]:
+def _host_list_cache_key(options: LibpqOptions) -> tuple[str, str]:
     return str(options.get("host")), str(options.get("port"))
 
 
-def _addresses(options: Options) -> list[tuple[str, str]]:
+def _host_port_pairs(options: LibpqOptions) -> list[tuple[str, str]]:
     """Return each host with its port, which is empty where the default applies."""
-    hosts = _split_option(options, "host")
-    ports = _split_option(options, "port")
+    hosts = _split_comma_separated_option(options, "host")
+    ports = _split_comma_separated_option(options, "port")
     if len(ports) != len(hosts):  # One port applies to all hosts.
         ports = ports[:1] * len(hosts)
     return list(zip(hosts, ports, strict=True))
 
 
-def _split_option(options: Options, name: str) -> list[str]:
+def _split_comma_separated_option(options: LibpqOptions, name: str) -> list[str]:
     return str(options.get(name) or "").split(",")
 
 
 def _is_valid_host(host: str) -> bool:
     """Tell whether this can be a name, an address or a socket; a port must have been split off."""
-    if host.startswith(_SOCKET_PREFIXES) or not {":", "["} & set(host):
+    if host.startswith(_UNIX_SOCKET_HOST_PREFIXES) or not {":", "["} & set(host):
         return True
     try:
         ip_address(host)

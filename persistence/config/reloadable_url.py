@@ -20,6 +20,6 @@ class ReloadableUrl(str):
         return url
 
 
-def current_url(url: str) -> str:
+def reload_url_if_from_file(url: str) -> str:
     """Return the current value of a URL, reading its file again if it came from one."""
     return url.reload() if isinstance(url, ReloadableUrl) else url

@@ -16,16 +16,16 @@ from sqlalchemy.sql.dml import ReturningDelete, ReturningInsert, ReturningUpdate
 from persistence.engine import queries, row_encoding
 from persistence.engine.database import Transaction
 from persistence.engine.errors import ConcurrentWrite, StatementRefused, translate_driver_errors
-from persistence.engine.value_checks import checked_rows
+from persistence.engine.value_checks import check_rows_before_storing
 
 MIN_ROWS_FOR_COPY = 100  # COPY needs more round trips, and is faster only from this many rows.
 
-Row = dict[str, Any]  # values by the keys of their columns
+RowValuesByColumn = dict[str, Any]  # values by the keys of their columns
 
 ReturningStatement = ReturningInsert[Any] | ReturningUpdate[Any] | ReturningDelete[Any]
 
 
-class TableRows(NamedTuple):
+class TableRowsToWrite(NamedTuple):
     """Rows to write to one table.
 
     Attributes:
@@ -36,11 +36,11 @@ class TableRows(NamedTuple):
     """
 
     table: sa.Table
-    rows: Sequence[Row]
+    rows: Sequence[RowValuesByColumn]
     key: tuple[str, ...] = ()
 
 
-class WriteStatement(NamedTuple):
+class WriteStatementWithCallback(NamedTuple):
     """A write statement that returns one column, with a callback for the returned values."""
 
     statement: ReturningStatement
@@ -48,35 +48,40 @@ class WriteStatement(NamedTuple):
     on_result: Callable[[Sequence[Any]], None]
 
 
-def insert_rows(transaction: Transaction, table: sa.Table, rows: Sequence[Row]) -> None:
+def insert_rows(
+    transaction: Transaction, table: sa.Table, rows: Sequence[RowValuesByColumn]
+) -> None:
     """Insert rows that all have the same columns.
 
     Raises:
         StatementRefused: A value cannot be stored, or the database skipped a row.
     """
-    rows = checked_rows(table, rows, transaction.database.engine.name)
+    rows = check_rows_before_storing(table, rows, transaction.database.engine.name)
     column_keys = tuple(rows[0])
-    can_send_in_bulk = transaction.is_postgresql and not row_encoding.omits_python_default(
-        table, column_keys
+    can_send_in_bulk = (
+        transaction.is_postgresql
+        and not row_encoding.omits_column_with_python_default(table, column_keys)
     )
     if (
         can_send_in_bulk
         and len(rows) >= MIN_ROWS_FOR_COPY
-        and row_encoding.binds_without_sql(table)
+        and row_encoding.has_no_bind_expressions(table)
     ):
-        copy, options = row_encoding.copy_statement(table, column_keys)
-        values = row_encoding.driver_values(table, rows)
+        copy, options = row_encoding.build_sql_copy_statement(table, column_keys)
+        values = row_encoding.rows_to_driver_tuples(table, rows)
         result = transaction.connection.exec_driver_sql(copy, values, options)
-    elif can_send_in_bulk and row_encoding.can_send_as_json(table):
-        statement = row_encoding.json_statement(table, column_keys)
-        result = transaction.execute(statement, row_encoding.json_parameter(table, rows))
+    elif can_send_in_bulk and row_encoding.can_send_rows_as_json(table):
+        statement = row_encoding.build_bulk_write_from_json(table, column_keys)
+        result = transaction.execute(
+            statement, row_encoding.encode_rows_as_json_parameter(table, rows)
+        )
     else:
         result = transaction.execute(table.insert(), rows)
-    require_row_count(table, len(rows), result.rowcount)
+    check_affected_row_count(table, len(rows), result.rowcount)
 
 
 def update_rows(
-    transaction: Transaction, table: sa.Table, key: Sequence[str], rows: Sequence[Row]
+    transaction: Transaction, table: sa.Table, key: Sequence[str], rows: Sequence[RowValuesByColumn]
 ) -> None:
     """Update rows that are identified by the columns in `key`.
 
@@ -87,29 +92,33 @@ def update_rows(
         ConcurrentWrite: A row no longer has its `was_` values.
         StatementRefused: A value cannot be stored, or the database skipped a row.
     """
-    rows = checked_rows(table, rows, transaction.database.engine.name)
+    rows = check_rows_before_storing(table, rows, transaction.database.engine.name)
     column_keys = tuple(rows[0])
-    if transaction.is_postgresql and row_encoding.can_send_as_json(table):
-        statement = row_encoding.json_statement(table, column_keys, tuple(key))
-        result = transaction.execute(statement, row_encoding.json_parameter(table, rows))
+    if transaction.is_postgresql and row_encoding.can_send_rows_as_json(table):
+        statement = row_encoding.build_bulk_write_from_json(table, column_keys, tuple(key))
+        result = transaction.execute(
+            statement, row_encoding.encode_rows_as_json_parameter(table, rows)
+        )
     else:
         # A name that contains the longest column key cannot clash with any column.
         longest_key = max(column_keys, key=len)
         key_parameters = {name: f"key_{longest_key}_{name}" for name in key}
-        new_values: Row = {name: sa.bindparam(name) for name in column_keys if name not in key}
+        new_values: RowValuesByColumn = {
+            name: sa.bindparam(name) for name in column_keys if name not in key
+        }
         update = table.update().values(new_values)
         for name, parameter in key_parameters.items():
-            column = row_encoding.column_for_key(table, name)
+            column = row_encoding.column_for_row_key(table, name)
             update = update.where(column == sa.bindparam(parameter))
         parameters = [
             row | {parameter: row[name] for name, parameter in key_parameters.items()}
             for row in rows
         ]
         result = transaction.execute(update, parameters)
-    require_row_count(table, len(rows), result.rowcount, key)
+    check_affected_row_count(table, len(rows), result.rowcount, key)
 
 
-def require_row_count(
+def check_affected_row_count(
     table: sa.Table, expected: int, affected: int, key: Sequence[str] = ()
 ) -> None:
     """Check that a statement has written or deleted as many rows as it was given.
@@ -142,12 +151,15 @@ class InsertBuffer:
 
     def delete_by_ids(self, ids: Iterable[int]) -> int:
         """Delete stored rows by id, at once, and return how many were deleted."""
-        conditions = self._table.c.component == self._component, queries.OneOf(self._table.c.id)
+        conditions = (
+            self._table.c.component == self._component,
+            queries.ColumnInListCondition(self._table.c.id),
+        )
         with translate_driver_errors():
             statement = sa.delete(self._table).where(*conditions)
             return int(self._transaction.execute(statement, {"ids": list(ids)}).rowcount)
 
     @property
-    def pending_inserts(self) -> TableRows:
+    def pending_inserts(self) -> TableRowsToWrite:
         """The collected rows, ready to be inserted."""
-        return TableRows(self._table, self._rows)
+        return TableRowsToWrite(self._table, self._rows)

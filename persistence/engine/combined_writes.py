@@ -10,19 +10,19 @@ from persistence.engine import row_encoding
 from persistence.engine.bulk import (
     MIN_ROWS_FOR_COPY,
     ReturningStatement,
-    Row,
-    TableRows,
-    WriteStatement,
+    RowValuesByColumn,
+    TableRowsToWrite,
+    WriteStatementWithCallback,
+    check_affected_row_count,
     insert_rows,
-    require_row_count,
     update_rows,
 )
 from persistence.engine.database import Transaction
 
 
-def plan_writes(
+def plan_combined_database_writes(
     transaction: Transaction,
-    writes: Iterable[WriteStatement | TableRows],
+    writes: Iterable[WriteStatementWithCallback | TableRowsToWrite],
     channel: str,
     payload: str,
 ) -> Iterator[Callable[[], None]]:
@@ -37,36 +37,37 @@ def plan_writes(
         channel: The PostgreSQL channel to notify.
         payload: The payload of the notification. If it is empty, none is sent.
     """
-    small_writes: list[WriteStatement | TableRows] = []
+    small_writes: list[WriteStatementWithCallback | TableRowsToWrite] = []
     separate_inserts = []
     for write in writes:
-        if isinstance(write, WriteStatement):
+        if isinstance(write, WriteStatementWithCallback):
             small_writes.append(write)
         elif not write.rows:
             continue
         elif (
             len(write.rows) < MIN_ROWS_FOR_COPY
             and transaction.is_postgresql
-            and row_encoding.can_send_as_json(write.table)
+            and row_encoding.can_send_rows_as_json(write.table)
         ):
             small_writes.append(write)
         elif write.key:
             yield partial(update_rows, transaction, write.table, write.key, write.rows)
         else:
             separate_inserts.append(partial(insert_rows, transaction, write.table, write.rows))
-    yield partial(_execute_small_writes, transaction, small_writes, channel, payload)
+    yield partial(_execute_writes_combined_if_possible, transaction, small_writes, channel, payload)
     yield from separate_inserts
 
 
-def _execute_small_writes(
+def _execute_writes_combined_if_possible(
     transaction: Transaction,
-    writes: Iterable[WriteStatement | TableRows],
+    writes: Iterable[WriteStatementWithCallback | TableRowsToWrite],
     channel: str,
     payload: str,
 ) -> None:
     """Execute the writes: as one statement on PostgreSQL, and one by one on SQLite."""
     changes = [
-        _rows_to_statement(*write) if isinstance(write, TableRows) else write for write in writes
+        _build_write_statement_for_rows(*write) if isinstance(write, TableRowsToWrite) else write
+        for write in writes
     ]
     if not transaction.is_postgresql:
         for change in changes:
@@ -77,14 +78,14 @@ def _execute_small_writes(
         for change in changes:
             parameters |= change.parameters
         statements = tuple(change.statement for change in changes)
-        combined = _combine_statements(statements, notifies=bool(payload))
+        combined = _combine_statements_as_ctes(statements, notifies=bool(payload))
         row = transaction.execute(combined, parameters).one()
         for change, returned_values in zip(changes, row, strict=False):
             change.on_result(returned_values or [])
 
 
 @cache
-def _combine_statements(
+def _combine_statements_as_ctes(
     statements: tuple[ReturningStatement, ...], *, notifies: bool
 ) -> sa.Select[Any]:
     """Build a SELECT that runs each statement as a CTE, and returns an array for each."""
@@ -95,23 +96,23 @@ def _combine_statements(
     return sa.select(*columns)
 
 
-def _rows_to_statement(
-    table: sa.Table, rows: Sequence[Row], key: tuple[str, ...]
-) -> WriteStatement:
+def _build_write_statement_for_rows(
+    table: sa.Table, rows: Sequence[RowValuesByColumn], key: tuple[str, ...]
+) -> WriteStatementWithCallback:
     """Build the statement that writes these rows, with a check that none was skipped."""
-    statement = _counting_statement(table, tuple(rows[0]), key)
-    parameters = row_encoding.json_parameter(table, rows)
+    statement = _write_statement_returning_ones(table, tuple(rows[0]), key)
+    parameters = row_encoding.encode_rows_as_json_parameter(table, rows)
 
     def check_count(returned_values: Sequence[Any]) -> None:
-        require_row_count(table, len(rows), len(returned_values), key)
+        check_affected_row_count(table, len(rows), len(returned_values), key)
 
-    return WriteStatement(statement, parameters, check_count)
+    return WriteStatementWithCallback(statement, parameters, check_count)
 
 
 @cache
-def _counting_statement(
+def _write_statement_returning_ones(
     table: sa.Table, column_keys: tuple[str, ...], key: tuple[str, ...]
 ) -> ReturningStatement:
     """Build an INSERT or UPDATE that returns 1 for each written row, so they can be counted."""
     one = sa.literal_column("1", sa.Integer).label("one")
-    return row_encoding.json_statement(table, column_keys, key).returning(one)
+    return row_encoding.build_bulk_write_from_json(table, column_keys, key).returning(one)

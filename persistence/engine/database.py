@@ -12,17 +12,17 @@ from typing import Any
 import psycopg
 import sqlalchemy as sa
 
-from persistence.config.reloadable_url import current_url
+from persistence.config.reloadable_url import reload_url_if_from_file
 from persistence.engine import errors, sessions
 from persistence.engine.errors import translate_driver_errors
-from persistence.engine.identifiers import quote_all_keywords
+from persistence.engine.identifiers import enable_quoting_of_reserved_words
 
 # Makes SQLAlchemy report the row count of an INSERT too, which `require_row_count` needs.
-_PRESERVE_ROW_COUNT = {"preserve_rowcount": True}
+_PRESERVE_ROWCOUNT_OPTIONS = {"preserve_rowcount": True}
 _SERVER_TIME_QUERY = "SELECT extract(epoch FROM clock_timestamp())::float8"
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 _CLOCK_SYNC_INTERVAL_SECONDS = 60.0
-_BACKEND_CHANGED_MESSAGE = "the URL now names another kind of database: restart the process"
+_DATABASE_KIND_CHANGED_MESSAGE = "the URL now names another kind of database: restart the process"
 
 
 class Database(AbstractContextManager["Database"]):
@@ -68,17 +68,22 @@ class Database(AbstractContextManager["Database"]):
         # One connection stays open. The others are closed when they return to the pool.
         pool = {"pool_size": 1, "max_overflow": connections - 1} if connections else {}
         self.engine = sa.create_engine(
-            self.url, creator=self._open_connection, execution_options=_PRESERVE_ROW_COUNT, **pool
+            self.url,
+            creator=self._open_connection,
+            execution_options=_PRESERVE_ROWCOUNT_OPTIONS,
+            **pool,
         )
-        quote_all_keywords(self.engine.dialect)
+        enable_quoting_of_reserved_words(self.engine.dialect)
         if self.is_postgresql:
-            sa.event.listen(self.engine, "do_executemany", _execute_copy)
+            sa.event.listen(self.engine, "do_executemany", _execute_if_copy_statement)
         else:
-            sa.event.listen(self.engine, "begin", self._begin_sqlite)
+            sa.event.listen(self.engine, "begin", self._begin_sqlite_transaction)
         sa.event.listen(self.engine, "checkout", self._sync_clock_if_due)
-        sa.event.listen(self.engine, "handle_error", self._on_error)
+        sa.event.listen(self.engine, "handle_error", self._count_error_and_drop_bad_connection)
         self.errors = Counter(
-            dict.fromkeys(map(errors.metric_label, errors.COUNTED_ERROR_CLASSES), 0)
+            dict.fromkeys(
+                map(errors.metric_label_for_error_class, errors.ERROR_CLASSES_COUNTED_IN_METRICS), 0
+            )
         )
 
     def __exit__(self, *error: object) -> None:
@@ -141,17 +146,17 @@ class Database(AbstractContextManager["Database"]):
             self._sync_clock(connection.connection.driver_connection)
         return self.now()
 
-    def _on_error(self, context: sa.ExceptionContext) -> None:
+    def _count_error_and_drop_bad_connection(self, context: sa.ExceptionContext) -> None:
         """Mark and count a driver's error, and discard the connection if it may be unusable."""
         error = context.sqlalchemy_exception
         if not isinstance(error, sa.exc.DBAPIError):
             return
         error.is_from_own_database = True  # type: ignore[attr-defined]
-        error_class = errors.classify_error(error)
+        error_class = errors.classify_database_error(error)
         if issubclass(error_class, errors.DatabaseUnavailable | errors.StaleSession):
             # After a switchover, for example, the connection would stay read-only.
             context.is_disconnect = True
-        self.errors[errors.metric_label(error_class)] += 1
+        self.errors[errors.metric_label_for_error_class(error_class)] += 1
 
     def _sync_clock_if_due(self, connection: Any, record: object, proxy: object) -> None:
         if monotonic() - self._clock_synced_at > _CLOCK_SYNC_INTERVAL_SECONDS:
@@ -171,21 +176,21 @@ class Database(AbstractContextManager["Database"]):
         if not self.is_postgresql:
             return sessions.open_sqlite(self.url, self._deadline)
         try:
-            url = sa.make_url(current_url(self.configured_url))
+            url = sa.make_url(reload_url_if_from_file(self.configured_url))
         except ValueError as error:
             raise sessions.UrlUnavailable(str(error)) from error
         if url.get_backend_name() != self.url.get_backend_name():
-            raise sessions.UrlUnavailable(_BACKEND_CHANGED_MESSAGE)
+            raise sessions.UrlUnavailable(_DATABASE_KIND_CHANGED_MESSAGE)
         return sessions.open_postgresql(url, self._deadline, self._lock_timeout)
 
-    def _begin_sqlite(self, connection: sa.Connection) -> None:
+    def _begin_sqlite_transaction(self, connection: sa.Connection) -> None:
         # Take the write lock at the start: SQLite does not wait for it when a reader starts to
         # write.
         if connection.get_execution_options().get("begin", True):
             connection.exec_driver_sql(self._sqlite_begin_statement)
 
 
-def _execute_copy(
+def _execute_if_copy_statement(
     cursor: psycopg.Cursor[Any], statement: str, rows: Iterable[Any], context: Any
 ) -> bool:
     """Send the rows of a COPY statement. Return False to leave other statements to SQLAlchemy."""

@@ -9,10 +9,10 @@ from persistence.engine import errors
 from persistence.engine.database import Database, sqlite_file_path
 from persistence.engine.errors import translate_driver_errors
 
-_SQLITE_FILE_REMEDY = "Correct DATABASE_URL, or the file that it names."
+_BAD_SQLITE_FILE_HINT = "Correct DATABASE_URL, or the file that it names."
 
 
-def check_database(database: Database) -> None:
+def check_database_is_supported(database: Database) -> None:
     """Check the server's version, and the pooler or the SQLite file.
 
     Call it once at startup, and only in processes that write: a replica allows no locks or writes.
@@ -22,17 +22,17 @@ def check_database(database: Database) -> None:
         PersistenceError: The check failed for a reason that may pass.
     """
     if database.is_postgresql:
-        _check_postgresql(database)
+        _check_postgresql_version_and_pooler(database)
     else:
-        _check_sqlite(database)
+        _check_sqlite_version_and_file(database)
 
 
-def _check_sqlite(database: Database) -> None:
+def _check_sqlite_version_and_file(database: Database) -> None:
     """Check that SQLite is recent enough, and that its file can be read and written."""
     # Unlike a server, a file does not come back by itself. So no error here counts as an outage.
     try:
         with translate_driver_errors(), database.autocommit_connection() as connection:
-            _check_server_version(connection)
+            _check_minimum_database_version(connection)
             # reads the file without blocking writers
             connection.exec_driver_sql("PRAGMA schema_version")
             path = sqlite_file_path(connection)
@@ -40,17 +40,17 @@ def _check_sqlite(database: Database) -> None:
         return  # Another process is writing, so the file is writable.
     except errors.DatabaseUnavailable as error:
         raise errors.UnsuitableDatabase(
-            f"The SQLite file {database.url.database} is of no use: {error}.", _SQLITE_FILE_REMEDY
+            f"The SQLite file {database.url.database} is of no use: {error}.", _BAD_SQLITE_FILE_HINT
         ) from error
     for file_or_folder in (path, path.parent):
         if not os.access(file_or_folder, os.W_OK):
             raise errors.UnsuitableDatabase(
                 f"The SQLite file {path} is of no use: {file_or_folder} cannot be written.",
-                _SQLITE_FILE_REMEDY,
+                _BAD_SQLITE_FILE_HINT,
             )
 
 
-def _check_server_version(connection: sa.Connection) -> None:
+def _check_minimum_database_version(connection: sa.Connection) -> None:
     """Raise `UnsuitableDatabase` if the database is older than the oldest supported version."""
     # PostgreSQL 14 added `idle_session_timeout`, which ends the session of a frozen relay. SQLite
     # 3.35 added RETURNING.
@@ -66,7 +66,7 @@ def _check_server_version(connection: sa.Connection) -> None:
         )
 
 
-def _check_postgresql(database: Database) -> None:
+def _check_postgresql_version_and_pooler(database: Database) -> None:
     """Check the version, and that no pooler shares server sessions between connections.
 
     The test takes a lock on one connection and opens a transaction on another. The first connection
@@ -76,7 +76,7 @@ def _check_postgresql(database: Database) -> None:
     backend_pid = sa.func.pg_backend_pid()
     try:
         with translate_driver_errors(), database.autocommit_connection() as connection:
-            _check_server_version(connection)
+            _check_minimum_database_version(connection)
             take_lock = sa.select(backend_pid, sa.func.pg_try_advisory_lock(lock_key))
             release_lock = sa.select(backend_pid, sa.func.pg_advisory_unlock(lock_key))
             pid_and_lock = connection.execute(take_lock).one()

@@ -129,7 +129,7 @@ _CODE_PREFIXES: dict[type[PersistenceError], str] = {
         "25P02 42809 XX001 XX002 SQLITE_CONSTRAINT SQLITE_MISMATCH SQLITE_RANGE SQLITE_TOOBIG"
     ),
 }
-_CLASS_BY_CODE_PREFIX = {
+_ERROR_CLASS_BY_CODE_PREFIX = {
     prefix: error_class
     for error_class, prefixes in _CODE_PREFIXES.items()
     for prefix in prefixes.split()
@@ -143,7 +143,7 @@ _CLASS_BY_SERVER_FUNCTION: dict[str | None, type[PersistenceError]] = {
 _SQLITE_DECODING_ERROR = (
     "Could not decode to UTF-8"  # the sqlite3 module's error for one stored text
 )
-_PLPGSQL_RAISE_FUNCTION = "exec_stmt_raise"  # reported for a RAISE in a trigger
+_PLPGSQL_RAISE_SOURCE_FUNCTION = "exec_stmt_raise"  # reported for a RAISE in a trigger
 
 _METRIC_LABELS: dict[type[PersistenceError], str] = {
     DatabaseUnavailable: "storage-unavailable",
@@ -156,7 +156,7 @@ _METRIC_LABELS: dict[type[PersistenceError], str] = {
     StatementRefused: "refused",
     DatabaseTimeout: "silent",
 }
-COUNTED_ERROR_CLASSES = tuple(_METRIC_LABELS)
+ERROR_CLASSES_COUNTED_IN_METRICS = tuple(_METRIC_LABELS)
 
 # Without an error code, these come from the connection and not from the database server.
 _CONNECTION_ERRORS = (
@@ -179,9 +179,9 @@ _DRIVER_ERRORS = (
 )
 
 # PostgreSQL's messages for these quote no data: connections, privileges, locks and disks.
-_SQLSTATES_WITHOUT_DATA = "08", "25", "28", "3D", "3F", "40", "42501", "53", "55", "57", "58"
+_SQLSTATES_SAFE_TO_LOG = "08", "25", "28", "3D", "3F", "40", "42501", "53", "55", "57", "58"
 # SQLite's messages for these quote a part of the statement, or the message of a trigger.
-_SQLITE_CODES_WITH_DATA = "SQLITE_ERROR", "SQLITE_CONSTRAINT_TRIGGER"
+_SQLITE_CODES_UNSAFE_TO_LOG = "SQLITE_ERROR", "SQLITE_CONSTRAINT_TRIGGER"
 
 _MISSING_TABLE_HINT = "a table is missing: has this database been migrated?"
 # Advice for the operator, by SQLSTATE or by a fragment of the error message.
@@ -212,12 +212,12 @@ def translate_driver_errors() -> Iterator[None]:
         raise _to_persistence_error(error) from None
 
 
-def metric_label(error_class: type[PersistenceError]) -> str:
+def metric_label_for_error_class(error_class: type[PersistenceError]) -> str:
     """Return the label under which the metrics count this class of error, such as `too-slow`."""
     return _METRIC_LABELS[error_class]
 
 
-def translate_own_database_error(error: Exception) -> PersistenceError | None:
+def translate_error_if_from_our_database(error: Exception) -> PersistenceError | None:
     """Translate a handler's exception if it came from the component's database; else return None.
 
     A handler may use other databases. Their errors count as bugs of the handler.
@@ -236,10 +236,13 @@ def is_database_failure(error: BaseException) -> bool:
     if not (isinstance(error, exc.DBAPIError) and getattr(error, "is_from_own_database", False)):
         return False
     cause = error.orig if isinstance(error.orig, Exception) else error
-    return _error_code(cause) is not None or classify_error(error) is not StatementRefused
+    return (
+        _database_error_code(cause) is not None
+        or classify_database_error(error) is not StatementRefused
+    )
 
 
-def classify_error(error: Exception) -> type[PersistenceError]:
+def classify_database_error(error: Exception) -> type[PersistenceError]:
     """Return the subclass of `PersistenceError` that corresponds to a driver's error."""
     cause = getattr(error, "orig", None) or error
     if isinstance(cause, NoAnswer):
@@ -248,24 +251,25 @@ def classify_error(error: Exception) -> type[PersistenceError]:
         _SQLITE_DECODING_ERROR
     ):
         return StatementRefused
-    code = _error_code(cause)
+    code = _database_error_code(cause)
     if not code:  # The error does not come from the server.
         is_invalidated = getattr(error, "connection_invalidated", False)
         is_connection_lost = isinstance(error, _CONNECTION_ERRORS) or is_invalidated
         return DatabaseUnavailable if is_connection_lost else StatementRefused
-    server_function = _diagnostic_field(cause, "source_function")
+    server_function = _postgresql_error_field(cause, "source_function")
     if server_function in _CLASS_BY_SERVER_FUNCTION:
         return _CLASS_BY_SERVER_FUNCTION[server_function]
-    longest_prefix = max(filter(code.startswith, _CLASS_BY_CODE_PREFIX), key=len, default="")
-    error_class = _CLASS_BY_CODE_PREFIX.get(longest_prefix, StatementRefused)
+    longest_prefix = max(filter(code.startswith, _ERROR_CLASS_BY_CODE_PREFIX), key=len, default="")
+    error_class = _ERROR_CLASS_BY_CODE_PREFIX.get(longest_prefix, StatementRefused)
     return (
         StatementRefused
-        if error_class is AmbiguousDatabaseError and server_function == _PLPGSQL_RAISE_FUNCTION
+        if error_class is AmbiguousDatabaseError
+        and server_function == _PLPGSQL_RAISE_SOURCE_FUNCTION
         else error_class
     )
 
 
-def _error_code(error: Exception) -> str | None:
+def _database_error_code(error: Exception) -> str | None:
     """Return the SQLSTATE or SQLite's error name, if the error has one."""
     return getattr(error, "sqlstate", None) or getattr(error, "sqlite_errorname", None)
 
@@ -273,36 +277,36 @@ def _error_code(error: Exception) -> str | None:
 def _to_persistence_error(error: Exception) -> PersistenceError:
     """Build the `PersistenceError` for a driver's error, with a message that quotes no data."""
     cause = getattr(error, "orig", None) or error
-    code = _error_code(cause)
+    code = _database_error_code(cause)
     first_line = str(cause).strip().partition("\n")[0]
 
     message = type(cause).__name__
-    if _is_message_free_of_data(cause, code):
+    if _is_error_message_safe_to_log(cause, code):
         message += f": {first_line}"
     elif code:
         message += f" ({code})"
-        if affected := _affected_objects(cause):
+        if affected := _schema_objects_named_in_error(cause):
             message += f": {', '.join(affected)}"
     for fragment, hint in _HINT_BY_ERROR_TEXT.items():
         if fragment in f"{code} {first_line}":
             message += f" ({hint})"
             break
 
-    translated = classify_error(error)(message)
+    translated = classify_database_error(error)(message)
     translated.server_message = f"{type(cause).__name__}: {first_line}"
     return translated
 
 
-def _affected_objects(error: Exception) -> list[str]:
+def _schema_objects_named_in_error(error: Exception) -> list[str]:
     """List the table, column and constraint that a PostgreSQL error names."""
     return [
         f"{object_type} {name}"
         for object_type in ("table", "column", "constraint")
-        if (name := _diagnostic_field(error, f"{object_type}_name"))
+        if (name := _postgresql_error_field(error, f"{object_type}_name"))
     ]
 
 
-def _is_message_free_of_data(error: Exception, code: str | None) -> bool:
+def _is_error_message_safe_to_log(error: Exception, code: str | None) -> bool:
     """Tell whether the error's message is safe to log, because it cannot quote a row."""
     if not isinstance(error, psycopg.Error | sqlite3.Error):
         return True  # not from a driver, but from a column type, for example
@@ -311,11 +315,14 @@ def _is_message_free_of_data(error: Exception, code: str | None) -> bool:
             _SQLITE_DECODING_ERROR
         )
     if isinstance(error, sqlite3.Error):
-        return code not in _SQLITE_CODES_WITH_DATA
+        return code not in _SQLITE_CODES_UNSAFE_TO_LOG
     # A user-defined function can raise any message under any SQLSTATE. Such errors have a context.
-    return code.startswith(_SQLSTATES_WITHOUT_DATA) and _diagnostic_field(error, "context") is None
+    return (
+        code.startswith(_SQLSTATES_SAFE_TO_LOG)
+        and _postgresql_error_field(error, "context") is None
+    )
 
 
-def _diagnostic_field(error: Exception, name: str) -> str | None:
+def _postgresql_error_field(error: Exception, name: str) -> str | None:
     """Return a field of PostgreSQL's error report, such as `table_name`."""
     return getattr(getattr(error, "diag", None), name, None)

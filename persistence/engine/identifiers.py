@@ -10,8 +10,8 @@ from persistence.engine.errors import MappingError
 
 _log = logging.getLogger(__name__)
 
-_MAX_NAME_BYTES = 63  # PostgreSQL truncates a longer name
-_SYSTEM_COLUMNS = frozenset({"cmax", "cmin", "ctid", "tableoid", "xmax", "xmin"})
+_MAX_SQL_IDENTIFIER_BYTES = 63  # PostgreSQL truncates a longer name
+_POSTGRESQL_SYSTEM_COLUMNS = frozenset({"cmax", "cmin", "ctid", "tableoid", "xmax", "xmin"})
 
 # Keywords that a database refuses as a bare name, and that SQLAlchemy does not always quote.
 _EXTRA_RESERVED_WORDS = {
@@ -27,7 +27,7 @@ _EXTRA_RESERVED_WORDS = {
 }
 
 
-def quote_all_keywords(dialect: sa.Dialect) -> None:
+def enable_quoting_of_reserved_words(dialect: sa.Dialect) -> None:
     """Make the dialect quote every name that is a reserved word of its database."""
     preparer = dialect.identifier_preparer
     preparer.reserved_words = preparer.reserved_words | _EXTRA_RESERVED_WORDS.get(
@@ -35,7 +35,9 @@ def quote_all_keywords(dialect: sa.Dialect) -> None:
     )
 
 
-def check_column_name(column: sa.Column[Any], field: str, *, is_postgresql: bool) -> None:
+def check_column_name_for_postgresql(
+    column: sa.Column[Any], field: str, *, is_postgresql: bool
+) -> None:
     """Report a column whose name PostgreSQL cannot have. On SQLite, log one warning.
 
     Args:
@@ -46,10 +48,10 @@ def check_column_name(column: sa.Column[Any], field: str, *, is_postgresql: bool
     Raises:
         MappingError: The database is PostgreSQL, and cannot have this column.
     """
-    if column.name in _SYSTEM_COLUMNS and not column.system:
+    if column.name in _POSTGRESQL_SYSTEM_COLUMNS and not column.system:
         reason = f"every table there has a system column {column.name}"
-    elif len(column.name.encode()) > _MAX_NAME_BYTES:
-        reason = f"the name of a column has at most {_MAX_NAME_BYTES} bytes there"
+    elif len(column.name.encode()) > _MAX_SQL_IDENTIFIER_BYTES:
+        reason = f"the name of a column has at most {_MAX_SQL_IDENTIFIER_BYTES} bytes there"
     else:
         return
     message = (

@@ -22,10 +22,10 @@ from persistence.engine.sessions import IDLE_SESSION_TIMEOUT_SECONDS
 LOCK_POLL_INTERVAL_SECONDS = 0.3
 # Another user who can write to the folder must not be able to make this process change a file
 # through a symbolic link, or block on a named pipe.
-_SAFE_OPEN_FLAGS = os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC
+_LOCK_FILE_OPEN_FLAGS = os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC
 
 
-class Lock(ABC):
+class InterProcessLock(ABC):
     """An exclusive lock that is shared between processes.
 
     Waiting is done by polling. A blocked statement would be an open transaction, and CREATE INDEX
@@ -57,7 +57,9 @@ class Lock(ABC):
         """Release the lock."""
 
 
-def create_lock(database: Database, connection: Connection, name: str) -> Lock:
+def create_inter_process_lock(
+    database: Database, connection: Connection, name: str
+) -> InterProcessLock:
     """Create the named lock, not yet acquired. On PostgreSQL, it ends with `connection`.
 
     The connection must be in autocommit mode.
@@ -67,7 +69,7 @@ def create_lock(database: Database, connection: Connection, name: str) -> Lock:
     return FileLock(Path(f"{sqlite_file_path(connection)}.{name}.lock"))
 
 
-class _AdvisoryLock(Lock):
+class _AdvisoryLock(InterProcessLock):
     """A PostgreSQL advisory lock. Its key is the first 8 bytes of the SHA-256 of its name."""
 
     def __init__(self, connection: Connection, name: str) -> None:
@@ -88,7 +90,7 @@ class _AdvisoryLock(Lock):
             self._connection.execute(select(func.pg_advisory_unlock(self._key)))
 
 
-class FileLock(Lock):
+class FileLock(InterProcessLock):
     """A lock for SQLite: `flock` on a file beside the database, which only its owner can open."""
 
     def __init__(self, path: Path) -> None:
@@ -97,7 +99,9 @@ class FileLock(Lock):
 
     def _try_acquire(self) -> bool:
         if self._file is None:
-            descriptor = os.open(self._path, os.O_WRONLY | os.O_CREAT | _SAFE_OPEN_FLAGS, 0o600)
+            descriptor = os.open(
+                self._path, os.O_WRONLY | os.O_CREAT | _LOCK_FILE_OPEN_FLAGS, 0o600
+            )
             if os.fstat(descriptor).st_uid == os.geteuid():
                 os.fchmod(descriptor, 0o600)  # earlier releases left it to the umask
             self._file = os.fdopen(descriptor, "ab")
@@ -106,7 +110,7 @@ class FileLock(Lock):
     def is_held(self) -> bool:
         if not self._path.exists():
             return False
-        with os.fdopen(os.open(self._path, os.O_RDONLY | _SAFE_OPEN_FLAGS), "rb") as file:
+        with os.fdopen(os.open(self._path, os.O_RDONLY | _LOCK_FILE_OPEN_FLAGS), "rb") as file:
             return not _try_flock(file, fcntl.LOCK_SH)
 
     def release(self) -> None:
@@ -123,7 +127,7 @@ def _try_flock(file: IO[bytes], mode: int) -> bool:
     return False
 
 
-class LockSession:
+class LockHoldingConnection:
     """A dedicated autocommit connection that holds locks. Closing it releases all of them.
 
     Every method may raise a `PersistenceError`. The session cannot be used after that.
@@ -135,7 +139,7 @@ class LockSession:
         with translate_driver_errors():
             self._connection = database.autocommit_connection()
         self._name = name
-        self._locks: dict[str, Lock] = {}
+        self._locks: dict[str, InterProcessLock] = {}
 
     def __enter__(self) -> Self:
         return self
@@ -177,14 +181,16 @@ class LockSession:
         name = name or self._name
         with self._translating_errors():
             if name not in self._locks:
-                self._locks[name] = create_lock(self._database, self._connection, name)
+                self._locks[name] = create_inter_process_lock(
+                    self._database, self._connection, name
+                )
             if not self._locks[name].acquire(wait=False):
                 return False
             if self._database.is_postgresql:
-                self._configure_session()
+                self._set_session_timeouts()
             return True
 
-    def _configure_session(self) -> None:
+    def _set_session_timeouts(self) -> None:
         """Make the server end the session if this process freezes or its host disappears."""
         for name in ("tcp_user_timeout", "idle_session_timeout"):
             self._connection.execute(

@@ -12,15 +12,15 @@ from typing import Any, Generic, TypeVar
 # A full scan ignores the mark. The pause between two of them is at least this long, and at least
 # this multiple of the time that the last one took.
 FULL_SCAN_INTERVAL_SECONDS = 5.0
-FULL_SCAN_PAUSE_FACTOR = 20
-MIN_MARK_ADVANCE_IDS = 2000  # A mark of ids is only raised by this many ids or more.
+FULL_SCAN_PAUSE_TO_DURATION_RATIO = 20
+MIN_IDS_TO_ADVANCE_LOW_WATER_MARK = 2000  # A mark of ids is only raised by this many ids or more.
 EARLIEST_TIME = datetime(1, 1, 1, tzinfo=UTC)  # the initial value of a mark of times
 
 Value = TypeVar("Value")
 Result = TypeVar("Result")
 
 
-class ScanMark(Generic[Value]):
+class TableScanStartPosition(Generic[Value]):
     """The position at which a query for the oldest rows starts. The caller advances `value`."""
 
     def __init__(self, lowest: Value) -> None:
@@ -35,12 +35,12 @@ class ScanMark(Generic[Value]):
         result = read(self._lowest)
         ended_at = monotonic()
         self._next_full_scan_at = ended_at + max(
-            FULL_SCAN_INTERVAL_SECONDS, FULL_SCAN_PAUSE_FACTOR * (ended_at - started_at)
+            FULL_SCAN_INTERVAL_SECONDS, FULL_SCAN_PAUSE_TO_DURATION_RATIO * (ended_at - started_at)
         )
         return result
 
 
-class LowWaterMark(ScanMark[int]):
+class LowWaterMark(TableScanStartPosition[int]):
     """A mark that advances by itself, and stays below every id that is or will be in the table.
 
     A lower id may be committed after a higher one. So the mark rises to the lowest id found only
@@ -67,7 +67,10 @@ class LowWaterMark(ScanMark[int]):
             self.value = below_first_id
             self._candidate_mark = None
         elif self._candidate_mark is None:
-            if below_first_id is not None and below_first_id - self.value >= MIN_MARK_ADVANCE_IDS:
+            if (
+                below_first_id is not None
+                and below_first_id - self.value >= MIN_IDS_TO_ADVANCE_LOW_WATER_MARK
+            ):
                 self._awaited_writers = self._open_writers()
                 self._candidate_mark = below_first_id
         elif self._awaited_writers:

@@ -11,7 +11,7 @@ from sqlalchemy.sql.compiler import SQLCompiler
 from sqlalchemy.sql.functions import FunctionElement
 from sqlalchemy.types import UserDefinedType
 
-MAX_PAGE_BYTES = 8 * 2**20  # The total size of the message bodies that one query reads.
+MAX_QUERY_PAGE_BYTES = 8 * 2**20  # The total size of the message bodies that one query reads.
 # A sort key that orders UUIDs as PostgreSQL does, faster than their own comparison.
 uuid_sort_key = attrgetter("int")
 
@@ -29,7 +29,7 @@ class _IdArrayLiteral(UserDefinedType[Any]):
         return to_literal
 
 
-class OneOf(FunctionElement[bool]):
+class ColumnInListCondition(FunctionElement[bool]):
     """The SQL condition that a column's value is in a list, which is passed as one parameter."""
 
     inherit_cache = True
@@ -38,15 +38,19 @@ class OneOf(FunctionElement[bool]):
         super().__init__(column, sa.bindparam(parameter, type_=_IdArrayLiteral()))
 
 
-@compiles(OneOf)
-def _compile_as_in_list(condition: OneOf, compiler: SQLCompiler, **options: Any) -> str:
+@compiles(ColumnInListCondition)
+def _compile_as_in_list(
+    condition: ColumnInListCondition, compiler: SQLCompiler, **options: Any
+) -> str:
     column, parameter = condition.clauses
     values: Any = sa.bindparam(parameter.key, expanding=True)
     return compiler.process(column.in_(values), **options)
 
 
-@compiles(OneOf, "postgresql")
-def _compile_as_any_array(condition: OneOf, compiler: SQLCompiler, **options: Any) -> str:
+@compiles(ColumnInListCondition, "postgresql")
+def _compile_as_any_array(
+    condition: ColumnInListCondition, compiler: SQLCompiler, **options: Any
+) -> str:
     # For many ids the planner may read the whole table. Hiding the ids from it in a subselect, or
     # forcing generic plans, was slower.
     column, parameter = condition.clauses
@@ -54,22 +58,22 @@ def _compile_as_any_array(condition: OneOf, compiler: SQLCompiler, **options: An
     return compiler.process(column == sa.any_(array), **options)
 
 
-def select_for_component(table: sa.Table, *columns: Any) -> sa.Select[Any]:
+def select_filtered_by_component(table: sa.Table, *columns: Any) -> sa.Select[Any]:
     """Select columns from the rows of the component that the parameter `component` names."""
     return sa.select(*columns).where(table.c.component == sa.bindparam("component"))
 
 
-def select_first_page(
+def select_size_limited_first_page(
     table: sa.Table, order: sa.ColumnElement[Any], *conditions: sa.ColumnElement[bool]
 ) -> sa.Select[Any]:
-    """Select a component's first rows, up to the parameter `limit` and about `MAX_PAGE_BYTES`.
+    """Select a component's first rows, up to `limit` rows and about `MAX_QUERY_PAGE_BYTES`.
 
     The first row is always included, however large its body is.
     """
-    query = select_for_component(table, table, order.label("position")).where(*conditions)
+    query = select_filtered_by_component(table, table, order.label("position")).where(*conditions)
     rows = query.order_by(order, table.c.id).limit(sa.bindparam("limit")).subquery()
     bytes_before = sa.func.sum(sa.func.length(rows.c.body)).over(
         order_by=(rows.c.position, rows.c.id), rows=(None, -1)
     )
     sized = sa.select(rows, sa.func.coalesce(bytes_before, 0).label("before")).subquery()
-    return sa.select(sized).where(sized.c.before < MAX_PAGE_BYTES).order_by("position", "id")
+    return sa.select(sized).where(sized.c.before < MAX_QUERY_PAGE_BYTES).order_by("position", "id")

@@ -21,22 +21,25 @@ from sqlalchemy.types import NullType, TypeDecorator, TypeEngine
 
 from persistence.columns import FiniteFloat
 from persistence.engine.errors import StatementRefused
-from persistence.engine.identifiers import quote_all_keywords
+from persistence.engine.identifiers import enable_quoting_of_reserved_words
 
 # Prefix of a key in a row to update: `was_status` is the `status` that the row must still have.
-EXPECTED_VALUE_PREFIX = "was_"
+EXPECTED_OLD_VALUE_KEY_PREFIX = "was_"
 # Only PostgreSQL gets rows in bulk, so its dialect converts the values.
 _POSTGRESQL_DIALECT = sa.create_engine("postgresql+psycopg://").dialect
-quote_all_keywords(_POSTGRESQL_DIALECT)
+enable_quoting_of_reserved_words(_POSTGRESQL_DIALECT)
 
 
 @cache
-def json_statement(
+def build_bulk_write_from_json(
     table: sa.Table, column_keys: tuple[str, ...], key: tuple[str, ...] = ()
 ) -> sa.Insert | sa.Update:
-    """Build an INSERT of the rows in a `json_parameter`, or an UPDATE if `key` is given."""
-    # `json_parameter` has already applied the type decorators.
-    types = {name: underlying_type(_column_types(table)[name]) for name in column_keys}
+    """Build an INSERT of the rows in one JSON parameter, or an UPDATE if `key` is given."""
+    # `encode_rows_as_json_parameter` has already applied the type decorators.
+    types = {
+        name: unwrap_type_decorators(_postgresql_types_by_row_key(table)[name])
+        for name in column_keys
+    }
     # A JSON column is sent as text and cast. So it can be NULL, and equals the result of a COPY.
     json_keys = {name for name in column_keys if isinstance(types[name], sa.JSON)}
     record_columns = [
@@ -52,17 +55,21 @@ def json_statement(
     if not key:
         return table.insert().from_select(column_keys, sa.select(*values.values()))
     update = table.update().values({name: values[name] for name in column_keys if name not in key})
-    return update.where(*(column_for_key(table, name) == values[name] for name in key))
+    return update.where(*(column_for_row_key(table, name) == values[name] for name in key))
 
 
-def json_parameter(table: sa.Table, rows: Sequence[dict[str, Any]]) -> dict[str, str]:
-    """Encode rows as the one parameter of a `json_statement`.
+def encode_rows_as_json_parameter(
+    table: sa.Table, rows: Sequence[dict[str, Any]]
+) -> dict[str, str]:
+    """Encode rows as the one parameter of a `build_bulk_write_from_json`.
 
     Raises:
         StatementRefused: A value cannot be encoded.
     """
     column_keys = list(map(str, rows[0]))  # orjson refuses SQLAlchemy's subclass of str as a key.
-    records = [dict(zip(column_keys, row, strict=True)) for row in driver_values(table, rows)]
+    records = [
+        dict(zip(column_keys, row, strict=True)) for row in rows_to_driver_tuples(table, rows)
+    ]
     # Leave these to `_encode_for_json`: orjson would round a UTC offset that has seconds, and
     # would accept any dataclass.
     options = orjson.OPT_PASSTHROUGH_DATETIME | orjson.OPT_PASSTHROUGH_DATACLASS
@@ -95,7 +102,7 @@ def _encode_for_json(value: object) -> str:
     raise TypeError(f"a column cannot store a {type(value).__name__}")
 
 
-def driver_values(table: sa.Table, rows: Sequence[dict[str, Any]]) -> list[tuple[Any, ...]]:
+def rows_to_driver_tuples(table: sa.Table, rows: Sequence[dict[str, Any]]) -> list[tuple[Any, ...]]:
     """Convert rows to tuples for the driver, by applying the type of each column.
 
     Raises:
@@ -129,23 +136,30 @@ def driver_values(table: sa.Table, rows: Sequence[dict[str, Any]]) -> list[tuple
 def _bind_processors(table: sa.Table, column_keys: tuple[str, ...]) -> dict[str, Any]:
     """Return each column's function that converts a value for the driver, or None."""
     return {
-        name: _column_types(table)[name].bind_processor(_POSTGRESQL_DIALECT) for name in column_keys
+        name: _postgresql_types_by_row_key(table)[name].bind_processor(_POSTGRESQL_DIALECT)
+        for name in column_keys
     }
 
 
 @cache
-def _column_types(table: sa.Table) -> dict[str, TypeEngine[Any]]:
+def _postgresql_types_by_row_key(table: sa.Table) -> dict[str, TypeEngine[Any]]:
     """Return the PostgreSQL type of each column, by its key and by its `was_` key."""
     types = {column.key: column.type.dialect_impl(_POSTGRESQL_DIALECT) for column in table.columns}
-    return {f"{EXPECTED_VALUE_PREFIX}{name}": type_ for name, type_ in types.items()} | types
+    return {
+        f"{EXPECTED_OLD_VALUE_KEY_PREFIX}{name}": type_ for name, type_ in types.items()
+    } | types
 
 
-def column_for_key(table: sa.Table, name: str) -> sa.Column[Any]:
+def column_for_row_key(table: sa.Table, name: str) -> sa.Column[Any]:
     """Return the column that a key of a row refers to, with or without the prefix `was_`."""
-    return table.c[name] if name in table.c else table.c[name.removeprefix(EXPECTED_VALUE_PREFIX)]
+    return (
+        table.c[name]
+        if name in table.c
+        else table.c[name.removeprefix(EXPECTED_OLD_VALUE_KEY_PREFIX)]
+    )
 
 
-def underlying_type(column_type: TypeEngine[Any]) -> TypeEngine[Any]:
+def unwrap_type_decorators(column_type: TypeEngine[Any]) -> TypeEngine[Any]:
     """Return the underlying SQL type of a column type, without its `TypeDecorator` layers."""
     while isinstance(column_type, TypeDecorator):
         column_type = column_type.impl_instance
@@ -153,7 +167,7 @@ def underlying_type(column_type: TypeEngine[Any]) -> TypeEngine[Any]:
 
 
 @cache
-def can_send_as_json(table: sa.Table) -> bool:
+def can_send_rows_as_json(table: sa.Table) -> bool:
     """Tell whether every column of the table can be sent as JSON without loss."""
     exact_types = (
         sa.Boolean,
@@ -166,24 +180,27 @@ def can_send_as_json(table: sa.Table) -> bool:
         sa.String,
         sa.Uuid,
     )
-    for column_type in _column_types(table).values():
+    for column_type in _postgresql_types_by_row_key(table).values():
         if isinstance(column_type, FiniteFloat):
             continue  # Other floats may be infinite, which JSON cannot express.
-        sql_type = underlying_type(column_type)
+        sql_type = unwrap_type_decorators(column_type)
         if not isinstance(sql_type, exact_types) or isinstance(sql_type, sa.Float):
             return False
-    return binds_without_sql(table)
+    return has_no_bind_expressions(table)
 
 
 @cache
-def binds_without_sql(table: sa.Table) -> bool:
+def has_no_bind_expressions(table: sa.Table) -> bool:
     """Tell whether no column type wraps its values in SQL, which JSON and COPY would skip."""
     no_value: sa.BindParameter[Any] = sa.bindparam(None)
-    return all(type_.bind_expression(no_value) is None for type_ in _column_types(table).values())
+    return all(
+        type_.bind_expression(no_value) is None
+        for type_ in _postgresql_types_by_row_key(table).values()
+    )
 
 
 @cache
-def omits_python_default(table: sa.Table, column_keys: tuple[str, ...]) -> bool:
+def omits_column_with_python_default(table: sa.Table, column_keys: tuple[str, ...]) -> bool:
     """Tell whether the keys leave out a column whose default SQLAlchemy has to compute."""
     return any(
         column.key not in column_keys and column.default is not None for column in table.columns
@@ -191,7 +208,9 @@ def omits_python_default(table: sa.Table, column_keys: tuple[str, ...]) -> bool:
 
 
 @cache
-def copy_statement(table: sa.Table, column_keys: tuple[str, ...]) -> tuple[str, dict[str, Any]]:
+def build_sql_copy_statement(
+    table: sa.Table, column_keys: tuple[str, ...]
+) -> tuple[str, dict[str, Any]]:
     """Build the COPY statement for these columns, and its execution options."""
     preparer = _POSTGRESQL_DIALECT.identifier_preparer
     columns = ", ".join(preparer.quote(table.c[name].name) for name in column_keys)

@@ -27,7 +27,7 @@ IDLE_SESSION_TIMEOUT_SECONDS = 60.0
 # Followed by the process id, this names the sessions in pg_stat_activity.
 APPLICATION_NAME = "ddd-component"
 
-_REQUIRED_SETTINGS = {
+_REQUIRED_SESSION_SETTINGS = {
     # A commit must be on disk before its message is acknowledged. The stronger `remote_apply` is
     # kept if it is set.
     "synchronous_commit": "on",
@@ -79,18 +79,22 @@ _CLIENT_KEEPALIVE_OPTIONS = {
 }
 
 # Parts of the errors with which a pooler refuses startup options, or an old server a new setting.
-_OPTIONS_REFUSED_FRAGMENTS = "options", "idle_session_timeout"
+_REFUSED_OPTIONS_ERROR_WORDS = "options", "idle_session_timeout"
 _HOST_FAILURE_PATTERN = re.compile(r"^- (host: .*)$", re.MULTILINE)
 PLAN_LIFETIME_SECONDS = 1.0  # Cached query plans are discarded this often.
-_USABLE_STATUSES = {pq.TransactionStatus.IDLE, pq.TransactionStatus.INTRANS}
+_USABLE_TRANSACTION_STATUSES = {pq.TransactionStatus.IDLE, pq.TransactionStatus.INTRANS}
 
 
 def timeout_startup_options(deadline: float | None) -> str:
     """Return libpq `options` that replace inherited timeouts from the start of a session."""
-    return " ".join(f"-c {name}={value}" for name, value in _timeout_settings(deadline).items())
+    return " ".join(
+        f"-c {name}={value}" for name, value in _server_timeouts_for_deadline(deadline).items()
+    )
 
 
-def _apply_settings(session: "PostgresConnection", lock_timeout: float | None) -> None:
+def _check_encoding_and_set_up_session(
+    session: "PostgresConnection", lock_timeout: float | None
+) -> None:
     """Check the encoding, and apply the required settings in one round trip."""
     encoding = session.info.parameter_status("server_encoding")
     if encoding != "UTF8":
@@ -98,7 +102,7 @@ def _apply_settings(session: "PostgresConnection", lock_timeout: float | None) -
             f"The database's encoding is {encoding}, which cannot store all Unicode text:",
             "make a new one with CREATE DATABASE … ENCODING 'UTF8' TEMPLATE template0.",
         )
-    settings = _REQUIRED_SETTINGS | _timeout_settings(session.deadline)
+    settings = _REQUIRED_SESSION_SETTINGS | _server_timeouts_for_deadline(session.deadline)
     if lock_timeout is not None:
         settings["lock_timeout"] = str(int(lock_timeout * 1000))
     try:
@@ -110,7 +114,7 @@ def _apply_settings(session: "PostgresConnection", lock_timeout: float | None) -
         ) from error
 
 
-def _timeout_settings(deadline: float | None) -> dict[str, str]:
+def _server_timeouts_for_deadline(deadline: float | None) -> dict[str, str]:
     """Return the server's timeouts for a deadline, in milliseconds. 0 disables a timeout."""
     if deadline is None:
         timeouts = {
@@ -149,7 +153,7 @@ class PostgresConnection(psycopg.Connection[Any]):
         # The server caches plans. One made for an empty table would scan it after it has grown.
         if (
             monotonic() > self._discard_plans_at
-            and self.info.transaction_status in _USABLE_STATUSES
+            and self.info.transaction_status in _USABLE_TRANSACTION_STATUSES
         ):
             self._discard_plans_at = monotonic() + PLAN_LIFETIME_SECONDS
             super().cursor().execute("DISCARD PLANS")
@@ -177,7 +181,7 @@ def open_postgresql(
     url: URL, deadline: float | None, lock_timeout: float | None = None
 ) -> PostgresConnection:
     """Connect to PostgreSQL and configure the session. `deadline` is None for migrations."""
-    url_options = hosts.connection_options(url)
+    url_options = hosts.libpq_options_from_url(url)
     options = {
         **_CLIENT_KEEPALIVE_OPTIONS,
         "connect_timeout": max(2, int((deadline or 0) / 2)),
@@ -192,11 +196,11 @@ def open_postgresql(
             "options": f"{user_options} {timeout_startup_options(deadline)}",
         }
     try:
-        session = _connect(with_timeouts)
+        session = _connect_to_first_suitable_host(with_timeouts)
     except psycopg.OperationalError as error:
-        if not any(fragment in str(error) for fragment in _OPTIONS_REFUSED_FRAGMENTS):
+        if not any(fragment in str(error) for fragment in _REFUSED_OPTIONS_ERROR_WORDS):
             raise
-        session = _connect(options)
+        session = _connect_to_first_suitable_host(options)
     session.deadline = deadline
     with ExitStack() as close_on_error:
         close_on_error.callback(session.close)
@@ -205,22 +209,22 @@ def open_postgresql(
             session.query_scalar(
                 _APPLY_ONE_SETTING_SQL, name.replace("-", "_"), re.sub(r"\\(.)", r"\1", value)
             )
-        _apply_settings(session, lock_timeout)
+        _check_encoding_and_set_up_session(session, lock_timeout)
         close_on_error.pop_all()
     return session
 
 
-def _connect(options: hosts.Options) -> PostgresConnection:
+def _connect_to_first_suitable_host(options: hosts.LibpqOptions) -> PostgresConnection:
     """Connect to the first suitable host. The first line of an error has each host's reason."""
     try:
-        session = PostgresConnection.connect(**hosts.with_last_primary_first(options))
+        session = PostgresConnection.connect(**hosts.with_last_primary_host_first(options))
     except psycopg.OperationalError as error:
         # psycopg begins with the reason of the last host only, and lists all further down.
         failures = _HOST_FAILURE_PATTERN.findall(str(error))
         if failures and hosts.has_several_hosts(options):
             raise psycopg.OperationalError("; ".join(failures)) from error
         raise
-    hosts.remember_primary(options, session.info.host, str(session.info.port))
+    hosts.remember_primary_database_host(options, session.info.host, str(session.info.port))
     return session
 
 
@@ -231,7 +235,7 @@ class SQLiteConnection(sqlite3.Connection):
     opened_file_id: tuple[int, int] | None = None
 
     def cursor(self, *arguments: Any) -> Any:
-        if self.opened_file_id != _file_id(self.path):
+        if self.opened_file_id != _file_device_and_inode(self.path):
             # Writes would be lost. The next connection opens the file that is at the path then.
             raise sqlite3.OperationalError(f"{self.path} is not the file any more that was opened")
         return super().cursor(*arguments)
@@ -251,7 +255,7 @@ def open_sqlite(url: URL, deadline: float | None) -> SQLiteConnection:
     with ExitStack() as close_on_error:
         close_on_error.callback(connection.close)
         connection.path = Path(url.database or "")
-        connection.opened_file_id = _file_id(connection.path)
+        connection.opened_file_id = _file_device_and_inode(connection.path)
         connection.execute("PRAGMA synchronous = FULL")
         # Migrations, which have no deadline, may recreate a table. That must not delete the rows
         # that refer to it.
@@ -273,7 +277,7 @@ def _create_private_file(path: Path) -> None:
         os.close(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600))
 
 
-def _file_id(path: Path) -> tuple[int, int] | None:
+def _file_device_and_inode(path: Path) -> tuple[int, int] | None:
     """Return the device and inode of a file, or None if it does not exist."""
     with suppress(FileNotFoundError):
         status = path.stat()

@@ -16,12 +16,12 @@ from uuid import UUID
 import sqlalchemy as sa
 
 from persistence.columns import FiniteFloat, Timestamp
-from persistence.columns.floats import finite_float
+from persistence.columns.floats import to_finite_float
 from persistence.engine.errors import StatementRefused
 
-_FIELD_INFO_KEY = "dto_field"  # key in `Column.info`
+_COLUMN_INFO_KEY_FOR_DTO_FIELD = "dto_field"  # key in `Column.info`
 _INTEGER_LIMIT = 2**63
-_DIALECTS = {
+_SQL_DIALECTS_BY_BACKEND = {
     url.get_backend_name(): url.get_dialect()()
     for url in map(sa.URL.create, ("postgresql+psycopg", "sqlite"))
 }
@@ -29,7 +29,7 @@ _DIALECTS = {
 _log = logging.getLogger(__name__)
 
 
-class ValueCheck(NamedTuple):
+class ColumnValueCheck(NamedTuple):
     """The check of one column. `field` names the class and the field that the column stores."""
 
     field: str
@@ -43,17 +43,20 @@ class ValueCheck(NamedTuple):
             raise StatementRefused(f"{self.field} cannot be stored exactly: {error}.") from error
 
 
-def enable_value_check(column: sa.Column[Any], field: str) -> None:
+def enable_column_value_check(column: sa.Column[Any], field: str) -> None:
     """Have the values of a column checked. `field` names its class and field in messages."""
-    column.info = {**column.info, _FIELD_INFO_KEY: field}  # columns may share one dictionary
-    _checks_by_key.cache_clear()
+    column.info = {
+        **column.info,
+        _COLUMN_INFO_KEY_FOR_DTO_FIELD: field,
+    }  # columns may share one dictionary
+    _value_checks_by_column_key.cache_clear()
 
 
-def checked_rows(
+def check_rows_before_storing(
     table: sa.Table, rows: Sequence[dict[str, Any]], dialect_name: str
 ) -> Sequence[dict[str, Any]]:
     """Return the rows to store. Raise `StatementRefused` if storing would change a value."""
-    checks = _checks_by_key(table, dialect_name)
+    checks = _value_checks_by_column_key(table, dialect_name)
     if not checks:
         return rows
     return [
@@ -62,19 +65,19 @@ def checked_rows(
     ]
 
 
-def check_for_column(column: sa.Column[Any], dialect_name: str) -> ValueCheck | None:
+def get_value_check_of_column(column: sa.Column[Any], dialect_name: str) -> ColumnValueCheck | None:
     """Return the check of a column, or None if it needs none."""
-    return _checks_by_key(column.table, dialect_name).get(column.key)
+    return _value_checks_by_column_key(column.table, dialect_name).get(column.key)
 
 
 @cache
-def _checks_by_key(table: sa.Table, dialect_name: str) -> dict[str, ValueCheck]:
-    dialect = _DIALECTS[dialect_name]
+def _value_checks_by_column_key(table: sa.Table, dialect_name: str) -> dict[str, ColumnValueCheck]:
+    dialect = _SQL_DIALECTS_BY_BACKEND[dialect_name]
     checks = {}
     for column in table.columns:
-        field = column.info.get(_FIELD_INFO_KEY)
+        field = column.info.get(_COLUMN_INFO_KEY_FOR_DTO_FIELD)
         if field and (convert := _check_function_for(column, dialect)):
-            checks[column.key] = ValueCheck(field, convert)
+            checks[column.key] = ColumnValueCheck(field, convert)
     return checks
 
 
@@ -87,17 +90,17 @@ def _check_function_for(  # noqa: PLR0911 - one return for each column type
     if isinstance(column_type, Timestamp):
         return partial(_check_timestamp, column)
     if isinstance(column_type, FiniteFloat):
-        return finite_float
+        return to_finite_float
     if not type(column_type).__module__.startswith("sqlalchemy."):
         return None  # a project's own type decides which values it takes
     if isinstance(column_type, sa.Integer):
         return _check_integer
     if isinstance(column_type, sa.Float):
-        return finite_float
+        return to_finite_float
     if isinstance(column_type, sa.String) and not isinstance(column_type, sa.Enum):
         if is_postgresql and column_type.length:
             return partial(
-                _check_limited_text, column_type.length, isinstance(column.type, sa.CHAR)
+                _check_text_length_and_padding, column_type.length, isinstance(column.type, sa.CHAR)
             )
         return _check_text
     if isinstance(column_type, sa.Uuid) and column_type.as_uuid:
@@ -110,14 +113,14 @@ def _check_function_for(  # noqa: PLR0911 - one return for each column type
     return None
 
 
-def _wrong_type(expected: str, value: object) -> TypeError:
+def _wrong_type_error(expected: str, value: object) -> TypeError:
     return TypeError(f"expected {expected}, got {type(value).__name__}")
 
 
 def _check_integer(value: object) -> int:
     if type(value) is not int:
         if not isinstance(value, int | float | Decimal):
-            raise _wrong_type("int", value)
+            raise _wrong_type_error("int", value)
         exact = Decimal(value)
         if not exact.is_finite() or exact != exact.to_integral_value():
             raise ValueError(f"expected int, got a {type(value).__name__} that is not whole")
@@ -128,11 +131,11 @@ def _check_integer(value: object) -> int:
 
 def _check_text(value: object) -> str:
     if not isinstance(value, str):
-        raise _wrong_type("str", value)
+        raise _wrong_type_error("str", value)
     return str.__str__(value)  # of a subclass, the text itself: `str()` may give an enum's name
 
 
-def _check_limited_text(length: int, is_padded: bool, value: object) -> str:
+def _check_text_length_and_padding(length: int, is_padded: bool, value: object) -> str:
     """Check a text for PostgreSQL, which removes excess spaces, and pads a CHAR with spaces."""
     text = _check_text(value)
     if len(text) > length or (is_padded and len(text) < length):
@@ -146,18 +149,18 @@ def _check_uuid(value: object) -> UUID:
         return value
     if isinstance(value, str) and str(parsed := UUID(value)) == value.lower():
         return parsed
-    raise _wrong_type("UUID", value)
+    raise _wrong_type_error("UUID", value)
 
 
 def _check_date(value: object) -> date:
     if not isinstance(value, date) or isinstance(value, datetime):
-        raise _wrong_type("date", value)
+        raise _wrong_type_error("date", value)
     return value
 
 
 def _check_timestamp(column: sa.Column[Any], value: object) -> datetime:
     if not isinstance(value, datetime):
-        raise _wrong_type("datetime", value)
+        raise _wrong_type_error("datetime", value)
     if value.utcoffset() is None:
         _warn_of_naive_datetime(column)
     return value
@@ -168,13 +171,13 @@ def _warn_of_naive_datetime(column: sa.Column[Any]) -> None:
     _log.warning(
         "%s holds a datetime without a time zone, which is stored as if it were local time. Give it"
         " a time zone: use datetime.now(UTC) instead of datetime.utcnow() or datetime.now().",
-        column.info[_FIELD_INFO_KEY],
+        column.info[_COLUMN_INFO_KEY_FOR_DTO_FIELD],
     )
 
 
 def _check_naive_datetime(value: object) -> datetime:
     if not isinstance(value, datetime):
-        raise _wrong_type("datetime", value)
+        raise _wrong_type_error("datetime", value)
     if value.utcoffset():
         raise ValueError("a DateTime column would drop the offset from UTC: use Timestamp")
     return value

@@ -3,13 +3,13 @@
 import re
 from hashlib import sha256
 
-FINGERPRINT_HEX_DIGITS = 12  # few enough to copy, and enough to differ
-_COMPARED_REASON_CHARACTERS = 2000
+CAUSE_HASH_HEX_LENGTH = 12  # few enough to copy, and enough to differ
+_MAX_HASHED_REASON_LENGTH = 2000
 
-_TRACEBACK_FRAME = re.compile(r'^[ |]*File "([^"\n]+)", line \d+, in (.+)$', re.MULTILINE)
-_EXCEPTION_CLASS = re.compile(r"^(?: *\| )?([A-Za-z_][\w.]*)(?=:|$)", re.MULTILINE)
-_LIBRARY_PATH = re.compile(r"[/\\](site|dist)-packages[/\\]|[/\\]lib(64)?[/\\]python\d|^<")
-_VARIABLE_PART = re.compile(
+_TRACEBACK_FRAME_PATTERN = re.compile(r'^[ |]*File "([^"\n]+)", line \d+, in (.+)$', re.MULTILINE)
+_EXCEPTION_CLASS_PATTERN = re.compile(r"^(?: *\| )?([A-Za-z_][\w.]*)(?=:|$)", re.MULTILINE)
+_LIBRARY_PATH_PATTERN = re.compile(r"[/\\](site|dist)-packages[/\\]|[/\\]lib(64)?[/\\]python\d|^<")
+_ID_NUMBER_OR_QUOTE_PATTERN = re.compile(
     r"""(?<!\w)'[^'\n]*'(?!\w) | "[^"\n]*" | `[^`\n]*`
     | \b[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}\b
     | \b0[xX][0-9a-fA-F]+\b
@@ -17,10 +17,10 @@ _VARIABLE_PART = re.compile(
     | (?:(?<!\w)[+-])?\d+(?:[.,:T+-]\d+)*(?:[eE][+-]?\d+|Z\b)?""",
     re.VERBOSE,
 )
-_PLACEHOLDER_LIST = re.compile("#(?:, #)+")
+_REPEATED_PLACEHOLDER_PATTERN = re.compile("#(?:, #)+")
 
 
-def fingerprint(kind: str, type: str | None, reason: str, traceback: str | None) -> str:
+def hash_dead_letter_cause(kind: str, type: str | None, reason: str, traceback: str | None) -> str:
     """Return a short hash that is the same for all dead letters with the same cause.
 
     Line numbers and most folders of the traceback are left out, because they differ between
@@ -28,25 +28,33 @@ def fingerprint(kind: str, type: str | None, reason: str, traceback: str | None)
     """
     traceback = traceback or ""
     place = ""
-    frames = list(_TRACEBACK_FRAME.finditer(traceback))
-    raised = _EXCEPTION_CLASS.search(traceback, frames[-1].end() + 1) if frames else None
+    frames = list(_TRACEBACK_FRAME_PATTERN.finditer(traceback))
+    raised = _EXCEPTION_CLASS_PATTERN.search(traceback, frames[-1].end() + 1) if frames else None
     if frame := innermost_project_frame(traceback):
         folder_and_file = re.split(r"[/\\]", frame[1])[-2:]
         place = f"{'/'.join(folder_and_file)} {frame[2]}"
-    parts = kind, type or "", raised[1] if raised else "", place, normalize_reason(reason)
-    return sha256("\n".join(parts).encode(errors="replace")).hexdigest()[:FINGERPRINT_HEX_DIGITS]
+    parts = (
+        kind,
+        type or "",
+        raised[1] if raised else "",
+        place,
+        mask_variable_parts_of_reason(reason),
+    )
+    return sha256("\n".join(parts).encode(errors="replace")).hexdigest()[:CAUSE_HASH_HEX_LENGTH]
 
 
-def normalize_reason(reason: str) -> str:
+def mask_variable_parts_of_reason(reason: str) -> str:
     """Return the reason with `#` for each id, number and quoted part, or for a list of them."""
-    return _PLACEHOLDER_LIST.sub("#", _VARIABLE_PART.sub("#", reason[:_COMPARED_REASON_CHARACTERS]))
+    return _REPEATED_PLACEHOLDER_PATTERN.sub(
+        "#", _ID_NUMBER_OR_QUOTE_PATTERN.sub("#", reason[:_MAX_HASHED_REASON_LENGTH])
+    )
 
 
 def innermost_project_frame(traceback: str) -> re.Match[str] | None:
     """Return the line of the innermost frame that is not in a library."""
     frames = [
         frame
-        for frame in _TRACEBACK_FRAME.finditer(traceback)
-        if not _LIBRARY_PATH.search(frame[1])
+        for frame in _TRACEBACK_FRAME_PATTERN.finditer(traceback)
+        if not _LIBRARY_PATH_PATTERN.search(frame[1])
     ]
     return frames[-1] if frames else None

@@ -13,13 +13,13 @@ import sqlalchemy as sa
 from persistence.columns import Timestamp
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
-from persistence.engine.queries import OneOf
+from persistence.engine.queries import ColumnInListCondition
 from persistence.messages.retries import WAITS_FOR_ATTEMPT
-from persistence.messages.wait_lists import has_id_in
+from persistence.messages.wait_lists import row_id_in_subquery
 from persistence.tables import retries
 
 
-class CrashCounts:
+class CommandCrashCounts:
     """Remembers which counts this process has raised. Methods may raise a `PersistenceError`.
 
     They take the database as an argument, because a thread that ends the process on purpose lowers
@@ -47,41 +47,49 @@ class CrashCounts:
         self._raised.difference_update(row_ids)
 
 
-def delay_after_crash(database: Database, row_id: int, due_at: datetime) -> None:
+def postpone_command_in_case_of_crash(database: Database, row_id: int, due_at: datetime) -> None:
     """Make a row wait until `due_at` in case its next run crashes; its list waits with it."""
     parameters = {"ids": [row_id], "due": due_at, "last_place": database.increasing_microseconds()}
     with translate_driver_errors(), database.autocommit_connection() as connection:
-        connection.execute(_delaying(database.is_postgresql), parameters)
+        connection.execute(_build_crash_delay_update(database.is_postgresql), parameters)
 
 
 def _add_to_counts(database: Database, row_ids: Iterable[int], addend: int) -> set[int]:
     """Change the counts, and return the ids of the rows that were changed."""
     parameters = {"ids": list(row_ids), "addend": addend}
     with translate_driver_errors(), database.autocommit_connection() as connection:
-        return set(connection.scalars(_adding(database.is_postgresql), parameters))
+        return set(
+            connection.scalars(_build_crash_count_update(database.is_postgresql), parameters)
+        )
 
 
-def _unlocked_rows(is_postgresql: bool) -> sa.Update:
-    unlocked = sa.select(retries.c.id).where(OneOf(retries.c.id)).with_for_update(skip_locked=True)
-    return retries.update().where(has_id_in(unlocked, is_postgresql))
+def _build_update_of_unlocked_rows(is_postgresql: bool) -> sa.Update:
+    unlocked = (
+        sa.select(retries.c.id)
+        .where(ColumnInListCondition(retries.c.id))
+        .with_for_update(skip_locked=True)
+    )
+    return retries.update().where(row_id_in_subquery(unlocked, is_postgresql))
 
 
 @cache
-def _adding(is_postgresql: bool) -> sa.Executable:
+def _build_crash_count_update(is_postgresql: bool) -> sa.Executable:
     count = retries.c.starts + sa.bindparam("addend", type_=sa.Integer)
     # A count may be lowered that was never raised, if the database was away.
-    statement = _unlocked_rows(is_postgresql).values(starts=sa.case((count > 0, count), else_=0))
+    statement = _build_update_of_unlocked_rows(is_postgresql).values(
+        starts=sa.case((count > 0, count), else_=0)
+    )
     if is_postgresql:  # A count need not survive a crash of the server.
         statement = statement.where(sa.func.set_config("synchronous_commit", "off", True) == "off")
     return statement.returning(retries.c.id)
 
 
 @cache
-def _delaying(is_postgresql: bool) -> sa.Executable:
+def _build_crash_delay_update(is_postgresql: bool) -> sa.Executable:
     # A dated row would not delay its list before its time, so it gets a place in the list.
     is_dated = retries.c.joins.is_not(None)
     last_place = sa.bindparam("last_place", type_=sa.BigInteger)
-    return _unlocked_rows(is_postgresql).values(
+    return _build_update_of_unlocked_rows(is_postgresql).values(
         due_at=sa.bindparam("due", type_=Timestamp),
         line=sa.func.coalesce(retries.c.line, retries.c.joins),
         place=sa.case((is_dated, last_place), else_=retries.c.place),

@@ -13,29 +13,39 @@ import sqlalchemy as sa
 from persistence.columns import Timestamp
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import translate_driver_errors
-from persistence.engine.marks import EARLIEST_TIME, ScanMark
-from persistence.engine.queries import OneOf, select_for_component
+from persistence.engine.marks import EARLIEST_TIME, TableScanStartPosition
+from persistence.engine.queries import ColumnInListCondition, select_filtered_by_component
 from persistence.messages import wait_lists
 from persistence.messages.models import StoredCommand
-from persistence.messages.retries import ROW_COLUMNS, WAITS_FOR_TURN, WaitingRow, waiting_row_from
-from persistence.messages.wait_lists import NOW, due_dated_rows, first_id, line_rows
-from persistence.tables import NEVER_DUE, retries
+from persistence.messages.retries import (
+    WAITING_COMMAND_COLUMNS,
+    WAITS_FOR_TURN,
+    WaitingCommandRow,
+    waiting_row_from_result,
+)
+from persistence.messages.wait_lists import (
+    NOW_BIND_PARAMETER,
+    first_id_subquery,
+    select_due_scheduled_ids,
+    select_ids_in_wait_list,
+)
+from persistence.tables import NEVER_DUE_TIMESTAMP, retries
 
 # A transaction commits within this time after it has chosen when a row is due.
-MAX_COMMIT_DELAY = timedelta(seconds=10)
-LISTS_PER_SWEEP = 500
-_LOWEST_KEY = UUID(int=0)
+MAX_EXPECTED_COMMIT_DELAY = timedelta(seconds=10)
+WAIT_LISTS_PER_STALL_CHECK = 500
+_LOWEST_UUID = UUID(int=0)
 
 
-class Candidate(NamedTuple):
+class BatchCandidateRow(NamedTuple):
     """A row that may go into a batch. `shares_list`: it is dated, and not alone in its list."""
 
-    row: WaitingRow
+    row: WaitingCommandRow
     body_bytes: int
     shares_list: bool = False
 
 
-class Placement(NamedTuple):
+class DueRowEnqueueResult(NamedTuple):
     """How many dated rows got a place, and the lists in which a locked row was in the way."""
 
     row_count: int
@@ -48,12 +58,12 @@ class DueCommands:
     def __init__(self, database: Database, component: str) -> None:
         self._database = database
         self._component = component
-        self._earliest_due_at = ScanMark(EARLIEST_TIME)
-        self._sweep_start = _LOWEST_KEY
+        self._earliest_due_at = TableScanStartPosition(EARLIEST_TIME)
+        self._sweep_start = _LOWEST_UUID
 
     def continue_places(self) -> None:
         """Have this process give out higher places than all stored ones, even if its clock lags."""
-        ((last_place,),) = self._read(_LAST_PLACE)
+        ((last_place,),) = self._query_outside_transaction(_SELECT_MAX_WAIT_LIST_POSITION)
         self._database.increasing_microseconds(last_place or 0)
 
     def due_rows(
@@ -62,56 +72,69 @@ class DueCommands:
         limit: int,
         skipped_keys: Collection[UUID] = (),
         skipped_row_ids: Collection[int] = (),
-    ) -> list[Candidate]:
+    ) -> list[BatchCandidateRow]:
         """Return the rows that have been due for longest, leaving out some lists and rows."""
         parameters = {"own": self._component, "now": now, "limit": limit}
         parameters |= {"skipped_keys": list(skipped_keys), "skipped_ids": list(skipped_row_ids)}
         results = self._earliest_due_at.scan(
-            lambda since: self._read(_DUE_ROWS, since=since, **parameters)
+            lambda since: self._query_outside_transaction(
+                _SELECT_DUE_COMMANDS, since=since, **parameters
+            )
         )
         if not (skipped_keys or skipped_row_ids):
             earliest = results[0].due_at if results else now
-            self._earliest_due_at.value = earliest - MAX_COMMIT_DELAY
+            self._earliest_due_at.value = earliest - MAX_EXPECTED_COMMIT_DELAY
         return [
-            Candidate(waiting_row_from(result), result[-2], bool(result[-1])) for result in results
+            BatchCandidateRow(waiting_row_from_result(result), result[-2], bool(result[-1]))
+            for result in results
         ]
 
     def next_due_at(self, after: datetime, until: datetime) -> datetime | None:
         """Return the first time in this period at which a row becomes due."""
-        ((due_at,),) = self._read(_NEXT_DUE_AT, now=after, until=until)
+        ((due_at,),) = self._query_outside_transaction(
+            _SELECT_NEXT_DUE_TIME, now=after, until=until
+        )
         return due_at  # type: ignore[no-any-return]  # the column's type
 
     def first_in_lines(
         self, keys: Iterable[UUID], rows_per_list: int, now: datetime
-    ) -> dict[UUID, list[Candidate]]:
+    ) -> dict[UUID, list[BatchCandidateRow]]:
         """Return the first rows that have a place in each of these lists, in their order."""
-        statement = _first_in_lines(self._database.is_postgresql)
-        parameters = wait_lists.list_parameters(self._component, keys, now)
-        return _by_list(self._read(statement, rows_per_list=rows_per_list, **parameters))
+        statement = _select_first_rows_of_wait_lists(self._database.is_postgresql)
+        parameters = wait_lists.wait_list_query_parameters(self._component, keys, now)
+        return _group_candidates_by_wait_list(
+            self._query_outside_transaction(statement, rows_per_list=rows_per_list, **parameters)
+        )
 
     def messages(self, row_ids: Iterable[int]) -> dict[int, StoredCommand]:
         """Return the messages of those of these rows that still exist."""
-        results = self._read(_MESSAGES, ids=list(row_ids))
+        results = self._query_outside_transaction(_SELECT_MESSAGES_BY_ID, ids=list(row_ids))
         return {row_id: StoredCommand(body, properties) for row_id, body, properties in results}
 
     def place_dated_rows(
         self, keys: Collection[UUID], rows_per_list: int, now: datetime
-    ) -> Placement:
+    ) -> DueRowEnqueueResult:
         """Give the first due dated rows of these lists places at the end of their lines.
 
         Afterwards only the first row of such a list is due. So a long list neither hides other
         lists in the index of due rows, nor is it read again and again while it is blocked.
         """
-        parameters = wait_lists.list_parameters(self._component, keys, now)
-        statement = _first_dated_ids(self._database.is_postgresql)
+        parameters = wait_lists.wait_list_query_parameters(self._component, keys, now)
+        statement = _select_first_due_scheduled_ids(self._database.is_postgresql)
         ids_by_key: dict[UUID, list[int]] = defaultdict(list)
-        for row_id, key in self._read(statement, rows_per_list=rows_per_list, **parameters):
+        for row_id, key in self._query_outside_transaction(
+            statement, rows_per_list=rows_per_list, **parameters
+        ):
             ids_by_key[key].append(row_id)
         if not ids_by_key:
-            return Placement(0, set())
+            return DueRowEnqueueResult(0, set())
         all_ids = [row_id for ids in ids_by_key.values() for row_id in ids]
         with translate_driver_errors(), Transaction(self._database) as transaction:
-            locked = set(transaction.execute(_LOCK_DATED, {"ids": all_ids, "now": now}).scalars())
+            locked = set(
+                transaction.execute(
+                    _LOCK_DUE_SCHEDULED_ROWS, {"ids": all_ids, "now": now}
+                ).scalars()
+            )
             # Stop at a row that another transaction holds: later rows would overtake it.
             movable = {
                 key: [*takewhile(locked.__contains__, ids)] for key, ids in ids_by_key.items()
@@ -120,11 +143,13 @@ class DueCommands:
             last_place = self._database.increasing_microseconds()
             # Reserves these places.
             self._database.increasing_microseconds(after=last_place + len(movable_ids))
-            transaction.execute(_PLACE_DATED, {"ids": movable_ids, "last_place": last_place})
-            wait_lists.make_first_rows_due(transaction, self._component, movable)
+            transaction.execute(
+                _APPEND_DUE_ROWS_TO_WAIT_LISTS, {"ids": movable_ids, "last_place": last_place}
+            )
+            wait_lists.make_wait_list_heads_due(transaction, self._component, movable)
             transaction.commit()
         blocked_keys = {key for key, ids in ids_by_key.items() if movable[key] != ids}
-        return Placement(len(movable_ids), blocked_keys)
+        return DueRowEnqueueResult(len(movable_ids), blocked_keys)
 
     def restart_stalled_lists(self) -> None:
         """Make the first row due in some lists where it waits only for its turn; others next time.
@@ -132,87 +157,105 @@ class DueCommands:
         A transaction that ends a command does this for the next one. But it does not see a row that
         another transaction is adding at that moment, and skips a row that is locked.
         """
-        results = self._read(_LIST_KEYS, own=self._component, start=self._sweep_start)
+        results = self._query_outside_transaction(
+            _SELECT_WAIT_LIST_KEYS, own=self._component, start=self._sweep_start
+        )
         keys = [key for (key,) in results]
-        self._sweep_start = max(keys) if len(keys) == LISTS_PER_SWEEP else _LOWEST_KEY
+        self._sweep_start = max(keys) if len(keys) == WAIT_LISTS_PER_STALL_CHECK else _LOWEST_UUID
         if keys:
             with translate_driver_errors(), Transaction(self._database) as transaction:
-                wait_lists.make_first_rows_due(transaction, self._component, keys)
+                wait_lists.make_wait_list_heads_due(transaction, self._component, keys)
                 transaction.commit()
 
-    def _read(self, statement: sa.Executable, **parameters: object) -> Sequence[Any]:
+    def _query_outside_transaction(
+        self, statement: sa.Executable, **parameters: object
+    ) -> Sequence[Any]:
         """Run a query outside any transaction, which saves two round trips."""
         with translate_driver_errors(), self._database.autocommit_connection() as connection:
             return connection.execute(statement, {"component": self._component, **parameters}).all()
 
 
-def _by_list(results: Iterable[Any]) -> dict[UUID, list[Candidate]]:
-    lists: dict[Any, list[Candidate]] = defaultdict(list)
+def _group_candidates_by_wait_list(results: Iterable[Any]) -> dict[UUID, list[BatchCandidateRow]]:
+    lists: dict[Any, list[BatchCandidateRow]] = defaultdict(list)
     for result in results:
-        row = waiting_row_from(result)
-        lists[row.list_key].append(Candidate(row, result[-1]))
+        row = waiting_row_from_result(result)
+        lists[row.list_key].append(BatchCandidateRow(row, result[-1]))
     for candidates in lists.values():
         candidates.sort(key=lambda candidate: candidate.row.position)
     return dict(lists)
 
 
-_CANDIDATE_COLUMNS = [*ROW_COLUMNS, sa.func.length(retries.c.body)]
+_BATCH_CANDIDATE_COLUMNS = [*WAITING_COMMAND_COLUMNS, sa.func.length(retries.c.body)]
 
 
 @cache
-def _first_in_lines(is_postgresql: bool) -> sa.Executable:
-    return wait_lists.first_rows_of_lists(
-        line_rows, _CANDIDATE_COLUMNS, is_postgresql=is_postgresql
+def _select_first_rows_of_wait_lists(is_postgresql: bool) -> sa.Executable:
+    return wait_lists.select_first_rows_per_wait_list(
+        select_ids_in_wait_list, _BATCH_CANDIDATE_COLUMNS, is_postgresql=is_postgresql
     )
 
 
 @cache
-def _first_dated_ids(is_postgresql: bool) -> sa.Executable:
+def _select_first_due_scheduled_ids(is_postgresql: bool) -> sa.Executable:
     columns = [retries.c.id, retries.c.joins]
-    query = wait_lists.first_rows_of_lists(due_dated_rows, columns, is_postgresql=is_postgresql)
+    query = wait_lists.select_first_rows_per_wait_list(
+        select_due_scheduled_ids, columns, is_postgresql=is_postgresql
+    )
     return query.order_by(retries.c.due_at, retries.c.id)
 
 
-_first_in_line = first_id(line_rows(retries.c.joins))
-_second_dated = first_id(due_dated_rows(retries.c.joins), skip=1)
-_shares_list = sa.case(
+_first_id_in_wait_list = first_id_subquery(select_ids_in_wait_list(retries.c.joins))
+_second_due_scheduled_id = first_id_subquery(select_due_scheduled_ids(retries.c.joins), skip=1)
+_wait_list_has_other_rows = sa.case(
     (retries.c.joins.is_(None), sa.false()),
-    else_=sa.func.coalesce(_first_in_line, _second_dated).is_not(None),
+    else_=sa.func.coalesce(_first_id_in_wait_list, _second_due_scheduled_id).is_not(None),
 )
-_list_key = sa.func.coalesce(retries.c.line, retries.c.joins)
-_DUE_ROWS = (
-    select_for_component(retries, *_CANDIDATE_COLUMNS, _shares_list)
-    .where(retries.c.due_at >= sa.bindparam("since", type_=Timestamp), retries.c.due_at <= NOW)
-    .where(sa.or_(_list_key.is_(None), ~OneOf(_list_key, "skipped_keys")))
-    .where(~OneOf(retries.c.id, "skipped_ids"))
+_wait_list_key = sa.func.coalesce(retries.c.line, retries.c.joins)
+_SELECT_DUE_COMMANDS = (
+    select_filtered_by_component(retries, *_BATCH_CANDIDATE_COLUMNS, _wait_list_has_other_rows)
+    .where(
+        retries.c.due_at >= sa.bindparam("since", type_=Timestamp),
+        retries.c.due_at <= NOW_BIND_PARAMETER,
+    )
+    .where(sa.or_(_wait_list_key.is_(None), ~ColumnInListCondition(_wait_list_key, "skipped_keys")))
+    .where(~ColumnInListCondition(retries.c.id, "skipped_ids"))
     .order_by(retries.c.due_at, retries.c.id)
-    .limit(wait_lists.hidden_limit("limit"))
+    .limit(wait_lists.limit_hidden_from_planner("limit"))
 )
-_NEXT_DUE_AT = select_for_component(retries, sa.func.min(retries.c.due_at)).where(
-    retries.c.due_at > NOW, retries.c.due_at <= sa.bindparam("until", type_=Timestamp)
+_SELECT_NEXT_DUE_TIME = select_filtered_by_component(retries, sa.func.min(retries.c.due_at)).where(
+    retries.c.due_at > NOW_BIND_PARAMETER,
+    retries.c.due_at <= sa.bindparam("until", type_=Timestamp),
 )
-_LAST_PLACE = select_for_component(retries, sa.func.max(retries.c.place)).where(
-    retries.c.line.is_not(None)
+_SELECT_MAX_WAIT_LIST_POSITION = select_filtered_by_component(
+    retries, sa.func.max(retries.c.place)
+).where(retries.c.line.is_not(None))
+_SELECT_MESSAGES_BY_ID = sa.select(retries.c.id, retries.c.body, retries.c.properties).where(
+    ColumnInListCondition(retries.c.id)
 )
-_MESSAGES = sa.select(retries.c.id, retries.c.body, retries.c.properties).where(OneOf(retries.c.id))
 # An operator may have moved a row since it was read. `IS TRUE` keeps the plan on the primary key.
-_is_still_due = sa.and_(retries.c.joins.is_not(None), retries.c.due_at <= NOW).is_(sa.true())
-_LOCK_DATED = (
+_is_still_due = sa.and_(retries.c.joins.is_not(None), retries.c.due_at <= NOW_BIND_PARAMETER).is_(
+    sa.true()
+)
+_LOCK_DUE_SCHEDULED_ROWS = (
     sa.select(retries.c.id)
-    .where(OneOf(retries.c.id), _is_still_due)
+    .where(ColumnInListCondition(retries.c.id), _is_still_due)
     .with_for_update(skip_locked=True)
 )
-_rank = sa.func.row_number().over(order_by=(retries.c.due_at, retries.c.id))
-_ranked = sa.select(retries.c.id, _rank.label("rank")).where(OneOf(retries.c.id)).subquery("ranked")
-_PLACE_DATED = (
+_rank_by_due_time = sa.func.row_number().over(order_by=(retries.c.due_at, retries.c.id))
+_ids_ranked_by_due_time = (
+    sa.select(retries.c.id, _rank_by_due_time.label("rank"))
+    .where(ColumnInListCondition(retries.c.id))
+    .subquery("ranked")
+)
+_APPEND_DUE_ROWS_TO_WAIT_LISTS = (
     retries.update()
-    .where(retries.c.id == _ranked.c.id)
+    .where(retries.c.id == _ids_ranked_by_due_time.c.id)
     .values(
         line=retries.c.joins,
         joins=None,
-        place=sa.bindparam("last_place", type_=sa.BigInteger) + _ranked.c.rank,
+        place=sa.bindparam("last_place", type_=sa.BigInteger) + _ids_ranked_by_due_time.c.rank,
         reason=WAITS_FOR_TURN,
-        due_at=NEVER_DUE,
+        due_at=NEVER_DUE_TIMESTAMP,
     )
 )
-_LIST_KEYS = wait_lists.select_list_keys(LISTS_PER_SWEEP)
+_SELECT_WAIT_LIST_KEYS = wait_lists.select_wait_list_keys(WAIT_LISTS_PER_STALL_CHECK)

@@ -8,15 +8,19 @@ from uuid import UUID
 
 from sqlalchemy import Executable, bindparam, cast, null, select, union_all
 
-from persistence.engine.bulk import TableRows
+from persistence.engine.bulk import TableRowsToWrite
 from persistence.engine.database import Transaction
 from persistence.engine.errors import ConcurrentWrite
-from persistence.engine.queries import OneOf, select_for_component, uuid_sort_key
+from persistence.engine.queries import (
+    ColumnInListCondition,
+    select_filtered_by_component,
+    uuid_sort_key,
+)
 from persistence.messages.models import OutgoingMessage
-from persistence.messages.wait_lists import keys_with_wait_list, list_parameters
+from persistence.messages.wait_lists import select_keys_with_wait_list, wait_list_query_parameters
 from persistence.tables import inbox
 
-_KEY = [column.name for column in inbox.primary_key]
+_INBOX_PRIMARY_KEY_NAMES = [column.name for column in inbox.primary_key]
 
 
 class InboxEntry(NamedTuple):
@@ -49,19 +53,23 @@ class Inbox:
     def read(self, command_ids: Iterable[UUID]) -> None:
         """Read the entries of these commands."""
         parameters = {"component": self._component, "ids": list(command_ids)}
-        self._remember(self._transaction.read(_READ_ENTRIES, parameters))
+        self._cache_entries_from_rows(
+            self._transaction.read(_SELECT_INBOX_ENTRIES_BY_ID, parameters)
+        )
 
     def read_with_wait_lists(
         self, command_ids: Iterable[UUID], list_keys: Iterable[UUID], now: datetime
     ) -> set[UUID]:
         """Read the entries and, in the same round trip, return the keys that have a wait list."""
-        statement = _read_entries_and_list_keys(self._transaction.is_postgresql)
-        parameters = list_parameters(self._component, list_keys, now) | {"ids": list(command_ids)}
+        statement = _select_inbox_and_wait_list_keys(self._transaction.is_postgresql)
+        parameters = wait_list_query_parameters(self._component, list_keys, now) | {
+            "ids": list(command_ids)
+        }
         rows = self._transaction.read(statement, parameters | {"component": self._component})
-        self._remember(row for row in rows if row.status is not None)
+        self._cache_entries_from_rows(row for row in rows if row.status is not None)
         return {row.command_id for row in rows if row.status is None}
 
-    def _remember(self, rows: Iterable[Any]) -> None:
+    def _cache_entries_from_rows(self, rows: Iterable[Any]) -> None:
         for command_id, digest, status, attempt in rows:
             self._entries[command_id] = InboxEntry(command_id, digest, status, attempt)
             self._state_when_read[command_id] = status, attempt
@@ -74,7 +82,7 @@ class Inbox:
         if entry.outcome or entry.command_id in self._recorded:
             return entry.outcome
         rows = self._transaction.read(
-            _READ_OUTCOME, {"component": self._component, **entry._asdict()}
+            _SELECT_COMMAND_OUTCOME, {"component": self._component, **entry._asdict()}
         )
         if not rows:
             raise ConcurrentWrite("Another transaction has changed a command of this batch.")
@@ -88,22 +96,26 @@ class Inbox:
         self._entries[entry.command_id] = entry
 
     @property
-    def pending_inserts(self) -> TableRows:
-        return TableRows(inbox, self._rows(self._recorded.difference(self._state_when_read)))
+    def pending_inserts(self) -> TableRowsToWrite:
+        return TableRowsToWrite(
+            inbox, self._build_rows_to_write(self._recorded.difference(self._state_when_read))
+        )
 
     @property
-    def pending_updates(self) -> TableRows:
+    def pending_updates(self) -> TableRowsToWrite:
         """The rows of known commands, which must still be as they were read.
 
         Two consumers can have the same retry if a connection is lost during a slow handler. Only
         the first may settle the attempt; the second is rolled back.
         """
-        rows = self._rows(self._recorded.intersection(self._state_when_read))
+        rows = self._build_rows_to_write(self._recorded.intersection(self._state_when_read))
         for row in rows:
             row["was_status"], row["was_attempt"] = self._state_when_read[row["command_id"]]
-        return TableRows(inbox, rows, (*_KEY, "was_status", "was_attempt"))
+        return TableRowsToWrite(
+            inbox, rows, (*_INBOX_PRIMARY_KEY_NAMES, "was_status", "was_attempt")
+        )
 
-    def _rows(self, command_ids: set[UUID]) -> list[dict[str, Any]]:
+    def _build_rows_to_write(self, command_ids: set[UUID]) -> list[dict[str, Any]]:
         component = self._component
         now = self._transaction.database.now()
         entries = (
@@ -116,14 +128,14 @@ class Inbox:
                 "digest": entry.digest,
                 "status": entry.status,
                 "attempt": entry.attempt,
-                "outcome": _stored_outcome(entry),
+                "outcome": _outcome_as_json(entry),
                 "recorded_at": now,
             }
             for entry in entries
         ]
 
 
-def _stored_outcome(entry: InboxEntry) -> dict[str, Any] | None:
+def _outcome_as_json(entry: InboxEntry) -> dict[str, Any] | None:
     outcome = entry.outcome._asdict() if entry.outcome else None
     if outcome and entry.aggregate_id:
         outcome["aggregate_id"] = str(entry.aggregate_id)
@@ -131,15 +143,19 @@ def _stored_outcome(entry: InboxEntry) -> dict[str, Any] | None:
 
 
 # Built once, because that takes longer than to run them.
-_READ_OUTCOME = select(inbox.c.outcome).where(
-    *(inbox.c[name] == bindparam(name) for name in (*_KEY, "status", "attempt"))
+_SELECT_COMMAND_OUTCOME = select(inbox.c.outcome).where(
+    *(inbox.c[name] == bindparam(name) for name in (*_INBOX_PRIMARY_KEY_NAMES, "status", "attempt"))
 )
-_columns = [inbox.c[name] for name in ("command_id", "digest", "status", "attempt")]
-_READ_ENTRIES = select_for_component(inbox, *_columns).where(OneOf(inbox.c.command_id))
+_inbox_entry_columns = [inbox.c[name] for name in ("command_id", "digest", "status", "attempt")]
+_SELECT_INBOX_ENTRIES_BY_ID = select_filtered_by_component(inbox, *_inbox_entry_columns).where(
+    ColumnInListCondition(inbox.c.command_id)
+)
 
 
 @cache
-def _read_entries_and_list_keys(is_postgresql: bool) -> Executable:
+def _select_inbox_and_wait_list_keys(is_postgresql: bool) -> Executable:
     """Return the query for inbox entries, and for rows that have only the key of a wait list."""
-    nulls = (cast(null(), column.type).label(column.name) for column in _columns[1:])
-    return union_all(_READ_ENTRIES, keys_with_wait_list(is_postgresql).add_columns(*nulls))
+    nulls = (cast(null(), column.type).label(column.name) for column in _inbox_entry_columns[1:])
+    return union_all(
+        _SELECT_INBOX_ENTRIES_BY_ID, select_keys_with_wait_list(is_postgresql).add_columns(*nulls)
+    )

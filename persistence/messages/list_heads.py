@@ -9,44 +9,52 @@ from uuid import UUID
 import sqlalchemy as sa
 
 from persistence.engine.database import Transaction
-from persistence.engine.queries import OneOf
+from persistence.engine.queries import ColumnInListCondition
 from persistence.messages import wait_lists
-from persistence.messages.retries import ROW_COLUMNS, WaitingRow, waiting_row_from
+from persistence.messages.retries import (
+    WAITING_COMMAND_COLUMNS,
+    WaitingCommandRow,
+    waiting_row_from_result,
+)
 
 
-class ListHead(NamedTuple):
+class WaitListHead(NamedTuple):
     """The first row of a wait list, and whether the list ends with dated rows."""
 
-    first: WaitingRow
+    first: WaitingCommandRow
     has_dated_rows: bool
 
 
-def read_list_heads(
+def read_wait_list_heads(
     transaction: Transaction,
     component: str,
     keys: Iterable[UUID],
     ignored_row_ids: Iterable[int],
     now: datetime,
-) -> dict[UUID, ListHead]:
+) -> dict[UUID, WaitListHead]:
     """Return the head of each list that has other rows than the ignored ones."""
-    parameters = wait_lists.list_parameters(component, keys, now)
+    parameters = wait_lists.wait_list_query_parameters(component, keys, now)
     parameters |= {"ignored": list(ignored_row_ids), "rows_per_list": 1}
-    results = transaction.read(_statement(transaction.is_postgresql), parameters)
-    rows = [waiting_row_from(result) for result in results]
-    heads = {row.joins: ListHead(row, has_dated_rows=True) for row in rows if row.joins}
+    results = transaction.read(_select_wait_list_heads(transaction.is_postgresql), parameters)
+    rows = [waiting_row_from_result(result) for result in results]
+    heads = {row.joins: WaitListHead(row, has_dated_rows=True) for row in rows if row.joins}
     for row in rows:
         if row.line:
-            heads[row.line] = ListHead(row, has_dated_rows=row.line in heads)
+            heads[row.line] = WaitListHead(row, has_dated_rows=row.line in heads)
     return heads
 
 
 @cache
-def _statement(is_postgresql: bool) -> sa.Executable:
-    def first_of(part: wait_lists.ListPart) -> sa.Select[Any]:
+def _select_wait_list_heads(is_postgresql: bool) -> sa.Executable:
+    def first_of(part: wait_lists.WaitListQueryBuilder) -> sa.Select[Any]:
         def not_ignored(key: sa.ColumnElement[Any]) -> sa.Select[Any]:
             rows = part(key)
-            return rows.where(~OneOf(rows.selected_columns.id, "ignored"))
+            return rows.where(~ColumnInListCondition(rows.selected_columns.id, "ignored"))
 
-        return wait_lists.first_rows_of_lists(not_ignored, ROW_COLUMNS, is_postgresql=is_postgresql)
+        return wait_lists.select_first_rows_per_wait_list(
+            not_ignored, WAITING_COMMAND_COLUMNS, is_postgresql=is_postgresql
+        )
 
-    return sa.union_all(first_of(wait_lists.line_rows), first_of(wait_lists.due_dated_rows))
+    return sa.union_all(
+        first_of(wait_lists.select_ids_in_wait_list), first_of(wait_lists.select_due_scheduled_ids)
+    )

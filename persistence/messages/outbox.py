@@ -7,14 +7,14 @@ from persistence.messages.models import OutgoingMessage
 from persistence.tables import outbox
 
 # Header of a replayed command: the time of its first attempt, and the id of its first dead letter.
-ORIGIN_HEADER = "retry-origin"
+REPLAY_ORIGIN_HEADER = "retry-origin"
 # The kinds of messages that the relay publishes.
-EVENT_KIND = "event"
-REPLY_KIND = "reply"
-RETRY_KIND = "retry"  # in metrics: a waiting command
+MESSAGE_KIND_EVENT = "event"
+MESSAGE_KIND_REPLY = "reply"
+MESSAGE_KIND_RETRY = "retry"  # in metrics: a waiting command
 
 
-def relay_name(component: str) -> str:
+def relay_lock_and_channel_name(component: str) -> str:
     """Return the name of the relay's lock, and of the notifications that wake it."""
     return f"{component}.outbox"
 
@@ -27,7 +27,10 @@ class Outbox(InsertBuffer):
 
     @property
     def kinds(self) -> set[str]:
-        return {EVENT_KIND if row["reply_to"] is None else REPLY_KIND for row in self._rows}
+        return {
+            MESSAGE_KIND_EVENT if row["reply_to"] is None else MESSAGE_KIND_REPLY
+            for row in self._rows
+        }
 
     def add(
         self,

@@ -9,15 +9,15 @@ import sqlalchemy as sa
 
 from persistence.columns import Timestamp
 from persistence.config.masking import mask_secrets
-from persistence.engine.bulk import InsertBuffer, Row, WriteStatement
+from persistence.engine.bulk import InsertBuffer, RowValuesByColumn, WriteStatementWithCallback
 from persistence.engine.database import Transaction
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.marks import EARLIEST_TIME
-from persistence.engine.queries import OneOf, select_for_component
+from persistence.engine.queries import ColumnInListCondition, select_filtered_by_component
 from persistence.messages.models import StoredCommand
 from persistence.messages.results import RETRYING
-from persistence.messages.wait_lists import make_first_rows_due
-from persistence.tables import NEVER_DUE, inbox, retries
+from persistence.messages.wait_lists import make_wait_list_heads_due
+from persistence.tables import NEVER_DUE_TIMESTAMP, inbox, retries
 
 # Why a command waits: for a lock, for another attempt, for its date, or behind others of its
 # aggregate. worker/consumer/decisions.py chooses the reason. A new one also belongs in the
@@ -27,9 +27,11 @@ WAITS_FOR_ATTEMPT = "attempt"
 WAITS_FOR_DATE = "date"
 WAITS_FOR_TURN = "turn"
 WAIT_REASONS = (WAITS_FOR_LOCK, WAITS_FOR_ATTEMPT, WAITS_FOR_DATE, WAITS_FOR_TURN)
-NOTIFICATION_HORIZON = timedelta(seconds=1)  # The consumer's polling finds later rows in time.
+NOTIFY_IF_DUE_WITHIN = timedelta(seconds=1)  # The consumer's polling finds later rows in time.
 
-has_no_date = retries.c.reason.is_distinct_from(WAITS_FOR_DATE)  # it waits for something else
+is_not_waiting_for_date = retries.c.reason.is_distinct_from(
+    WAITS_FOR_DATE
+)  # it waits for something else
 # Whether the command of a row waits for the attempt that the row has.
 matches_inbox_attempt = sa.and_(
     inbox.c.component == retries.c.component,
@@ -47,13 +49,13 @@ MAX_REPLY_ADDRESSES = 10  # for one command, besides that of its first sender
 ReplyAddress = list[str | None]
 
 
-def lock_unlocked_rows(*conditions: sa.ColumnElement[bool]) -> sa.ColumnElement[bool]:
+def lock_rows_skipping_locked(*conditions: sa.ColumnElement[bool]) -> sa.ColumnElement[bool]:
     """Select and lock those of these rows that no other transaction has locked."""
     query = sa.select(retries.c.id).where(*conditions)
     return retries.c.id.in_(query.with_for_update(skip_locked=True))
 
 
-class WaitingRow(NamedTuple):
+class WaitingCommandRow(NamedTuple):
     """The row of a waiting command, without its message.
 
     The wait list of an aggregate consists of the rows with its key in `line`, ordered by `place`,
@@ -84,34 +86,34 @@ class WaitingRow(NamedTuple):
 
     def is_ready(self, now: datetime) -> bool:
         """Tell whether it can run once it is first in its list and its aggregates are locked."""
-        if self.due_at <= now or self.due_at == NEVER_DUE:
+        if self.due_at <= now or self.due_at == NEVER_DUE_TIMESTAMP:
             return True
         return self.reason == WAITS_FOR_LOCK and self.error is None and not self.starts
 
 
-ROW_COLUMNS = [retries.c[name] for name in WaitingRow._fields]
+WAITING_COMMAND_COLUMNS = [retries.c[name] for name in WaitingCommandRow._fields]
 
 
-def waiting_row_from(values: Sequence[Any]) -> WaitingRow:
-    """Return the row from a result that begins with `ROW_COLUMNS`."""
+def waiting_row_from_result(values: Sequence[Any]) -> WaitingCommandRow:
+    """Return the row from a result that begins with `WAITING_COMMAND_COLUMNS`."""
     row_id, command_id, attempt, line, joins, place, reason, error, starts, due_at = values[:10]
     askers = values[10] or []
-    return WaitingRow(
+    return WaitingCommandRow(
         row_id, command_id, attempt, line, joins, place or 0, reason, error, starts, due_at, askers
     )
 
 
-def in_microseconds(moment: datetime) -> int:
+def datetime_to_microseconds(moment: datetime) -> int:
     """Return the place of a command that could be applied from this moment on."""
     return int(moment.timestamp() * 1_000_000)
 
 
-def notification_channel(component: str) -> str:
+def due_command_notify_channel(component: str) -> str:
     """Return the PostgreSQL channel that tells the consumer of rows that have become due."""
     return f"{component}.waiting"
 
 
-class RowLocks(NamedTuple):
+class RowLockResult(NamedTuple):
     """The reply addresses of each row that we locked, and the rows that others hold."""
 
     reply_addresses: dict[int, list[ReplyAddress]]
@@ -155,14 +157,18 @@ class WaitingCommandStore(InsertBuffer):
         starts: int = 0,
         askers: list[ReplyAddress] | None = None,
     ) -> None:
-        """Store a waiting command. `WaitingRow` explains the columns.
+        """Store a waiting command. `WaitingCommandRow` explains the columns.
 
         Without a `place`, a row with a `line` becomes its last one. `error` tells why the previous
         attempt failed.
         """
         if place is None:
             place = self._transaction.database.increasing_microseconds()
-        row: Row = {"component": self._component, "command_id": command_id, "attempt": attempt}
+        row: RowValuesByColumn = {
+            "component": self._component,
+            "command_id": command_id,
+            "attempt": attempt,
+        }
         row |= {"body": command.body, "properties": command.properties, "askers": askers or None}
         row |= {"due_at": due_at, "reason": reason, "error": error and mask_secrets(error)}
         self._rows.append(row | {"line": line, "place": place, "joins": joins, "starts": starts})
@@ -177,32 +183,36 @@ class WaitingCommandStore(InsertBuffer):
 
     def find(
         self, command_id: UUID, attempt: int, *, lock: bool = True
-    ) -> tuple[WaitingRow, StoredCommand] | None:
+    ) -> tuple[WaitingCommandRow, StoredCommand] | None:
         """Return the command that waits for this attempt. A row of this transaction has no id."""
         for new in self._rows:
             if (new["command_id"], new["attempt"]) == (command_id, attempt):
                 new["askers"] = new["askers"] or []
-                values: list[Any] = [new.get(name) for name in WaitingRow._fields]
-                return WaitingRow(*values), StoredCommand(new["body"], new["properties"])
+                values: list[Any] = [new.get(name) for name in WaitingCommandRow._fields]
+                return WaitingCommandRow(*values), StoredCommand(new["body"], new["properties"])
         parameters = {"component": self._component, "command": command_id, "attempt": attempt}
-        for row in self._transaction.read(_LOCK_ATTEMPT if lock else _READ_ATTEMPT, parameters):
-            return waiting_row_from(row), StoredCommand(row.body, row.properties)
+        for row in self._transaction.read(
+            _SELECT_WAITING_ATTEMPT_FOR_UPDATE if lock else _SELECT_WAITING_ATTEMPT, parameters
+        ):
+            return waiting_row_from_result(row), StoredCommand(row.body, row.properties)
         return None
 
-    def lock(self, row_ids: Collection[int]) -> RowLocks:
+    def lock(self, row_ids: Collection[int]) -> RowLockResult:
         """Lock these rows, without waiting for any. A row that is gone is in neither result."""
-        rows = self._transaction.read(_LOCK_ROWS, {"ids": list(row_ids)})
+        rows = self._transaction.read(_LOCK_WAITING_COMMAND_ROWS, {"ids": list(row_ids)})
         for row_id, askers in rows:
             # The batch may share an earlier list.
             self._reply_addresses.setdefault(row_id, askers or [])
         missing = [row_id for row_id in row_ids if row_id not in self._reply_addresses]
-        existing = self._transaction.read(_READ_IDS, {"ids": missing}) if missing else []
-        return RowLocks(self._reply_addresses, {row.id for row in existing})
+        existing = (
+            self._transaction.read(_SELECT_EXISTING_ROW_IDS, {"ids": missing}) if missing else []
+        )
+        return RowLockResult(self._reply_addresses, {row.id for row in existing})
 
     def lock_commands(self, command_ids: Collection[UUID]) -> set[UUID]:
         """Lock the rows of these commands without waiting; return the commands that others hold."""
         parameters = {"own": self._component, "ids": list(command_ids)}
-        rows = self._transaction.read(_READ_IDS_OF_COMMANDS, parameters)
+        rows = self._transaction.read(_SELECT_ROW_IDS_OF_COMMANDS, parameters)
         held_by_others = self.lock([row.id for row in rows]).held_by_others
         return {row.command_id for row in rows if row.id in held_by_others}
 
@@ -234,63 +244,71 @@ class WaitingCommandStore(InsertBuffer):
         )
 
     @property
-    def changes(self) -> list[WriteStatement]:
+    def changes(self) -> list[WriteStatementWithCallback]:
         """The deletion of the rows of settled commands, which comes before new rows are added."""
         if not self._settled:
             return []
         parameters = {"own": self._component, "ids": list(self._settled)}
-        return [WriteStatement(_DELETE_SETTLED, parameters, self._note_shortened_lines)]
+        return [
+            WriteStatementWithCallback(
+                _DELETE_SETTLED_WAITING_COMMANDS, parameters, self._mark_wait_lists_to_advance
+            )
+        ]
 
-    def _note_shortened_lines(self, lines: Sequence[UUID | None]) -> None:
+    def _mark_wait_lists_to_advance(self, lines: Sequence[UUID | None]) -> None:
         self._shortened_lines.update(filter(None, lines))
 
     def write_postponements(self) -> None:
         """Write the new times of the rows that were postponed."""
         if self._postponements:
-            self._transaction.execute(_POSTPONE, self._postponements)
+            self._transaction.execute(_POSTPONE_WAITING_COMMAND, self._postponements)
 
     def advance_wait_lists(self) -> None:
         """Make the new first row of each list due, and notify the consumer."""
         transaction = self._transaction
         if self._shortened_lines:
-            make_first_rows_due(transaction, self._component, self._shortened_lines)
+            make_wait_list_heads_due(transaction, self._component, self._shortened_lines)
         due_at = self.next_due_at
-        if due_at and due_at <= transaction.database.now() + NOTIFICATION_HORIZON:
-            notify_consumer(transaction.connection, self._component)
+        if due_at and due_at <= transaction.database.now() + NOTIFY_IF_DUE_WITHIN:
+            notify_consumer_of_due_command(transaction.connection, self._component)
 
 
-def notify_consumer(connection: sa.Connection, component: str) -> None:
+def notify_consumer_of_due_command(connection: sa.Connection, component: str) -> None:
     """Tell the consumer at the commit that a row has become due. On SQLite it polls instead."""
     if connection.dialect.name == "postgresql":
-        connection.execute(_NOTIFY, {"channel": notification_channel(component)})
+        connection.execute(_PG_NOTIFY_STATEMENT, {"channel": due_command_notify_channel(component)})
 
 
-_NOTIFY = sa.select(sa.func.pg_notify(sa.bindparam("channel"), ""))
-_READ_ATTEMPT = (
-    select_for_component(retries, *ROW_COLUMNS, retries.c.body, retries.c.properties)
+_PG_NOTIFY_STATEMENT = sa.select(sa.func.pg_notify(sa.bindparam("channel"), ""))
+_SELECT_WAITING_ATTEMPT = (
+    select_filtered_by_component(
+        retries, *WAITING_COMMAND_COLUMNS, retries.c.body, retries.c.properties
+    )
     .where(retries.c.command_id == sa.bindparam("command"))
     .where(retries.c.attempt == sa.bindparam("attempt"))
     .limit(1)
 )
-_LOCK_ATTEMPT = _READ_ATTEMPT.with_for_update()
+_SELECT_WAITING_ATTEMPT_FOR_UPDATE = _SELECT_WAITING_ATTEMPT.with_for_update()
 # Not by the component: without fresh statistics, PostgreSQL would read all rows that it has.
-_READ_IDS = sa.select(retries.c.id).where(OneOf(retries.c.id))
-_LOCK_ROWS = _READ_IDS.add_columns(retries.c.askers).with_for_update(skip_locked=True)
-_READ_IDS_OF_COMMANDS = sa.select(retries.c.id, retries.c.command_id).where(
-    retries.c.component == sa.bindparam("own"), OneOf(retries.c.command_id)
+_SELECT_EXISTING_ROW_IDS = sa.select(retries.c.id).where(ColumnInListCondition(retries.c.id))
+_LOCK_WAITING_COMMAND_ROWS = _SELECT_EXISTING_ROW_IDS.add_columns(retries.c.askers).with_for_update(
+    skip_locked=True
+)
+_SELECT_ROW_IDS_OF_COMMANDS = sa.select(retries.c.id, retries.c.command_id).where(
+    retries.c.component == sa.bindparam("own"), ColumnInListCondition(retries.c.command_id)
 )
 # In updates and deletions, no parameter may have the name of a column.
-_UPDATE_ROW = retries.update().where(retries.c.id == sa.bindparam("row"))
-_POSTPONE = _UPDATE_ROW.values(
+_UPDATE_WAITING_COMMAND_BY_ID = retries.update().where(retries.c.id == sa.bindparam("row"))
+_POSTPONE_WAITING_COMMAND = _UPDATE_WAITING_COMMAND_BY_ID.values(
     due_at=sa.bindparam("due", type_=Timestamp),
     reason=sa.func.coalesce(sa.bindparam("why", type_=sa.Text), retries.c.reason),
     error=sa.func.coalesce(sa.bindparam("new_error", type_=sa.Text), retries.c.error),
 )
-_SET_REPLY_ADDRESSES = _UPDATE_ROW.values(
+_SET_REPLY_ADDRESSES = _UPDATE_WAITING_COMMAND_BY_ID.values(
     askers=sa.bindparam("addresses", type_=retries.c.askers.type)
 )
-_DELETE_SETTLED = (
+_DELETE_SETTLED_WAITING_COMMANDS = (
     retries.delete()
-    .where(retries.c.component == sa.bindparam("own"), OneOf(retries.c.command_id))
+    .where(retries.c.component == sa.bindparam("own"), ColumnInListCondition(retries.c.command_id))
     .returning(retries.c.line)
 )

@@ -15,44 +15,59 @@ import sqlalchemy as sa
 
 from persistence.columns import Timestamp
 from persistence.engine.database import Transaction
-from persistence.tables import NEVER_DUE, retries
+from persistence.tables import NEVER_DUE_TIMESTAMP, retries
 
 # Returns the query for the ids of one part of the list with the given key, in their order.
-ListPart = Callable[[sa.ColumnElement[Any]], sa.Select[Any]]
+WaitListQueryBuilder = Callable[[sa.ColumnElement[Any]], sa.Select[Any]]
 
-NOW = sa.bindparam("now", type_=Timestamp)
-_COMPONENT = sa.bindparam("own", type_=sa.Text)
-_ONE = sa.literal_column("1", sa.Integer)
-_rows = retries.alias("in_list")
+NOW_BIND_PARAMETER = sa.bindparam("now", type_=Timestamp)
+_COMPONENT_BIND_PARAMETER = sa.bindparam("own", type_=sa.Text)
+_SQL_LITERAL_ONE = sa.literal_column("1", sa.Integer)
+_retries_table_alias = retries.alias("in_list")
 
 
-def list_parameters(component: str, keys: Iterable[UUID], now: datetime) -> dict[str, Any]:
+def wait_list_query_parameters(
+    component: str, keys: Iterable[UUID], now: datetime
+) -> dict[str, Any]:
     """Return the parameters that every statement of this module takes."""
     return {"own": component, "list_keys": orjson.dumps(list(keys)).decode(), "now": now}
 
 
-def line_rows(key: sa.ColumnElement[Any]) -> sa.Select[Any]:
+def select_ids_in_wait_list(key: sa.ColumnElement[Any]) -> sa.Select[Any]:
     """Select the first part of a list: the rows that have a place in it."""
-    query = sa.select(_rows.c.id).where(_rows.c.component == _COMPONENT, _rows.c.line == key)
-    return query.order_by(_rows.c.place, _rows.c.id).correlate_except(_rows)
+    query = sa.select(_retries_table_alias.c.id).where(
+        _retries_table_alias.c.component == _COMPONENT_BIND_PARAMETER,
+        _retries_table_alias.c.line == key,
+    )
+    return query.order_by(_retries_table_alias.c.place, _retries_table_alias.c.id).correlate_except(
+        _retries_table_alias
+    )
 
 
-def due_dated_rows(key: sa.ColumnElement[Any]) -> sa.Select[Any]:
+def select_due_scheduled_ids(key: sa.ColumnElement[Any]) -> sa.Select[Any]:
     """Select the second part of a list: the dated rows that are due."""
     # COALESCE hides the component from the planner. It could else choose the index of all due rows,
     # and read all of them for each key.
-    is_ours = sa.func.coalesce(_rows.c.component == _COMPONENT, sa.false(), type_=sa.Boolean)
-    query = sa.select(_rows.c.id).where(_rows.c.joins == key, _rows.c.due_at <= NOW, is_ours)
-    return query.order_by(_rows.c.due_at, _rows.c.id).correlate_except(_rows)
+    is_ours = sa.func.coalesce(
+        _retries_table_alias.c.component == _COMPONENT_BIND_PARAMETER, sa.false(), type_=sa.Boolean
+    )
+    query = sa.select(_retries_table_alias.c.id).where(
+        _retries_table_alias.c.joins == key,
+        _retries_table_alias.c.due_at <= NOW_BIND_PARAMETER,
+        is_ours,
+    )
+    return query.order_by(
+        _retries_table_alias.c.due_at, _retries_table_alias.c.id
+    ).correlate_except(_retries_table_alias)
 
 
-def first_id(rows: sa.Select[Any], *, skip: int = 0) -> sa.ColumnElement[Any]:
+def first_id_subquery(rows: sa.Select[Any], *, skip: int = 0) -> sa.ColumnElement[Any]:
     """Return the id of the first of these rows, or NULL."""
     # Not EXISTS: PostgreSQL may turn that into a join that reads the whole table.
-    return rows.limit(_ONE).offset(sa.literal_column(str(skip))).scalar_subquery()
+    return rows.limit(_SQL_LITERAL_ONE).offset(sa.literal_column(str(skip))).scalar_subquery()
 
 
-def hidden_limit(parameter: str) -> sa.ColumnElement[Any]:
+def limit_hidden_from_planner(parameter: str) -> sa.ColumnElement[Any]:
     """Return a limit that the planner cannot see, so that it reads an index in order.
 
     If it saw a limit above the number of rows that it expects, it would read all rows and sort
@@ -61,7 +76,9 @@ def hidden_limit(parameter: str) -> sa.ColumnElement[Any]:
     return sa.select(sa.bindparam(parameter, type_=sa.Integer)).scalar_subquery()
 
 
-def _key_table(is_postgresql: bool) -> tuple[sa.FromClause, sa.ColumnElement[Any]]:
+def _wait_list_keys_as_sql_table(
+    is_postgresql: bool,
+) -> tuple[sa.FromClause, sa.ColumnElement[Any]]:
     """Return the parameter `list_keys` as a table, and its column with the type of the keys."""
     text = sa.bindparam("list_keys", type_=sa.Text)
     if is_postgresql:
@@ -72,19 +89,22 @@ def _key_table(is_postgresql: bool) -> tuple[sa.FromClause, sa.ColumnElement[Any
     return table, sa.func.replace(table.c.value, "-", "", type_=sa.Uuid)
 
 
-def keys_with_wait_list(is_postgresql: bool) -> sa.Select[Any]:
+def select_keys_with_wait_list(is_postgresql: bool) -> sa.Select[Any]:
     """Select those of the keys that have a wait list."""
-    table, key = _key_table(is_postgresql)
-    first = sa.func.coalesce(first_id(line_rows(key)), first_id(due_dated_rows(key)))
+    table, key = _wait_list_keys_as_sql_table(is_postgresql)
+    first = sa.func.coalesce(
+        first_id_subquery(select_ids_in_wait_list(key)),
+        first_id_subquery(select_due_scheduled_ids(key)),
+    )
     return sa.select(key).select_from(table).where(first.is_not(None))
 
 
-def first_rows_of_lists(
-    part: ListPart, columns: Sequence[Any], *, is_postgresql: bool
+def select_first_rows_per_wait_list(
+    part: WaitListQueryBuilder, columns: Sequence[Any], *, is_postgresql: bool
 ) -> sa.Select[Any]:
     """Select the first `rows_per_list` rows of one part of each list, in no particular order."""
-    table, key = _key_table(is_postgresql)
-    first_ids = part(key).limit(hidden_limit("rows_per_list"))
+    table, key = _wait_list_keys_as_sql_table(is_postgresql)
+    first_ids = part(key).limit(limit_hidden_from_planner("rows_per_list"))
     if not is_postgresql:
         return sa.select(*columns).select_from(table.join(retries, retries.c.id.in_(first_ids)))
     chosen = first_ids.lateral("chosen")
@@ -94,21 +114,31 @@ def first_rows_of_lists(
     return sa.select(*columns).where(retries.c.id == sa.any_(id_array))
 
 
-def make_first_rows_due(transaction: Transaction, component: str, keys: Iterable[UUID]) -> None:
+def make_wait_list_heads_due(
+    transaction: Transaction, component: str, keys: Iterable[UUID]
+) -> None:
     """Make the first row of each of these lists due, if it waits only for its turn."""
-    parameters = list_parameters(component, keys, transaction.database.now())
-    statement = _making_first_rows_due(transaction.is_postgresql)
+    parameters = wait_list_query_parameters(component, keys, transaction.database.now())
+    statement = _build_update_making_heads_due(transaction.is_postgresql)
     transaction.execute(statement, parameters | {"rows_per_list": 1})
 
 
 @cache
-def _making_first_rows_due(is_postgresql: bool) -> sa.Update:
-    firsts = first_rows_of_lists(line_rows, [retries.c.id], is_postgresql=is_postgresql)
-    stalled = firsts.where(retries.c.due_at == NEVER_DUE).with_for_update(skip_locked=True)
-    return retries.update().where(has_id_in(stalled, is_postgresql)).values(due_at=NOW)
+def _build_update_making_heads_due(is_postgresql: bool) -> sa.Update:
+    firsts = select_first_rows_per_wait_list(
+        select_ids_in_wait_list, [retries.c.id], is_postgresql=is_postgresql
+    )
+    stalled = firsts.where(retries.c.due_at == NEVER_DUE_TIMESTAMP).with_for_update(
+        skip_locked=True
+    )
+    return (
+        retries.update()
+        .where(row_id_in_subquery(stalled, is_postgresql))
+        .values(due_at=NOW_BIND_PARAMETER)
+    )
 
 
-def has_id_in(ids: sa.Select[Any], is_postgresql: bool) -> sa.ColumnElement[bool]:
+def row_id_in_subquery(ids: sa.Select[Any], is_postgresql: bool) -> sa.ColumnElement[bool]:
     """Return the condition for the rows that a query finds; they are looked up by their key."""
     ids = ids.correlate(None)
     if is_postgresql:
@@ -116,15 +146,24 @@ def has_id_in(ids: sa.Select[Any], is_postgresql: bool) -> sa.ColumnElement[bool
     return retries.c.id.in_(ids)
 
 
-def select_list_keys(limit: int) -> sa.Select[Any]:
+def select_wait_list_keys(limit: int) -> sa.Select[Any]:
     """Select the keys of the lines from the parameter `start` on, skipping from one to the next."""
 
     def first_key(condition: sa.ColumnElement[bool]) -> sa.ColumnElement[Any]:
-        query = sa.select(_rows.c.line).where(_rows.c.component == _COMPONENT, condition)
-        return query.order_by(_rows.c.line).limit(_ONE).correlate_except(_rows).scalar_subquery()
+        query = sa.select(_retries_table_alias.c.line).where(
+            _retries_table_alias.c.component == _COMPONENT_BIND_PARAMETER, condition
+        )
+        return (
+            query.order_by(_retries_table_alias.c.line)
+            .limit(_SQL_LITERAL_ONE)
+            .correlate_except(_retries_table_alias)
+            .scalar_subquery()
+        )
 
-    start = first_key(_rows.c.line >= sa.bindparam("start", type_=sa.Uuid))
+    start = first_key(_retries_table_alias.c.line >= sa.bindparam("start", type_=sa.Uuid))
     keys = sa.select(start.label("line")).cte("lines", recursive=True)
-    following = sa.select(first_key(_rows.c.line > keys.c.line)).where(keys.c.line.is_not(None))
+    following = sa.select(first_key(_retries_table_alias.c.line > keys.c.line)).where(
+        keys.c.line.is_not(None)
+    )
     keys = keys.union_all(following)
     return sa.select(keys.c.line).where(keys.c.line.is_not(None)).limit(limit)

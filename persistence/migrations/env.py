@@ -15,22 +15,22 @@ from alembic.script.revision import tuple_rev_as_scalar
 from alembic.util import CommandError
 
 from persistence.config.environment import InvalidVariable, read_database_url
-from persistence.config.project import program_name
+from persistence.config.project import cli_program_name
 from persistence.engine.database import Database
 from persistence.engine.errors import MigrationMissing, UnsuitableDatabase
-from persistence.schema.comparing import alembic_options
-from persistence.schema.history import histories, load_all_tables
-from persistence.schema.rendering import flatten
-from persistence.schema.table_check import check_tables
+from persistence.schema.comparing import alembic_comparison_options
+from persistence.schema.history import histories, import_all_table_modules
+from persistence.schema.rendering import flatten_alembic_operations
+from persistence.schema.table_check import check_tables_and_columns_exist
 
 
-def finish_drafts(_: object, __: object, drafts: list[MigrationScript]) -> None:
+def name_and_check_draft_migrations(_: object, __: object, drafts: list[MigrationScript]) -> None:
     """Name Alembic's drafts, each on its own branch; refuse one that repeats a migration."""
     if not all(ops.is_empty() for draft in drafts for ops in draft.upgrade_ops_list):
         with suppress(MigrationMissing):  # That is the reason for the draft.
-            check_tables(database)
+            check_tables_and_columns_exist(database)
     for draft in drafts:
-        refuse_type_changes(draft)
+        refuse_column_type_changes(draft)
         name = draft.rev_id or ""
         if re.fullmatch("[0-9a-f]{12}", name):  # Alembic's random id: the user has given none.
             draft.rev_id = history.next_name(draft.message or "")
@@ -40,20 +40,21 @@ def finish_drafts(_: object, __: object, drafts: list[MigrationScript]) -> None:
             draft.splice = True  # The other branch may begin at the same revision.
 
 
-def refuse_type_changes(draft: MigrationScript) -> None:
+def refuse_column_type_changes(draft: MigrationScript) -> None:
     """Refuse a draft that changes a column's type: Alembic would cast or relabel the values."""
     for operations in draft.upgrade_ops_list:
-        for operation in flatten(operations):
+        for operation in flatten_alembic_operations(operations):
             if getattr(operation, "modify_type", None) is not None:
                 raise UnsuitableDatabase(
                     f"The type of {operation.table_name}.{operation.column_name} has changed.",
-                    f'Write this migration with `{program_name()} new migration "what it does"`.',
+                    f"Write this migration with `{cli_program_name()}"
+                    ' new migration "what it does"`.',
                 )
 
 
 if aggregates := context.config.get_alembic_option("aggregates"):  # from pyproject.toml
     os.environ.setdefault("AGGREGATES", aggregates)
-load_all_tables()  # Alembic then finds the tables of a new aggregate, too.
+import_all_table_modules()  # Alembic then finds the tables of a new aggregate, too.
 history = replace(histories()[-1], folders=tuple(context.script._version_locations))
 context.script.revision_map = history.script.revision_map
 script = StringIO()  # The output of `--sql` is printed only if all migrations succeed.
@@ -67,8 +68,8 @@ try:
         context.configure(
             connection=connection,
             version_table=history.version_table,
-            **alembic_options(),
-            process_revision_directives=finish_drafts,
+            **alembic_comparison_options(),
+            process_revision_directives=name_and_check_draft_migrations,
             output_buffer=script,
             transactional_ddl=True,  # SQLite can do it too, as our engine begins its transactions
             transaction_per_migration=True,
@@ -84,7 +85,7 @@ except Exception as error:  # A migration can raise anything.
     name = next((file.stem for file in files if file.parent in history.folders), "one of them")
     raise CommandError(
         f"There is no script of these migrations, as {name} needs the database itself."
-        f" Run `{program_name()} migrate`, or write those after it alone:"
+        f" Run `{cli_program_name()} migrate`, or write those after it alone:"
         f" `alembic upgrade {name.partition('_')[0]}:heads --sql`"
     ) from error
 sql = script.getvalue()

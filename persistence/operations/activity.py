@@ -7,14 +7,17 @@ from typing import Any
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
-from persistence.operations.paging import unindexed_on_sqlite
+from persistence.operations.paging import prevent_index_use_on_sqlite
 from persistence.tables import dead_letters, inbox
 
 MAX_CHARTED_ROWS = 100_000  # only this many of a table's latest rows are counted
 
 # The series that can be counted: a time column, and the column by which the counts are split.
-COMMANDS_BY_STATUS = (inbox.c.recorded_at, inbox.c.status)  # includes the status `retrying`
-DEAD_LETTERS_BY_KIND = (dead_letters.c.died_at, dead_letters.c.kind)
+COMMAND_TIME_AND_STATUS_COLUMNS = (
+    inbox.c.recorded_at,
+    inbox.c.status,
+)  # includes the status `retrying`
+DEAD_LETTER_TIME_AND_KIND_COLUMNS = (dead_letters.c.died_at, dead_letters.c.kind)
 
 
 def count_per_interval(
@@ -31,7 +34,9 @@ def count_per_interval(
     """
     time_column, category_column = series
     now = database.now()
-    component_column = unindexed_on_sqlite(database.engine.dialect, time_column.table.c.component)
+    component_column = prevent_index_use_on_sqlite(
+        database.engine.dialect, time_column.table.c.component
+    )
     start = now - timedelta(seconds=interval_seconds * interval_count)
     latest_rows = (
         sa.select(time_column, category_column)

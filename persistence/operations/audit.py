@@ -1,6 +1,6 @@
 """The audit log, which records who has asked for which operation.
 
-Entries are only added, with two exceptions: erasing a person's data replaces texts by `FORGOTTEN`,
+Entries are only added, with two exceptions: erasing a person's data redacts their texts,
 and retention deletes old entries.
 """
 
@@ -14,24 +14,26 @@ from typing import Any
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
-from persistence.operations.paging import read_pages
-from persistence.operations.texts import FORGOTTEN
+from persistence.operations.paging import read_query_in_pages
+from persistence.operations.texts import REDACTION_PLACEHOLDER
 from persistence.retention import PurgeRule, select_expired_ids
 from persistence.tables import audit
 
-READ_ACTION = "read"  # the audit action for viewing message bodies or other text from senders
+AUDIT_ACTION_READ = "read"  # the audit action for viewing message bodies or other text from senders
 AUDIT_ENTRIES_PER_PAGE = 100  # audit entries per query; each may be a megabyte large
 
-_is_expired = audit.c.id.in_(select_expired_ids(audit, audit.c.at))
+_is_expired_audit_entry = audit.c.id.in_(select_expired_ids(audit, audit.c.at))
 _retention_parameters: list[Any] = [
     sa.bindparam(name) for name in ("own", "since", "border", "limit")
 ]
 # A trigger allows deletion only after the action has been redacted. On PostgreSQL, both steps run
 # in a function with the rights of the table's owner.
-AUDIT_RETENTION = PurgeRule(
+AUDIT_PURGE_RULE = PurgeRule(
     (
-        audit.update().where(_is_expired).values(action=FORGOTTEN),
-        audit.delete().where(_is_expired, audit.c.action == FORGOTTEN).returning(audit.c.id),
+        audit.update().where(_is_expired_audit_entry).values(action=REDACTION_PLACEHOLDER),
+        audit.delete()
+        .where(_is_expired_audit_entry, audit.c.action == REDACTION_PLACEHOLDER)
+        .returning(audit.c.id),
     ),
     on_postgresql=(sa.select(sa.func.audit_ended(*_retention_parameters)),),
 )
@@ -148,5 +150,7 @@ class AuditLogReader:
 
     def all(self) -> Iterator[AuditEntry]:
         """Yield all entries, the oldest first."""
-        for page in read_pages(self._database, self._query, AUDIT_ENTRIES_PER_PAGE, audit.c.id):
+        for page in read_query_in_pages(
+            self._database, self._query, AUDIT_ENTRIES_PER_PAGE, audit.c.id
+        ):
             yield from (AuditEntry(*row) for row in page)

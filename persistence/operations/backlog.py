@@ -5,7 +5,7 @@ from typing import Any, NamedTuple
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
-from persistence.engine.queries import select_for_component
+from persistence.engine.queries import select_filtered_by_component
 from persistence.messages import retries as waiting
 from persistence.messages.dead_letters import DEAD_LETTER_KINDS
 from persistence.operations.processes import ProcessStatus, list_processes
@@ -14,13 +14,16 @@ from persistence.tables import dead_letters, outbox, retries
 
 MAX_COUNTED_ROWS = 1_000_000  # per table; counting more would be slow, and would tell nothing new
 
-_row_limit = sa.bindparam("max_rows", type_=sa.Integer)
+_max_rows_bind_parameter = sa.bindparam("max_rows", type_=sa.Integer)
 
 
 def select_capped_count(table: sa.Table, *conditions: sa.ColumnElement[bool]) -> sa.Select[Any]:
     """Build a query that counts a component's rows, up to the parameter `max_rows`."""
     counted_rows = (
-        select_for_component(table, table.c.id).where(*conditions).limit(_row_limit).subquery()
+        select_filtered_by_component(table, table.c.id)
+        .where(*conditions)
+        .limit(_max_rows_bind_parameter)
+        .subquery()
     )
     return sa.select(sa.func.count()).select_from(counted_rows)
 
@@ -30,30 +33,42 @@ def select_in_one_row(*queries: sa.Select[Any]) -> sa.Select[Any]:
     return sa.select(*(query.scalar_subquery() for query in queries))
 
 
-_event_timestamps = select_for_component(outbox, outbox.c.timestamp).where(
+_select_outbox_event_timestamps = select_filtered_by_component(outbox, outbox.c.timestamp).where(
     outbox.c.reply_to.is_(None)
 )
-_SELECT_TOTALS = select_in_one_row(
+_SELECT_BACKLOG_TOTALS = select_in_one_row(
     select_capped_count(outbox),
-    _event_timestamps.order_by(outbox.c.id).limit(1),
-    select_capped_count(retries, waiting.has_no_date),
+    _select_outbox_event_timestamps.order_by(outbox.c.id).limit(1),
+    select_capped_count(retries, waiting.is_not_waiting_for_date),
 )
 
 _body_size = sa.func.length(retries.c.body).label("body_size")
-_commands = select_for_component(retries, retries.c.reason, _body_size).limit(_row_limit).subquery()
+_waiting_commands_subquery = (
+    select_filtered_by_component(retries, retries.c.reason, _body_size)
+    .limit(_max_rows_bind_parameter)
+    .subquery()
+)
 _SELECT_WAITING_BY_REASON = sa.select(
-    _commands.c.reason, sa.func.count(), sa.func.sum(_commands.c.body_size)
-).group_by(_commands.c.reason)
+    _waiting_commands_subquery.c.reason,
+    sa.func.count(),
+    sa.func.sum(_waiting_commands_subquery.c.body_size),
+).group_by(_waiting_commands_subquery.c.reason)
 
-_is_alerting = sa.case((letter_is_not_on_hold(sa.bindparam("component")), 1), else_=0)
-_letters = (
-    select_for_component(dead_letters, dead_letters.c.kind, _is_alerting.label("is_alerting"))
-    .limit(_row_limit)
+_dead_letter_triggers_alert = sa.case(
+    (letter_is_not_on_hold(sa.bindparam("component")), 1), else_=0
+)
+_dead_letters_subquery = (
+    select_filtered_by_component(
+        dead_letters, dead_letters.c.kind, _dead_letter_triggers_alert.label("is_alerting")
+    )
+    .limit(_max_rows_bind_parameter)
     .subquery()
 )
 _SELECT_DEAD_LETTERS_BY_KIND = sa.select(
-    _letters.c.kind, sa.func.count(), sa.func.sum(_letters.c.is_alerting)
-).group_by(_letters.c.kind)
+    _dead_letters_subquery.c.kind,
+    sa.func.count(),
+    sa.func.sum(_dead_letters_subquery.c.is_alerting),
+).group_by(_dead_letters_subquery.c.kind)
 
 
 class Backlog(NamedTuple):
@@ -83,7 +98,9 @@ class Backlog(NamedTuple):
 def read_backlog(database: Database, component: str) -> Backlog:
     """Count the unfinished work of a component. May raise `PersistenceError`."""
     parameters = {"component": component, "max_rows": MAX_COUNTED_ROWS}
-    ((outbox_count, oldest_event, undated_count),) = database.read(_SELECT_TOTALS, parameters)
+    ((outbox_count, oldest_event, undated_count),) = database.read(
+        _SELECT_BACKLOG_TOTALS, parameters
+    )
 
     # Report 0 for each kind, or Prometheus would not see its first dead letter as an increase.
     letter_counts = dict.fromkeys(DEAD_LETTER_KINDS, 0)

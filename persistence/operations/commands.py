@@ -10,7 +10,7 @@ from domain.messages import CommandRejected
 from persistence.engine.database import Database
 from persistence.messages.models import OutgoingMessage
 from persistence.messages.results import RETRYING
-from persistence.operations.paging import unindexed_on_sqlite
+from persistence.operations.paging import prevent_index_use_on_sqlite
 from persistence.tables import inbox, outbox
 
 # A search reads only this many of the latest commands or unsent events, because no index helps it.
@@ -52,7 +52,9 @@ class CommandReader:
     def __init__(self, database: Database, component: str) -> None:
         self._database = database
         self._component = component
-        is_own = unindexed_on_sqlite(database.engine.dialect, inbox.c.component) == component
+        is_own = (
+            prevent_index_use_on_sqlite(database.engine.dialect, inbox.c.component) == component
+        )
         self._latest = _SELECT_INBOX_ENTRIES.where(is_own).order_by(inbox.c.recorded_at.desc())
         self._searched = self._latest.limit(MAX_SEARCHED_ROWS).subquery()
         self._aggregate_id = self._searched.c.outcome[("headers", AGGREGATE_ID_HEADER)].as_string()
@@ -62,11 +64,13 @@ class CommandReader:
         query = _SELECT_INBOX_ENTRIES.where(
             inbox.c.component == self._component, inbox.c.command_id == command_id
         )
-        return next(iter(self._read(query)), None)
+        return next(iter(self._fetch_command_statuses(query)), None)
 
     def newest(self, limit: int) -> list[CommandStatus]:
         """Return the latest commands, the newest first."""
-        return self._read(_newest_first(self._latest.limit(limit).subquery()))
+        return self._fetch_command_statuses(
+            _select_inbox_newest_first(self._latest.limit(limit).subquery())
+        )
 
     def search_outcomes(self, limit: int, text: str, *, is_id: bool) -> list[CommandStatus]:
         """Find recent commands whose outcome has this aggregate id, correlation id or body text.
@@ -84,7 +88,9 @@ class CommandReader:
             outcome["correlation_id"].as_string() == text,
             is_in_body,
         )
-        return self._read(_newest_first(self._searched).where(is_match).limit(limit))
+        return self._fetch_command_statuses(
+            _select_inbox_newest_first(self._searched).where(is_match).limit(limit)
+        )
 
     def unsent_events(self, header: str, value: UUID, limit: int) -> list[OutgoingMessage]:
         """Return the events at the front of the outbox that have this header, the newest first."""
@@ -107,17 +113,19 @@ class CommandReader:
         unsent_events = self.unsent_events(AGGREGATE_ID_HEADER, aggregate_id, limit)
         unsent_by_id = {event.message_id: event for event in unsent_events}
         events: list[EventWithTime] = [(event, None) for event in unsent_by_id.values()]
-        query = _newest_first(self._searched).where(self._aggregate_id == str(aggregate_id))
-        for command in self._read(query.limit(limit)):
+        query = _select_inbox_newest_first(self._searched).where(
+            self._aggregate_id == str(aggregate_id)
+        )
+        for command in self._fetch_command_statuses(query.limit(limit)):
             if command.outcome and command.outcome.message_id not in unsent_by_id:
                 events.append((command.outcome, command.at))
         return events[:limit]
 
-    def _read(self, query: Select[Any]) -> list[CommandStatus]:
+    def _fetch_command_statuses(self, query: Select[Any]) -> list[CommandStatus]:
         return [_command_from_inbox_row(row) for row in self._database.read(query)]
 
 
-def _newest_first(entries: Subquery) -> Select[Any]:
+def _select_inbox_newest_first(entries: Subquery) -> Select[Any]:
     """Order inbox entries by time, and those of one batch by their aggregate's version."""
     outcome = entries.c.outcome
     version = func.coalesce(

@@ -12,22 +12,26 @@ from persistence import tables
 from persistence.columns import metadata
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
-from persistence.operations.paging import read_pages
-from persistence.operations.texts import PersonSearch
-from persistence.tables import PERSONAL_DATA, WORKER_TABLES, audit, inbox
+from persistence.operations.paging import read_query_in_pages
+from persistence.operations.texts import PersonalDataSearch
+from persistence.tables import PERSONAL_DATA_COLUMN_MARKER, WORKER_TABLES, audit, inbox
 
 SEARCHED_ROWS_PER_PAGE = 100  # each row may be a megabyte large
 
 # Erasure leaves these alone: their rows are deleted when the message has been applied or sent.
 PENDING_MESSAGE_TABLES = (tables.retries, tables.outbox)
 # A matching row is deleted. The inbox loses only the outcome, so duplicates are still recognised.
-_CONTENT_TABLES = (tables.dead_letters, inbox, tables.senders)
+_TABLES_ERASED_BY_DELETION = (tables.dead_letters, inbox, tables.senders)
 # A matching row stays, and only its matching texts are replaced.
-_REDACTED_TABLES = (tables.dead_letter_groups, tables.operations, audit)
-_SEARCHED_TABLES = (*PENDING_MESSAGE_TABLES, *_CONTENT_TABLES, *_REDACTED_TABLES)
+_TABLES_ERASED_BY_REDACTION = (tables.dead_letter_groups, tables.operations, audit)
+_PERSONAL_DATA_TABLES = (
+    *PENDING_MESSAGE_TABLES,
+    *_TABLES_ERASED_BY_DELETION,
+    *_TABLES_ERASED_BY_REDACTION,
+)
 
 
-class PersonalData:
+class PersonalDataEraser:
     """The rows that mention one person, who is identified by a text or an id.
 
     Rows are read in pages and compared in Python: no database knows every way to write a text, and
@@ -46,9 +50,9 @@ class PersonalData:
         self._database = database
         self._read_database = read_database
         self._component = component
-        self._search = PersonSearch(text)
+        self._search = PersonalDataSearch(text)
 
-    def count(self, searched_tables: Iterable[sa.Table] = _SEARCHED_TABLES) -> Counter[str]:
+    def count(self, searched_tables: Iterable[sa.Table] = _PERSONAL_DATA_TABLES) -> Counter[str]:
         """Count the matching rows by table name. Tables without a match are omitted."""
         counts = Counter[str]()
         for table in searched_tables:
@@ -74,7 +78,7 @@ class PersonalData:
 
     def erase(self) -> None:
         """Delete or redact the matching rows, except for waiting commands and unsent messages."""
-        for table in (*_CONTENT_TABLES, *_REDACTED_TABLES):
+        for table in (*_TABLES_ERASED_BY_DELETION, *_TABLES_ERASED_BY_REDACTION):
             for rows in self._matching_pages(table):
                 with translate_driver_errors(), self._database.engine.begin() as connection:
                     # All writers change rows in the order of their keys, which avoids deadlocks.
@@ -87,7 +91,7 @@ class PersonalData:
         is_this_row = [column == key[f"key_{column.name}"] for column in table.primary_key]
         if table is inbox:
             return table.update().values(outcome=sa.null()).where(*is_this_row)
-        if table in _CONTENT_TABLES:
+        if table in _TABLES_ERASED_BY_DELETION:
             return table.delete().where(*is_this_row)
         values = self._redacted_values(table, row)
         if table is audit and self._database.is_postgresql:
@@ -100,22 +104,26 @@ class PersonalData:
 
         A row has the searched columns as text or bytes, and then the key columns as `key_NAME`.
         """
-        searched_columns = _searched_columns(table)
-        key_columns = _key_columns(table)
-        query = sa.select(*searched_columns, *key_columns).where(*self._row_conditions(table))
+        searched_columns = _personal_data_columns(table)
+        key_columns = _labeled_primary_key_columns(table)
+        query = sa.select(*searched_columns, *key_columns).where(
+            *self._sql_conditions_for_search(table)
+        )
         if key_columns:
-            pages = read_pages(self._read_database, query, SEARCHED_ROWS_PER_PAGE, *key_columns)
+            pages = read_query_in_pages(
+                self._read_database, query, SEARCHED_ROWS_PER_PAGE, *key_columns
+            )
         else:
             pages = self._stream_pages(query)
         for page in pages:
-            if table in _REDACTED_TABLES:
+            if table in _TABLES_ERASED_BY_REDACTION:
                 matches = [row for row in page if self._redacted_values(table, row)]
             else:
                 matches = [row for row in page if self._search.is_in(*row[: len(searched_columns)])]
             if matches:
                 yield matches
 
-    def _row_conditions(self, table: sa.Table) -> list[sa.ColumnElement[bool]]:
+    def _sql_conditions_for_search(self, table: sa.Table) -> list[sa.ColumnElement[bool]]:
         """Return the conditions for the rows of a table that need to be searched."""
         if table not in WORKER_TABLES:
             return []
@@ -138,7 +146,7 @@ class PersonalData:
         """Return the redacted value of each matching column. In JSON, only strings are redacted."""
         values = {}
         for column in table.c:
-            if column.info != PERSONAL_DATA:
+            if column.info != PERSONAL_DATA_COLUMN_MARKER:
                 continue
             text = row._mapping[column.key]
             if not self._search.is_in(text):
@@ -150,14 +158,14 @@ class PersonalData:
         return values
 
 
-def _searched_columns(table: sa.Table) -> list[sa.ColumnElement[Any]]:
+def _personal_data_columns(table: sa.Table) -> list[sa.ColumnElement[Any]]:
     """Return the columns that can hold personal data, as text or bytes.
 
     In the table of an aggregate, every column can.
     """
     columns: list[sa.ColumnElement[Any]] = []
     for column in table.c:
-        if table in WORKER_TABLES and column.info != PERSONAL_DATA:
+        if table in WORKER_TABLES and column.info != PERSONAL_DATA_COLUMN_MARKER:
             continue
         if isinstance(column.type, sa.LargeBinary):
             columns.append(column)
@@ -166,7 +174,7 @@ def _searched_columns(table: sa.Table) -> list[sa.ColumnElement[Any]]:
     return columns
 
 
-def _key_columns(table: sa.Table) -> list[sa.Label[Any]]:
+def _labeled_primary_key_columns(table: sa.Table) -> list[sa.Label[Any]]:
     """Return the primary key columns that tell the rows of one component apart, as `key_NAME`."""
     return [
         column.label(f"key_{column.name}")

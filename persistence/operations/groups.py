@@ -14,17 +14,17 @@ from persistence.config.masking import mask_secrets
 from persistence.engine.database import Database
 from persistence.operations.selection import (
     ALL_DEAD_LETTERS,
-    GROUP_IS_ON_HOLD,
+    DEAD_LETTER_GROUP_IS_ON_HOLD,
     DeadLetterSelection,
-    SelectedLetters,
+    SelectedDeadLetters,
 )
 from persistence.tables import dead_letter_groups, dead_letters
 
-TREND_HOURS = 24  # how far back the hourly counts of a group reach
-SAMPLES_PER_GROUP = 3  # how many of its newest dead letters a group lists
+DEAD_LETTER_TREND_HOURS = 24  # how far back the hourly counts of a group reach
+SAMPLE_DEAD_LETTERS_PER_GROUP = 3  # how many of its newest dead letters a group lists
 
-_letter = dead_letters.c
-_group = dead_letter_groups.c
+_dead_letter_columns = dead_letters.c
+_dead_letter_group_columns = dead_letter_groups.c
 
 
 @dataclass(frozen=True)
@@ -107,15 +107,17 @@ class DeadLetterGroups:
         Returns:
             The groups, the largest first.
         """
-        conditions = SelectedLetters(self._database, self._component, chosen).conditions()
-        rows = self._database.read(_samples_of_largest_groups(conditions, limit))
+        conditions = SelectedDeadLetters(self._database, self._component, chosen).conditions()
+        rows = self._database.read(_select_letters_of_largest_groups(conditions, limit))
         samples_by_group = {
             fingerprint: list(samples)
             for fingerprint, samples in groupby(rows, attrgetter("fingerprint"))
         }
-        trends = self._hourly_counts(*conditions, _letter.fingerprint.in_(list(samples_by_group)))
+        trends = self._hourly_counts(
+            *conditions, _dead_letter_columns.fingerprint.in_(list(samples_by_group))
+        )
         return [
-            _build_group(samples, trends[fingerprint])
+            _build_dead_letter_group(samples, trends[fingerprint])
             for fingerprint, samples in samples_by_group.items()
         ]
 
@@ -127,13 +129,13 @@ class DeadLetterGroups:
         """
         query = (
             sa.select(
-                _letter.kind,
-                sa.func.coalesce(_letter.type, "").label("type"),
+                _dead_letter_columns.kind,
+                sa.func.coalesce(_dead_letter_columns.type, "").label("type"),
                 sa.func.count().label("letters"),
-                sa.func.count(_letter.fingerprint.distinct()).label("causes"),
+                sa.func.count(_dead_letter_columns.fingerprint.distinct()).label("causes"),
             )
             .where(*ALL_DEAD_LETTERS.conditions(self._component, self._database.engine.dialect))
-            .group_by(_letter.kind, _letter.type)
+            .group_by(_dead_letter_columns.kind, _dead_letter_columns.type)
         )
         return self._database.read(query)
 
@@ -154,8 +156,8 @@ class DeadLetterGroups:
         Returns:
             Each group that is on hold and still has dead letters.
         """
-        query = sa.select(_group.fingerprint).where(
-            _group.component == self._component, GROUP_IS_ON_HOLD
+        query = sa.select(_dead_letter_group_columns.fingerprint).where(
+            _dead_letter_group_columns.component == self._component, DEAD_LETTER_GROUP_IS_ON_HOLD
         )
         groups = (self.find(fingerprint) for (fingerprint,) in self._database.read(query))
         return [group for group in groups if group]
@@ -169,7 +171,8 @@ class DeadLetterGroups:
                 `held_count`. The others keep their values.
         """
         update = dead_letter_groups.update().where(
-            _group.component == self._component, _group.fingerprint == fingerprint
+            _dead_letter_group_columns.component == self._component,
+            _dead_letter_group_columns.fingerprint == fingerprint,
         )
         updated_rows = self._database.write(update.values(remarks))
         if not updated_rows:
@@ -181,25 +184,28 @@ class DeadLetterGroups:
     def _hourly_counts(self, *conditions: sa.ColumnElement[bool]) -> dict[str, list[int]]:
         """Count the new dead letters of each group in each recent hour, the latest hour last."""
         now = self._database.now()
-        age_seconds = int(now.timestamp()) - sa.extract("epoch", _letter.died_at)
+        age_seconds = int(now.timestamp()) - sa.extract("epoch", _dead_letter_columns.died_at)
         age_hours = sa.func.floor(age_seconds / 3600).label("hour")
         query = (
-            sa.select(_letter.fingerprint, age_hours, sa.func.count())
-            .where(*conditions, _letter.died_at > now - timedelta(hours=TREND_HOURS))
-            .group_by(_letter.fingerprint, age_hours)
+            sa.select(_dead_letter_columns.fingerprint, age_hours, sa.func.count())
+            .where(
+                *conditions,
+                _dead_letter_columns.died_at > now - timedelta(hours=DEAD_LETTER_TREND_HOURS),
+            )
+            .group_by(_dead_letter_columns.fingerprint, age_hours)
         )
-        trends: dict[str, list[int]] = defaultdict(lambda: [0] * TREND_HOURS)
+        trends: dict[str, list[int]] = defaultdict(lambda: [0] * DEAD_LETTER_TREND_HOURS)
         for fingerprint, hours, count in self._database.read(query):
-            hours_ago = min(max(int(hours), 0), TREND_HOURS - 1)
-            trends[fingerprint][TREND_HOURS - 1 - hours_ago] += count
+            hours_ago = min(max(int(hours), 0), DEAD_LETTER_TREND_HOURS - 1)
+            trends[fingerprint][DEAD_LETTER_TREND_HOURS - 1 - hours_ago] += count
         return trends
 
 
-def _samples_of_largest_groups(
+def _select_letters_of_largest_groups(
     conditions: Sequence[sa.ColumnElement[bool]], limit: int
 ) -> sa.Select[Any]:
     """Build the query for the newest dead letters of the largest groups, with each group's data."""
-    fingerprint = _letter.fingerprint
+    fingerprint = _dead_letter_columns.fingerprint
     largest_groups = (
         sa.select(fingerprint)
         .where(*conditions, fingerprint.is_not(None))
@@ -207,31 +213,49 @@ def _samples_of_largest_groups(
         .order_by(sa.func.count().desc(), fingerprint)
         .limit(limit)
     )
-    rank_in_group = sa.func.row_number().over(partition_by=fingerprint, order_by=_letter.id.desc())
+    rank_in_group = sa.func.row_number().over(
+        partition_by=fingerprint, order_by=_dead_letter_columns.id.desc()
+    )
     ranked = (
         sa.select(
-            _letter.id,
+            _dead_letter_columns.id,
             rank_in_group.label("place"),
             sa.func.count().over(partition_by=fingerprint).label("letters"),
-            sa.func.min(_letter.died_at).over(partition_by=fingerprint).label("first_at"),
-            sa.func.max(_letter.died_at).over(partition_by=fingerprint).label("last_at"),
+            sa.func.min(_dead_letter_columns.died_at)
+            .over(partition_by=fingerprint)
+            .label("first_at"),
+            sa.func.max(_dead_letter_columns.died_at)
+            .over(partition_by=fingerprint)
+            .label("last_at"),
         )
         .where(*conditions, fingerprint.in_(largest_groups))
         .subquery()
     )
-    is_same_group = (_letter.component == _group.component) & (fingerprint == _group.fingerprint)
+    is_same_group = (_dead_letter_columns.component == _dead_letter_group_columns.component) & (
+        fingerprint == _dead_letter_group_columns.fingerprint
+    )
     return (
-        sa.select(ranked, fingerprint, _letter.kind, _letter.type, _letter.reason)
-        .add_columns(_group.note, _group.owner, GROUP_IS_ON_HOLD.label("on_hold"))
-        .add_columns(_group.held_until, _group.held_count)
-        .join(dead_letters, _letter.id == ranked.c.id)
+        sa.select(
+            ranked,
+            fingerprint,
+            _dead_letter_columns.kind,
+            _dead_letter_columns.type,
+            _dead_letter_columns.reason,
+        )
+        .add_columns(
+            _dead_letter_group_columns.note,
+            _dead_letter_group_columns.owner,
+            DEAD_LETTER_GROUP_IS_ON_HOLD.label("on_hold"),
+        )
+        .add_columns(_dead_letter_group_columns.held_until, _dead_letter_group_columns.held_count)
+        .join(dead_letters, _dead_letter_columns.id == ranked.c.id)
         .outerjoin(dead_letter_groups, is_same_group)
-        .where(ranked.c.place <= SAMPLES_PER_GROUP)
+        .where(ranked.c.place <= SAMPLE_DEAD_LETTERS_PER_GROUP)
         .order_by(ranked.c.letters.desc(), fingerprint, ranked.c.place)
     )
 
 
-def _build_group(samples: Sequence[Any], trend: list[int]) -> DeadLetterGroup:
+def _build_dead_letter_group(samples: Sequence[Any], trend: list[int]) -> DeadLetterGroup:
     """Build a group from the rows of its newest dead letters, the newest first."""
     newest = samples[0]
     return DeadLetterGroup(

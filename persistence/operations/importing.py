@@ -7,13 +7,17 @@ import sqlalchemy as sa
 
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
-from persistence.engine.locks import create_lock
-from persistence.messages.dead_letters import DeadLetterView, masked_text_columns
+from persistence.engine.locks import create_inter_process_lock
+from persistence.messages.dead_letters import DeadLetterView, masked_dead_letter_columns
 from persistence.tables import dead_letters
 
 LETTERS_PER_IMPORT_TRANSACTION = 200
 
-_COPIED_COLUMNS = {column.name for column in dead_letters.c} - {"id", "component", "fingerprint"}
+_IMPORTED_DEAD_LETTER_COLUMNS = {column.name for column in dead_letters.c} - {
+    "id",
+    "component",
+    "fingerprint",
+}
 _DUPLICATE_KEY_COLUMNS = ("component", "died_at", "kind", "command_id", "body")
 
 
@@ -40,23 +44,25 @@ def import_dead_letters(
     given_count = 0
     remaining = iter(letters)
     with translate_driver_errors(), database.autocommit_connection() as lock_connection:
-        import_lock = create_lock(database, lock_connection, f"{component} import")
+        import_lock = create_inter_process_lock(database, lock_connection, f"{component} import")
         import_lock.acquire(wait=True)
         try:
             while batch := list(islice(remaining, LETTERS_PER_IMPORT_TRANSACTION)):
                 with database.engine.begin() as connection:
                     for letter in batch:
-                        stored_count += _store_if_new(connection, component, letter)
+                        stored_count += _insert_dead_letter_if_new(connection, component, letter)
                 given_count += len(batch)
         finally:
             import_lock.release()
     return stored_count, given_count
 
 
-def _store_if_new(connection: sa.Connection, component: str, letter: DeadLetterView) -> bool:
+def _insert_dead_letter_if_new(
+    connection: sa.Connection, component: str, letter: DeadLetterView
+) -> bool:
     """Insert a dead letter unless it is a duplicate. Return whether it was inserted."""
-    row = {name: getattr(letter, name) for name in _COPIED_COLUMNS}
-    row.update(masked_text_columns(letter), component=component)
+    row = {name: getattr(letter, name) for name in _IMPORTED_DEAD_LETTER_COLUMNS}
+    row.update(masked_dead_letter_columns(letter), component=component)
     is_duplicate = [dead_letters.c[name] == row[name] for name in _DUPLICATE_KEY_COLUMNS]
     if connection.execute(sa.select(dead_letters.c.id).where(*is_duplicate).limit(1)).first():
         return False

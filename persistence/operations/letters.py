@@ -8,18 +8,33 @@ from typing import Any
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
-from persistence.messages.dead_letters import MAX_BODY_BYTES, DeadLetterView, dead_letter_view
-from persistence.messages.outbox import ORIGIN_HEADER
+from persistence.messages.dead_letters import (
+    TRUNCATED_BODY_BYTES,
+    DeadLetterView,
+    dead_letter_view_from_row,
+)
+from persistence.messages.outbox import REPLAY_ORIGIN_HEADER
 from persistence.operations import paging
-from persistence.operations.selection import ALL_DEAD_LETTERS, DeadLetterSelection, SelectedLetters
+from persistence.operations.selection import (
+    ALL_DEAD_LETTERS,
+    DeadLetterSelection,
+    SelectedDeadLetters,
+)
 from persistence.tables import dead_letters
 
-_letter = dead_letters.c
-_shortened_body = sa.func.substr(_letter.body, 1, MAX_BODY_BYTES, type_=sa.LargeBinary)
-_SELECT_WITH_SHORTENED_BODY = sa.select(
-    *(_shortened_body.label("body") if column is _letter.body else column for column in _letter)
+_dead_letter_columns = dead_letters.c
+_shortened_body = sa.func.substr(
+    _dead_letter_columns.body, 1, TRUNCATED_BODY_BYTES, type_=sa.LargeBinary
 )
-_origin_header = _letter.properties[("headers", ORIGIN_HEADER)].as_string().label("origin")
+_SELECT_WITH_SHORTENED_BODY = sa.select(
+    *(
+        _shortened_body.label("body") if column is _dead_letter_columns.body else column
+        for column in _dead_letter_columns
+    )
+)
+_replay_origin_header_column = (
+    _dead_letter_columns.properties[("headers", REPLAY_ORIGIN_HEADER)].as_string().label("origin")
+)
 
 
 class DeadLetterReader:
@@ -49,10 +64,14 @@ class DeadLetterReader:
         Returns:
             The dead letters. Large bodies are shortened; `find` returns the whole body.
         """
-        on_this_page = [] if before is None else [_letter.id < before]
-        conditions = self._select(chosen, *on_this_page).conditions(limit, descending=True)
+        on_this_page = [] if before is None else [_dead_letter_columns.id < before]
+        conditions = self._letters_matching_selection(chosen, *on_this_page).conditions(
+            limit, descending=True
+        )
         query = _SELECT_WITH_SHORTENED_BODY.where(*conditions)
-        return self._read(query.order_by(_letter.id.desc()).limit(limit))
+        return self._fetch_dead_letter_views(
+            query.order_by(_dead_letter_columns.id.desc()).limit(limit)
+        )
 
     def oldest(
         self, chosen: DeadLetterSelection, limit: int, after: int | None = None
@@ -67,9 +86,11 @@ class DeadLetterReader:
         Returns:
             The dead letters. Large bodies are shortened; `find` returns the whole body.
         """
-        conditions = self._select(chosen, _letter.id > (after or 0)).conditions(limit)
+        conditions = self._letters_matching_selection(
+            chosen, _dead_letter_columns.id > (after or 0)
+        ).conditions(limit)
         query = _SELECT_WITH_SHORTENED_BODY.where(*conditions)
-        return self._read(query.order_by(_letter.id).limit(limit))
+        return self._fetch_dead_letter_views(query.order_by(_dead_letter_columns.id).limit(limit))
 
     def find(self, letter_id: int) -> DeadLetterView | None:
         """Look up one dead letter.
@@ -92,8 +113,12 @@ class DeadLetterReader:
             Each dead letter with all of its stored body. Each batch is ordered by id.
         """
         for batch in self.batches(ids):
-            conditions = self._select(DeadLetterSelection(ids=tuple(batch))).conditions()
-            yield from self._read(sa.select(dead_letters).where(*conditions).order_by(_letter.id))
+            conditions = self._letters_matching_selection(
+                DeadLetterSelection(ids=tuple(batch))
+            ).conditions()
+            yield from self._fetch_dead_letter_views(
+                sa.select(dead_letters).where(*conditions).order_by(_dead_letter_columns.id)
+            )
 
     def batches(self, ids: Sequence[int]) -> Iterator[list[int]]:
         """Split ids into batches whose dead letters fit into memory together.
@@ -104,7 +129,7 @@ class DeadLetterReader:
         Returns:
             The batches, with the ids in their given order.
         """
-        return paging.ids_in_batches(self._database, ids, _letter.id)
+        return paging.batch_ids_by_body_size(self._database, ids, _dead_letter_columns.id)
 
     def walk(self, chosen: DeadLetterSelection) -> Iterator[DeadLetterView]:
         """Iterate over any number of dead letters, with bounded memory.
@@ -115,7 +140,7 @@ class DeadLetterReader:
         Yields:
             Each dead letter with all of its stored body, the oldest first.
         """
-        rows = self._select(chosen).rows()
+        rows = self._letters_matching_selection(chosen).rows()
         while page := list(islice(rows, paging.IDS_PER_PAGE)):
             yield from self.find_many([row.id for row in page])
 
@@ -128,7 +153,7 @@ class DeadLetterReader:
         Returns:
             The number of dead letters that meet them.
         """
-        return self._select(chosen).count()
+        return self._letters_matching_selection(chosen).count()
 
     def last_id(self) -> int:
         """Look up the id of the newest dead letter, for example for a selection's `up_to`.
@@ -136,8 +161,8 @@ class DeadLetterReader:
         Returns:
             The id, or 0 if there are no dead letters.
         """
-        query = sa.select(sa.func.max(_letter.id)).where(
-            *self._select(ALL_DEAD_LETTERS).conditions()
+        query = sa.select(sa.func.max(_dead_letter_columns.id)).where(
+            *self._letters_matching_selection(ALL_DEAD_LETTERS).conditions()
         )
         return self._database.read(query)[0][0] or 0
 
@@ -150,8 +175,12 @@ class DeadLetterReader:
         Returns:
             The ids, as `Replay` expects them.
         """
-        rows = self._select(chosen).rows(_origin_header, _letter.attempts, _letter.died_at)
-        positions = sorted((_replay_position(row.origin, row), row.id) for row in rows)
+        rows = self._letters_matching_selection(chosen).rows(
+            _replay_origin_header_column,
+            _dead_letter_columns.attempts,
+            _dead_letter_columns.died_at,
+        )
+        positions = sorted((_replay_order_sort_key(row.origin, row), row.id) for row in rows)
         return [letter_id for _, letter_id in positions]
 
     # Aliases that existing programs use.
@@ -159,24 +188,24 @@ class DeadLetterReader:
     last = last_id
     in_order = ids_in_replay_order
 
-    def _select(
+    def _letters_matching_selection(
         self, selection: DeadLetterSelection, *conditions: sa.ColumnElement[bool]
-    ) -> SelectedLetters:
-        return SelectedLetters(self._database, self._component, selection, *conditions)
+    ) -> SelectedDeadLetters:
+        return SelectedDeadLetters(self._database, self._component, selection, *conditions)
 
-    def _read(self, query: sa.Select[Any]) -> list[DeadLetterView]:
-        return [dead_letter_view(row) for row in self._database.read(query)]
+    def _fetch_dead_letter_views(self, query: sa.Select[Any]) -> list[DeadLetterView]:
+        return [dead_letter_view_from_row(row) for row in self._database.read(query)]
 
 
-def origin_header_for(letter: DeadLetterView) -> str:
+def replay_origin_header_for(letter: DeadLetterView) -> str:
     """Return the header that keeps a replayed command's position in the order if it fails again."""
     headers = letter.properties.get("headers")
-    origin_header = headers.get(ORIGIN_HEADER) if isinstance(headers, dict) else None
-    first_attempt_at, first_letter_id = _replay_position(origin_header, letter)
+    origin_header = headers.get(REPLAY_ORIGIN_HEADER) if isinstance(headers, dict) else None
+    first_attempt_at, first_letter_id = _replay_order_sort_key(origin_header, letter)
     return f"{first_attempt_at.isoformat()} {first_letter_id}"
 
 
-def _replay_position(origin_header: object, letter: Any) -> tuple[datetime, int]:
+def _replay_order_sort_key(origin_header: object, letter: Any) -> tuple[datetime, int]:
     """Return a command's sort key: the time of its first attempt, and its first dead letter's id.
 
     The header of an earlier replay is preferred, then the list of attempts, then `died_at`.

@@ -14,7 +14,7 @@ from persistence.engine.errors import (
     TransactionConflict,
     translate_driver_errors,
 )
-from persistence.engine.queries import select_for_component
+from persistence.engine.queries import select_filtered_by_component
 from persistence.engine.sessions import APPLICATION_NAME
 from persistence.messages import retries as waiting
 from persistence.tables import WORKER_TABLES, retries
@@ -39,12 +39,14 @@ _SELECT_LOCK_HOLDERS = sa.text("""
 """).bindparams(ours=f"{APPLICATION_NAME} %")
 
 _locked_aggregate_ids = (
-    select_for_component(retries, retries.c.line)
+    select_filtered_by_component(retries, retries.c.line)
     .where(retries.c.reason == waiting.WAITS_FOR_LOCK)
     .correlate(None)
 )
 _SELECT_BLOCKED_WAIT_LISTS = (
-    select_for_component(retries, retries.c.line, sa.func.count(), sa.func.min(retries.c.place))
+    select_filtered_by_component(
+        retries, retries.c.line, sa.func.count(), sa.func.min(retries.c.place)
+    )
     .where(retries.c.line.in_(_locked_aggregate_ids))
     .group_by(retries.c.line)
     .order_by(sa.func.count().desc())
@@ -72,7 +74,7 @@ class LockHolder(NamedTuple):
     transaction: str | None
 
 
-class BlockedWaitList(NamedTuple):
+class LockBlockedWaitList(NamedTuple):
     """The number of an aggregate's waiting commands, the first of which waits for a lock."""
 
     aggregate_id: UUID
@@ -80,17 +82,19 @@ class BlockedWaitList(NamedTuple):
     since: datetime
 
 
-def find_blocked_wait_lists(database: Database, component: str) -> list[BlockedWaitList]:
+def find_blocked_wait_lists(database: Database, component: str) -> list[LockBlockedWaitList]:
     """Return the wait lists that are blocked by a database lock, the longest first."""
     rows = database.read(_SELECT_BLOCKED_WAIT_LISTS, {"component": component})
     return [
-        BlockedWaitList(aggregate_id, count, datetime.fromtimestamp((microseconds or 0) / 1e6, UTC))
+        LockBlockedWaitList(
+            aggregate_id, count, datetime.fromtimestamp((microseconds or 0) / 1e6, UTC)
+        )
         for aggregate_id, count, microseconds in rows
     ]
 
 
 def find_lock_holders(
-    database: Database, wait_lists: Sequence[BlockedWaitList]
+    database: Database, wait_lists: Sequence[LockBlockedWaitList]
 ) -> list[LockHolder]:
     """Return the sessions that block these wait lists or, if that is unknown, all lock holders."""
     if not database.is_postgresql:

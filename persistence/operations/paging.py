@@ -15,7 +15,7 @@ IDS_PER_PAGE = 5000  # rows per query if only ids and other small columns are re
 RowId = TypeVar("RowId")
 
 
-def read_pages(
+def read_query_in_pages(
     database: Database,
     query: sa.Select[Any],
     page_size: int,
@@ -36,7 +36,7 @@ def read_pages(
         rows = database.read(page_query.where(is_on_later_page))
 
 
-def ids_in_batches(
+def batch_ids_by_body_size(
     database: Database,
     ids: Sequence[RowId],
     id_column: sa.Column[Any],
@@ -70,7 +70,9 @@ def id_is_among(
     return id_column.in_(sa.select(elements.c.value))
 
 
-def unindexed_on_sqlite(dialect: sa.Dialect, column: sa.Column[str]) -> sa.ColumnElement[str]:
+def prevent_index_use_on_sqlite(
+    dialect: sa.Dialect, column: sa.Column[str]
+) -> sa.ColumnElement[str]:
     """Return an expression equal to the column, for which SQLite cannot use the column's index.
 
     SQLite would prefer that index to the one that fits the ORDER BY, and sort all rows.

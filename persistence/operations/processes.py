@@ -19,40 +19,44 @@ from sqlalchemy.dialects import postgresql, sqlite
 
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
-from persistence.engine.queries import select_for_component
+from persistence.engine.queries import select_filtered_by_component
 from persistence.retention import small_table_purge_rule
 from persistence.tables import processes as process_table
 
-CONSUMER = "consumer"
-RELAY = "relay"
-ROLES = (CONSUMER, RELAY)
+ROLE_CONSUMER = "consumer"
+ROLE_RELAY = "relay"
+PROCESS_ROLES = (ROLE_CONSUMER, ROLE_RELAY)
 
-ACTIVE = "active"
-STANDBY = "standby"
-GONE = "gone"  # the process has stopped reporting without an orderly shutdown
-STOPPED = "stopped"  # the process has shut down in an orderly way
-STATES = (ACTIVE, STANDBY, GONE)  # the states that the metrics count
+PROCESS_STATE_ACTIVE = "active"
+PROCESS_STATE_STANDBY = "standby"
+PROCESS_STATE_GONE = "gone"  # the process has stopped reporting without an orderly shutdown
+PROCESS_STATE_STOPPED = "stopped"  # the process has shut down in an orderly way
+PROCESS_STATES = (
+    PROCESS_STATE_ACTIVE,
+    PROCESS_STATE_STANDBY,
+    PROCESS_STATE_GONE,
+)  # the states that the metrics count
 
 # Conditions that keep a process from working. Each completes the sentence "It has been ...".
-NO_BROKER = "without the broker"
-NO_DATABASE = "without the database"
-FROZEN = "frozen"
-NOT_REPORTING = "without a sign of life"
-WAITING_TO_TAKE_OVER = "waiting to take over the queue"
+PROCESS_CONDITION_NO_BROKER = "without the broker"
+PROCESS_CONDITION_NO_DATABASE = "without the database"
+PROCESS_CONDITION_FROZEN = "frozen"
+PROCESS_CONDITION_NOT_REPORTING = "without a sign of life"
+WAITING_FOR_QUEUE_TAKEOVER = "waiting to take over the queue"
 
 STATUS_INTERVAL_SECONDS = 2.0  # seconds between two status reports of a process
 # After this many seconds without a report, a process may be frozen or dead.
 STATUS_OVERDUE_SECONDS = 4.5
-GONE_AFTER_SECONDS = 30.0  # after this long without a report, a process counts as gone
+PROCESS_GONE_AFTER_SECONDS = 30.0  # after this long without a report, a process counts as gone
 LIST_ENDED_PROCESSES_SECONDS = 3600.0  # a process is listed for this long after its last report
 REMEMBER_HUNG_COMMANDS_FOR = timedelta(days=1)
 PROCESS_RETENTION_DAYS = 7.0  # days after its last report until the row of a process is deleted
-PROCESS_RETENTION = small_table_purge_rule(process_table.c.seen_at)
+PROCESS_STATUS_PURGE_RULE = small_table_purge_rule(process_table.c.seen_at)
 
-_process = process_table.c
+_process_table_columns = process_table.c
 
 
-class ConditionPeriod(NamedTuple):
+class ProcessConditionPeriod(NamedTuple):
     """A period in which a process was in one condition, such as active or without the broker.
 
     Attributes:
@@ -67,7 +71,7 @@ class ConditionPeriod(NamedTuple):
 
 
 @dataclass(frozen=True)
-class StatusReport:
+class ProcessStatusReport:
     """The status that a process reports about itself.
 
     Attributes:
@@ -97,14 +101,14 @@ class StatusReport:
     held: int
     busy: float
     waiting: float
-    spans: list[ConditionPeriod]
+    spans: list[ProcessConditionPeriod]
     command: UUID | None
     has_stopped: bool
     uses_token: bool | None = field(default=None, kw_only=True)
 
 
 @dataclass(frozen=True)
-class ProcessStatus(StatusReport):
+class ProcessStatus(ProcessStatusReport):
     """The latest status report of a process, with its age.
 
     Attributes:
@@ -125,31 +129,33 @@ class ProcessStatus(StatusReport):
     def state(self) -> str:
         """`active`, `standby`, `stopped` or `gone`."""
         if self.has_stopped:
-            return STOPPED
-        max_silent_seconds = STATUS_OVERDUE_SECONDS if self.is_replaced else GONE_AFTER_SECONDS
+            return PROCESS_STATE_STOPPED
+        max_silent_seconds = (
+            STATUS_OVERDUE_SECONDS if self.is_replaced else PROCESS_GONE_AFTER_SECONDS
+        )
         if self.silent > max_silent_seconds:
-            return GONE
-        return ACTIVE if self.is_active else STANDBY
+            return PROCESS_STATE_GONE
+        return PROCESS_STATE_ACTIVE if self.is_active else PROCESS_STATE_STANDBY
 
     @property
-    def trouble(self) -> ConditionPeriod | None:
+    def trouble(self) -> ProcessConditionPeriod | None:
         """The condition that keeps the process from working; `began` counts back from now."""
         if self.silent > STATUS_OVERDUE_SECONDS and not self.has_stopped:
-            return ConditionPeriod(NOT_REPORTING, self.silent)
+            return ProcessConditionPeriod(PROCESS_CONDITION_NOT_REPORTING, self.silent)
         for span in self.spans:
-            if span.ended is None and span.what != ACTIVE:
-                return ConditionPeriod(span.what, span.began + self.silent)
+            if span.ended is None and span.what != PROCESS_STATE_ACTIVE:
+                return ProcessConditionPeriod(span.what, span.began + self.silent)
         return None
 
     def __str__(self) -> str:
         return f"{self.name} (process {self.pid} on {self.host})"
 
 
-def store_status_report(database: Database, component: str, report: StatusReport) -> None:
+def store_status_report(database: Database, component: str, report: ProcessStatusReport) -> None:
     """Insert or update the row of a process with its latest status report."""
     if report.command and not database.is_postgresql:
         content = json.dumps([str(report.id), str(report.command), report.spans, report.held])
-        _write_status_file(_status_file(database, component, "stuck"), content, os.O_TRUNC)
+        _write_status_file(_status_file_path(database, component, "stuck"), content, os.O_TRUNC)
     now = database.now()
     values = vars(report) | {"spans": [list(span) for span in report.spans], "seen_at": now}
     dialect = postgresql if database.is_postgresql else sqlite
@@ -161,21 +167,29 @@ def store_status_report(database: Database, component: str, report: StatusReport
 def mark_consumers_inactive(database: Database, component: str) -> None:
     """Mark all consumers as not active, because a consumer that has died cannot do that itself."""
     update = process_table.update().where(
-        _process.component == component, _process.role == CONSUMER, _process.is_active
+        _process_table_columns.component == component,
+        _process_table_columns.role == ROLE_CONSUMER,
+        _process_table_columns.is_active,
     )
     database.write(update.values(is_active=False))
 
 
-def last_token(database: Database, component: str, names: Sequence[str]) -> str | None:
+def read_last_taken_queue_token(
+    database: Database, component: str, names: Sequence[str]
+) -> str | None:
     """Return which of a queue's tokens the consumer took that subscribed last."""
-    query = select_for_component(process_table, _process.token).where(_process.token.in_(names))
+    query = select_filtered_by_component(process_table, _process_table_columns.token).where(
+        _process_table_columns.token.in_(names)
+    )
     return next((row.token for row in database.read(query, {"component": component})), None)
 
 
-def record_token(database: Database, process_id: UUID, name: str, names: Sequence[str]) -> None:
+def record_taken_queue_token(
+    database: Database, process_id: UUID, name: str, names: Sequence[str]
+) -> None:
     """Record that this consumer has taken `name`, one of its queue's tokens `names`."""
-    is_own_row = _process.id == process_id
-    update = process_table.update().where(is_own_row | _process.token.in_(names))
+    is_own_row = _process_table_columns.id == process_id
+    update = process_table.update().where(is_own_row | _process_table_columns.token.in_(names))
     database.write(update.values(token=case((is_own_row, name))))
 
 
@@ -184,20 +198,20 @@ def record_hung_command(
 ) -> None:
     """Record the command whose handler hangs, just before the process is terminated."""
     if not database.is_postgresql:
-        path = _status_file(database, component, "hung")
+        path = _status_file_path(database, component, "hung")
         _write_status_file(path, f"{command_id}\n", os.O_APPEND)
         return
-    update = process_table.update().where(_process.id == process_id)
+    update = process_table.update().where(_process_table_columns.id == process_id)
     database.write(update.values(hung_command=command_id, seen_at=database.now()))
 
 
 def read_hung_commands(database: Database, component: str) -> set[UUID]:
     """Return the ids of the commands whose handlers have hung recently."""
     if not database.is_postgresql:
-        return _read_hung_commands_file(_status_file(database, component, "hung"))
-    query = select_for_component(process_table, _process.hung_command).where(
-        _process.hung_command.is_not(None),
-        _process.seen_at > database.now() - REMEMBER_HUNG_COMMANDS_FOR,
+        return _read_hung_commands_file(_status_file_path(database, component, "hung"))
+    query = select_filtered_by_component(process_table, _process_table_columns.hung_command).where(
+        _process_table_columns.hung_command.is_not(None),
+        _process_table_columns.seen_at > database.now() - REMEMBER_HUNG_COMMANDS_FOR,
     )
     return {row.hung_command for row in database.read(query, {"component": component})}
 
@@ -207,23 +221,29 @@ def list_processes(
 ) -> list[ProcessStatus]:
     """Return the processes that have reported in the last `within` seconds, by role and name."""
     now = database.now()
-    columns = [column for column in _process if column.name not in ("component", "token")]
+    columns = [
+        column for column in _process_table_columns if column.name not in ("component", "token")
+    ]
     query = (
-        select_for_component(process_table, *columns)
-        .where(_process.seen_at > now - timedelta(seconds=within))
-        .order_by(_process.role, _process.name, _process.began_at)
+        select_filtered_by_component(process_table, *columns)
+        .where(_process_table_columns.seen_at > now - timedelta(seconds=within))
+        .order_by(
+            _process_table_columns.role,
+            _process_table_columns.name,
+            _process_table_columns.began_at,
+        )
     )
     rows = {row.id: row._asdict() for row in database.read(query, {"component": component})}
     if not database.is_postgresql:
         # The file is missing, is being written, or belongs to a process that is no longer listed.
         with suppress(OSError, ValueError, KeyError):
-            _merge_stuck_report(rows, _status_file(database, component, "stuck"))
+            _merge_stuck_process_status_file(rows, _status_file_path(database, component, "stuck"))
     by_start_time = sorted(rows.values(), key=lambda row: row["began_at"])
     latest_starts = {(row["host"], row["name"]): row["began_at"] for row in by_start_time}
     for row in rows.values():
         latest_start = latest_starts[row["host"], row["name"]]
         row["is_replaced"] = latest_start > max(row["seen_at"], row["began_at"])
-        row["spans"] = [ConditionPeriod(*span) for span in row["spans"]]
+        row["spans"] = [ProcessConditionPeriod(*span) for span in row["spans"]]
         row["silent"] = max(0.0, (now - row["seen_at"]).total_seconds())
     return [ProcessStatus(**row) for row in rows.values()]
 
@@ -232,7 +252,7 @@ def list_processes(
 # therefore reports to files beside the database, and the other processes cannot report at all.
 
 
-def _status_file(database: Database, component: str, suffix: str) -> Path:
+def _status_file_path(database: Database, component: str, suffix: str) -> Path:
     """Return the path of a status file beside the SQLite database."""
     return Path(f"{database.url.database}.{component}.{suffix}")
 
@@ -253,7 +273,7 @@ def _read_hung_commands_file(path: Path) -> set[UUID]:
         return {UUID(line) for line in path.read_text().split()}
 
 
-def _merge_stuck_report(rows: dict[UUID, dict[str, Any]], path: Path) -> None:
+def _merge_stuck_process_status_file(rows: dict[UUID, dict[str, Any]], path: Path) -> None:
     """Update process rows with the file of a stuck process, if the file is newer than its row."""
     process_id, command_id, spans, held = json.loads(path.read_text())
     stuck_row = rows[UUID(process_id)]

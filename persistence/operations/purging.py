@@ -6,7 +6,7 @@ import sqlalchemy as sa
 
 from persistence.engine.database import Database
 from persistence.engine.errors import StatementTimeout
-from persistence.operations.selection import DeadLetterSelection, SelectedLetters
+from persistence.operations.selection import DeadLetterSelection, SelectedDeadLetters
 from persistence.tables import dead_letters
 
 ROWS_PER_PURGE_TRANSACTION = 2000  # rows that one DELETE examines, whether they match or not
@@ -44,7 +44,7 @@ def purge_in_batches(
             return
         is_on_page = letter_id.between(page[0].id, page[-1].id)
         try:
-            conditions = SelectedLetters(database, component, chosen, is_on_page).conditions()
+            conditions = SelectedDeadLetters(database, component, chosen, is_on_page).conditions()
             deleted_count = database.write(dead_letters.delete().where(*conditions))
         except StatementTimeout:
             page_size //= 4

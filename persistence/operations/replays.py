@@ -10,7 +10,7 @@ from uuid import UUID
 from sqlalchemy import Connection, Update, bindparam, func, or_, select
 from sqlalchemy.orm import Session
 
-from persistence.engine.bulk import Row
+from persistence.engine.bulk import RowValuesByColumn
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, translate_driver_errors
 from persistence.messages.results import APPLIED, FAILED, REJECTED, RETRYING
@@ -19,30 +19,35 @@ from persistence.operations.snapshot_progress import SnapshotProgress
 from persistence.retention import OPERATION_ABANDONED_AFTER
 from persistence.tables import dead_letters, inbox, operation_commands, operations
 
-RESULTS_PER_TRANSACTION = 500  # replayed commands whose results are counted in one transaction
+REPLAY_RESULTS_PER_TRANSACTION = (
+    500  # replayed commands whose results are counted in one transaction
+)
 
-_replayed = operation_commands.c
-_letter = dead_letters.c
+_replayed_command_columns = operation_commands.c
+_dead_letter_columns = dead_letters.c
 _IS_RUNNING_SNAPSHOT = (operations.c.snapshot.is_not(None), operations.c.state == states.RUNNING)
 
 # If a replayed command has failed again, its newest dead letter tells the cause.
 _latest_failure_cause = (
-    select(_letter.fingerprint)
-    .where(_letter.component == bindparam("component"), _letter.command_id == _replayed.command_id)
-    .order_by(_letter.id.desc())
+    select(_dead_letter_columns.fingerprint)
+    .where(
+        _dead_letter_columns.component == bindparam("component"),
+        _dead_letter_columns.command_id == _replayed_command_columns.command_id,
+    )
+    .order_by(_dead_letter_columns.id.desc())
     .limit(1)
     .label("failure")
 )
 _is_inbox_entry_of_command = (inbox.c.component == bindparam("component")) & (
-    inbox.c.command_id == _replayed.command_id
+    inbox.c.command_id == _replayed_command_columns.command_id
 )
 # The status is NULL if retention has deleted the inbox entry before the result was counted.
-_SELECT_ENDED_COMMANDS = (
-    select(_replayed.command_id, inbox.c.status, _latest_failure_cause)
+_SELECT_FINISHED_REPLAYED_COMMANDS = (
+    select(_replayed_command_columns.command_id, inbox.c.status, _latest_failure_cause)
     .outerjoin(inbox, _is_inbox_entry_of_command)
-    .where(_replayed.operation_id == bindparam("operation"))
+    .where(_replayed_command_columns.operation_id == bindparam("operation"))
     .where(or_(inbox.c.status != RETRYING, inbox.c.status.is_(None)))
-    .limit(RESULTS_PER_TRANSACTION)
+    .limit(REPLAY_RESULTS_PER_TRANSACTION)
 )
 
 
@@ -101,7 +106,7 @@ class SnapshotRequest(NamedTuple):
 
     def to_operation_row(
         self, component: str, actor: str, command_id: UUID, kinds: Sequence[str]
-    ) -> Row:
+    ) -> RowValuesByColumn:
         """Build the snapshot's row for `operations`. The relay sends it after the commit."""
         return {
             "component": component,
@@ -140,7 +145,7 @@ class OperationStore:
         now = self._database.now()
         row = {"component": self._component, "actor": actor, "selection": selection, "asked": asked}
         with translate_driver_errors(), self._database.engine.begin() as connection:
-            return insert_operation(connection, now, row)
+            return insert_replay_or_snapshot_row(connection, now, row)
 
     def update(self, operation_id: int, **values: Any) -> None:
         """Change columns of an operation, and record that its process is still alive.
@@ -149,7 +154,7 @@ class OperationStore:
             operation_id: The id of the operation.
             **values: New values by column name, such as `state` and `reason`.
         """
-        statement = _update_statement(operation_id, seen_at=self._database.now(), **values)
+        statement = _build_operation_update(operation_id, seen_at=self._database.now(), **values)
         self._database.write(statement)
 
     note = update  # an alias that existing programs use
@@ -175,7 +180,7 @@ class OperationStore:
         Returns:
             False if no snapshot with this id is running.
         """
-        cancel = _update_statement(
+        cancel = _build_operation_update(
             operation_id, state=states.CANCELLED, reason=states.REASON_CANCELLED_BY_OPERATOR
         )
         return bool(self._database.write(cancel.where(*_IS_RUNNING_SNAPSHOT)))
@@ -207,7 +212,9 @@ class OperationStore:
         Returns:
             The operations, the newest first.
         """
-        waiting_count = select(func.count()).where(_replayed.operation_id == operations.c.id)
+        waiting_count = select(func.count()).where(
+            _replayed_command_columns.operation_id == operations.c.id
+        )
         query = select(operations, waiting_count.label("waiting"))
         query = query.where(operations.c.component == self._component)
         if before is not None:
@@ -247,7 +254,9 @@ class OperationStore:
         )
 
 
-def insert_operation(connection: Connection | Session, now: datetime, row: Row) -> int:
+def insert_replay_or_snapshot_row(
+    connection: Connection | Session, now: datetime, row: RowValuesByColumn
+) -> int:
     """Insert a running operation in the caller's transaction, and return its id."""
     values = row | {"began_at": now, "seen_at": now, "state": states.RUNNING}
     insert = operations.insert().values(values).returning(operations.c.id)
@@ -263,12 +272,14 @@ def record_replayed_messages(
     with translate_driver_errors():
         if rows:
             session.execute(operation_commands.insert(), rows)
-        add_to_sent = _update_statement(operation_id, sent=operations.c.sent + len(messages))
+        add_to_sent = _build_operation_update(operation_id, sent=operations.c.sent + len(messages))
         if not session.connection().execute(add_to_sent).rowcount:
             raise _missing_operation_error(operation_id)
 
 
-def count_new_results(database: Database, component: str, operation_id: int) -> list[Any]:
+def tally_finished_replayed_commands(
+    database: Database, component: str, operation_id: int
+) -> list[Any]:
     """Add the replayed commands that have ended since the last call to an operation's counts.
 
     Each command is counted once, even if several processes call this at the same time.
@@ -282,17 +293,17 @@ def count_new_results(database: Database, component: str, operation_id: int) -> 
         select(operations.c.id).where(operations.c.id == operation_id).with_for_update()
     )
     # Read first: usually no command has ended, and a write would block other processes.
-    while database.read(_SELECT_ENDED_COMMANDS.limit(1), parameters):
+    while database.read(_SELECT_FINISHED_REPLAYED_COMMANDS.limit(1), parameters):
         with translate_driver_errors(), database.engine.begin() as connection:
             connection.execute(lock_operation)
-            ended = connection.execute(_SELECT_ENDED_COMMANDS, parameters).all()
+            ended = connection.execute(_SELECT_FINISHED_REPLAYED_COMMANDS, parameters).all()
             delete_ended = operation_commands.delete().where(
-                _replayed.operation_id == operation_id,
-                _replayed.command_id.in_([row.command_id for row in ended]),
+                _replayed_command_columns.operation_id == operation_id,
+                _replayed_command_columns.command_id.in_([row.command_id for row in ended]),
             )
             connection.execute(delete_ended)
             counts = Counter(row.status for row in ended)
-            add_counts = _update_statement(
+            add_counts = _build_operation_update(
                 operation_id,
                 seen_at=database.now(),
                 applied=operations.c.applied + counts[APPLIED],
@@ -319,11 +330,11 @@ def update_replay_counts(database: Database, component: str) -> None:
     is_abandoned = operations.c.seen_at < database.now() - OPERATION_ABANDONED_AFTER
     query = select(operations.c.id).where(
         operations.c.component == component,
-        operations.c.id.in_(select(_replayed.operation_id).distinct()),
+        operations.c.id.in_(select(_replayed_command_columns.operation_id).distinct()),
         or_(operations.c.state != states.RUNNING, is_abandoned),
     )
     for (operation_id,) in database.read(query):
-        count_new_results(database, component, operation_id)
+        tally_finished_replayed_commands(database, component, operation_id)
 
 
 def _operation_from_row(row: Any, abandoned_before: datetime) -> Operation:
@@ -335,7 +346,7 @@ def _operation_from_row(row: Any, abandoned_before: datetime) -> Operation:
     return Operation(**values)
 
 
-def _update_statement(operation_id: int, **values: Any) -> Update:
+def _build_operation_update(operation_id: int, **values: Any) -> Update:
     return operations.update().where(operations.c.id == operation_id).values(values)
 
 

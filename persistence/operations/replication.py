@@ -12,23 +12,27 @@ import sqlalchemy as sa
 
 from persistence.engine.database import Database
 
-ANY_STANDBY = "*"
+STANDBY_NAME_WILDCARD = "*"
 # These programs use the protocol of a standby, but are no servers that could be promoted.
 BACKUP_PROGRAMS = frozenset(
     {"pg_basebackup", "pg_receivewal", "barman_receive_wal", "barman_streaming_backup"}
 )
 
-_COUNT_AND_NAMES = re.compile(r"\s*(?:(?:first|any)\s+)?(\d+)\s*\((.*)\)\s*", re.IGNORECASE | re.S)
-_NAME = re.compile(r'"((?:[^"]|"")*)"|([^\s,"]+)')
+_STANDBY_COUNT_AND_NAMES_PATTERN = re.compile(
+    r"\s*(?:(?:first|any)\s+)?(\d+)\s*\((.*)\)\s*", re.IGNORECASE | re.S
+)
+_STANDBY_NAME_PATTERN = re.compile(r'"((?:[^"]|"")*)"|([^\s,"]+)')
 
-_SETTING = sa.text("SELECT current_setting('synchronous_standby_names'), pg_is_in_recovery()")
+_SELECT_SYNC_STANDBY_SETTING = sa.text(
+    "SELECT current_setting('synchronous_standby_names'), pg_is_in_recovery()"
+)
 # Only logical replication connects to a database.
-_CONNECTIONS = sa.text("""
+_SELECT_REPLICATION_CONNECTIONS = sa.text("""
     SELECT sender.application_name, activity.datid IS NULL
     FROM pg_stat_replication AS sender JOIN pg_stat_activity AS activity USING (pid)
     ORDER BY sender.application_name
 """)
-_IDLE_SLOTS = sa.text("""
+_SELECT_IDLE_REPLICATION_SLOTS = sa.text("""
     SELECT slot_name::text FROM pg_replication_slots
     WHERE slot_type = 'physical' AND NOT active ORDER BY slot_name
 """)
@@ -44,9 +48,12 @@ class SynchronousStandbys:
     @classmethod
     def parse(cls, setting: str) -> "SynchronousStandbys":
         """Read any of the forms `a, b`, `2 (a, b)`, `FIRST 2 (a, b)` and `ANY 2 (a, b)`."""
-        with_count = _COUNT_AND_NAMES.fullmatch(setting)
+        with_count = _STANDBY_COUNT_AND_NAMES_PATTERN.fullmatch(setting)
         listed = with_count[2] if with_count else setting
-        names = tuple(bare or quoted.replace('""', '"') for quoted, bare in _NAME.findall(listed))
+        names = tuple(
+            bare or quoted.replace('""', '"')
+            for quoted, bare in _STANDBY_NAME_PATTERN.findall(listed)
+        )
         if not names:
             return cls()
         return cls(int(with_count[1]) if with_count else 1, names)
@@ -54,11 +61,13 @@ class SynchronousStandbys:
     def among(self, application_names: Iterable[str]) -> list[str]:
         """Return the names that the setting lists. Like PostgreSQL, this ignores case."""
         listed = {name.lower() for name in self.names}
-        return [name for name in application_names if listed & {name.lower(), ANY_STANDBY}]
+        return [
+            name for name in application_names if listed & {name.lower(), STANDBY_NAME_WILDCARD}
+        ]
 
 
 @dataclass(frozen=True)
-class Replication:
+class PostgresReplicationStatus:
     """The replication of a primary server.
 
     Attributes:
@@ -74,22 +83,24 @@ class Replication:
     idle_slots: tuple[str, ...] = ()
 
 
-def read_replication(database: Database) -> Replication | None:
+def read_replication_status(database: Database) -> PostgresReplicationStatus | None:
     """Return the replication of a PostgreSQL server, or None if it is a standby itself.
 
     Raises:
         PersistenceError: The query failed.
     """
-    ((setting, is_standby),) = database.read(_SETTING)
+    ((setting, is_standby),) = database.read(_SELECT_SYNC_STANDBY_SETTING)
     if is_standby:
         return None
     standbys: list[str] = []
     other_receivers: list[str] = []
-    for name, is_physical in database.read(_CONNECTIONS):
+    for name, is_physical in database.read(_SELECT_REPLICATION_CONNECTIONS):
         if is_physical and name not in BACKUP_PROGRAMS:
             standbys.append(name)
         else:
             other_receivers.append(name)
-    idle_slots = tuple(name for (name,) in database.read(_IDLE_SLOTS))
+    idle_slots = tuple(name for (name,) in database.read(_SELECT_IDLE_REPLICATION_SLOTS))
     synchronous = SynchronousStandbys.parse(setting)
-    return Replication(synchronous, tuple(standbys), tuple(other_receivers), idle_slots)
+    return PostgresReplicationStatus(
+        synchronous, tuple(standbys), tuple(other_receivers), idle_slots
+    )

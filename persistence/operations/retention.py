@@ -12,7 +12,7 @@ _expired_operation_ids = select(operations.c.id).where(
     operations.c.id.in_(select_expired_ids(operations, operations.c.seen_at)),
     operations.c.seen_at < bindparam("lately"),
 )
-OPERATION_RETENTION = PurgeRule(
+OPERATION_PURGE_RULE = PurgeRule(
     (
         operation_commands.delete().where(
             operation_commands.c.operation_id.in_(_expired_operation_ids)
@@ -32,20 +32,23 @@ _replay_is_running = exists().where(
     operations.c.snapshot.is_(None),
     operations.c.seen_at > bindparam("lately"),
 )
-_letter = dead_letters.c
+_dead_letter_columns = dead_letters.c
 _expired_letters = (
-    select(_letter.id)
+    select(_dead_letter_columns.id)
     # Avoid the index on component and fingerprint: with it, all rows would be sorted each time.
-    .where(_letter.component.concat("") == bindparam("own"), ~_replay_is_running)
-    .where(_letter.died_at >= bindparam("since"), _letter.died_at < bindparam("border"))
-    .order_by(_letter.died_at)
+    .where(_dead_letter_columns.component.concat("") == bindparam("own"), ~_replay_is_running)
+    .where(
+        _dead_letter_columns.died_at >= bindparam("since"),
+        _dead_letter_columns.died_at < bindparam("border"),
+    )
+    .order_by(_dead_letter_columns.died_at)
     .limit(bindparam("limit"))
     .with_for_update(skip_locked=True)
     .cte("dead")
 )
-_is_expired_letter = _letter.id.in_(select(_expired_letters.c.id))
-DEAD_LETTER_RETENTION = PurgeRule(
-    (dead_letters.delete().where(_is_expired_letter).returning(_letter.died_at),),
+_is_expired_letter = _dead_letter_columns.id.in_(select(_expired_letters.c.id))
+DEAD_LETTER_PURGE_RULE = PurgeRule(
+    (dead_letters.delete().where(_is_expired_letter).returning(_dead_letter_columns.died_at),),
     initial_mark=EARLIEST_TIME,
     limit=100,  # each dead letter may be a megabyte large
 )

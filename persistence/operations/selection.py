@@ -10,20 +10,22 @@ from uuid import UUID
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
-from persistence.messages.dead_letters import CANCELLED
+from persistence.messages.dead_letters import DEAD_LETTER_KIND_CANCELLED
 from persistence.operations import paging
-from persistence.operations.texts import ColumnSearch
+from persistence.operations.texts import ColumnTextSearch
 from persistence.tables import dead_letter_groups, dead_letters
 
-MAX_AUDITED_IDS = 10  # of the ids that an operator names, the audit log records this many
+MAX_IDS_IN_AUDIT_ENTRY = 10  # of the ids that an operator names, the audit log records this many
 MAX_AUDITED_TEXT_LENGTH = 200  # characters of a search text that the audit log records
 
-_letter = dead_letters.c
-_group = dead_letter_groups.c
-_hold_has_not_expired = _group.held_until.is_(None) | (
-    _group.held_until > sa.func.current_timestamp()
+_dead_letter_columns = dead_letters.c
+_dead_letter_group_columns = dead_letter_groups.c
+_hold_has_not_expired = _dead_letter_group_columns.held_until.is_(None) | (
+    _dead_letter_group_columns.held_until > sa.func.current_timestamp()
 )
-GROUP_IS_ON_HOLD = sa.and_(_group.on_hold.is_(True), _hold_has_not_expired)
+DEAD_LETTER_GROUP_IS_ON_HOLD = sa.and_(
+    _dead_letter_group_columns.on_hold.is_(True), _hold_has_not_expired
+)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -78,36 +80,39 @@ class DeadLetterSelection:
         Raises:
             ValueError: `text` or `aggregate` is given. SQL cannot express these searches.
         """
-        if _text_searches(self):
+        if _text_searches_of_selection(self):
             raise ValueError(
                 "A selection with `text` or `aggregate` cannot be expressed in SQL. Get the ids"
                 " from `DeadLetterReader.ids_in_replay_order`, and select by these."
             )
         if self.group:
-            conditions = [_letter.component == component]
+            conditions = [_dead_letter_columns.component == component]
         else:
-            conditions = [paging.unindexed_on_sqlite(dialect, _letter.component) == component]
+            conditions = [
+                paging.prevent_index_use_on_sqlite(dialect, _dead_letter_columns.component)
+                == component
+            ]
         if self.but_held:
             conditions.append(letter_is_not_on_hold(component))
             if not self.kind:
-                conditions.append(_letter.kind != CANCELLED)
+                conditions.append(_dead_letter_columns.kind != DEAD_LETTER_KIND_CANCELLED)
         if self.ids not in (None, ()):
-            conditions.append(_letter.id.in_(self.ids))
+            conditions.append(_dead_letter_columns.id.in_(self.ids))
         exact_criteria = [
-            (_letter.kind, self.kind),
-            (_letter.type, self.type),
-            (_letter.command_id, self.command),
-            (_letter.fingerprint, self.group),
+            (_dead_letter_columns.kind, self.kind),
+            (_dead_letter_columns.type, self.type),
+            (_dead_letter_columns.command_id, self.command),
+            (_dead_letter_columns.fingerprint, self.group),
         ]
         conditions += [column == value for column, value in exact_criteria if value is not None]
         if self.since is not None:
-            conditions.append(_letter.died_at >= self.since)
+            conditions.append(_dead_letter_columns.died_at >= self.since)
         if self.until is not None:
-            conditions.append(_letter.died_at < self.until)
+            conditions.append(_dead_letter_columns.died_at < self.until)
         if self.up_to is not None:
-            conditions.append(_letter.id <= self.up_to)
+            conditions.append(_dead_letter_columns.id <= self.up_to)
         if self.after is not None:
-            conditions.append(_letter.id > self.after)
+            conditions.append(_dead_letter_columns.id > self.after)
         return conditions
 
     def described(self) -> dict[str, Any]:
@@ -118,8 +123,8 @@ class DeadLetterSelection:
             `ids`, and `more_ids` then counts the omitted ones.
         """
         criteria = dict(vars(self))
-        criteria["ids"] = self.ids[:MAX_AUDITED_IDS]
-        criteria["more_ids"] = len(self.ids[MAX_AUDITED_IDS:])
+        criteria["ids"] = self.ids[:MAX_IDS_IN_AUDIT_ENTRY]
+        criteria["more_ids"] = len(self.ids[MAX_IDS_IN_AUDIT_ENTRY:])
         if self.text:
             criteria["text"] = self.text[:MAX_AUDITED_TEXT_LENGTH]
         return {name: value for name, value in criteria.items() if value not in (None, (), False)}
@@ -131,13 +136,16 @@ ALL_DEAD_LETTERS = DeadLetterSelection()
 
 def letter_is_not_on_hold(component: str | sa.BindParameter[str]) -> sa.ColumnElement[bool]:
     """Return the SQL condition that a dead letter does not belong to a group on hold."""
-    groups_on_hold = sa.select(_group.fingerprint).where(
-        _group.component == component, GROUP_IS_ON_HOLD
+    groups_on_hold = sa.select(_dead_letter_group_columns.fingerprint).where(
+        _dead_letter_group_columns.component == component, DEAD_LETTER_GROUP_IS_ON_HOLD
     )
-    return sa.or_(_letter.fingerprint.is_(None), _letter.fingerprint.not_in(groups_on_hold))
+    return sa.or_(
+        _dead_letter_columns.fingerprint.is_(None),
+        _dead_letter_columns.fingerprint.not_in(groups_on_hold),
+    )
 
 
-class SelectedLetters:
+class SelectedDeadLetters:
     """The dead letters of one component that match a selection and any further SQL conditions.
 
     This class joins the two halves of a selection: the criteria that SQL evaluates, and the text
@@ -153,7 +161,7 @@ class SelectedLetters:
     ) -> None:
         self._database = database
         self._dialect = database.engine.dialect
-        self._searches = _text_searches(selection)
+        self._searches = _text_searches_of_selection(selection)
         without_searches = replace(selection, text=None, aggregate=None)
         self._sql_conditions = [
             *without_searches.conditions(component, self._dialect),
@@ -172,7 +180,10 @@ class SelectedLetters:
         if not self._searches:
             return self._sql_conditions
         ids = list(islice(self._ids(descending=descending), limit))
-        return [*self._sql_conditions, paging.id_is_among(self._dialect, _letter.id, ids)]
+        return [
+            *self._sql_conditions,
+            paging.id_is_among(self._dialect, _dead_letter_columns.id, ids),
+        ]
 
     def count(self) -> int:
         """Count these dead letters."""
@@ -184,28 +195,40 @@ class SelectedLetters:
     def rows(self, *columns: Any, descending: bool = False) -> Iterator[Any]:
         """Yield the id and the given small columns of each dead letter, ordered by id."""
         prefilters = [search.prefilter(self._dialect) for search in self._searches]
-        query = sa.select(_letter.id, *columns).where(*self._sql_conditions, *prefilters)
-        for page in paging.read_pages(
-            self._database, query, paging.IDS_PER_PAGE, _letter.id, descending=descending
+        query = sa.select(_dead_letter_columns.id, *columns).where(
+            *self._sql_conditions, *prefilters
+        )
+        for page in paging.read_query_in_pages(
+            self._database,
+            query,
+            paging.IDS_PER_PAGE,
+            _dead_letter_columns.id,
+            descending=descending,
         ):
             rows_by_id = {row.id: row for row in page}
             ids: Iterator[int] = iter(rows_by_id)
             for search in self._searches:
-                ids = search.matching_ids(self._database, _letter.id, list(ids))
+                ids = search.matching_ids(self._database, _dead_letter_columns.id, list(ids))
             yield from (rows_by_id[letter_id] for letter_id in ids)
 
     def _ids(self, *, descending: bool = False) -> Iterator[int]:
         return (row.id for row in self.rows(descending=descending))
 
 
-def _text_searches(selection: DeadLetterSelection) -> list[ColumnSearch]:
+def _text_searches_of_selection(selection: DeadLetterSelection) -> list[ColumnTextSearch]:
     """Return the criteria of a selection that need a text search."""
     searches = []
     if selection.aggregate is not None:
         # A command has its aggregate's id in the body, an event has it in the properties.
-        properties = sa.cast(_letter.properties, sa.Text)
-        searches.append(ColumnSearch(str(selection.aggregate), [_letter.body, properties]))
+        properties = sa.cast(_dead_letter_columns.properties, sa.Text)
+        searches.append(
+            ColumnTextSearch(str(selection.aggregate), [_dead_letter_columns.body, properties])
+        )
     if selection.text is not None:
-        columns: list[sa.ColumnElement[Any]] = [_letter.reason, _letter.traceback, _letter.body]
-        searches.append(ColumnSearch(selection.text, columns))
+        columns: list[sa.ColumnElement[Any]] = [
+            _dead_letter_columns.reason,
+            _dead_letter_columns.traceback,
+            _dead_letter_columns.body,
+        ]
+        searches.append(ColumnTextSearch(selection.text, columns))
     return searches

@@ -12,10 +12,10 @@ from persistence.retention import small_table_purge_rule
 from persistence.tables import senders
 
 # One statement deletes all expired rows: the table is small, because a process tracks few senders.
-SENDER_RETENTION = small_table_purge_rule(senders.c.last_seen)
+SENDER_COUNTS_PURGE_RULE = small_table_purge_rule(senders.c.last_seen)
 
 
-class SenderKey(NamedTuple):
+class SenderCountKey(NamedTuple):
     """The key under which commands are counted: message type, schema version and sender's name."""
 
     type: str
@@ -24,7 +24,7 @@ class SenderKey(NamedTuple):
 
 
 def add_sender_counts(
-    database: Database, component: str, counts: Mapping[SenderKey, int], now: datetime
+    database: Database, component: str, counts: Mapping[SenderCountKey, int], now: datetime
 ) -> None:
     """Add to the senders' command counts in one transaction. May raise `PersistenceError`."""
     shared_values = {"component": component, "first_seen": now, "last_seen": now}

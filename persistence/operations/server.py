@@ -23,7 +23,7 @@ SELECT_SEQUENCE_USAGE = sa.text("""
 """)
 
 
-def read_server_settings(database: Database) -> dict[str, str]:
+def read_postgres_server_settings(database: Database) -> dict[str, str]:
     """Return the server's version and durability settings, without this session's overrides."""
     names = ["server_version", "synchronous_commit", "fsync", "full_page_writes"]
     query = sa.text("SELECT name, reset_val FROM pg_settings WHERE name = ANY (:names)")

@@ -14,11 +14,13 @@ from unicodedata import normalize
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
-from persistence.messages.dead_letters import map_strings
-from persistence.operations.paging import ids_in_batches
+from persistence.messages.dead_letters import map_json_strings
+from persistence.operations.paging import batch_ids_by_body_size
 
-FORGOTTEN = "[forgotten]"  # replaces erased text; the triggers of the audit table check for it
-MAX_ESCAPE_DEPTH = 5  # levels of JSON inside JSON strings that are decoded
+REDACTION_PLACEHOLDER = (
+    "[forgotten]"  # replaces erased text; the triggers of the audit table check for it
+)
+MAX_JSON_UNESCAPE_DEPTH = 5  # levels of JSON inside JSON strings that are decoded
 MIN_DIGITS_OF_GROUPED_NUMBER = 7  # such a number may be written in groups, like a phone number
 
 # Characters that readers do not tell apart, or that editors replace automatically.
@@ -32,7 +34,7 @@ _EQUIVALENT_CHARACTERS = str.maketrans(
 _INVALID_BYTES_AS_LATIN_1 = {0xDC00 + byte: byte for byte in range(0x80, 0x100)}
 _CONTROL_CHARACTER_ESCAPES = {"b": "\b", "f": "\f", "n": "\n", "r": "\r", "t": "\t"}
 _UNICODE_ESCAPE = re.compile(r"\\(u[0-9a-fA-F]{4})")
-_ANY_ESCAPE = re.compile(r"\\(u[0-9a-fA-F]{4}|.)", re.DOTALL)
+_BACKSLASH_ESCAPE_PATTERN = re.compile(r"\\(u[0-9a-fA-F]{4}|.)", re.DOTALL)
 _IRREGULAR_WHITESPACE = re.compile(r"\s{2,}|[^\S ]")
 _GAP_BETWEEN_DIGIT_AND_FOLDED_LETTER = re.compile(
     r"(?<=[\xdf\u1e9e\u0130\u0131\u0307])(?=\d)|(?<=\d)(?=[\xdf\u1e9e\u0130\u0131])"
@@ -44,9 +46,9 @@ class TextSearch:
     """A search for a text, which may be a part of a longer word or number."""
 
     def __init__(self, text: str) -> None:
-        folded = _fold(text)
-        self._composed_pattern = self._compile(normalize("NFC", folded))
-        self._decomposed_pattern = self._compile(normalize("NFD", folded))
+        folded = _normalize_text_for_search(text)
+        self._composed_pattern = self._compile_pattern(normalize("NFC", folded))
+        self._decomposed_pattern = self._compile_pattern(normalize("NFD", folded))
 
     def is_in(self, *values: str | bytes | None) -> bool:
         """Return whether any of the values contains the search text."""
@@ -58,11 +60,11 @@ class TextSearch:
             for unescaped in _possible_unescapings(decoded)
         )
 
-    def _compile(self, normalised_text: str) -> re.Pattern[str]:
+    def _compile_pattern(self, normalised_text: str) -> re.Pattern[str]:
         return re.compile(re.escape(normalised_text))
 
     def _matches(self, text: str) -> bool:
-        folded = _fold(text)
+        folded = _normalize_text_for_search(text)
         composed = normalize("NFC", folded)
         if composed == folded:
             return bool(self._composed_pattern.search(composed))
@@ -71,7 +73,7 @@ class TextSearch:
         return bool(self._decomposed_pattern.search(normalize("NFD", folded)))
 
 
-class PersonSearch(TextSearch):
+class PersonalDataSearch(TextSearch):
     """A search for a text that identifies a person: a name, a number or an id.
 
     A number matches only as a whole, not inside a longer number or an id. A long number matches
@@ -79,8 +81,10 @@ class PersonSearch(TextSearch):
     """
 
     def redact(self, value: Any) -> Any:
-        """Return a JSON value in which each string with a match is replaced by `FORGOTTEN`."""
-        return map_strings(value, lambda text: FORGOTTEN if self.is_in(text) else text)
+        """Return a JSON value in which each string with a match is redacted."""
+        return map_json_strings(
+            value, lambda text: REDACTION_PLACEHOLDER if self.is_in(text) else text
+        )
 
     def _matches(self, text: str) -> bool:
         if super()._matches(text):
@@ -91,7 +95,7 @@ class PersonSearch(TextSearch):
         separated = _GAP_BETWEEN_DIGIT_AND_FOLDED_LETTER.sub("|", text)
         return separated != text and super()._matches(separated)
 
-    def _compile(self, normalised_text: str) -> re.Pattern[str]:
+    def _compile_pattern(self, normalised_text: str) -> re.Pattern[str]:
         text = normalised_text
         separator = ""
         if len(re.findall(r"\d", text)) >= MIN_DIGITS_OF_GROUPED_NUMBER:
@@ -106,7 +110,7 @@ class PersonSearch(TextSearch):
         return re.compile(separator.join(characters))
 
 
-class ColumnSearch(NamedTuple):
+class ColumnTextSearch(NamedTuple):
     """The requirement that at least one of some text or binary columns contains a text."""
 
     text: str
@@ -120,7 +124,9 @@ class ColumnSearch(NamedTuple):
         """
         if dialect.name != "postgresql":
             return sa.true()
-        ascii_words = re.findall("[a-z0-9]+", normalize("NFC", _fold(self.text)))
+        ascii_words = re.findall(
+            "[a-z0-9]+", normalize("NFC", _normalize_text_for_search(self.text))
+        )
         like_pattern = "%".join(["", *ascii_words, ""])
         conditions: list[sa.ColumnElement[bool]] = []
         for column in self.columns:
@@ -139,7 +145,7 @@ class ColumnSearch(NamedTuple):
         """Yield the ids of the rows that match, in the given order. Rows are read in batches."""
         search = TextSearch(self.text)
         query = sa.select(id_column, *self.columns)
-        for batch in ids_in_batches(database, ids, id_column):
+        for batch in batch_ids_by_body_size(database, ids, id_column):
             matches = {
                 row_id
                 for row_id, *values in database.read(query.where(id_column.in_(batch)))
@@ -148,7 +154,7 @@ class ColumnSearch(NamedTuple):
             yield from (row_id for row_id in batch if row_id in matches)
 
 
-def _fold(text: str) -> str:
+def _normalize_text_for_search(text: str) -> str:
     """Remove the differences of case, of whitespace, and of equivalent characters."""
     folded = text.casefold().translate(_EQUIVALENT_CHARACTERS)
     # Case folding turns the Turkish dotted capital I into an i with a second, combining dot.
@@ -186,8 +192,8 @@ def _possible_unescapings(text: str) -> Iterator[str]:
     with_unicode_decoded, escape_count = _UNICODE_ESCAPE.subn(_escaped_character, text)
     if escape_count:
         yield _join_surrogate_pairs(with_unicode_decoded.replace("\\", ""))
-    for _ in range(MAX_ESCAPE_DEPTH):
-        text = _join_surrogate_pairs(_ANY_ESCAPE.sub(_escaped_character, text))
+    for _ in range(MAX_JSON_UNESCAPE_DEPTH):
+        text = _join_surrogate_pairs(_BACKSLASH_ESCAPE_PATTERN.sub(_escaped_character, text))
         yield text
         if "\\" not in text:
             return

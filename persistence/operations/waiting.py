@@ -12,15 +12,15 @@ from sqlalchemy import ColumnElement, Select, case, false, func, literal, null, 
 
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
-from persistence.engine.queries import OneOf
+from persistence.engine.queries import ColumnInListCondition
 from persistence.messages import retries as waiting
-from persistence.messages.causes import fingerprint
+from persistence.messages.causes import hash_dead_letter_cause
 from persistence.messages.models import StoredCommand
 from persistence.operations import paging
 from persistence.operations.letters import DeadLetterReader
 from persistence.operations.selection import ALL_DEAD_LETTERS
-from persistence.operations.texts import ColumnSearch
-from persistence.tables import NEVER_DUE, inbox, retries
+from persistence.operations.texts import ColumnTextSearch
+from persistence.tables import NEVER_DUE_TIMESTAMP, inbox, retries
 
 COMMANDS_PER_RESCHEDULE_TRANSACTION = 1000
 MAX_GROUPED_ERRORS = 10_000  # only this many of the most frequent errors are grouped into causes
@@ -28,12 +28,12 @@ MAX_GROUPED_ERRORS = 10_000  # only this many of the most frequent errors are gr
 MAX_LISTED_BODY_BYTES = 4096
 FULL_BODIES_PER_PAGE = 50  # each body may be a megabyte large
 
-_has_due_time = retries.c.due_at != NEVER_DUE
+_has_due_time = retries.c.due_at != NEVER_DUE_TIMESTAMP
 _message_type = retries.c.properties["type"].as_string()
 _body_if_small = case(
     (func.length(retries.c.body) <= MAX_LISTED_BODY_BYTES, retries.c.body), else_=b""
 )
-_CAUSE_COLUMNS = (_message_type.label("type"), retries.c.reason, retries.c.error)
+_WAITING_CAUSE_COLUMNS = (_message_type.label("type"), retries.c.reason, retries.c.error)
 
 
 class WaitingCommand(NamedTuple):
@@ -60,7 +60,7 @@ class WaitingCommand(NamedTuple):
     command: StoredCommand
 
 
-class WaitingCause(NamedTuple):
+class WaitingCommandGroup(NamedTuple):
     """The waiting commands with one type, one reason, and one error apart from ids and numbers.
 
     Attributes:
@@ -108,13 +108,15 @@ class WaitingCommands:
         """
         query = self._select_commands(_body_if_small).order_by(retries.c.due_at, retries.c.id)
         if containing is None:
-            return self._read(query.offset(skip).limit(limit))
+            return self._fetch_waiting_commands(query.offset(skip).limit(limit))
         row_ids = list(islice(self._row_ids_mentioning(containing), skip, skip + limit))
-        return self._read(query.where(retries.c.id.in_(row_ids)))
+        return self._fetch_waiting_commands(query.where(retries.c.id.in_(row_ids)))
 
     def longest_wait_seconds(self) -> float | None:
         """Return the longest waiting time in seconds, ignoring commands that wait for a date."""
-        query = self._select(func.min(inbox.c.recorded_at)).where(waiting.has_no_date)
+        query = self._select_joined_with_inbox(func.min(inbox.c.recorded_at)).where(
+            waiting.is_not_waiting_for_date
+        )
         ((waiting_since,),) = self.database.read(query)
         if waiting_since is None:
             return None
@@ -122,12 +124,14 @@ class WaitingCommands:
 
     def count(self) -> int:
         """Count the waiting commands."""
-        query = self._select(func.count(retries.c.command_id.distinct()))
+        query = self._select_joined_with_inbox(func.count(retries.c.command_id.distinct()))
         return int(self.database.read(query)[0][0])
 
-    def causes(self) -> list[WaitingCause]:
+    def causes(self) -> list[WaitingCommandGroup]:
         """Group the waiting commands by cause, the most frequent cause first."""
-        commands = self._select(retries.c.command_id, inbox.c.recorded_at, *_CAUSE_COLUMNS)
+        commands = self._select_joined_with_inbox(
+            retries.c.command_id, inbox.c.recorded_at, *_WAITING_CAUSE_COLUMNS
+        )
         columns = commands.subquery().c
         cause_columns = (columns.type, columns.reason, columns.error)
         command_count = func.count(columns.command_id.distinct())
@@ -137,12 +141,14 @@ class WaitingCommands:
             .order_by(command_count.desc(), columns.error)
             .limit(MAX_GROUPED_ERRORS)
         )
-        causes: dict[str, WaitingCause] = {}
+        causes: dict[str, WaitingCommandGroup] = {}
         for message_type, reason, error, count, since in self.database.read(query):
-            cause_id = _cause_id(message_type, reason, error)
+            cause_id = _hash_waiting_cause(message_type, reason, error)
             known = causes.get(cause_id)
             if known is None:
-                causes[cause_id] = WaitingCause(cause_id, message_type, reason, error, count, since)
+                causes[cause_id] = WaitingCommandGroup(
+                    cause_id, message_type, reason, error, count, since
+                )
             else:
                 causes[cause_id] = known._replace(
                     commands=known.commands + count, since=min(known.since, since)
@@ -152,22 +158,26 @@ class WaitingCommands:
     def find(self, command_id: UUID) -> WaitingCommand | None:
         """Return a waiting command with its whole body, or None if it is not waiting."""
         query = self._select_commands(retries.c.body).where(retries.c.command_id == command_id)
-        return next(iter(self._read(query.limit(1))), None)
+        return next(iter(self._fetch_waiting_commands(query.limit(1))), None)
 
     def ids(self, cause: str | None = None) -> list[UUID]:
         """Return the ids of all waiting commands, or of those with one cause, the oldest first."""
-        query = self._select(retries.c.command_id, *_CAUSE_COLUMNS).order_by(retries.c.id)
+        query = self._select_joined_with_inbox(
+            retries.c.command_id, *_WAITING_CAUSE_COLUMNS
+        ).order_by(retries.c.id)
         command_ids = (
             row.command_id
             for row in self.database.read(query)
-            if cause is None or _cause_id(row.type, row.reason, row.error) == cause
+            if cause is None or _hash_waiting_cause(row.type, row.reason, row.error) == cause
         )
         return list(dict.fromkeys(command_ids))
 
     def batches(self, command_ids: Sequence[UUID]) -> Iterator[list[UUID]]:
         """Split command ids, in order, into batches whose bodies fit into memory together."""
         is_own = retries.c.component == self.component
-        return paging.ids_in_batches(self.database, command_ids, retries.c.command_id, is_own)
+        return paging.batch_ids_by_body_size(
+            self.database, command_ids, retries.c.command_id, is_own
+        )
 
     def reschedule(self, command_ids: Sequence[UUID], to: datetime | None = None) -> set[UUID]:
         """Make commands due at the given time, or now. Return the ids of those that were changed.
@@ -182,10 +192,10 @@ class WaitingCommands:
             )
         else:
             is_movable = _has_due_time
-        is_selected = waiting.lock_unlocked_rows(
+        is_selected = waiting.lock_rows_skipping_locked(
             retries.c.component == self.component,
             waiting.is_awaited_by_inbox,
-            OneOf(retries.c.command_id),
+            ColumnInListCondition(retries.c.command_id),
             is_movable,
         )
         now = self.database.now()
@@ -194,7 +204,7 @@ class WaitingCommands:
         keeps_time = retries.c.due_at < now if new_time == now else false()
         new_due_at = literal(new_time, retries.c.due_at.type)
         waits_for_date = retries.c.reason == waiting.WAITS_FOR_DATE
-        new_place = waiting.in_microseconds(new_time)
+        new_place = waiting.datetime_to_microseconds(new_time)
         update = (
             retries.update()
             .where(is_selected)
@@ -209,23 +219,25 @@ class WaitingCommands:
             batch = list(command_ids[start : start + COMMANDS_PER_RESCHEDULE_TRANSACTION])
             with translate_driver_errors(), self.database.engine.begin() as connection:
                 moved_ids.update(connection.execute(update, {"ids": batch}).scalars())
-                waiting.notify_consumer(connection, self.component)
+                waiting.notify_consumer_of_due_command(connection, self.component)
         return moved_ids
 
     def _row_ids_mentioning(self, text: str) -> Iterator[int]:
         """Yield the rows with this text in the body or as correlation id, the first due first."""
-        search = ColumnSearch(text, [retries.c.body])
+        search = ColumnTextSearch(text, [retries.c.body])
         is_correlated = retries.c.properties["correlation_id"].as_string() == text
-        query = self._select(retries.c.id, retries.c.due_at, is_correlated.label("is_correlated"))
+        query = self._select_joined_with_inbox(
+            retries.c.id, retries.c.due_at, is_correlated.label("is_correlated")
+        )
         query = query.where(or_(is_correlated, search.prefilter(self.database.engine.dialect)))
-        for page in paging.read_pages(
+        for page in paging.read_query_in_pages(
             self.database, query, paging.IDS_PER_PAGE, retries.c.due_at, retries.c.id
         ):
             row_ids = [row.id for row in page]
             matches = set(search.matching_ids(self.database, retries.c.id, row_ids))
             yield from (row.id for row in page if row.is_correlated or row.id in matches)
 
-    def _select(self, *columns: Any) -> Select[Any]:
+    def _select_joined_with_inbox(self, *columns: Any) -> Select[Any]:
         """Select columns of the waiting commands, joined with their inbox entries."""
         query = select(*columns).join_from(retries, inbox, waiting.matches_inbox_attempt)
         query = query.where(retries.c.component == self.component)
@@ -236,8 +248,8 @@ class WaitingCommands:
         return query
 
     def _select_commands(self, body: ColumnElement[Any]) -> Select[Any]:
-        """Select the columns that `_read` expects, with the given expression as the body."""
-        return self._select(
+        """Select the columns of a listed waiting command, with this expression as its body."""
+        return self._select_joined_with_inbox(
             retries.c.command_id,
             retries.c.attempt,
             retries.c.reason,
@@ -249,7 +261,7 @@ class WaitingCommands:
             retries.c.properties,
         )
 
-    def _read(self, query: Select[Any]) -> list[WaitingCommand]:
+    def _fetch_waiting_commands(self, query: Select[Any]) -> list[WaitingCommand]:
         return [
             WaitingCommand._make((*leading_fields, StoredCommand(body, properties)))
             for *leading_fields, body, properties in self.database.read(query)
@@ -257,9 +269,9 @@ class WaitingCommands:
 
 
 @lru_cache(MAX_GROUPED_ERRORS)
-def _cause_id(message_type: str | None, reason: str, error: str | None) -> str:
+def _hash_waiting_cause(message_type: str | None, reason: str, error: str | None) -> str:
     """Return the hash that waiting commands with the same cause share."""
-    return fingerprint(reason, message_type, error or "", None)
+    return hash_dead_letter_cause(reason, message_type, error or "", None)
 
 
 def stored_messages_to_decode(database: Database, component: str) -> Iterator[Any]:
@@ -275,6 +287,6 @@ def stored_messages_to_decode(database: Database, component: str) -> Iterator[An
         null().label("kind"),
         null().label("body_bytes"),
     ).where(retries.c.component == component)
-    for page in paging.read_pages(database, query, FULL_BODIES_PER_PAGE, retries.c.id):
+    for page in paging.read_query_in_pages(database, query, FULL_BODIES_PER_PAGE, retries.c.id):
         yield from page
     yield from DeadLetterReader(database, component).walk(ALL_DEAD_LETTERS)

@@ -8,12 +8,12 @@ import sqlalchemy as sa
 
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
-from persistence.engine.locks import create_lock
-from persistence.engine.queries import select_for_component
+from persistence.engine.locks import create_inter_process_lock
+from persistence.engine.queries import select_filtered_by_component
 from persistence.messages import retries as waiting
-from persistence.messages.causes import normalize_reason
-from persistence.messages.dead_letters import CANCELLED
-from persistence.messages.outbox import relay_name
+from persistence.messages.causes import mask_variable_parts_of_reason
+from persistence.messages.dead_letters import DEAD_LETTER_KIND_CANCELLED
+from persistence.messages.outbox import relay_lock_and_channel_name
 from persistence.messages.results import RETRYING
 from persistence.operations.backlog import (
     MAX_COUNTED_ROWS,
@@ -23,7 +23,7 @@ from persistence.operations.backlog import (
 )
 from persistence.operations.groups import DeadLetterGroup, DeadLetterGroups
 from persistence.operations.lock_waits import (
-    BlockedWaitList,
+    LockBlockedWaitList,
     LockHolder,
     find_blocked_wait_lists,
     find_lock_holders,
@@ -32,23 +32,27 @@ from persistence.operations.processes import ProcessStatus
 from persistence.operations.selection import DeadLetterSelection
 from persistence.tables import dead_letters, inbox, retries
 
-MAX_REPORTED_CAUSES = 3  # groups of dead letters that the status names
-NEW_DEAD_LETTER_SECONDS = 600.0  # a dead letter counts as new for this long, as in the alert rule
+MAX_REPORTED_DEAD_LETTER_CAUSES = 3  # groups of dead letters that the status names
+DEAD_LETTER_IS_NEW_FOR_SECONDS = (
+    600.0  # a dead letter counts as new for this long, as in the alert rule
+)
 SAMPLED_RETRY_ERRORS = 200  # the most frequent error is taken from this many of the latest retries
 
 _waits_after_failure = retries.c.error.is_not(None) & (
     retries.c.reason == waiting.WAITS_FOR_ATTEMPT
 )
 _SELECT_TIMES_AND_FAILURE_COUNTS = select_in_one_row(
-    select_for_component(retries, sa.func.min(retries.c.due_at)),
-    select_for_component(dead_letters, sa.func.max(dead_letters.c.died_at)),
-    select_for_component(inbox, sa.func.min(inbox.c.recorded_at)).where(inbox.c.status != RETRYING),
-    select_for_component(inbox, sa.func.max(inbox.c.recorded_at)),
+    select_filtered_by_component(retries, sa.func.min(retries.c.due_at)),
+    select_filtered_by_component(dead_letters, sa.func.max(dead_letters.c.died_at)),
+    select_filtered_by_component(inbox, sa.func.min(inbox.c.recorded_at)).where(
+        inbox.c.status != RETRYING
+    ),
+    select_filtered_by_component(inbox, sa.func.max(inbox.c.recorded_at)),
     select_capped_count(retries, _waits_after_failure),
     select_capped_count(retries, _waits_after_failure, retries.c.place > sa.bindparam("minute")),
 )
 _SELECT_LATEST_RETRY_ERRORS = (
-    select_for_component(retries, retries.c.error)
+    select_filtered_by_component(retries, retries.c.error)
     .where(_waits_after_failure)
     .order_by(retries.c.id.desc())
     .limit(SAMPLED_RETRY_ERRORS)
@@ -97,7 +101,7 @@ class WorkStatus:
     newly_failing: int
     failure: str | None
     idle: float | None
-    locked: list[BlockedWaitList]
+    locked: list[LockBlockedWaitList]
     holders: list[LockHolder]
     relay_works: bool
     processes: list[ProcessStatus]
@@ -115,17 +119,19 @@ def read_work_status(database: Database, component: str) -> WorkStatus:
     parameters = {
         "component": component,
         "max_rows": MAX_COUNTED_ROWS,
-        "minute": waiting.in_microseconds(now - timedelta(minutes=1)),
+        "minute": waiting.datetime_to_microseconds(now - timedelta(minutes=1)),
     }
     (row,) = database.read(_SELECT_TIMES_AND_FAILURE_COUNTS, parameters)
     next_due_at, last_letter_at, first_command_at, last_command_at, failing, newly_failing = row
     failure = _most_frequent_retry_error(database, component) if failing else None
-    causes, new_letters = _main_causes(DeadLetterGroups(database, component), now)
+    causes, new_letters = _dead_letter_groups_to_report(DeadLetterGroups(database, component), now)
     wait_lists = []
     if counts.waiting[waiting.WAITS_FOR_LOCK]:
         wait_lists = find_blocked_wait_lists(database, component)
     with translate_driver_errors(), database.autocommit_connection() as connection:
-        relay_works = create_lock(database, connection, relay_name(component)).is_held()
+        relay_works = create_inter_process_lock(
+            database, connection, relay_lock_and_channel_name(component)
+        ).is_held()
     most_frequent_kinds = Counter(counts.dead_letters).most_common()
     return WorkStatus(
         outbox=counts.outbox_messages,
@@ -133,7 +139,9 @@ def read_work_status(database: Database, component: str) -> WorkStatus:
         retries=counts.retries,
         overdue=next_due_at and max(0.0, (now - next_due_at).total_seconds()),
         dead_letters={kind: count for kind, count in most_frequent_kinds if count},
-        alerting=sum(count for kind, count in counts.alerting.items() if kind != CANCELLED),
+        alerting=sum(
+            count for kind, count in counts.alerting.items() if kind != DEAD_LETTER_KIND_CANCELLED
+        ),
         causes=causes,
         new_letters=new_letters,
         newest_dead_letter=last_letter_at and (now - last_letter_at).total_seconds(),
@@ -154,22 +162,24 @@ def _most_frequent_retry_error(database: Database, component: str) -> str | None
     """Return the most frequent error of the latest retries, ignoring ids and numbers in it."""
     rows = database.read(_SELECT_LATEST_RETRY_ERRORS, {"component": component})
     errors: list[str] = [error for (error,) in rows]
-    frequency = Counter(map(normalize_reason, errors))
-    return max(errors, key=lambda error: frequency[normalize_reason(error)], default=None)
+    frequency = Counter(map(mask_variable_parts_of_reason, errors))
+    return max(
+        errors, key=lambda error: frequency[mask_variable_parts_of_reason(error)], default=None
+    )
 
 
-def _main_causes(
+def _dead_letter_groups_to_report(
     groups: DeadLetterGroups, now: datetime
 ) -> tuple[list[DeadLetterGroup], dict[str, int]]:
     """Return the dead-letter groups to report, and the count of new dead letters by group id."""
-    new_since = now - timedelta(seconds=NEW_DEAD_LETTER_SECONDS)
+    new_since = now - timedelta(seconds=DEAD_LETTER_IS_NEW_FOR_SECONDS)
     growing = groups.largest(
-        MAX_REPORTED_CAUSES, DeadLetterSelection(but_held=True, since=new_since)
+        MAX_REPORTED_DEAD_LETTER_CAUSES, DeadLetterSelection(but_held=True, since=new_since)
     )
-    largest = groups.largest(MAX_REPORTED_CAUSES, DeadLetterSelection(but_held=True))
+    largest = groups.largest(MAX_REPORTED_DEAD_LETTER_CAUSES, DeadLetterSelection(but_held=True))
     largest_by_id = {group.id: group for group in largest}
     # A group in `growing` counts only its new dead letters, so get the whole group.
     candidates = [largest_by_id.pop(group.id, None) or groups.find(group.id) for group in growing]
     candidates += largest_by_id.values()
-    causes = [group for group in candidates if group][:MAX_REPORTED_CAUSES]
+    causes = [group for group in candidates if group][:MAX_REPORTED_DEAD_LETTER_CAUSES]
     return causes, {group.id: group.count for group in growing}

@@ -9,7 +9,7 @@ from persistence.engine.errors import UnsuitableDatabase
 from persistence.schema.history import applied_revisions, histories
 
 # Steps that may change existing rows, such as all SQL but CREATE, or that need a person's decision.
-_RISKY_STEP = re.compile(
+_RISKY_MIGRATION_STEP_PATTERN = re.compile(
     r"\b(drop_\w+|alter_column|rename_table|get_bind|execute(?!\(\W*CREATE ))\(|: choose it\."
     r"|\bsteps\.(?!fill_with_class_default)[a-z_]+\("
 )
@@ -25,6 +25,6 @@ def require_additive_migrations(database: Database) -> None:
     for name in sorted(pending):
         path = Path(history.script.get_revision(name).path)
         upgrade_source, _, _ = path.read_text().partition("\ndef downgrade(")
-        if _RISKY_STEP.search(upgrade_source):
-            remedy = f"Read it, and run `{project.program_name()} migrate`."
+        if _RISKY_MIGRATION_STEP_PATTERN.search(upgrade_source):
+            remedy = f"Read it, and run `{project.cli_program_name()} migrate`."
             raise UnsuitableDatabase(f"{path.name} does more than add, so it waits.", remedy)

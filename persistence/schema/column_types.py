@@ -11,8 +11,8 @@ from sqlalchemy.types import TypeEngine
 from domain.attributes import parse_annotation
 from persistence.columns import ValueObject
 from persistence.columns.choices import Choice, LiteralText
-from persistence.columns.decimals import DecimalInt
-from persistence.engine.row_encoding import underlying_type
+from persistence.columns.decimals import ScaledIntegerDecimalType
+from persistence.engine.row_encoding import unwrap_type_decorators
 
 ColumnType = TypeEngine[Any]
 
@@ -43,8 +43,8 @@ class NumberFormat:
 
 def number_format(column_type: ColumnType) -> NumberFormat | None:
     """Return the format of an integer or fixed-point type, and None for any other type."""
-    match underlying_type(column_type):
-        case DecimalInt(digits=digits, places=places):
+    match unwrap_type_decorators(column_type):
+        case ScaledIntegerDecimalType(digits=digits, places=places):
             return NumberFormat.of_decimal(digits, places)
         case sa.BigInteger():
             return NumberFormat.of_integer(64)
@@ -62,12 +62,16 @@ def exact_format(column_type: ColumnType) -> NumberFormat | None:
 
     A plain `Numeric` is none of these, because SQLite stores it as a float.
     """
-    return number_format(column_type) if isinstance(on_sqlite(column_type), sa.Integer) else None
+    return (
+        number_format(column_type)
+        if isinstance(column_type_on_sqlite(column_type), sa.Integer)
+        else None
+    )
 
 
-def on_sqlite(column_type: ColumnType) -> ColumnType:
+def column_type_on_sqlite(column_type: ColumnType) -> ColumnType:
     """Return the type by which SQLite stores such a column."""
-    stored = underlying_type(column_type)
+    stored = unwrap_type_decorators(column_type)
     return stored._variant_mapping.get("sqlite", stored)
 
 
@@ -87,37 +91,40 @@ class TextOf(sa.Text):
         self.content = content
 
 
-def text_content(column_type: ColumnType) -> str | None:
+def content_kind_of_text_column(column_type: ColumnType) -> str | None:
     """Return the note that `TextOf` has for this type, or None if the content is not known."""
     if isinstance(column_type, TextOf):
         return column_type.content
     if isinstance(column_type, ValueObject):
-        return _describe(column_type.kind)
+        return _describe_column_type(column_type.kind)
     if isinstance(column_type, Choice | LiteralText):
         return "enum"
     return "str" if type(column_type) is sa.Text else None
 
 
-def _describe(hint: Any) -> str:
+def _describe_column_type(hint: Any) -> str:
     """Describe a stored type without class names, so that renaming a class changes nothing."""
     kind = parse_annotation(hint).type
     origin = get_origin(kind)
     arguments = get_args(kind)
     if origin in (list, tuple):
-        return f"list[{_describe(arguments[0])}]"
+        return f"list[{_describe_column_type(arguments[0])}]"
     if origin in (set, frozenset):
-        return f"set[{_describe(arguments[0])}]"
+        return f"set[{_describe_column_type(arguments[0])}]"
     if origin is dict:
-        return f"dict[{_describe(arguments[1])}]"
+        return f"dict[{_describe_column_type(arguments[1])}]"
     if origin is Literal or (isinstance(kind, type) and issubclass(kind, Enum)):
         return "enum"
     return "object" if is_dataclass(kind) else str(kind.__name__)
 
 
-def types_differ(declared: ColumnType, wanted: ColumnType) -> bool:
+def column_types_differ(declared: ColumnType, wanted: ColumnType) -> bool:
     """Tell whether the type that a migration declared differs from the one that a class needs."""
     # A bare `sa.Text()` in a migration may hold anything.
-    if isinstance(declared, TextOf) and text_content(wanted) not in (None, declared.content):
+    if isinstance(declared, TextOf) and content_kind_of_text_column(wanted) not in (
+        None,
+        declared.content,
+    ):
         return True
     formats = number_format(declared), number_format(wanted)
     if None not in formats:
@@ -138,7 +145,7 @@ def require_python_type(column_type: ColumnType, value: object) -> None:
             raise TypeError(f"the column takes {python_type.__name__}, not {type(value).__name__}")
 
 
-def is_same_value(column_type: ColumnType, written: object, loaded: object) -> bool:
+def is_value_loaded_unchanged(column_type: ColumnType, written: object, loaded: object) -> bool:
     """Tell whether a value was loaded as it was written."""
     # A dataclass need not define `==`, and `ValueObject` refuses what it cannot store exactly.
     return isinstance(column_type, ValueObject) or written == loaded

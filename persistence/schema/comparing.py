@@ -12,22 +12,22 @@ from alembic.operations import ops
 from alembic.runtime.migration import MigrationContext
 
 from persistence.columns import metadata
-from persistence.columns.decimals import DecimalInt
+from persistence.columns.decimals import ScaledIntegerDecimalType
 from persistence.config import project
 from persistence.engine.database import Database
 from persistence.engine.errors import MigrationMissing, UnsuitableDatabase, translate_driver_errors
-from persistence.schema.column_types import ColumnType, exact_format, types_differ
-from persistence.schema.history import histories, load_all_tables
-from persistence.schema.migrating import check_schema
-from persistence.schema.rendering import flatten, render_item
-from persistence.schema.scratch import column_types, scratch_database
-from persistence.schema.table_check import check_tables
+from persistence.schema.column_types import ColumnType, column_types_differ, exact_format
+from persistence.schema.history import histories, import_all_table_modules
+from persistence.schema.migrating import check_migrations_applied
+from persistence.schema.rendering import flatten_alembic_operations, render_item
+from persistence.schema.scratch import migrated_scratch_database, read_column_types
+from persistence.schema.table_check import check_tables_and_columns_exist
 
-_SAMPLE_TABLE = "entities"  # The component's migrations make it in every project.
+_EXAMPLE_ENTITY_TABLE_NAME = "entities"  # The component's migrations make it in every project.
 
 
 @dataclass(frozen=True)
-class Comparison:
+class SchemaComparison:
     """How the program's tables differ from those of the migrations.
 
     Attributes:
@@ -39,7 +39,7 @@ class Comparison:
     unused_tables: dict[str, set[str]]
 
 
-def compare_with_migrations(database: Database) -> Comparison:
+def compare_with_migrations(database: Database) -> SchemaComparison:
     """Compare the tables with a scratch database, so that the result is the same everywhere.
 
     Args:
@@ -48,23 +48,23 @@ def compare_with_migrations(database: Database) -> Comparison:
     Raises:
         UnsuitableDatabase: The migrations cannot be applied.
     """
-    load_all_tables()
+    import_all_table_modules()
     try:
-        with scratch_database() as scratch:
-            comparison = _compare(scratch)
+        with migrated_scratch_database() as scratch:
+            comparison = _compare_tables_with_database(scratch)
             _add_expression_indexes(comparison.operations, scratch)
             return comparison
     except UnsuitableDatabase as error:
         if not database.is_postgresql:
             raise
-        _require_migrated(database, error)
+        _require_migrated_database(database, error)
     with translate_driver_errors(), database.engine.connect() as connection:
-        return _compare(connection)
+        return _compare_tables_with_database(connection)
 
 
-def _require_migrated(database: Database, failure_on_sqlite: UnsuitableDatabase) -> None:
+def _require_migrated_database(database: Database, failure_on_sqlite: UnsuitableDatabase) -> None:
     try:
-        is_current = check_schema(database)
+        is_current = check_migrations_applied(database)
     except UnsuitableDatabase as error:
         raise UnsuitableDatabase(
             f"{error} On an empty SQLite database: {failure_on_sqlite}"
@@ -75,31 +75,33 @@ def _require_migrated(database: Database, failure_on_sqlite: UnsuitableDatabase)
             "Let DATABASE_URL name another one.",
         )
     with suppress(MigrationMissing):  # That is the reason for a new migration.
-        check_tables(database)
+        check_tables_and_columns_exist(database)
 
 
-def _compare(connection: sa.Connection) -> Comparison:
-    options = alembic_options() | {"compare_type": _compare_declared_type}
+def _compare_tables_with_database(connection: sa.Connection) -> SchemaComparison:
+    options = alembic_comparison_options() | {"compare_type": _compare_declared_column_type}
     with warnings.catch_warnings():
         warnings.filterwarnings("ignore", ".*expression-based index")  # They are compared below.
         draft = produce_migrations(MigrationContext.configure(connection, opts=options), metadata)
-    _sort_unordered_operations(draft.upgrade_ops_list[0])
+    _sort_alembic_operations(draft.upgrade_ops_list[0])
     unused = set(sa.inspect(connection).get_table_names()) - set(metadata.tables)
     if project.migrations_folder():
-        unused.discard(_SAMPLE_TABLE)
-    columns = {table: set(column_types(connection, table)) for table in sorted(unused)}
-    return Comparison(draft.upgrade_ops_list[0], columns)
+        unused.discard(_EXAMPLE_ENTITY_TABLE_NAME)
+    columns = {table: set(read_column_types(connection, table)) for table in sorted(unused)}
+    return SchemaComparison(draft.upgrade_ops_list[0], columns)
 
 
-def _sort_unordered_operations(operations: ops.UpgradeOps) -> None:
+def _sort_alembic_operations(operations: ops.UpgradeOps) -> None:
     """Sort the operations that Alembic takes from sets, whose order differs from run to run."""
     for table_operations in operations.ops:
         if isinstance(table_operations, ops.ModifyTableOps):
             runs = (list(run) for _, run in groupby(table_operations.ops, type))
-            table_operations.ops = [one for run in runs for one in sorted(run, key=_sort_key)]
+            table_operations.ops = [
+                one for run in runs for one in sorted(run, key=_alembic_operation_sort_key)
+            ]
 
 
-def _sort_key(operation: ops.MigrateOperation) -> str:
+def _alembic_operation_sort_key(operation: ops.MigrateOperation) -> str:
     if isinstance(operation, ops.DropColumnOp):
         return operation.column_name
     return str(getattr(operation, "constraint_name", ""))  # Other operations keep their order.
@@ -108,7 +110,11 @@ def _sort_key(operation: ops.MigrateOperation) -> str:
 def _add_expression_indexes(operations: ops.UpgradeOps, scratch: sa.Connection) -> None:
     """Add the new indexes on expressions, which Alembic does not compare on SQLite."""
     known = set(scratch.scalars(sa.text("SELECT name FROM sqlite_master WHERE type = 'index'")))
-    known |= {one.index_name for one in flatten(operations) if isinstance(one, ops.CreateIndexOp)}
+    known |= {
+        one.index_name
+        for one in flatten_alembic_operations(operations)
+        if isinstance(one, ops.CreateIndexOp)
+    }
     for table in histories()[-1].tables:
         for index in sorted(table.indexes, key=lambda index: str(index.name)):
             has_expression = any(not isinstance(part, sa.Column) for part in index.expressions)
@@ -116,29 +122,29 @@ def _add_expression_indexes(operations: ops.UpgradeOps, scratch: sa.Connection) 
                 operations.ops.append(ops.CreateIndexOp.from_index(index))
 
 
-def alembic_options() -> dict[str, Any]:
+def alembic_comparison_options() -> dict[str, Any]:
     """Return the options by which Alembic compares a database with the project's own tables."""
     names = {table.name for table in histories()[-1].tables}
     return {
         "target_metadata": metadata,
         "render_item": render_item,
-        "compare_type": _compare_stored_type,
+        "compare_type": _compare_sqlite_decimal_places,
         "include_name": lambda name, kind, _: kind != "table" or name in names,
         "include_object": lambda _, name, kind, *__: kind != "table" or name in names,
     }
 
 
-def _compare_declared_type(
+def _compare_declared_column_type(
     context: object, old_column: object, new_column: object, old: ColumnType, new: ColumnType
 ) -> bool:
-    return types_differ(old, new)
+    return column_types_differ(old, new)
 
 
-def _compare_stored_type(
+def _compare_sqlite_decimal_places(
     context: MigrationContext, old_column: object, new_column: object, old: Any, new: ColumnType
 ) -> bool | None:
     """Compare numbers on SQLite by their places, as far as they are recorded; None: ask Alembic."""
     wanted = exact_format(new)
     if context.dialect.name != "sqlite" or wanted is None or not isinstance(old, sa.BigInteger):
         return None
-    return isinstance(old, DecimalInt) and old.places != wanted.places
+    return isinstance(old, ScaledIntegerDecimalType) and old.places != wanted.places

@@ -12,14 +12,22 @@ from sqlalchemy.dialects import postgresql, sqlite
 from persistence.aggregates.mapping_checks import walk_mappers
 from persistence.columns import Timestamp
 from persistence.engine.errors import UnsuitableDatabase
-from persistence.engine.row_encoding import underlying_type
+from persistence.engine.row_encoding import unwrap_type_decorators
 from persistence.mapping import aggregate_mappings
-from persistence.schema.column_types import ColumnType, is_same_value, require_python_type
+from persistence.schema.column_types import (
+    ColumnType,
+    is_value_loaded_unchanged,
+    require_python_type,
+)
 
-Factory = Callable[[], Any]
+DefaultValueFactory = Callable[[], Any]
 
-_FACTORY_CALLS = 32  # Enough to notice a factory that picks one of two values at random.
-_CLOCK_FUNCTIONS = frozenset({"now", "utcnow", "today", "time", "time_ns", "localtime", "gmtime"})
+_DEFAULT_FACTORY_SAMPLE_COUNT = (
+    32  # Enough to notice a factory that picks one of two values at random.
+)
+_CLOCK_FUNCTION_NAMES = frozenset(
+    {"now", "utcnow", "today", "time", "time_ns", "localtime", "gmtime"}
+)
 
 
 @dataclass(frozen=True)
@@ -37,7 +45,7 @@ class ComputedDefault:
     sample: Any
 
 
-def default_factory(column: sa.Column[Any]) -> Factory | None:
+def default_factory_of_column(column: sa.Column[Any]) -> DefaultValueFactory | None:
     """Return a function that gives the default of a column's field, if the field has a default."""
     for mapping in aggregate_mappings().values():
         mapping.apply()
@@ -47,16 +55,16 @@ def default_factory(column: sa.Column[Any]) -> Factory | None:
                 if attribute.columns[0] is column and attribute.key in fields:
                     field = fields[attribute.key]
                     if field.default_factory is not MISSING:
-                        factory: Factory = field.default_factory
+                        factory: DefaultValueFactory = field.default_factory
                         return factory
                     if field.default is not MISSING:
-                        return _constant(field.default)
+                        return _constant_value_factory(field.default)
     if isinstance(column.default, sa.ColumnDefault) and column.default.is_scalar:
-        return _constant(column.default.arg)
+        return _constant_value_factory(column.default.arg)
     return None
 
 
-def _constant(value: Any) -> Factory:
+def _constant_value_factory(value: Any) -> DefaultValueFactory:
     return lambda: value
 
 
@@ -66,14 +74,14 @@ def default_for_old_rows(column: sa.Column[Any]) -> ConstantDefault | ComputedDe
     Raises:
         UnsuitableDatabase: The default cannot be stored, or would not be loaded as the same value.
     """
-    factory = default_factory(column)
+    factory = default_factory_of_column(column)
     if factory is None:
         return None
     try:
-        value, reads_clock = _call_and_watch_clock(factory)
-        _require_round_trip(column.type, with_time_zone(column.type, value))
-        samples = [value, *(factory() for _ in range(_FACTORY_CALLS))]
-        texts = {_as_text(column.type, sample, sqlite.dialect()) for sample in samples}
+        value, reads_clock = _call_and_detect_clock_use(factory)
+        _require_database_round_trip(column.type, assume_local_time_zone(column.type, value))
+        samples = [value, *(factory() for _ in range(_DEFAULT_FACTORY_SAMPLE_COUNT))]
+        texts = {_stored_value_as_text(column.type, sample, sqlite.dialect()) for sample in samples}
     except Exception as error:  # The factory and the class are the project's code.
         raise UnsuitableDatabase(
             f"The default of {column} cannot be stored: {type(error).__name__}: {error}.",
@@ -81,22 +89,24 @@ def default_for_old_rows(column: sa.Column[Any]) -> ConstantDefault | ComputedDe
         ) from error
     if all(sample is None for sample in samples):
         return None
-    has_no_literal = isinstance(underlying_type(column.type), sa.JSON | sa.LargeBinary | sa.ARRAY)
+    has_no_literal = isinstance(
+        unwrap_type_decorators(column.type), sa.JSON | sa.LargeBinary | sa.ARRAY
+    )
     if reads_clock or len(texts) > 1 or has_no_literal:
         return ComputedDefault(value)
     return ConstantDefault(
-        on_sqlite=_as_text(column.type, value, sqlite.dialect()),
-        on_postgresql=_as_text(column.type, value, postgresql.dialect()),  # type: ignore[no-untyped-call]  # SQLAlchemy's
+        on_sqlite=_stored_value_as_text(column.type, value, sqlite.dialect()),
+        on_postgresql=_stored_value_as_text(column.type, value, postgresql.dialect()),  # type: ignore[no-untyped-call]  # SQLAlchemy's
     )
 
 
-def with_time_zone(column_type: ColumnType, value: Any) -> Any:
+def assume_local_time_zone(column_type: ColumnType, value: Any) -> Any:
     """Return a default as its column reads it: a time without a zone is local time."""
     is_time = isinstance(column_type, Timestamp) and isinstance(value, datetime)
     return value.astimezone() if is_time and value.tzinfo is None else value
 
 
-def _call_and_watch_clock(factory: Factory) -> tuple[Any, bool]:
+def _call_and_detect_clock_use(factory: DefaultValueFactory) -> tuple[Any, bool]:
     """Call a factory, and tell whether it read the clock.
 
     Comparing results cannot tell: `date.today` returns the same value all day.
@@ -113,22 +123,22 @@ def _call_and_watch_clock(factory: Factory) -> tuple[Any, bool]:
         value = factory()
     finally:
         sys.setprofile(previous)
-    return value, bool(called & _CLOCK_FUNCTIONS)
+    return value, bool(called & _CLOCK_FUNCTION_NAMES)
 
 
-def _require_round_trip(column_type: ColumnType, value: Any) -> None:
+def _require_database_round_trip(column_type: ColumnType, value: Any) -> None:
     """Store the value in a database in memory, and raise unless it comes back equal."""
-    if isinstance(underlying_type(column_type), sa.ARRAY):
+    if isinstance(unwrap_type_decorators(column_type), sa.ARRAY):
         return  # SQLite has no arrays.
     require_python_type(column_type, value)
     engine = sa.create_engine("sqlite://", poolclass=sa.NullPool)
     with engine.connect() as connection:
         loaded = connection.scalar(sa.select(sa.literal(value, column_type)))
-    if not is_same_value(column_type, value, loaded):
+    if not is_value_loaded_unchanged(column_type, value, loaded):
         raise ValueError(f"{value!r} would be loaded as {loaded!r}")
 
 
-def _as_text(column_type: ColumnType, value: Any, dialect: sa.Dialect) -> str:
+def _stored_value_as_text(column_type: ColumnType, value: Any, dialect: sa.Dialect) -> str:
     bind = column_type.dialect_impl(dialect).bind_processor(dialect)
     stored = bind(value) if bind else value
     return str(int(stored) if isinstance(stored, bool) else stored)

@@ -22,8 +22,8 @@ from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
 from persistence.schema.inspection import is_missing_sqlite_file
 from persistence.schema.revision_names import (
-    is_on_component_branch,
-    is_shipped_revision,
+    is_builtin_migration,
+    is_on_component_migration_branch,
     revision_number,
 )
 from persistence.tables import WORKER_TABLES
@@ -33,7 +33,7 @@ MAX_REVISION_ID_CHARACTERS = 32  # the size of the column in Alembic's version t
 
 
 @dataclass(frozen=True)
-class History:
+class MigrationHistory:
     """The migrations that share one Alembic version table.
 
     In a clone, the component's history also contains the migrations that its users have added.
@@ -73,7 +73,9 @@ class History:
         known = {migration.revision for migration in migrations}
         for migration in migrations:
             parents = to_tuple(migration.down_revision, default=())
-            kept = tuple(name for name in parents if name in known or not is_shipped_revision(name))
+            kept = tuple(
+                name for name in parents if name in known or not is_builtin_migration(name)
+            )
             migration.down_revision = tuple_rev_as_scalar(kept)
         script.revision_map = RevisionMap(lambda: migrations)
         return script
@@ -86,7 +88,7 @@ class History:
     @property
     def project_revisions(self) -> set[str]:
         """The revision ids of the migrations that the component does not ship."""
-        return {name for name in self.names if not is_shipped_revision(name)}
+        return {name for name in self.names if not is_builtin_migration(name)}
 
     def next_name(self, words: str, *, instead_of: str = "") -> str:
         """Return the revision id, which is also the file name, of a project's next migration.
@@ -114,11 +116,11 @@ class History:
         There are several if branches have not been merged. Without an id, return the parents of
         the project's next migration.
         """
-        if is_on_component_branch(revision):
+        if is_on_component_migration_branch(revision):
             branch = self.names - self.project_revisions
         else:
             number = revision_number(revision) or inf
-            candidates = (name for name in self.names if not is_on_component_branch(name))
+            candidates = (name for name in self.names if not is_on_component_migration_branch(name))
             branch = {name for name in candidates if revision_number(name) < number}
         return tuple(sorted(branch - self.ancestors_of(branch)))
 
@@ -131,21 +133,25 @@ class History:
         return MigrationContext.configure(connection, opts={"version_table": self.version_table})
 
 
-def histories() -> list[History]:
+def histories() -> list[MigrationHistory]:
     """Return the component's migration history, followed by the project's if there is one."""
     folder = project.migrations_folder()
     if folder is None:
-        return [History()]
-    return [History(), History((folder,), project.package())]
+        return [MigrationHistory()]
+    return [MigrationHistory(), MigrationHistory((folder,), project.project_package_name())]
 
 
-def load_all_tables() -> None:
+def import_all_table_modules() -> None:
     """Import every module that defines tables of a project or a clone.
 
     If `AGGREGATES` is not set, the caller must have imported the clone's aggregates.
     """
-    project.import_configured_module()
-    package = f"{project.package()}.persistence" if project.migrations_folder() else "persistence"
+    project.import_aggregates_module()
+    package = (
+        f"{project.project_package_name()}.persistence"
+        if project.migrations_folder()
+        else "persistence"
+    )
     if find_spec(package) is None:
         return
     for module in walk_packages(import_module(package).__path__, f"{package}."):

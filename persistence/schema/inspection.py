@@ -26,7 +26,7 @@ def missing_tables_and_columns(connection: sa.Connection, tables: Iterable[sa.Ta
     """Return the tables (`orders`) and columns (`orders.paid`) that the database lacks."""
     missing = []
     for table in tables:
-        present = _column_names(connection, table)
+        present = _read_table_column_names(connection, table)
         if not present:
             missing.append(table.name)
             continue
@@ -36,7 +36,7 @@ def missing_tables_and_columns(connection: sa.Connection, tables: Iterable[sa.Ta
     return missing
 
 
-def _column_names(connection: sa.Connection, table: sa.Table) -> set[str]:
+def _read_table_column_names(connection: sa.Connection, table: sa.Table) -> set[str]:
     dialect = connection.dialect
     name = table.name
     if dialect.name == "postgresql":

@@ -17,30 +17,30 @@ from alembic.script import Script
 from alembic.util import CommandError
 from sqlalchemy import Connection, event, text
 
-from persistence.config.project import program_name
+from persistence.config.project import cli_program_name
 from persistence.engine.database import Database
-from persistence.engine.database_checks import check_database
+from persistence.engine.database_checks import check_database_is_supported
 from persistence.engine.errors import (
     PersistenceError,
     SchemaOutdated,
     UnsuitableDatabase,
     translate_driver_errors,
 )
-from persistence.engine.locks import create_lock
-from persistence.schema.history import histories, load_all_tables
+from persistence.engine.locks import create_inter_process_lock
+from persistence.schema.history import histories, import_all_table_modules
 from persistence.schema.inspection import is_missing_sqlite_file
 from persistence.schema.migration_state import MigrationState
 from persistence.schema.privileges import reset_privileges
-from persistence.schema.table_check import check_tables
+from persistence.schema.table_check import check_tables_and_columns_exist
 
 # A migration waits this long for a lock. It then lets others work for as long, and tries again.
-LOCK_WAIT_SECONDS = 2.0
+MIGRATION_LOCK_WAIT_SECONDS = 2.0
 _LOCK_FAILURE_SQLSTATES = ("55P03", "40P01")  # lock_not_available, deadlock_detected
 
 # Called with the keywords `pid`, `application` and `since` of a session that blocks a migration.
-ReportBlocker = Callable[..., object]
+BlockingSessionCallback = Callable[..., object]
 
-_BLOCKING_SESSIONS = text("""
+_SELECT_BLOCKING_SESSIONS = text("""
     SELECT other AS pid, application_name AS application, xact_start::text AS since
     FROM pg_locks AS lock, unnest(pg_blocking_pids(lock.pid)) AS other
     LEFT JOIN pg_stat_activity AS session ON session.pid = other
@@ -48,11 +48,11 @@ _BLOCKING_SESSIONS = text("""
 """)
 
 
-def _ignore_blocker(**_session: object) -> None:
+def _ignore_blocking_session(**_session: object) -> None:
     """Report nothing about a session that blocks a migration."""
 
 
-def check_schema(database: Database) -> bool:
+def check_migrations_applied(database: Database) -> bool:
     """Check that all migrations are applied; return False if a later release has added more.
 
     Raises:
@@ -62,17 +62,19 @@ def check_schema(database: Database) -> bool:
     if is_missing_sqlite_file(database) and not os.access(path.parent, os.W_OK | os.X_OK):
         # SQLite can neither find nor create its file. Waiting, as in an outage, would not help.
         raise PersistenceError(f"there is no file {path}, and none can be made")
-    with _migration_errors(), database.autocommit_connection() as connection:
+    with _translate_migration_errors(), database.autocommit_connection() as connection:
         states = [MigrationState(history, connection) for history in histories()]
     if any(state.missing for state in states):
         heads = {head for state in states for head in state.current}
         position = ", ".join(sorted(heads)) or "nothing"
-        remedy = f"run `{program_name()} migrate`."
+        remedy = f"run `{cli_program_name()} migrate`."
         raise SchemaOutdated(f"The database schema is behind (at {position}):", remedy)
     return not any(state.is_newer for state in states)
 
 
-def migrate(database: Database, report_blocker: ReportBlocker = _ignore_blocker) -> bool:
+def migrate(
+    database: Database, report_blocker: BlockingSessionCallback = _ignore_blocking_session
+) -> bool:
     """Apply all missing migrations, and check the result. Concurrent calls run one at a time.
 
     Args:
@@ -88,22 +90,26 @@ def migrate(database: Database, report_blocker: ReportBlocker = _ignore_blocker)
     with database:
         is_at_our_revision = apply_migrations(database, report_blocker)
         if is_at_our_revision:
-            check_tables(database)
+            check_tables_and_columns_exist(database)
     return is_at_our_revision
 
 
-def apply_migrations(database: Database, report_blocker: ReportBlocker = _ignore_blocker) -> bool:
+def apply_migrations(
+    database: Database, report_blocker: BlockingSessionCallback = _ignore_blocking_session
+) -> bool:
     """Apply all missing migrations as `migrate` does, but without checking the tables."""
     if database.is_postgresql:
-        check_database(database)  # The lock below needs real sessions, which a pooler may not give.
+        check_database_is_supported(
+            database
+        )  # The lock below needs real sessions, which a pooler may not give.
     database.dispose()  # Open connections have cached the old tables.
     without_deadline = Database(database.configured_url, deadline=None)
     with (
-        _migration_errors(),
+        _translate_migration_errors(),
         without_deadline,
         without_deadline.autocommit_connection() as connection,
     ):
-        migration_lock = create_lock(database, connection, "migrate")
+        migration_lock = create_inter_process_lock(database, connection, "migrate")
         finished = Event()
         try:
             migration_lock.acquire(wait=True)
@@ -111,13 +117,13 @@ def apply_migrations(database: Database, report_blocker: ReportBlocker = _ignore
                 # Readers and the writer then do not wait for each other. The file keeps this mode.
                 connection.exec_driver_sql("PRAGMA journal_mode = WAL")
             database.leave_autocommit(connection)
-            _move_versions_to_project(connection)
+            _move_revisions_to_project_table(connection)
             states = [MigrationState(history, connection) for history in histories()]
             if database.is_postgresql:
                 pid = connection.scalar(text("SELECT pg_backend_pid()"))
                 arguments = (Database(database.configured_url), pid, finished, report_blocker)
-                Thread(target=_report_blockers, args=arguments).start()
-            load_all_tables()  # A migration may need the project's classes.
+                Thread(target=_report_sessions_blocking_migration, args=arguments).start()
+            import_all_table_modules()  # A migration may need the project's classes.
             for state in states:
                 for migration in state.missing:
                     apply_migration(state, migration)
@@ -132,7 +138,7 @@ def apply_migrations(database: Database, report_blocker: ReportBlocker = _ignore
 
 
 @contextmanager
-def _migration_errors() -> Iterator[None]:
+def _translate_migration_errors() -> Iterator[None]:
     """Translate the errors of Alembic and of the database driver."""
     try:
         with translate_driver_errors():
@@ -141,20 +147,20 @@ def _migration_errors() -> Iterator[None]:
         raise UnsuitableDatabase(f"The migrations cannot be applied: {error}.") from error
 
 
-def _report_blockers(
-    database: Database, migrating_pid: int, finished: Event, report_blocker: ReportBlocker
+def _report_sessions_blocking_migration(
+    database: Database, migrating_pid: int, finished: Event, report_blocker: BlockingSessionCallback
 ) -> None:
     """Report each session that blocks the migrating session once, until the migrations end."""
     reported: set[Any] = set()
     with suppress(PersistenceError), database:
-        while not finished.wait(LOCK_WAIT_SECONDS / 4):
-            blockers = set(database.read(_BLOCKING_SESSIONS, {"pid": migrating_pid}))
+        while not finished.wait(MIGRATION_LOCK_WAIT_SECONDS / 4):
+            blockers = set(database.read(_SELECT_BLOCKING_SESSIONS, {"pid": migrating_pid}))
             for blocker in blockers - reported:
                 report_blocker(**blocker._mapping)
                 reported.add(blocker)
 
 
-def _move_versions_to_project(connection: Connection) -> None:
+def _move_revisions_to_project_table(connection: Connection) -> None:
     """Move the revisions of a clone that has become a project to the project's version table."""
     component, *projects = histories()
     for project in projects:
@@ -178,12 +184,12 @@ def apply_migration(state: MigrationState, migration: Script) -> None:
     event.listen(state.connection, "commit", commits.append)
     while True:
         try:
-            return _run_upgrade(state, migration)
+            return _run_migration_upgrade(state, migration)
         except Exception as error:  # The code of a migration can raise anything.
             cause = getattr(error, "orig", None) or error
             if commits or getattr(cause, "sqlstate", None) not in _LOCK_FAILURE_SQLSTATES:
                 raise _failed_migration_error(migration, error, cause) from None
-        sleep(LOCK_WAIT_SECONDS)
+        sleep(MIGRATION_LOCK_WAIT_SECONDS)
 
 
 def _failed_migration_error(
@@ -200,7 +206,7 @@ def _failed_migration_error(
     )
 
 
-def _run_upgrade(state: MigrationState, migration: Script) -> None:
+def _run_migration_upgrade(state: MigrationState, migration: Script) -> None:
     """Run a migration's `upgrade` function in one transaction."""
     script = state.history.script
     connection = state.connection
@@ -215,5 +221,7 @@ def _run_upgrade(state: MigrationState, migration: Script) -> None:
         )
         with environment.begin_transaction():
             if connection.dialect.name == "postgresql":
-                connection.execute(text(f"SET LOCAL lock_timeout = '{LOCK_WAIT_SECONDS}s'"))
+                connection.execute(
+                    text(f"SET LOCAL lock_timeout = '{MIGRATION_LOCK_WAIT_SECONDS}s'")
+                )
             environment.run_migrations()

@@ -6,13 +6,13 @@ import sqlalchemy as sa
 from alembic.script.revision import Revision
 
 from persistence.engine.errors import UnsuitableDatabase
-from persistence.schema.history import History
+from persistence.schema.history import MigrationHistory
 from persistence.schema.inspection import missing_tables_and_columns
-from persistence.schema.revision_names import is_on_component_branch
+from persistence.schema.revision_names import is_on_component_migration_branch
 from persistence.tables import inbox, senders
 
 # Revisions that older releases passed through during an upgrade, and that no longer exist.
-_INTERMEDIATE_REVISION = re.compile(r"000[3-8]|c01[12]")
+_REMOVED_REVISION_ID_PATTERN = re.compile(r"000[3-8]|c01[12]")
 
 
 class MigrationState:
@@ -27,7 +27,7 @@ class MigrationState:
         UnsuitableDatabase: Another program uses the version table, or an upgrade was interrupted.
     """
 
-    def __init__(self, history: History, connection: sa.Connection) -> None:
+    def __init__(self, history: MigrationHistory, connection: sa.Connection) -> None:
         self.history = history
         self.connection = connection
         self.current = history.applied_heads(connection)
@@ -56,10 +56,10 @@ class MigrationState:
         heads = set(self.current)
         for name in unknown_revisions:
             heads.update(history.parents_of(name))
-        has_component_head = any(map(is_on_component_branch, self.current))
+        has_component_head = any(map(is_on_component_migration_branch, self.current))
         if unknown_revisions and has_all_columns and not has_component_head:
             # Nothing is missing, so a newer migration of the project must have merged the branches.
-            heads.update(filter(is_on_component_branch, history.names))
+            heads.update(filter(is_on_component_migration_branch, history.names))
         ancestors = history.ancestors_of(heads)
         outdated_heads = self.current & ancestors
         if outdated_heads:
@@ -80,7 +80,7 @@ class MigrationState:
         """Raise `UnsuitableDatabase` if an upgrade stopped at a migration that no longer exists."""
         if self.history.project_package:
             return
-        intermediate = set(filter(_INTERMEDIATE_REVISION.fullmatch, self.current))
+        intermediate = set(filter(_REMOVED_REVISION_ID_PATTERN.fullmatch, self.current))
         if "0009" in self.current and missing_tables_and_columns(self.connection, [senders]):
             intermediate.add("0009")  # The older migration of this name created fewer tables.
         if intermediate:

@@ -12,19 +12,19 @@ from persistence.columns import metadata
 from persistence.config import project
 from persistence.engine.database import Database
 from persistence.engine.errors import UnsuitableDatabase, translate_driver_errors
-from persistence.engine.row_encoding import underlying_type
+from persistence.engine.row_encoding import unwrap_type_decorators
 from persistence.schema.column_types import ColumnType, exact_format, number_format
 from persistence.schema.history import histories
-from persistence.schema.scratch import column_types, scratch_database
+from persistence.schema.scratch import migrated_scratch_database, read_column_types
 from persistence.tables import WORKER_TABLES
 
 log = logging.getLogger(__name__)
 
-_NUMBER_TYPES = (sa.Integer, sa.Numeric, sa.Float)
+_NUMERIC_COLUMN_TYPES = (sa.Integer, sa.Numeric, sa.Float)
 _guarded: WeakSet[Database] = WeakSet()
 
 
-def check_number_columns(database: Database) -> None:
+def check_columns_keep_numbers_exact(database: Database) -> None:
     """Refuse a database in which a column would round or rescale numbers.
 
     A missing column is not reported here, so the check also works on a newer schema.
@@ -33,10 +33,10 @@ def check_number_columns(database: Database) -> None:
         UnsuitableDatabase: There is such a column. The message names it.
     """
     with translate_driver_errors(), database.autocommit_connection() as connection:
-        _check(connection)
+        _refuse_lossy_number_columns(connection)
 
 
-def guard_number_columns(database: Database) -> None:
+def install_number_column_check(database: Database) -> None:
     """Run the check before the first transaction, and on SQLite again after each schema change.
 
     On SQLite, a migration that changes places multiplies the stored integers. A process that went
@@ -56,15 +56,15 @@ def guard_number_columns(database: Database) -> None:
         if not is_postgresql:
             version = connection.exec_driver_sql("PRAGMA schema_version").scalar_one()
         if version != checked_version:
-            _check(connection)
+            _refuse_lossy_number_columns(connection)
             checked_version = version
 
     sa.event.listen(database.engine, "begin", check_if_changed)
 
 
-def _check(connection: sa.Connection) -> None:
-    if mismatches := list(_find_mismatches(connection)):
-        program = project.program_name()
+def _refuse_lossy_number_columns(connection: sa.Connection) -> None:
+    if mismatches := list(_find_number_type_mismatches(connection)):
+        program = project.cli_program_name()
         raise UnsuitableDatabase(
             f"Numbers would be changed: {'; '.join(mismatches)}.",
             f'If the class has changed, run `{program} new migration "what it does"` and'
@@ -72,26 +72,28 @@ def _check(connection: sa.Connection) -> None:
         )
 
 
-def _find_mismatches(connection: sa.Connection) -> Iterator[str]:
+def _find_number_type_mismatches(connection: sa.Connection) -> Iterator[str]:
     is_sqlite = connection.dialect.name == "sqlite"
     for table in [table for table in metadata.tables.values() if table not in WORKER_TABLES]:
-        stored_types = column_types(connection, table.name)
+        stored_types = read_column_types(connection, table.name)
         for column in table.columns:
             stored = stored_types.get(column.name)
             if is_sqlite and isinstance(stored, sa.BIGINT):
-                stored = _declared_type(table.name, column.name)
-            if stored is not None and _changes_numbers(stored, column.type, is_sqlite=is_sqlite):
+                stored = _column_type_from_migrations(table.name, column.name)
+            if stored is not None and _column_type_alters_numbers(
+                stored, column.type, is_sqlite=is_sqlite
+            ):
                 yield (
-                    f"the column {table.name}.{column.name} is {_describe(stored)}, but its class"
-                    f" needs {_describe(column.type)}"
+                    f"the column {table.name}.{column.name} is {_describe_column_type(stored)}, but"
+                    f" its class needs {_describe_column_type(column.type)}"
                 )
 
 
-def _changes_numbers(stored: ColumnType, wanted: ColumnType, *, is_sqlite: bool) -> bool:
-    stored = underlying_type(stored)
-    plain_wanted = underlying_type(wanted)
+def _column_type_alters_numbers(stored: ColumnType, wanted: ColumnType, *, is_sqlite: bool) -> bool:
+    stored = unwrap_type_decorators(stored)
+    plain_wanted = unwrap_type_decorators(wanted)
     if isinstance(plain_wanted, sa.String):
-        return isinstance(stored, _NUMBER_TYPES)  # "007" would become 7.
+        return isinstance(stored, _NUMERIC_COLUMN_TYPES)  # "007" would become 7.
     if isinstance(plain_wanted, sa.Double):
         is_single_precision = isinstance(stored, sa.REAL) and not is_sqlite
         return is_single_precision or not isinstance(stored, sa.Float)
@@ -107,8 +109,8 @@ def _changes_numbers(stored: ColumnType, wanted: ColumnType, *, is_sqlite: bool)
     return not stored_format.includes(wanted_format)
 
 
-def _describe(column_type: ColumnType) -> str:
-    stored = underlying_type(column_type)
+def _describe_column_type(column_type: ColumnType) -> str:
+    stored = unwrap_type_decorators(column_type)
     number = number_format(stored)
     if number is None:
         return type(stored).__name__.upper()
@@ -117,21 +119,23 @@ def _describe(column_type: ColumnType) -> str:
     return f"a decimal with {len(str(number.highest))} digits and {number.places} places"
 
 
-def _declared_type(table: str, column: str) -> ColumnType | None:
+def _column_type_from_migrations(table: str, column: str) -> ColumnType | None:
     """Return the type that the migrations gave a column, which SQLite only knows as `BIGINT`."""
     folders = tuple(folder for history in histories() for folder in history.folders)
-    return _declared_types(folders).get((table, column))
+    return _all_column_types_from_migrations(folders).get((table, column))
 
 
 @cache
-def _declared_types(folders: tuple[Path, ...]) -> dict[tuple[str, str], ColumnType]:
+def _all_column_types_from_migrations(
+    folders: tuple[Path, ...],
+) -> dict[tuple[str, str], ColumnType]:
     """Replay the migrations once. `folders`, where they are, is the key of the cache."""
     try:
-        with scratch_database() as scratch:
+        with migrated_scratch_database() as scratch:
             return {
                 (table, column): declared
                 for table in sa.inspect(scratch).get_table_names()
-                for column, declared in column_types(scratch, table).items()
+                for column, declared in read_column_types(scratch, table).items()
             }
     except UnsuitableDatabase as error:
         log.warning(

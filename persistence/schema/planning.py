@@ -10,38 +10,43 @@ import sqlalchemy as sa
 from alembic.operations import ops
 
 from persistence.mapping import aggregate_mappings
-from persistence.schema.column_types import ColumnType, exact_format, number_format, types_differ
-from persistence.schema.comparing import Comparison
+from persistence.schema.column_types import (
+    ColumnType,
+    column_types_differ,
+    exact_format,
+    number_format,
+)
+from persistence.schema.comparing import SchemaComparison
 from persistence.schema.defaults import ComputedDefault, ConstantDefault, default_for_old_rows
 from persistence.schema.rendering import (
-    DefaultPerDatabase,
-    flatten,
-    render_operations,
-    render_type,
+    DialectSpecificColumnDefault,
+    flatten_alembic_operations,
+    render_alembic_operations,
+    render_column_type,
 )
 
 _COMMENT_WIDTH = 92
-_AGGREGATE_COLUMNS = {"id", "version"}
+_COLUMNS_OF_EVERY_AGGREGATE = {"id", "version"}
 
 
 @dataclass
-class _Function:
+class _MigrationFunctionBody:
     """The lines of `upgrade` or `downgrade` that stand before and after Alembic's operations."""
 
     before: list[str] = field(default_factory=list)
     after: list[str] = field(default_factory=list)
 
     def lines(self, operations: Any) -> list[str]:
-        return [*self.before, *render_operations(operations), *self.after]
+        return [*self.before, *render_alembic_operations(operations), *self.after]
 
 
-def plan_migration(comparison: Comparison) -> tuple[list[str], list[str]]:
+def plan_upgrade_and_downgrade_lines(comparison: SchemaComparison) -> tuple[list[str], list[str]]:
     """Return the lines of `upgrade` and `downgrade`. The comparison's operations are changed."""
     operations = comparison.operations
-    up = _Function()
-    down = _Function()
-    _guard_renamed_tables(comparison, up, down)
-    _guard_renamed_columns(operations, up, down)
+    up = _MigrationFunctionBody()
+    down = _MigrationFunctionBody()
+    _plan_stop_if_table_renamed(comparison, up, down)
+    _plan_stop_if_column_renamed(operations, up, down)
     for table_operations in operations.ops:
         if isinstance(table_operations, ops.ModifyTableOps):
             for operation in list(table_operations.ops):
@@ -51,17 +56,19 @@ def plan_migration(comparison: Comparison) -> tuple[list[str], list[str]]:
                     _plan_changed_column(operation, up, down)
                     if not operation.has_changes():
                         table_operations.ops.remove(operation)
-    operations.ops = [operation for operation in operations.ops if flatten(operation)]
+    operations.ops = [
+        operation for operation in operations.ops if flatten_alembic_operations(operation)
+    ]
     return up.lines(operations), down.lines(operations.reverse())
 
 
-def comment(text: str, *code: str) -> list[str]:
+def format_comment_lines(text: str, *code: str) -> list[str]:
     """Return a comment as lines, with lines of suggested code below it."""
     lines = [f"# {line}" for line in wrap(text, _COMMENT_WIDTH)]
     return lines + [f"#     {line}" for line in code]
 
 
-def _plan_new_column(operation: ops.AddColumnOp, up: _Function) -> None:
+def _plan_new_column(operation: ops.AddColumnOp, up: _MigrationFunctionBody) -> None:
     """Give existing rows the field's default. Without one, stop if there are any rows."""
     column = operation.column
     if column.server_default is not None:
@@ -71,17 +78,17 @@ def _plan_new_column(operation: ops.AddColumnOp, up: _Function) -> None:
         return
     operation.column = column.table.to_metadata(sa.MetaData()).c[column.name]
     if isinstance(default, ConstantDefault):
-        operation.column.server_default = DefaultPerDatabase(default)
+        operation.column.server_default = DialectSpecificColumnDefault(default)
         return
     operation.column.nullable = True
     names = f'"{operation.table_name}", "{column.name}"'
     if isinstance(default, ComputedDefault):
-        arguments = f"{names}, {render_type(column.type)}, nullable={column.nullable}"
+        arguments = f"{names}, {render_column_type(column.type)}, nullable={column.nullable}"
         if sql_default := _matching_sql_default(default.sample):
             arguments += f", sql_default=steps.SqlDefault.{sql_default}"
         up.after.append(f"steps.fill_with_class_default({arguments})")
     else:
-        up.after += _require_values(names, column.type)
+        up.after += _render_set_not_null_step(names, column.type)
 
 
 def _matching_sql_default(sample: object) -> str | None:
@@ -94,15 +101,17 @@ def _matching_sql_default(sample: object) -> str | None:
     return None
 
 
-def _require_values(names: str, column_type: ColumnType) -> list[str]:
-    advice = comment(
+def _render_set_not_null_step(names: str, column_type: ColumnType) -> list[str]:
+    advice = format_comment_lines(
         "The next step stops if a row has no value. To give such rows one, first call:",
-        f"steps.fill_column({names}, {render_type(column_type)}, lambda: VALUE)",
+        f"steps.fill_column({names}, {render_column_type(column_type)}, lambda: VALUE)",
     )
     return [*advice, f"steps.set_nullable({names}, False)"]
 
 
-def _plan_changed_column(operation: ops.AlterColumnOp, up: _Function, down: _Function) -> None:
+def _plan_changed_column(
+    operation: ops.AlterColumnOp, up: _MigrationFunctionBody, down: _MigrationFunctionBody
+) -> None:
     """Take changes of type and nullability away from Alembic, which would cast the values."""
     names = f'"{operation.table_name}", "{operation.column_name}"'
     old: Any = operation.existing_type
@@ -112,50 +121,60 @@ def _plan_changed_column(operation: ops.AlterColumnOp, up: _Function, down: _Fun
     elif operation.modify_nullable is False:
         down.before.append(f"steps.set_nullable({names}, True)")
     if operation.modify_type is not None:
-        up.before += _change_type(names, old, new)
-        down.before += _change_type(names, new, old)
+        up.before += _render_column_type_change(names, old, new)
+        down.before += _render_column_type_change(names, new, old)
     if operation.modify_nullable is True:
-        down.after += _require_values(names, old)
+        down.after += _render_set_not_null_step(names, old)
     elif operation.modify_nullable is False:
-        up.after += _require_values(names, new)
+        up.after += _render_set_not_null_step(names, new)
     operation.modify_type = operation.modify_nullable = None
 
 
-def _change_type(names: str, old: ColumnType, new: ColumnType) -> list[str]:
-    arguments = f"{names}, old={render_type(old)}, new={render_type(new)}"
+def _render_column_type_change(names: str, old: ColumnType, new: ColumnType) -> list[str]:
+    arguments = f"{names}, old={render_column_type(old)}, new={render_column_type(new)}"
     old_format = number_format(old)
     new_format = exact_format(new)
     if old_format is None or new_format is None:
         advice = "Replace None by a function that returns the new value for an old one."
-        return [*comment(advice), f"steps.convert_column({arguments}, convert=None)"]
+        return [*format_comment_lines(advice), f"steps.convert_column({arguments}, convert=None)"]
     advice = "This keeps every value, or stops if one does not fit."
     if old_format.places != new_format.places:
         advice += " On SQLite, workers of an older release cannot work after it."
-    return [*comment(advice), f"steps.change_number({arguments})"]
+    return [*format_comment_lines(advice), f"steps.change_number({arguments})"]
 
 
-def _guard_renamed_columns(operations: ops.UpgradeOps, up: _Function, down: _Function) -> None:
+def _plan_stop_if_column_renamed(
+    operations: ops.UpgradeOps, up: _MigrationFunctionBody, down: _MigrationFunctionBody
+) -> None:
     """Stop before a column with values is dropped from a table that also gets a new one."""
-    added = [one for one in flatten(operations) if isinstance(one, ops.AddColumnOp)]
-    for dropped in (one for one in flatten(operations) if isinstance(one, ops.DropColumnOp)):
+    added = [
+        one for one in flatten_alembic_operations(operations) if isinstance(one, ops.AddColumnOp)
+    ]
+    for dropped in (
+        one for one in flatten_alembic_operations(operations) if isinstance(one, ops.DropColumnOp)
+    ):
         table, old = dropped.table_name, dropped.column_name
         candidates = [one.column for one in added if one.table_name == table]
         if not candidates:
             continue
         old_type = dropped.to_column().type
-        of_same_type = [one for one in candidates if not types_differ(old_type, one.type)]
+        of_same_type = [one for one in candidates if not column_types_differ(old_type, one.type)]
         new_names = [one.name for one in of_same_type or candidates]
         text = f"If {old} was renamed, replace the steps that add and drop the column by:"
         rename = 'op.alter_column("{}", "{}", new_column_name="{}")'.format
-        up.before += comment(text, *(rename(table, old, new) for new in new_names))
+        up.before += format_comment_lines(text, *(rename(table, old, new) for new in new_names))
         if not of_same_type:
-            up.before += comment("Then run `new migration` again, for the change of type.")
-        up.before += comment("If its values may go, delete the next line.")
+            up.before += format_comment_lines(
+                "Then run `new migration` again, for the change of type."
+            )
+        up.before += format_comment_lines("If its values may go, delete the next line.")
         up.before.append(f'steps.stop_if_values("{table}", "{old}")')
-        down.before += comment(text, *(rename(table, new, old) for new in new_names))
+        down.before += format_comment_lines(text, *(rename(table, new, old) for new in new_names))
 
 
-def _guard_renamed_tables(comparison: Comparison, up: _Function, down: _Function) -> None:
+def _plan_stop_if_table_renamed(
+    comparison: SchemaComparison, up: _MigrationFunctionBody, down: _MigrationFunctionBody
+) -> None:
     """Stop if a table is created while a similar one, which nothing uses any more, has rows."""
     created = [one for one in comparison.operations.ops if isinstance(one, ops.CreateTableOp)]
     names = {mapping.table.name: name for name, mapping in aggregate_mappings().items()}
@@ -164,7 +183,7 @@ def _guard_renamed_tables(comparison: Comparison, up: _Function, down: _Function
         for new_table in (operation.to_table() for operation in created):
             new = new_table.name
             columns = set(new_table.columns.keys())
-            are_aggregates = new in names and old_columns >= _AGGREGATE_COLUMNS
+            are_aggregates = new in names and old_columns >= _COLUMNS_OF_EVERY_AGGREGATE
             if not are_aggregates and columns != old_columns:
                 continue
             forward = [f'op.rename_table("{old}", "{new}")']
@@ -173,8 +192,8 @@ def _guard_renamed_tables(comparison: Comparison, up: _Function, down: _Function
                 forward.append(f'steps.rename_aggregate("{old}", "{names[new]}")')
                 backward.append(f'steps.rename_aggregate("{names[new]}", OLD_NAME)')
             text = f"If {old} was renamed to {new}, replace the steps for {new} by:"
-            offers += comment(text, *forward)
-            down.before += comment(text, *backward)
+            offers += format_comment_lines(text, *forward)
+            down.before += format_comment_lines(text, *backward)
         if offers:
             text = "Then run `new migration` again. If it was not renamed, delete the next line."
-            up.before += [*offers, *comment(text), f'steps.stop_if_rows("{old}")']
+            up.before += [*offers, *format_comment_lines(text), f'steps.stop_if_rows("{old}")']

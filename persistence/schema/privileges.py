@@ -14,12 +14,15 @@ from persistence.engine.errors import translate_driver_errors
 from persistence.schema.history import histories
 
 # TRIGGER is among them because a trigger on the audit would run inside the owner's functions.
-AUDIT_OWNER_PRIVILEGES = "UPDATE", "DELETE", "TRUNCATE", "TRIGGER"
-VERSION_OWNER_PRIVILEGES = "INSERT", *AUDIT_OWNER_PRIVILEGES
+OWNER_ONLY_AUDIT_PRIVILEGES = "UPDATE", "DELETE", "TRUNCATE", "TRIGGER"
+OWNER_ONLY_VERSION_TABLE_PRIVILEGES = "INSERT", *OWNER_ONLY_AUDIT_PRIVILEGES
 # These change the audit with the privileges of their owner. Only workers may execute them.
-AUDIT_FUNCTIONS = "audit_ended(text, bigint, timestamptz, bigint)", "audit_masked(bigint, json)"
+AUDIT_SQL_FUNCTION_SIGNATURES = (
+    "audit_ended(text, bigint, timestamptz, bigint)",
+    "audit_masked(bigint, json)",
+)
 
-_TABLE_GRANTS = sa.text("""
+_TABLE_GRANTS_QUERY = sa.text("""
     SELECT DISTINCT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END AS role,
         privilege_type AS privilege, grantee = relowner AS is_owner
     FROM pg_class, LATERAL (
@@ -28,10 +31,10 @@ _TABLE_GRANTS = sa.text("""
     ) AS acls (acl), aclexplode(acl)
     WHERE oid = to_regclass(:name) ORDER BY role, privilege
 """)
-_TABLE = sa.text("""
+_TABLE_OWNERSHIP_QUERY = sa.text("""
     SELECT pg_has_role(relowner, 'USAGE') AS is_owned FROM pg_class WHERE oid = to_regclass(:name)
 """)
-_FUNCTION = sa.text("""
+_FUNCTION_GRANTS_QUERY = sa.text("""
     SELECT pg_has_role(proowner, 'USAGE') AS is_owned, proowner::regrole::text AS owner, ARRAY(
         SELECT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END
         FROM aclexplode(coalesce(proacl, acldefault('f', proowner)))
@@ -39,7 +42,7 @@ _FUNCTION = sa.text("""
     FROM pg_proc WHERE oid = to_regprocedure(:name)
 """)
 # The members of this predefined role write to all tables without being listed in any grant.
-_WRITE_ALL_ROLE = sa.text("""
+_WRITE_ALL_DATA_MEMBERS_QUERY = sa.text("""
     SELECT DISTINCT roleid::regrole::text FROM pg_auth_members
     WHERE roleid = 'pg_write_all_data'::regrole
 """)
@@ -63,14 +66,14 @@ class Grant:
 
 
 @dataclass(frozen=True)
-class WrongPrivileges:
+class ExcessAndMissingGrants:
     """The grants that have to be revoked (`excess`), and those to be made (`missing`)."""
 
     excess: list[Grant]
     missing: list[Grant]
 
 
-def find_wrong_privileges(database: Database) -> WrongPrivileges:
+def find_wrong_privileges(database: Database) -> ExcessAndMissingGrants:
     """Compare the privileges of all roles with the intended ones. Any user may do this.
 
     Args:
@@ -80,7 +83,7 @@ def find_wrong_privileges(database: Database) -> WrongPrivileges:
         PersistenceError: If the database cannot be read.
     """
     with translate_driver_errors(), database.engine.connect() as connection:
-        return _compare(connection)
+        return _compare_grants_with_intended(connection)
 
 
 def reset_privileges(connection: sa.Connection) -> None:
@@ -93,13 +96,15 @@ def reset_privileges(connection: sa.Connection) -> None:
         connection: A connection to a migrated PostgreSQL database. It must hold the lock of
             `migrate`: PostgreSQL refuses concurrent changes of one object's privileges.
     """
-    for grant in _compare(connection).excess:
+    for grant in _compare_grants_with_intended(connection).excess:
         if grant.is_changeable:
-            _execute(connection, f"REVOKE {_privilege_clause(grant)} FROM {grant.role} CASCADE")
+            _execute_raw_sql(
+                connection, f"REVOKE {_privilege_clause(grant)} FROM {grant.role} CASCADE"
+            )
     # Compare again: CASCADE also takes a privilege from the roles to which it was passed on.
-    for grant in _compare(connection).missing:
+    for grant in _compare_grants_with_intended(connection).missing:
         if grant.is_changeable:
-            _execute(connection, f"GRANT {_privilege_clause(grant)} TO {grant.role}")
+            _execute_raw_sql(connection, f"GRANT {_privilege_clause(grant)} TO {grant.role}")
     connection.commit()
 
 
@@ -108,21 +113,21 @@ def _privilege_clause(grant: Grant) -> str:
     return f"{grant.privilege} ON {kind} {grant.target}"
 
 
-def _execute(connection: sa.Connection, statement: str) -> None:
+def _execute_raw_sql(connection: sa.Connection, statement: str) -> None:
     # A colon or a percent sign in a role's name must not be taken for a placeholder.
     connection.exec_driver_sql(statement, execution_options={"no_parameters": True})
 
 
-def _compare(connection: sa.Connection) -> WrongPrivileges:
-    excess = _excess_on_table(connection, "audit", AUDIT_OWNER_PRIVILEGES)
+def _compare_grants_with_intended(connection: sa.Connection) -> ExcessAndMissingGrants:
+    excess = _excess_grants_on_table(connection, "audit", OWNER_ONLY_AUDIT_PRIVILEGES)
     for history in histories():
         table = connection.dialect.identifier_preparer.quote(history.version_table)
-        excess += _excess_on_table(connection, table, VERSION_OWNER_PRIVILEGES)
+        excess += _excess_grants_on_table(connection, table, OWNER_ONLY_VERSION_TABLE_PRIVILEGES)
 
     missing: list[Grant] = []
-    workers = _worker_roles(connection)
-    for name in AUDIT_FUNCTIONS:
-        function = connection.execute(_FUNCTION, {"name": name}).one_or_none()
+    workers = _find_worker_database_roles(connection)
+    for name in AUDIT_SQL_FUNCTION_SIGNATURES:
+        function = connection.execute(_FUNCTION_GRANTS_QUERY, {"name": name}).one_or_none()
         if function is None:  # a later release may remove it
             continue
         granted = set(function.roles) - {function.owner}
@@ -131,24 +136,24 @@ def _compare(connection: sa.Connection) -> WrongPrivileges:
             excess.append(Grant(role, "EXECUTE", name, function.is_owned))
         for role in sorted(intended - granted):
             missing.append(Grant(role, "EXECUTE", name, function.is_owned))
-    return WrongPrivileges(excess, missing)
+    return ExcessAndMissingGrants(excess, missing)
 
 
-def _excess_on_table(
+def _excess_grants_on_table(
     connection: sa.Connection, table: str, owner_privileges: tuple[str, ...]
 ) -> list[Grant]:
-    is_owned = bool(connection.scalar(_TABLE, {"name": table}))
+    is_owned = bool(connection.scalar(_TABLE_OWNERSHIP_QUERY, {"name": table}))
     return [
         Grant(row.role, row.privilege, table, is_owned)
-        for row in connection.execute(_TABLE_GRANTS, {"name": table})
+        for row in connection.execute(_TABLE_GRANTS_QUERY, {"name": table})
         if row.privilege in owner_privileges and not row.is_owner
     ]
 
 
-def _worker_roles(connection: sa.Connection) -> set[str]:
+def _find_worker_database_roles(connection: sa.Connection) -> set[str]:
     """Return the roles that may add to the audit, or delete from the outbox as the relay does."""
-    roles = set(connection.scalars(_WRITE_ALL_ROLE))
+    roles = set(connection.scalars(_WRITE_ALL_DATA_MEMBERS_QUERY))
     for table, privilege in (("audit", "INSERT"), ("outbox", "DELETE")):
-        grants = connection.execute(_TABLE_GRANTS, {"name": table})
+        grants = connection.execute(_TABLE_GRANTS_QUERY, {"name": table})
         roles.update(row.role for row in grants if row.privilege == privilege)
     return roles

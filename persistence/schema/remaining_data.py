@@ -10,7 +10,7 @@ from persistence.schema.inspection import is_missing_sqlite_file
 from persistence.tables import dead_letters, outbox, retries
 
 
-def describe_remaining_data(
+def describe_remaining_aggregate_data(
     database: Database, tables: Sequence[sa.Table], types: Collection[str]
 ) -> list[str]:
     """Describe each kind of data that an aggregate still has, such as "rows in orders".

@@ -10,20 +10,25 @@ from alembic.operations import ops
 from alembic.runtime.migration import MigrationContext
 
 from persistence.columns import ExactDecimal
-from persistence.columns.decimals import MAX_DIGITS, DecimalInt
-from persistence.engine.row_encoding import underlying_type
-from persistence.schema.column_types import ColumnType, exact_format, on_sqlite, text_content
+from persistence.columns.decimals import MAX_DECIMAL_DIGITS, ScaledIntegerDecimalType
+from persistence.engine.row_encoding import unwrap_type_decorators
+from persistence.schema.column_types import (
+    ColumnType,
+    column_type_on_sqlite,
+    content_kind_of_text_column,
+    exact_format,
+)
 from persistence.schema.defaults import ConstantDefault
 
-Operations = ops.UpgradeOps | ops.DowngradeOps
+AlembicOperations = ops.UpgradeOps | ops.DowngradeOps
 
 # Everything that a migration may use. The imports that it does not use are removed afterwards.
-IMPORTS = """\
+MIGRATION_FILE_IMPORTS = """\
 from sqlalchemy.dialects import postgresql, sqlite
 from persistence import ExactDecimal, steps"""
 
 
-class DefaultPerDatabase(sa.DefaultClause):
+class DialectSpecificColumnDefault(sa.DefaultClause):
     """A column's default whose stored form may depend on the database."""
 
     def __init__(self, default: ConstantDefault) -> None:
@@ -39,57 +44,59 @@ def render_item(kind: str, item: object, context: AutogenContext) -> str | Liter
 
     This is Alembic's hook of the same name: False leaves the item to Alembic.
     """
-    if isinstance(item, DefaultPerDatabase):
+    if isinstance(item, DialectSpecificColumnDefault):
         return item.source
     if not isinstance(item, sa.types.TypeEngine):
         return False
-    stored = underlying_type(item)
+    stored = unwrap_type_decorators(item)
     if isinstance(stored, sa.Numeric) and exact_format(item):
         digits = stored.precision or 0
-        if digits <= MAX_DIGITS:
+        if digits <= MAX_DECIMAL_DIGITS:
             context.imports.add("from persistence import ExactDecimal")
             return repr(ExactDecimal(digits, stored.scale or 0))
-    if isinstance(stored, sa.Integer) and isinstance(on_sqlite(stored), DecimalInt):
+    if isinstance(stored, sa.Integer) and isinstance(
+        column_type_on_sqlite(stored), ScaledIntegerDecimalType
+    ):
         return f"sa.{type(stored).__name__}()"  # A former decimal, as `change_number` declares it.
     return isinstance(item, sa.TypeDecorator) and _repr_type(item.impl_instance, context)
 
 
-def _render_with_text_content(
+def _render_item_with_text_of_type(
     kind: str, item: object, context: AutogenContext
 ) -> str | Literal[False]:
     """Write an item for a project's migration, in which a text column records what it holds."""
-    if isinstance(item, sa.types.TypeEngine) and (content := text_content(item)):
+    if isinstance(item, sa.types.TypeEngine) and (content := content_kind_of_text_column(item)):
         return f'steps.TextOf("{content}")'
     return render_item(kind, item, context)
 
 
-def render_type(column_type: ColumnType) -> str:
+def render_column_type(column_type: ColumnType) -> str:
     """Return the expression for a type in a migration."""
     options = {
         "sqlalchemy_module_prefix": "sa.",
         "user_module_prefix": None,
-        "render_item": _render_with_text_content,
+        "render_item": _render_item_with_text_of_type,
     }
     context = AutogenContext(MigrationContext.configure(dialect_name="sqlite"), opts=options)
     return _repr_type(column_type, context)
 
 
-def render_operations(operations: Operations) -> list[str]:
+def render_alembic_operations(operations: AlembicOperations) -> list[str]:
     """Return the lines of code for Alembic's operations, without indentation."""
     if operations.is_empty():
         return []
     # SQLite can only do these by rebuilding the table, for which Alembic needs a batch.
     rebuilding = ops.AlterColumnOp, ops.AddConstraintOp, ops.DropConstraintOp
-    is_batch = any(isinstance(one, rebuilding) for one in flatten(operations))
+    is_batch = any(isinstance(one, rebuilding) for one in flatten_alembic_operations(operations))
     code = render_python_code(
-        operations, render_as_batch=is_batch, render_item=_render_with_text_content
+        operations, render_as_batch=is_batch, render_item=_render_item_with_text_of_type
     )
     lines = (line.removeprefix("    ") for line in code.splitlines())
     return [line for line in lines if not line.startswith("# ###")]
 
 
-def flatten(operation: Any) -> list[Any]:
+def flatten_alembic_operations(operation: Any) -> list[Any]:
     """Return the single operations in a container of operations."""
     if isinstance(operation, ops.OpContainer):
-        return [single for inner in operation.ops for single in flatten(inner)]
+        return [single for inner in operation.ops for single in flatten_alembic_operations(inner)]
     return [operation]

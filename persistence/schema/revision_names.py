@@ -9,12 +9,12 @@ id. In a clone, both branches are in one folder, and a migration may merge them.
 import re
 
 
-def is_on_component_branch(revision: str) -> bool:
+def is_on_component_migration_branch(revision: str) -> bool:
     """Tell whether a migration is on the component's own branch, as c013 is."""
     return bool(re.fullmatch(r"c\d{3}", revision))
 
 
-def is_shipped_revision(revision: str) -> bool:
+def is_builtin_migration(revision: str) -> bool:
     """Tell whether the component ships this migration, as opposed to a project."""
     return bool(re.fullmatch(r"000\d|0010|c\d{3}", revision))
 

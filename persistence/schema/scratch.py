@@ -23,7 +23,7 @@ from persistence.schema.migration_state import MigrationState
 _alembic_lock = RLock()  # Alembic's `op` is a global.
 
 
-class _NumberingTypeCompiler(SQLiteTypeCompiler):
+class _TypeRecordingCompiler(SQLiteTypeCompiler):
     def process(self, type_: ColumnType, **options: Any) -> str:
         column = options.pop("type_expression", None)
         try:
@@ -41,7 +41,7 @@ class _NumberingTypeCompiler(SQLiteTypeCompiler):
 
 
 @contextmanager
-def scratch_database() -> Iterator[sa.Connection]:
+def migrated_scratch_database() -> Iterator[sa.Connection]:
     """Apply all migrations to an empty database, and yield a connection to it.
 
     Raises:
@@ -50,7 +50,7 @@ def scratch_database() -> Iterator[sa.Connection]:
     engine = sa.create_engine("sqlite://", poolclass=sa.NullPool)
     dialect: Any = engine.dialect
     dialect.ischema_names = dict(dialect.ischema_names)
-    dialect.type_compiler_instance = _NumberingTypeCompiler(dialect)
+    dialect.type_compiler_instance = _TypeRecordingCompiler(dialect)
     with _alembic_lock, engine.connect() as connection:
         for history in histories():
             state = MigrationState(history, connection)
@@ -59,7 +59,7 @@ def scratch_database() -> Iterator[sa.Connection]:
         yield connection
 
 
-def column_types(connection: sa.Connection, table: str) -> dict[str, ColumnType]:
+def read_column_types(connection: sa.Connection, table: str) -> dict[str, ColumnType]:
     """Return the types of a table's columns by name; nothing if there is no such table."""
     try:
         columns = sa.inspect(connection).get_columns(table)

@@ -14,13 +14,13 @@ from persistence.schema.history import histories
 from persistence.schema.inspection import missing_tables_and_columns
 
 # A call in a migration that creates or drops something, with up to two names as arguments.
-_SCHEMA_CALL = re.compile(
+_ALEMBIC_DDL_CALL_PATTERN = re.compile(
     r"""\b(create_table|batch_alter_table|add_column|Column|drop_column|drop_table)"""
     r"""\(\s*["'](\w+)["'](?:,\s*["'](\w+)["'])?"""
 )
 
 
-def check_tables(database: Database) -> None:
+def check_tables_and_columns_exist(database: Database) -> None:
     """Check that a fully migrated database has every table and column of the program.
 
     Further tables and columns are allowed, because a newer release may need them.
@@ -33,7 +33,7 @@ def check_tables(database: Database) -> None:
         missing = missing_tables_and_columns(connection, metadata.tables.values())
     if not missing:
         return
-    creators = _creating_migrations()
+    creators = _map_columns_to_creating_migration()
     for name in missing:
         if name in creators:
             edited = creators[name]
@@ -41,7 +41,7 @@ def check_tables(database: Database) -> None:
             raise _edited_migration_error(edited, lacking)
     raise MigrationMissing(
         f"The program has tables or columns that no migration makes: {', '.join(missing)}.",
-        f'Write one: `{project.program_name()} new migration "what it does"`.',
+        f'Write one: `{project.cli_program_name()} new migration "what it does"`.',
     )
 
 
@@ -51,27 +51,27 @@ def _edited_migration_error(migration: Script, lacking: list[str]) -> Unsuitable
         f"{Path(migration.path).name} was changed after this database had taken it: it makes"
         f" {', '.join(lacking)}, which is not there.",
         f"`alembic downgrade {migration.revision}@{parent}` drops what it made, with all rows;"
-        f" then run `{project.program_name()} migrate`. To keep the rows, take the change back, and"
-        " write another migration.",
+        f" then run `{project.cli_program_name()} migrate`. To keep the rows, take the change back,"
+        " and write another migration.",
     )
 
 
-def _creating_migrations() -> dict[str, Script]:
+def _map_columns_to_creating_migration() -> dict[str, Script]:
     """Map each table (`orders`) and column (`orders.paid`) to the migration that creates it."""
     creators: dict[str, Script] = {}
     for history in histories():
         oldest_first = reversed(list(history.script.walk_revisions()))
         for migration in oldest_first:
-            _update_creators(creators, migration)
+            _track_created_and_dropped_columns(creators, migration)
     return creators
 
 
-def _update_creators(creators: dict[str, Script], migration: Script) -> None:
+def _track_created_and_dropped_columns(creators: dict[str, Script], migration: Script) -> None:
     """Add the tables and columns that a migration's source creates, and remove those it drops."""
     _, _, after_signature = Path(migration.path).read_text().partition("def upgrade(")
     upgrade_source, _, _ = after_signature.partition("\ndef ")
     table = ""
-    for call, name, column in _SCHEMA_CALL.findall(upgrade_source):
+    for call, name, column in _ALEMBIC_DDL_CALL_PATTERN.findall(upgrade_source):
         if call == "Column":
             creators[f"{table}.{name}"] = migration
         elif call == "drop_column":

@@ -15,16 +15,16 @@ from persistence.columns import metadata
 from persistence.config import project
 from persistence.engine.database import Database
 from persistence.mapping import Mapping
-from persistence.schema.comparing import alembic_options as comparison
+from persistence.schema.comparing import alembic_comparison_options as comparison
 from persistence.schema.comparing import compare_with_migrations
-from persistence.schema.history import MIGRATIONS_FOLDER, histories, load_all_tables
-from persistence.schema.planning import comment, plan_migration
+from persistence.schema.history import MIGRATIONS_FOLDER, histories, import_all_table_modules
+from persistence.schema.planning import format_comment_lines, plan_upgrade_and_downgrade_lines
 from persistence.schema.rendering import (
-    IMPORTS,
-    Operations,
-    flatten,
+    MIGRATION_FILE_IMPORTS,
+    AlembicOperations,
+    flatten_alembic_operations,
+    render_alembic_operations,
     render_item,
-    render_operations,
 )
 
 __all__ = [
@@ -36,7 +36,7 @@ __all__ = [
     "tables_referring_to",
 ]
 
-_BEFORE_A_DROP = (
+_DROP_COLUMN_OR_TABLE_WARNING = (
     "Workers of an older release need the column or table that is dropped here. Stop them first,"
     " or apply this migration one release later."
 )
@@ -51,8 +51,11 @@ class SchemaDifferences:
 
     def __init__(self, database: Database) -> None:
         comparison = compare_with_migrations(database)
-        self.steps = [_describe_operation(step) for step in flatten(comparison.operations)]
-        self._upgrade, self._downgrade = plan_migration(comparison)
+        self.steps = [
+            _describe_alembic_operation(step)
+            for step in flatten_alembic_operations(comparison.operations)
+        ]
+        self._upgrade, self._downgrade = plan_upgrade_and_downgrade_lines(comparison)
 
     def migration(self, text: str) -> dict[str, str]:
         """Return the source of the migration that removes the differences, by its path."""
@@ -60,7 +63,7 @@ class SchemaDifferences:
         return {migration.path: migration.source(text, self._upgrade, self._downgrade)}
 
 
-def _describe_operation(operation: Any) -> str:
+def _describe_alembic_operation(operation: Any) -> str:
     """Describe one of Alembic's operations in words, such as `add column orders.colour`."""
     words = re.findall(r"[A-Z][a-z]+", type(operation).__name__.removesuffix("Op"))
     attributes = vars(operation)
@@ -92,22 +95,24 @@ class NextMigration:
         if instead_of_newest and newest:
             self.down_revision = history.script.get_revision(newest[0]).down_revision
             self.name = history.next_name(words, instead_of=newest[0])
-        self.path = str(history.folders[0].relative_to(project.root_folder()) / f"{self.name}.py")
+        self.path = str(
+            history.folders[0].relative_to(project.project_root_folder()) / f"{self.name}.py"
+        )
 
     def source_creating(self, tables: Sequence[Table]) -> str:
         """Return the source of a migration that creates these tables."""
-        create, drop = map(render_operations, _creation_and_removal(tables))
+        create, drop = map(render_alembic_operations, _create_and_drop_table_operations(tables))
         return self.source(f"Create the table {tables[0]}", create, drop)
 
     def source_dropping(self, tables: Sequence[Table]) -> str:
         """Return the source of a migration that drops these tables."""
-        create, drop = map(render_operations, _creation_and_removal(tables))
+        create, drop = map(render_alembic_operations, _create_and_drop_table_operations(tables))
         return self.source(f"Drop the table {tables[0]}", drop, create)
 
     def source(self, message: str, upgrade: list[str], downgrade: list[str]) -> str:
         """Return the text of the file, given the lines of its two functions."""
         if any(re.search(r"\bdrop_(table|column)\(", line) for line in upgrade):
-            upgrade = [*comment(_BEFORE_A_DROP), *upgrade]
+            upgrade = [*format_comment_lines(_DROP_COLUMN_OR_TABLE_WARNING), *upgrade]
         with NamedTemporaryFile() as draft:
             template_to_file(
                 MIGRATIONS_FOLDER / "script.py.mako",
@@ -118,7 +123,7 @@ class NextMigration:
                 down_revision=self.down_revision,
                 branch_labels=None,
                 depends_on=None,
-                imports=IMPORTS,
+                imports=MIGRATION_FILE_IMPORTS,
                 upgrades="\n    ".join(upgrade),
                 downgrades="\n    ".join(downgrade),
             )
@@ -129,7 +134,7 @@ def tables_of(mapping: Mapping, files: Iterable[Path]) -> list[Table]:
     """Return an aggregate's table and those that its files define, in dependency order."""
     texts = (path.read_text() for path in files)
     names = {name for text in texts for name in re.findall(r"""\bTable\(\s*["'](\w+)""", text)}
-    load_all_tables()
+    import_all_table_modules()
     return [t for t in metadata.sorted_tables if t is mapping.table or t.name in names]
 
 
@@ -143,7 +148,9 @@ def tables_referring_to(tables: Sequence[Table]) -> list[str]:
     )
 
 
-def _creation_and_removal(tables: Sequence[Table]) -> tuple[Operations, Operations]:
+def _create_and_drop_table_operations(
+    tables: Sequence[Table],
+) -> tuple[AlembicOperations, AlembicOperations]:
     steps: list[ops.MigrateOperation] = []
     for table in tables:
         indexes = sorted(table.indexes, key=lambda index: str(index.name))

@@ -14,7 +14,7 @@ from schemas.fields.base import Field
 from schemas.fields.text import STORABLE_TEXT_PATTERN, Text
 
 
-class Container(Field[Any]):
+class ContainerField(Field[Any]):
     """The base class of fields that hold several values of the field `inner`.
 
     Without `max_items`, only the maximum size of a message limits the number of values.
@@ -69,7 +69,7 @@ class Container(Field[Any]):
         return values
 
 
-class List(Container):
+class List(ContainerField):
     """A JSON array of values of one field.
 
     Args:
@@ -161,7 +161,7 @@ def set_item_sort_key(item: object) -> tuple[Any, ...]:
     return "text", str.__str__(item) if isinstance(item, str) else str(item)
 
 
-class Mapping(Container):
+class Mapping(ContainerField):
     """A JSON object with arbitrary string keys, whose values all have one type. It is a `dict`.
 
     Args:

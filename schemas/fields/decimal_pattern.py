@@ -11,15 +11,17 @@ def decimal_range_pattern(low: decimal.Decimal, high: decimal.Decimal, places: i
     look-around, so that it works in every dialect of regular expressions.
     """
     zero = decimal.Decimal(0)
-    negative = _unsigned_range_patterns(max(zero, -high), -low, places) if low <= 0 else []
-    positive = _unsigned_range_patterns(max(zero, low), high, places) if high >= 0 else []
+    negative = _non_negative_range_regexes(max(zero, -high), -low, places) if low <= 0 else []
+    positive = _non_negative_range_regexes(max(zero, low), high, places) if high >= 0 else []
     if negative == positive:
         return f"^-?({'|'.join(positive)})$"
     alternatives = [f"-{pattern}" for pattern in negative] + positive
     return f"^({'|'.join(alternatives)})$"
 
 
-def _unsigned_range_patterns(low: decimal.Decimal, high: decimal.Decimal, places: int) -> list[str]:
+def _non_negative_range_regexes(
+    low: decimal.Decimal, high: decimal.Decimal, places: int
+) -> list[str]:
     """Return regex alternatives that together match a range of non-negative decimals.
 
     There is one for each number of digits before the point. The lengths whose numbers are all in
@@ -40,7 +42,7 @@ def _unsigned_range_patterns(low: decimal.Decimal, high: decimal.Decimal, places
             last = str(min(scaled_high, largest)).zfill(digits)
             patterns.append(_digit_range_pattern(first, last, length))
     if fully_covered_lengths:
-        repeat = _quantifier(fully_covered_lengths[0] - 1, fully_covered_lengths[-1] - 1)
+        repeat = _regex_quantifier(fully_covered_lengths[0] - 1, fully_covered_lengths[-1] - 1)
         fraction = _digit_range_pattern("0" * places, "9" * places, 0)
         patterns.append(f"[1-9][0-9]{repeat}{fraction}")
     return patterns
@@ -61,17 +63,17 @@ def _digit_range_pattern(low: str, high: str, integer_digits: int) -> str:
     is_optional = integer_digits <= 0 and not low.strip("0")
     if is_optional and not high.strip("9"):
         if integer_digits < 0:
-            return f"[0-9]{_quantifier(0, len(low))}"
-        digits = f"[0-9]{_quantifier(1, len(low))}"
+            return f"[0-9]{_regex_quantifier(0, len(low))}"
+        digits = f"[0-9]{_regex_quantifier(1, len(low))}"
     else:
-        parts = _alternatives_by_first_digit(low, high, integer_digits - 1)
+        parts = _split_range_regex_by_first_digit(low, high, integer_digits - 1)
         digits = parts[0] if len(parts) == 1 else f"({'|'.join(parts)})"
     if integer_digits == 0:
         digits = rf"\.{digits}"
     return f"({digits})?" if is_optional else digits
 
 
-def _alternatives_by_first_digit(low: str, high: str, integer_digits: int) -> list[str]:
+def _split_range_regex_by_first_digit(low: str, high: str, integer_digits: int) -> list[str]:
     """Split a range of digit strings into regex alternatives, by their first digit.
 
     First digits that allow the same range of remaining digits share one alternative.
@@ -92,7 +94,7 @@ def _alternatives_by_first_digit(low: str, high: str, integer_digits: int) -> li
     return alternatives
 
 
-def _quantifier(minimum: int, maximum: int) -> str:
+def _regex_quantifier(minimum: int, maximum: int) -> str:
     """Return the shortest regex quantifier for a number of repetitions, such as `{2,5}` or `?`."""
     if minimum == maximum:
         return "" if minimum == 1 else f"{{{minimum}}}"

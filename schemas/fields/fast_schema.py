@@ -5,15 +5,21 @@ from typing import Any
 from marshmallow import Schema, ValidationError, fields, missing
 
 from schemas.fields.base import Field
-from schemas.fields.containers import Container
+from schemas.fields.containers import ContainerField
 from schemas.fields.json_numbers import to_int_if_whole
 from schemas.fields.numbers import Integer
 
 # The fast path bypasses these methods of marshmallow, so a field that overrides one cannot use it.
-_BYPASSED_FIELD_METHODS = ("deserialize", "_deserialize", "serialize", "_serialize", "get_value")
+_FIELD_METHODS_SKIPPED_BY_FAST_PATH = (
+    "deserialize",
+    "_deserialize",
+    "serialize",
+    "_serialize",
+    "get_value",
+)
 
 
-class FastSchema(Schema):
+class FastMarshmallowSchema(Schema):
     """A marshmallow schema whose `read` and `write` bypass `load` and `dump` if possible.
 
     The fast path takes half the time. It calls the fields directly, and is used if the schema has
@@ -29,7 +35,7 @@ class FastSchema(Schema):
         self._uses_fast_path = (
             not any(self._hooks.values())
             and type(self).get_attribute is Schema.get_attribute
-            and all(map(_supports_fast_path, self.fields.values()))
+            and all(map(_field_can_bypass_marshmallow, self.fields.values()))
         )
         fast_fields = self.fields.items() if self._uses_fast_path else ()
         self._deserializers = {name: field.deserialize for name, field in fast_fields}
@@ -64,7 +70,7 @@ class FastSchema(Schema):
         Raises:
             marshmallow.ValidationError: The data is invalid.
         """
-        return super().load(normalize_json(self, data), **options)
+        return super().load(normalize_nulls_and_whole_floats(self, data), **options)
 
     def read(self, content: dict[str, Any]) -> dict[str, Any]:
         """Validate and deserialize a JSON object like `load`, on the fast path if possible.
@@ -114,17 +120,18 @@ class FastSchema(Schema):
         return result
 
 
-def _supports_fast_path(field: fields.Field[Any]) -> bool:
+def _field_can_bypass_marshmallow(field: fields.Field[Any]) -> bool:
     """Tell whether a field can be called directly: it has no default, alias or overridden step."""
     return (
         isinstance(field, Field)
         and all(
-            getattr(type(field), name) is getattr(Field, name) for name in _BYPASSED_FIELD_METHODS
+            getattr(type(field), name) is getattr(Field, name)
+            for name in _FIELD_METHODS_SKIPPED_BY_FAST_PATH
         )
         and field.data_key is field.attribute is None
         and field.load_default is field.dump_default is missing
         and not (field.load_only or field.dump_only)
-        and (not isinstance(field, Container) or _supports_fast_path(field.inner))
+        and (not isinstance(field, ContainerField) or _field_can_bypass_marshmallow(field.inner))
     )
 
 
@@ -133,7 +140,9 @@ def _treats_null_as_absent(field: fields.Field[Any]) -> bool:
     return not (field.required or field.allow_none)
 
 
-def normalize_json(schema_or_field: Schema | fields.Field[Any] | None, value: Any) -> Any:
+def normalize_nulls_and_whole_floats(
+    schema_or_field: Schema | fields.Field[Any] | None, value: Any
+) -> Any:
     """Copy a JSON value without nulls in optional fields, and with 7 for 7.0 in integer fields.
 
     Args:
@@ -144,7 +153,7 @@ def normalize_json(schema_or_field: Schema | fields.Field[Any] | None, value: An
     if isinstance(descriptor, Schema) and isinstance(value, dict):
         by_key = {field.data_key or name: field for name, field in descriptor.fields.items()}
         return {
-            key: normalize_json(by_key.get(key), item)
+            key: normalize_nulls_and_whole_floats(by_key.get(key), item)
             for key, item in value.items()
             if not (item is None and key in by_key and _treats_null_as_absent(by_key[key]))
         }
@@ -152,14 +161,17 @@ def normalize_json(schema_or_field: Schema | fields.Field[Any] | None, value: An
     item_descriptor: Schema | fields.Field[Any] | None = None
     if isinstance(descriptor, Schema):  # with `many=True`, it describes each item of a list
         item_descriptor = descriptor
-    elif isinstance(descriptor, Container | fields.List):
+    elif isinstance(descriptor, ContainerField | fields.List):
         item_descriptor = descriptor.inner
     elif isinstance(descriptor, fields.Dict):
         item_descriptor = descriptor.value_field
     if item_descriptor and isinstance(value, list):
-        return [normalize_json(item_descriptor, item) for item in value]
+        return [normalize_nulls_and_whole_floats(item_descriptor, item) for item in value]
     if item_descriptor and isinstance(value, dict):
-        return {key: normalize_json(item_descriptor, item) for key, item in value.items()}
+        return {
+            key: normalize_nulls_and_whole_floats(item_descriptor, item)
+            for key, item in value.items()
+        }
 
     if isinstance(descriptor, Integer | fields.Integer):
         return to_int_if_whole(value)

@@ -7,10 +7,10 @@ from typing import Any
 
 _FLOAT_SIGNIFICANT_DIGITS = 17  # enough to identify any float
 _MAX_EXACT_FLOAT_INTEGER = 2**53  # every integer up to this one is a float
-_NON_RAISING_CONTEXT = decimal.Context(traps=[])  # an exponent out of range gives NaN
+_NON_RAISING_DECIMAL_CONTEXT = decimal.Context(traps=[])  # an exponent out of range gives NaN
 
 
-class RoundedFloat(float):
+class InexactlyParsedFloat(float):
     """A float that is only an approximation of the JSON number from which it was parsed.
 
     Attributes:
@@ -34,15 +34,15 @@ def parse_json_float(text: str) -> float:
         and abs(number) >= sys.float_info.min
     ):
         return number
-    written = decimal.Decimal(text, _NON_RAISING_CONTEXT)
-    if written == number or (not is_whole and is_spelling_of_float(written, number)):
+    written = decimal.Decimal(text, _NON_RAISING_DECIMAL_CONTEXT)
+    if written == number or (not is_whole and converts_to_float_losslessly(written, number)):
         return number
-    rounded = RoundedFloat(number)
+    rounded = InexactlyParsedFloat(number)
     rounded.written = written
     return rounded
 
 
-def is_spelling_of_float(written: decimal.Decimal, number: float) -> bool:
+def converts_to_float_losslessly(written: decimal.Decimal, number: float) -> bool:
     """Tell whether a decimal is a usual way to print a float, so that converting loses nothing."""
     if not (written.is_finite() and isfinite(number)):
         return False
@@ -62,7 +62,7 @@ def to_int_if_whole(value: Any) -> Any:
     """Convert a float without a fraction, such as 7.0, to an int. Return other values unchanged."""
     if not isinstance(value, float) or not value.is_integer():
         return value
-    if isinstance(value, RoundedFloat):
+    if isinstance(value, InexactlyParsedFloat):
         is_integer = value.written == value.written.to_integral_value()
         return int(value.written) if is_integer else value
     return int(value)

@@ -8,7 +8,7 @@ from typing import Any
 from schemas.fields import json_numbers
 from schemas.fields.base import Field
 from schemas.fields.decimal_pattern import decimal_range_pattern
-from schemas.fields.json_numbers import RoundedFloat, is_spelling_of_float
+from schemas.fields.json_numbers import InexactlyParsedFloat, converts_to_float_losslessly
 
 # A signed integer of 64 bits is at least the negative of this, and less than this.
 INT64_LIMIT = 2**63
@@ -95,9 +95,13 @@ class Float(Field[float]):
         if not self._is_in_range(value):
             raise self.refusal()
         number = float(value)
-        if isinstance(value, RoundedFloat) and not is_spelling_of_float(value.written, number):
+        if isinstance(value, InexactlyParsedFloat) and not converts_to_float_losslessly(
+            value.written, number
+        ):
             raise self.refusal()
-        if isinstance(value, int) and not is_spelling_of_float(decimal.Decimal(value), number):
+        if isinstance(value, int) and not converts_to_float_losslessly(
+            decimal.Decimal(value), number
+        ):
             raise self.refusal()
         return number
 

@@ -10,18 +10,18 @@ from typing import Any
 from marshmallow import fields
 
 # Subclasses are not checked: a project's own field may convert values on purpose.
-_ROUNDING_FIELDS = (fields.Integer, fields.Float, fields.Decimal, fields.Date)
+_FIELD_TYPES_THAT_MAY_ROUND = (fields.Integer, fields.Float, fields.Decimal, fields.Date)
 
 
-def forbid_rounding(field: fields.Field[Any]) -> None:
+def make_field_refuse_rounding(field: fields.Field[Any]) -> None:
     """Make this field instance raise `ValueError` instead of writing a value inexactly."""
-    if type(field) not in _ROUNDING_FIELDS or "_serialize" in vars(field):
+    if type(field) not in _FIELD_TYPES_THAT_MAY_ROUND or "_serialize" in vars(field):
         return
     serialize = field._serialize
 
     def serialize_exactly(value: Any, attr: str | None, obj: Any, **options: Any) -> Any:
         written = serialize(value, attr, obj, **options)
-        if _is_rounded(value, written):
+        if _lost_precision_in_serializing(value, written):
             raise ValueError(
                 f"{field.name} cannot be written: marshmallow's {type(field).__name__} would round"
                 f" the {type(value).__name__}"
@@ -31,7 +31,7 @@ def forbid_rounding(field: fields.Field[Any]) -> None:
     vars(field)["_serialize"] = serialize_exactly
 
 
-def _is_rounded(value: object, written: object) -> bool:
+def _lost_precision_in_serializing(value: object, written: object) -> bool:
     """Tell whether serializing a number or a datetime has lost part of its value."""
     if type(value) in (int, float, Decimal):
         return Decimal(str(value)) != Decimal(str(written))

@@ -15,13 +15,17 @@ _MAX_CHOICES_IN_ERROR = 10
 
 _UUID_PATTERN = re.compile(r"[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}", re.ASCII)
 # JSON can carry NUL, which PostgreSQL refuses, and lone surrogates, which UTF-8 cannot encode.
-_UNSTORABLE_CHARACTER = re.compile("[\0\ud800-\udfff]")
+_NUL_OR_SURROGATE_PATTERN = re.compile("[\0\ud800-\udfff]")
 # The same rule as a pattern for JSON Schema. Not every language can name a surrogate in a pattern,
 # so it lists all other characters. Where each half of a surrogate pair counts as a character, as in
 # .NET, the pattern refuses only NUL.
-_BASIC_PLANE = "[\\x01-\ud7ff\ue000-\uffff\U00010000]"
-_HIGHER_PLANES = "[^\\x00-\U00010000\ue000-\uffff]"
-STORABLE_TEXT_PATTERN = f"^{_BASIC_PLANE}*({_HIGHER_PLANES}+{_BASIC_PLANE}+)*{_HIGHER_PLANES}*$"
+_UNICODE_BASIC_PLANE_PATTERN = "[\\x01-\ud7ff\ue000-\uffff\U00010000]"
+_UNICODE_HIGHER_PLANES_PATTERN = "[^\\x00-\U00010000\ue000-\uffff]"
+STORABLE_TEXT_PATTERN = (
+    f"^{_UNICODE_BASIC_PLANE_PATTERN}*"
+    f"({_UNICODE_HIGHER_PLANES_PATTERN}+{_UNICODE_BASIC_PLANE_PATTERN}+)*"
+    f"{_UNICODE_HIGHER_PLANES_PATTERN}*$"
+)
 _DATE_PATTERN = re.compile("[0-9]{4}-[0-9]{2}-[0-9]{2}")
 _RFC_3339_PATTERN = re.compile(
     _DATE_PATTERN.pattern
@@ -96,7 +100,7 @@ class Text(Field[str]):
             raise self.refusal()
         # Skip the search for plain ASCII: it takes 3 ns a character, or 60 us for 20 kB.
         is_plain_ascii = value.isascii() and "\0" not in value
-        if not is_plain_ascii and _UNSTORABLE_CHARACTER.search(value):
+        if not is_plain_ascii and _NUL_OR_SURROGATE_PATTERN.search(value):
             raise self.refusal(self.unstorable)
         length = len(value)
         if length < self._min_length or (

@@ -23,7 +23,7 @@ from tests.support.waiting import wait_for
 from tools.postgresql import PostgreSQLCluster
 from tools.rabbitmq import RabbitMQNode
 from tools.servers import install_programs, server_folder
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 
 THINGS = [str(uuid4()) for _ in range(1000)]
 WAVE = 5_000
@@ -42,7 +42,7 @@ class Gauge:
     """A process, what it says it has done, and how much memory it has."""
 
     def __init__(self, system: System, role: str, metric: str) -> None:
-        self._port = free_port()
+        self._port = find_free_port()
         self._metric = re.compile(rf"^{metric}.*? (\S+)$", re.MULTILINE)
         self.process: Process = system.start(role, HTTP_PORT=str(self._port), LOG_LEVEL="warning")
 

@@ -14,10 +14,10 @@ import pika
 from sqlalchemy import select
 
 from persistence.engine import locks
-from persistence.engine.bulk import TableRows
-from persistence.engine.row_encoding import EXPECTED_VALUE_PREFIX
+from persistence.engine.bulk import TableRowsToWrite
+from persistence.engine.row_encoding import EXPECTED_OLD_VALUE_KEY_PREFIX
 from persistence.messages import retries
-from persistence.messages.crash_counts import CrashCounts
+from persistence.messages.crash_counts import CommandCrashCounts
 from persistence.messages.inbox import Inbox
 from persistence.unit_of_work import UnitOfWork
 from tests.sample.thing import CommandHandler, Create
@@ -26,7 +26,7 @@ from tests.support.misbehaving import held
 from worker.cli import main
 from worker.consumer import batch_runner, database_outage
 from worker.consumer.batch_loop import BatchLoop
-from worker.consumer.takeover import Takeover
+from worker.consumer.takeover import QueueTakeover
 from worker.relay import outbox_source, publisher
 from worker.runtime.pause import MainLoopWaiter
 from worker.runtime.schema_check import require_schema
@@ -105,7 +105,7 @@ def consume_without_lock() -> None:
         locks._AdvisoryLock, "_try_acquire", lambda self: self._key in of_consumers or take(self)
     )
     # Else it would wait for a while until the others have left the queue.
-    mutate(Takeover, "wait_for_queue", lambda *_, **__: None)
+    mutate(QueueTakeover, "wait_for_queue", lambda *_, **__: None)
 
 
 def delete_past_a_nack() -> None:
@@ -115,7 +115,7 @@ def delete_past_a_nack() -> None:
     def in_large_batches(self: Any, *arguments: Any, **options: Any) -> None:
         # Small batches, after the first nack, would hide the harm by luck.
         if self.kind == "event" and batches["event"] < 6:
-            self._batch_size = publisher.MAX_BATCH_SIZE
+            self._batch_size = publisher.MAX_PUBLISH_BATCH_SIZE
         publish(self, *arguments, **options)
         batches[self.kind] += bool(self._sent)
 
@@ -131,14 +131,16 @@ def inbox_without_condition() -> None:
     """What is known of a command is changed by whoever comes, whatever it has become."""
     changed = Inbox.pending_updates.fget
 
-    def in_any_state(inbox: Inbox) -> TableRows:
+    def in_any_state(inbox: Inbox) -> TableRowsToWrite:
         table, rows, key = changed(inbox)  # type: ignore[misc]  # a property has its function
         bare = [
-            {name: row[name] for name in row if not name.startswith(EXPECTED_VALUE_PREFIX)}
+            {name: row[name] for name in row if not name.startswith(EXPECTED_OLD_VALUE_KEY_PREFIX)}
             for row in rows
         ]
-        return TableRows(
-            table, bare, tuple(name for name in key if not name.startswith(EXPECTED_VALUE_PREFIX))
+        return TableRowsToWrite(
+            table,
+            bare,
+            tuple(name for name in key if not name.startswith(EXPECTED_OLD_VALUE_KEY_PREFIX)),
         )
 
     mutate(Inbox, "changed", property(in_any_state))
@@ -150,11 +152,11 @@ def rows_without_locks() -> None:
     """Let two consumers apply the same waiting command, without checking what became of it."""
     inbox_without_condition()
 
-    def read_without_locking(self: Any, row_ids: Any) -> retries.RowLocks:
+    def read_without_locking(self: Any, row_ids: Any) -> retries.RowLockResult:
         columns = retries.retries.c
         query = select(columns.id, columns.askers).where(columns.id.in_(row_ids))
         askers = {row.id: row.askers or [] for row in self._transaction.execute(query)}
-        return retries.RowLocks(askers, held_by_others=set())
+        return retries.RowLockResult(askers, held_by_others=set())
 
     mutate(retries.WaitingCommandStore, "lock", read_without_locking)
 
@@ -162,10 +164,10 @@ def rows_without_locks() -> None:
 def rows_deleted_when_taken() -> None:
     """Delete the row of a waiting command before the command is applied."""
 
-    def delete_rows(self: CrashCounts, database: Any, row_ids: Any) -> None:
+    def delete_rows(self: CommandCrashCounts, database: Any, row_ids: Any) -> None:
         database.write(retries.retries.delete().where(retries.retries.c.id.in_(row_ids)))
 
-    mutate(CrashCounts, "raise_counts", delete_rows)
+    mutate(CommandCrashCounts, "raise_counts", delete_rows)
 
 
 def no_watchdog() -> None:
@@ -176,7 +178,7 @@ def no_watchdog() -> None:
 def back_after_a_read() -> None:
     """Consider an outage of the database over as soon as a read succeeds."""
     mutate(database_outage, "check_database_writable", require_schema)
-    mutate(database_outage.DatabaseOutage, "_dry_run_next_batch", lambda self: None)
+    mutate(database_outage.DatabaseOutageWaiter, "_dry_run_next_batch", lambda self: None)
 
 
 MUTANTS: dict[str, Callable[[], None]] = {

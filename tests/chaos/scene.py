@@ -22,7 +22,7 @@ from tests.support.waiting import hold, wait_for
 from tools.postgresql import PostgreSQLCluster
 from tools.rabbitmq import RabbitMQNode
 from tools.servers import install_programs, server_folder
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 
 HEARTBEAT = 6  # seconds: short, so that silence is noticed soon; the watchdog gives 8 at least
 RATE = 400  # commands a second, at most
@@ -74,7 +74,7 @@ class Scene:
             "MAX_ATTEMPTS": "30",
             "RETRY_DELAYS": "0.1,0.5,2",
         }
-        self.ports = {role: free_port() for role in (*CONSUMERS, *RELAYS)}
+        self.ports = {role: find_free_port() for role in (*CONSUMERS, *RELAYS)}
         self.processes: dict[str, Process] = {}
         self.done: Counter[str] = Counter()  # what was done to processes and servers
         self.restarted = 0

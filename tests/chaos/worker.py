@@ -35,5 +35,5 @@ if __name__ == "__main__":
     locks.IDLE_SESSION_TIMEOUT_SECONDS = (
         5.0  # less than the watchdog allows, so that who was frozen comes back
     )
-    relay.KEEPALIVE_INTERVAL_SECONDS = 1.0
+    relay.DATABASE_KEEPALIVE_SECONDS = 1.0
     main()

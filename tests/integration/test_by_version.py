@@ -15,7 +15,7 @@ from tools.rabbitmq import RabbitMQNode, rabbitmq_version
 from tools.servers import install_programs, server_folder
 from worker.amqp.broker import Broker
 from worker.amqp.publisher import Publisher, PublishStatus
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 
 OLD_FLAGS = "quorum_queue,implicit_default_bindings,virtual_host_metadata,user_limits"
 
@@ -26,7 +26,7 @@ def upgraded() -> Iterator[ManagedBroker]:
     install_programs()
     with server_folder("rabbitmq") as folder:
         (folder / "no-environment").write_text(f"FEATURE_FLAGS={OLD_FLAGS}\n")
-        port = free_port()
+        port = find_free_port()
         config = f"management.tcp.ip = 127.0.0.1\nmanagement.tcp.port = {port}"
         node = RabbitMQNode(folder, config=config, plugins=["rabbitmq_management"])
         try:

@@ -26,7 +26,7 @@ from tests.support.waiting import wait_for
 from tools.node import FOLDER, node_modules
 from worker.composition import compose
 from worker.contract.document import build_asyncapi_document
-from worker.contract.page import snippets, subscriber_programs
+from worker.contract.page import generate_subscriber_code_examples, snippets
 
 SETTINGS = {
     "AGGREGATES": "tests.sample.aggregates",
@@ -187,7 +187,7 @@ def test_the_programs_to_copy_send_commands(system: System, tmp_path: Path) -> N
 def test_the_programs_to_copy_hear_the_events(
     system: System, tmp_path: Path, language: str
 ) -> None:
-    programs = subscriber_programs(catalogue(system))
+    programs = generate_subscriber_code_examples(catalogue(system))
     words = command_of(language, programs[language], system, tmp_path)
     said_at_once = {**os.environ, "PYTHONUNBUFFERED": "1"}
     queue, said = f"{system.name}.events.copy", tmp_path / "said"

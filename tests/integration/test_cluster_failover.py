@@ -15,7 +15,7 @@ from tests.support.waiting import hold, wait_for
 from tools.packages import in_silence, install_rabbitmq
 from tools.rabbitmq import RabbitMQNode, rabbitmq_version
 from tools.servers import server_folder
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 
 pytestmark = [pytest.mark.server, pytest.mark.long, pytest.mark.timeout(900)]
 
@@ -62,7 +62,7 @@ def start_consumer(system: System, url: str, **settings: str) -> Process:
 
 
 def start_standby(system: System, url: str) -> tuple[Process, int]:
-    port = free_port()
+    port = find_free_port()
     standby = start_consumer(system, url, HTTP_PORT=str(port))
     wait_for(lambda: get(port, "/readyz")[0] == 200, "a standby consumer")
     assert "consuming" not in standby.log()

@@ -17,8 +17,8 @@ from tests.support.waiting import wait_for
 from worker.amqp.broker import Broker
 from worker.amqp.publisher import Publisher
 from worker.amqp.topology import declare
-from worker.amqp.wire import properties_of_new_command
-from worker.dev.ports import free_port
+from worker.amqp.wire import amqp_properties_for_new_command
+from worker.dev.ports import find_free_port
 
 
 def test_a_page_hears_what_it_asked_for_and_nobody_listens_once_it_is_gone(
@@ -35,7 +35,7 @@ def test_a_page_hears_what_it_asked_for_and_nobody_listens_once_it_is_gone(
 
         def is_taken() -> bool:
             for type in ("thing.Updated", "thing.Created"):
-                properties = properties_of_new_command(type, str(uuid4()), 1, None)
+                properties = amqp_properties_for_new_command(type, str(uuid4()), 1, None)
                 sent = publisher.publish(
                     own.event_exchange, type, json.dumps(type).encode(), properties
                 )
@@ -54,7 +54,7 @@ def test_a_page_hears_what_it_asked_for_and_nobody_listens_once_it_is_gone(
 
 
 def test_a_console_answers_while_others_say_half_a_line(system: System) -> None:
-    port = free_port()
+    port = find_free_port()
     console = system.start("console", CONSOLE_PORT=str(port))
     console.wait_for_log("127.0.0.1")
     with ExitStack() as stack:

@@ -22,9 +22,9 @@ from tests.support.waiting import wait_for
 from tools.chromium import chromium
 from tools.node import node_modules
 from worker.console.roles import ALL_ROLES
-from worker.console.sampling import POINTS_PER_PLOT, Sample
+from worker.console.sampling import POINTS_PER_PLOT, MetricsSample
 from worker.console.state import ConsoleState
-from worker.console.tokens import Token
+from worker.console.tokens import ConsoleAccessToken
 
 expect.set_options(timeout=20_000)  # other tests may keep the machine busy
 pytestmark = pytest.mark.server  # a browser is no server, but has to be had in the same way
@@ -215,7 +215,7 @@ def test_causes_are_found_replayed_corrected_and_put_on_hold(
 def test_the_address_with_a_token_logs_in_and_no_request_repeats_it(
     browser: Browser, world: ReplayScenario
 ) -> None:
-    token = Token("ann", ALL_ROLES, "token-of-ann-0123456789")
+    token = ConsoleAccessToken("ann", ALL_ROLES, "token-of-ann-0123456789")
     url = world.database.url.render_as_string(hide_password=False)
     state = console_of(settings(url), world.component.aggregates, tokens=(token,))
     with serving(state) as address, browser.new_context(base_url=address) as context:
@@ -246,7 +246,7 @@ def test_the_address_with_a_token_logs_in_and_no_request_repeats_it(
 def test_a_note_that_is_being_typed_survives_the_end_of_the_login(
     browser: Browser, world: ReplayScenario
 ) -> None:
-    token = Token("ann", ALL_ROLES, "token-of-ann-0123456789")
+    token = ConsoleAccessToken("ann", ALL_ROLES, "token-of-ann-0123456789")
     url = world.database.url.render_as_string(hide_password=False)
     state = console_of(settings(url), world.component.aggregates, tokens=(token,))
     (group, *_) = DeadLetterGroups(world.database, "tests").largest(1)
@@ -404,7 +404,9 @@ def test_a_list_renews_itself_and_keeps_what_was_chosen(page: Page, world: Repla
 def test_a_plot_tells_the_values_under_the_pointer(page: Page, state: ConsoleState) -> None:
     page.goto("/")
     work = state.sampler.last_hour[-1].work
-    seen = [Sample(datetime.now(UTC), {"applied": 31.5}, work) for _ in range(POINTS_PER_PLOT)]
+    seen = [
+        MetricsSample(datetime.now(UTC), {"applied": 31.5}, work) for _ in range(POINTS_PER_PLOT)
+    ]
     state.sampler.last_hour.extend(seen)
     page.reload()
     page.locator(".plot").first.hover()

@@ -8,7 +8,7 @@ import pytest
 
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable
-from persistence.operations.replication import read_replication
+from persistence.operations.replication import read_replication_status
 from tests.support.checker import check
 from tests.support.component import ping, settings
 from tests.support.doctor import only_finding
@@ -23,9 +23,9 @@ from tests.support.replicated import (
 )
 from tests.support.system import System
 from tests.support.waiting import wait_for
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 from worker.doctor import examine
-from worker.doctor.findings import Finding
+from worker.doctor.findings import CheckFinding
 
 pytestmark = pytest.mark.server
 
@@ -47,7 +47,7 @@ def pair(shared_servers: ReplicatedPostgreSQL) -> Iterator[ReplicatedPostgreSQL]
     wait_for(lambda: shared_servers.standby_state() == "async", "an asynchronous standby")
 
 
-def findings(url: str, words: str) -> list[Finding]:
+def findings(url: str, words: str) -> list[CheckFinding]:
     """Return the doctor's findings with these words, as a role without special rights gets them."""
     report = examine(settings(as_worker(url)))
     return [finding for finding in report.findings if words in finding.sentence]
@@ -88,7 +88,7 @@ def test_a_standby_that_is_not_connected_is_known_by_its_slot(pair):
 
 def test_the_replication_of_a_standby_is_not_judged(pair):
     with Database(pair.standby.url()) as database:
-        assert read_replication(database) is None
+        assert read_replication_status(database) is None
 
 
 def test_the_doctor_warns_of_several_hosts_without_a_choice_of_the_primary(pair):
@@ -100,7 +100,7 @@ def test_the_doctor_warns_of_several_hosts_without_a_choice_of_the_primary(pair)
 
 
 def test_the_doctor_shows_the_hosts_as_they_were_written_and_no_password():
-    ports = free_port(), free_port()
+    ports = find_free_port(), find_free_port()
     url = url_of_hosts(*ports, database="component") + "&password=s3cret-of-query"
     finding = only_finding([f for f in examine(settings(url)).findings if f.subject == "database"])
     assert f"host=127.0.0.1:{ports[0]}&host=127.0.0.1:{ports[1]}" in finding.sentence
@@ -108,7 +108,7 @@ def test_the_doctor_shows_the_hosts_as_they_were_written_and_no_password():
 
 
 def test_an_error_names_the_reason_for_each_host(pair):
-    url = url_of_hosts(pair.primary.port, pair.standby.port, free_port(), database="missing")
+    url = url_of_hosts(pair.primary.port, pair.standby.port, find_free_port(), database="missing")
     with Database(url) as database, pytest.raises(DatabaseUnavailable) as error:
         ping(database)
     assert 'database "missing" does not exist' in str(error.value)

@@ -20,12 +20,12 @@ from tests.support.doctor import (
 from tests.support.processes import SIGN
 from tests.support.waiting import wait_for
 from worker.amqp.declarations import (
-    dead_letter_queue,
-    declarations,
-    render_definitions_json,
+    dead_letter_queue_name,
+    queue_and_exchange_declarations,
+    render_rabbitmq_definitions_json,
     render_topology_operator_yaml,
 )
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 from worker.doctor import examine
 from worker.settings import Settings
 
@@ -76,7 +76,7 @@ def test_a_consumer_that_has_just_begun_is_no_stranger(ours, monkeypatch):
 
 
 def test_a_broker_that_is_away_is_named_by_its_address(ours):
-    port = free_port()
+    port = find_free_port()
     away = replace(ours, amqp_url=f"amqp://guest:s3cret@127.0.0.1:{port}/%2F")
     finding = only_finding(problems_mentioning(away, f"127.0.0.1:{port}", "Connection refused"))
     assert finding.state == "wrong"
@@ -155,7 +155,7 @@ def test_nothing_is_left_of_what_the_doctor_tries(managed_broker, migrated_sqlit
     who = managed_broker.component(migrated_sqlite_url)
     for _ in range(2):
         assert [d.name for d in examine(who).missing_declarations] == [
-            d.name for d in declarations(who)
+            d.name for d in queue_and_exchange_declarations(who)
         ]
 
 
@@ -214,7 +214,7 @@ def test_both_are_named_where_we_may_not_declare(managed_broker, migrated_sqlite
 
 
 def test_what_cannot_be_compared_is_said_to_be_so(managed_broker, ours):
-    away = f"http://127.0.0.1:{free_port()}"
+    away = f"http://127.0.0.1:{find_free_port()}"
     blind = replace(
         ours, amqp_url=managed_broker.user(configure="^$"), declare=False, management_url=away
     )
@@ -228,7 +228,7 @@ def test_a_queue_of_an_earlier_release_is_told_with_the_policy_that_helps(
 ):
     who = managed_broker.component(migrated_sqlite_url)
     quorum = {"x-queue-type": "quorum"}
-    declare_by_hand(who, queue=dead_letter_queue(who), arguments=quorum)
+    declare_by_hand(who, queue=dead_letter_queue_name(who), arguments=quorum)
     declared(who)
     finding = only_finding(problems_mentioning(who, "An earlier release"))
     assert (finding.state, "rabbitmqctl set_policy" in finding.remedy) == ("warning", True)
@@ -257,8 +257,10 @@ def made_ill(managed_broker: ManagedBroker) -> list[Settings]:
     patients = [managed_broker.component("sqlite:///never-opened.db") for _ in HARMS]
     for who, (_, definition, overflow, _) in zip(patients, HARMS, strict=True):
         if overflow == "drops":  # as an earlier release declared it
-            declare_by_hand(who, queue=dead_letter_queue(who), arguments={"x-queue-type": "quorum"})
-        pattern = f"^{dead_letter_queue(who)}$"
+            declare_by_hand(
+                who, queue=dead_letter_queue_name(who), arguments={"x-queue-type": "quorum"}
+            )
+        pattern = f"^{dead_letter_queue_name(who)}$"
         policy = {"pattern": pattern, "apply-to": "queues", "definition": definition}
         managed_broker.put(f"policies/%2F/{who.component_name}", policy)
     for who in patients:
@@ -300,15 +302,23 @@ def test_what_is_missing_is_imported_from_what_it_prints(managed_broker, migrate
     assert (
         len(problems_mentioning(who, "is missing", "Import what stands below")) == len(missing) == 3
     )
-    managed_broker.put("definitions", json.loads(render_definitions_json(missing, "/")), "POST")
+    managed_broker.put(
+        "definitions", json.loads(render_rabbitmq_definitions_json(missing, "/")), "POST"
+    )
     assert examine(replace(who, declare=True)).missing_declarations == []
     assert not problems_mentioning(replace(who, declare=True), "declared")
 
 
 def test_kubernetes_is_told_the_same(managed_broker, migrated_sqlite_url):
     who = managed_broker.component(migrated_sqlite_url)
-    documents = [*yaml.safe_load_all(render_topology_operator_yaml(declarations(who), "/"))]
-    of_rabbitmq = json.loads(render_definitions_json(declarations(who), "/"))
+    documents = [
+        *yaml.safe_load_all(
+            render_topology_operator_yaml(queue_and_exchange_declarations(who), "/")
+        )
+    ]
+    of_rabbitmq = json.loads(
+        render_rabbitmq_definitions_json(queue_and_exchange_declarations(who), "/")
+    )
     for document in documents:
         spec = document["spec"]
         (same,) = (d for kind in of_rabbitmq.values() for d in kind if d["name"] == spec["name"])

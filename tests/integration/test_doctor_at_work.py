@@ -10,7 +10,7 @@ from tests.support import interpreter
 from tests.support.foreign import create
 from tests.support.system import System
 from tests.support.waiting import wait_for
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 
 
 def doctor(system: System, *options: str, **settings: str) -> subprocess.CompletedProcess[str]:
@@ -18,7 +18,7 @@ def doctor(system: System, *options: str, **settings: str) -> subprocess.Complet
 
 
 def test_all_is_well_while_it_works_and_a_missing_relay_is_not(system):
-    port = free_port()
+    port = find_free_port()
     consumer = system.start("consume", HTTP_PORT=str(port))
     consumer.wait_for_log("consuming")
     system.sender().send([create()])

@@ -10,10 +10,10 @@ import pytest
 from sqlalchemy import insert, make_url, text
 
 from persistence.engine.database import Database
-from persistence.engine.locks import create_lock
+from persistence.engine.locks import create_inter_process_lock
 from persistence.messages.dead_letters import dead_letters
 from persistence.messages.inbox import inbox
-from persistence.messages.outbox import outbox, relay_name
+from persistence.messages.outbox import outbox, relay_lock_and_channel_name
 from persistence.messages.retries import retries
 from persistence.operations import server
 from persistence.operations.groups import DeadLetterGroups
@@ -24,9 +24,9 @@ from tests.support.waiting import wait_for
 from tools.pgbouncer import pgbouncer
 from tools.postgresql import PostgreSQLCluster
 from tools.servers import server_folder
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 from worker.doctor import examine
-from worker.doctor.findings import Finding
+from worker.doctor.findings import CheckFinding
 from worker.settings import Settings
 
 LETTER = {
@@ -50,7 +50,7 @@ def on(database: Database | str, **changes: object) -> Settings:
     return settings(url, **changes)
 
 
-def told(who: Settings, *words: str, state: str = "") -> list[Finding]:
+def told(who: Settings, *words: str, state: str = "") -> list[CheckFinding]:
     findings = [f for f in examine(who).findings if f.subject != "broker"]
     wanted = [f for f in findings if f.state == (state or f.state) and (state or f.state != "ok")]
     return [f for f in wanted if all(word in f"{f.sentence} {f.remedy}" for word in words)]
@@ -103,7 +103,9 @@ def test_a_schema_that_is_ahead_is_no_fault(database):
 def test_a_relay_that_works_is_found_and_left_alone(database):
     who = on(database)
     with database.autocommit_connection() as connection:
-        its = create_lock(database, connection, relay_name(who.component_name))
+        its = create_inter_process_lock(
+            database, connection, relay_lock_and_channel_name(who.component_name)
+        )
         assert its.acquire(wait=False)
         assert not told(who, "No relay works")
         assert its.acquire(wait=False), "it was taken away"
@@ -296,7 +298,7 @@ def test_a_database_that_only_reads_is_named(postgresql):
 
 
 def test_a_database_that_is_away_is_named_without_its_password():
-    url = f"postgresql+psycopg://me:s3cret@127.0.0.1:{free_port()}/nowhere"
+    url = f"postgresql+psycopg://me:s3cret@127.0.0.1:{find_free_port()}/nowhere"
     finding = only_finding(told(on(url), "me:***@127.0.0.1", "does not take us"))
     assert finding.state == "wrong"
     assert "s3cret" not in str(finding)

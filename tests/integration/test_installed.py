@@ -16,7 +16,7 @@ from tests.support.foreign import SentCommand
 from tests.support.project import PACKAGES, PYTHON
 from tests.support.system import System
 from tests.support.waiting import wait_for
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 
 pytestmark = pytest.mark.slow
 
@@ -114,7 +114,7 @@ def its_rule_is_heard(system: System, project: Path) -> None:
 
 
 def its_pages_are_served(system: System, project: Path) -> None:
-    port = free_port()
+    port = find_free_port()
     system.start("console", root=project, CONSOLE_PORT=str(port)).wait_for_log("127.0.0.1")
     for page in ("/", "/catalogue", "/static/console.css"):
         assert httpx.get(f"http://127.0.0.1:{port}{page}").status_code == 200

@@ -6,7 +6,7 @@ from tests.support.foreign import SentCommand, create
 from tests.support.health import get
 from tests.support.system import Process, System
 from tests.support.waiting import hold, wait_for
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 
 SLOW_POLLING = "tests.support.slow_polling"
 
@@ -20,7 +20,7 @@ def session_ids(system: System, consumer: Process, last_query: str) -> set[objec
 def test_a_standby_keeps_one_session_and_takes_over_after_losing_it(system: System) -> None:
     active = system.start("consume")
     active.wait_for_log("consuming")
-    port = free_port()
+    port = find_free_port()
     standby = system.start("consume", HTTP_PORT=str(port))
     wait_for(lambda: get(port, "/readyz")[0] == 200, "the end of its checks at the start")
 

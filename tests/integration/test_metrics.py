@@ -6,11 +6,11 @@ from tests.support.foreign import create, update
 from tests.support.health import metric
 from tests.support.system import System
 from tests.support.waiting import wait_for
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 
 
 def test_a_consumer_shows_what_waits_while_there_is_no_relay(system: System) -> None:
-    port, sender, thing = free_port(), system.sender(), create(reply_to="nobody")
+    port, sender, thing = find_free_port(), system.sender(), create(reply_to="nobody")
     system.start("consume", module="tests.support.misbehaving", HTTP_PORT=str(port))
     sender.send([thing, update(thing.body["thing_id"], "bug")])
     sender.send_raw(b"{")
@@ -23,7 +23,7 @@ def test_a_consumer_shows_what_waits_while_there_is_no_relay(system: System) -> 
 
 
 def test_a_relay_shows_what_it_has_sent_and_what_nobody_took(system: System) -> None:
-    port = free_port()
+    port = find_free_port()
     system.subscriber()
     system.start("consume")
     system.start("relay", HTTP_PORT=str(port))

@@ -19,7 +19,7 @@ from tests.support.proxy import Proxy
 from tests.support.system import System, running_system
 from tests.support.traffic import Traffic, start_consumers
 from tests.support.waiting import wait_for
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 
 HTML = {"accept": "text/html"}
 MISBEHAVING = {"AGGREGATES": "tests.support.misbehaving_things"}
@@ -175,7 +175,7 @@ def test_while_the_database_is_away_what_consumers_hold_counts(
     url = make_url(migrated_postgresql_url)
     with closing(Proxy(url.port)) as proxy:
         behind = url.set(port=proxy.port).render_as_string(hide_password=False)
-        monitored, port = make_monitored(migrated_postgresql_url, behind), str(free_port())
+        monitored, port = make_monitored(migrated_postgresql_url, behind), str(find_free_port())
         monitored.system.start("relay", DATABASE_URL=behind, HTTP_PORT=port)
         monitored.begin(DATABASE_URL=behind)
         proxy.down()

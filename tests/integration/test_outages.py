@@ -21,7 +21,7 @@ from tests.support.health import get, metric
 from tests.support.proxy import Proxy
 from tests.support.system import Process, System, running_system
 from tests.support.waiting import hold, wait_for
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 
 HEARTBEAT = 4  # seconds: short, so that silence is noticed soon
 
@@ -49,7 +49,7 @@ class ProxiedSystem:
         self._sender = system.sender()
         self.things = [str(uuid4()) for _ in range(20)]
         self.sent: list[SentCommand] = []
-        self.ports = free_port(), free_port()
+        self.ports = find_free_port(), find_free_port()
         self.behind = {
             "AMQP_URL": f"amqp://guest:guest@127.0.0.1:{broker.port}/%2F?heartbeat={HEARTBEAT}",
             "DATABASE_URL": make_url(system.database_url)

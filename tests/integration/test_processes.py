@@ -17,7 +17,7 @@ import pytest
 from sqlalchemy import make_url
 
 from persistence.engine.database import Database
-from persistence.engine.locks import create_lock
+from persistence.engine.locks import create_inter_process_lock
 from tests.support.checker import check
 from tests.support.foreign import SentCommand, create, update
 from tests.support.health import get
@@ -27,7 +27,7 @@ from tests.support.postgresql import CLEANER, PostgreSQLServer
 from tests.support.proxy import Proxy
 from tests.support.system import Process, System
 from tests.support.waiting import wait_for
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 from worker.runtime.supervisor import ChildProcess
 from worker.runtime.watchdog import HUNG_EXIT_CODE
 
@@ -152,7 +152,7 @@ def test_a_migration_that_waits_for_its_turn_ends_at_once(system: System, module
     sessions = f"SELECT count(*) FROM pg_stat_activity WHERE {ours}"
     sessions += f" AND application_name <> '{CLEANER}'"
     with database, database.autocommit_connection() as connection:
-        create_lock(database, connection, "migrate").acquire(wait=True)
+        create_inter_process_lock(database, connection, "migrate").acquire(wait=True)
         migrate = system.start("migrate", module=module)
         wait_for(lambda: system.query(sessions) == [(3,)], "another session")
         os.kill(worker_of(migrate), signal.SIGTERM)
@@ -369,7 +369,7 @@ def test_one_relay_works_and_another_takes_over(either_system: System) -> None:
 
 
 def test_the_health_endpoint_tells_ready_from_not_ready(system: System) -> None:
-    ports = free_port(), free_port()
+    ports = find_free_port(), find_free_port()
     consumer = system.start("consume", HTTP_PORT=str(ports[0]))
     wait_for(lambda: get(ports[0], "/readyz") == (200, "ok\n"), "readiness")
     assert get(ports[0], "/livez") == (200, "ok\n")
@@ -391,9 +391,11 @@ def test_the_health_endpoint_tells_ready_from_not_ready(system: System) -> None:
 
 
 def test_not_ready_while_the_broker_does_not_have_us(system: System) -> None:
-    port = free_port()
+    port = find_free_port()
     consumer = system.start(
-        "consume", HTTP_PORT=str(port), AMQP_URL=f"amqp://guest:guest@127.0.0.1:{free_port()}/%2F"
+        "consume",
+        HTTP_PORT=str(port),
+        AMQP_URL=f"amqp://guest:guest@127.0.0.1:{find_free_port()}/%2F",
     )
     wait_for(lambda: get(port, "/readyz") == (503, "not connected to the broker\n"), "503")
     assert get(port, "/livez")[0] == 200
@@ -405,7 +407,7 @@ def test_not_ready_while_the_broker_does_not_have_us(system: System) -> None:
 def test_each_child_of_run_says_once_and_by_its_name_that_the_broker_is_away(
     system: System,
 ) -> None:
-    url = f"amqp://guest:guest@127.0.0.1:{free_port()}/%2F"
+    url = f"amqp://guest:guest@127.0.0.1:{find_free_port()}/%2F"
     supervisor = system.start("run", "--consumers", "2", AMQP_URL=url)
     away = '"event": "the broker is away"'
     wait_for(lambda: supervisor.log().count(away) >= 3, "each child's line")
@@ -453,7 +455,7 @@ def test_a_database_that_cannot_hold_every_text_is_refused_in_one_line(
 
 @pytest.mark.slow
 def test_people_get_a_sentence_when_the_broker_is_away() -> None:
-    url = f"amqp://guest:guest@127.0.0.1:{free_port()}/%2F"
+    url = f"amqp://guest:guest@127.0.0.1:{find_free_port()}/%2F"
     assert "Connection refused" in worker_error("send", "thing.Create", AMQP_URL=url)
     assert "Connection refused" in worker_error("declare", AMQP_URL=url)
 

@@ -20,7 +20,7 @@ from tests.support.system import ROOT, running_system
 from tests.support.waiting import wait_for
 from tools import dashboard
 from tools.prometheus import programs, prometheus
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 
 DEPLOYED = ROOT / "deploy" / "prometheus"
 RULES = yaml.safe_load((DEPLOYED / "rules.yml").read_text())["groups"][0]["rules"]
@@ -92,7 +92,7 @@ def scraped(
     tmp_path_factory: pytest.TempPathFactory,
 ) -> Iterator[str]:
     """The address of a Prometheus that scrapes a consumer and a relay which have done something."""
-    ports, folder = (free_port(), free_port()), tmp_path_factory.mktemp("scraped")
+    ports, folder = (find_free_port(), find_free_port()), tmp_path_factory.mktemp("scraped")
     with (
         running_system(amqp_url, postgresql_copies().url, folder) as system,
         prometheus(ports, DEPLOYED / "rules.yml") as address,

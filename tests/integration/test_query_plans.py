@@ -11,9 +11,9 @@ from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import DatabaseUnavailable, translate_driver_errors
 from persistence.messages import retries, wait_lists
 from persistence.messages.inbox import InboxEntry
-from persistence.messages.list_heads import read_list_heads
+from persistence.messages.list_heads import read_wait_list_heads
 from persistence.messages.results import APPLIED
-from persistence.tables import NEVER_DUE
+from persistence.tables import NEVER_DUE_TIMESTAMP
 from persistence.unit_of_work import UnitOfWork
 from tests.support.waiting import wait_for
 
@@ -94,15 +94,17 @@ def many(postgresql_copies):
 def test_rows_are_locked_by_their_keys_before_there_are_statistics(many):
     many.execute(text("UPDATE retries SET body = repeat('x', 1000)::bytea"))
     many.execute(text("REINDEX TABLE retries"))  # as a vacuum, it only tells how many there are
-    assert rows_read(many, retries._LOCK_ROWS, ids=range(1, 201)) < 1000
+    assert rows_read(many, retries._LOCK_WAITING_COMMAND_ROWS, ids=range(1, 201)) < 1000
 
 
 def test_due_commands_of_aggregates_are_found_by_these_whatever_the_statistics_say(many):
     many.execute(text("ANALYZE retries"))  # by which none is due
     many.execute(text("UPDATE retries SET due_at = now() - interval '1 hour'"))
-    parameters = wait_lists.list_parameters("plans", [uuid4() for _ in range(8)], datetime.now(UTC))
-    statement = wait_lists.first_rows_of_lists(
-        wait_lists.due_dated_rows, retries.ROW_COLUMNS, is_postgresql=True
+    parameters = wait_lists.wait_list_query_parameters(
+        "plans", [uuid4() for _ in range(8)], datetime.now(UTC)
+    )
+    statement = wait_lists.select_first_rows_per_wait_list(
+        wait_lists.select_due_scheduled_ids, retries.WAITING_COMMAND_COLUMNS, is_postgresql=True
     )
     assert rows_read(many, statement, rows_per_list=500, **parameters) < 100
 
@@ -116,13 +118,13 @@ def test_the_first_of_a_long_line_is_found_without_reading_the_others(
     with Transaction(postgresql) as transaction:
         transaction.execute(text(FILL), {"many": count})
         in_line = text("UPDATE retries SET line = :line, place = id, due_at = :never")
-        transaction.execute(in_line, {"line": line, "never": NEVER_DUE})
+        transaction.execute(in_line, {"line": line, "never": NEVER_DUE_TIMESTAMP})
         if is_analyzed:
             transaction.execute(text("ANALYZE retries"))
 
         before = transaction.execute(text(READ)).scalar_one()
         if step == "read the head":
-            assert read_list_heads(transaction, "plans", [line], [], datetime.now(UTC))
+            assert read_wait_list_heads(transaction, "plans", [line], [], datetime.now(UTC))
         else:
-            wait_lists.make_first_rows_due(transaction, "plans", [line])
+            wait_lists.make_wait_list_heads_due(transaction, "plans", [line])
         assert transaction.execute(text(READ)).scalar_one() - before < 10

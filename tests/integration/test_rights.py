@@ -26,7 +26,7 @@ from tests.support.tls_servers import PASSWORD, TLSServers
 from tests.support.waiting import wait_for
 from tools.postgresql import PostgreSQLCluster, postgresql_programs
 from tools.servers import install_programs, server_folder
-from worker.console.live_events import EventListener, LiveEventFeed
+from worker.console.live_events import LiveEventFeed, LiveEventPageBuffer
 
 USERS = ROOT / "deploy" / "postgresql" / "users.sql"
 
@@ -138,7 +138,7 @@ def test_the_console_sends_and_hears_events_with_the_documented_rights(
     live = LiveEventFeed(
         settings(component.database_url, amqp_url=url, event_exchange=component.exchange)
     )
-    page = EventListener(("thing.Created",))
+    page = LiveEventPageBuffer(("thing.Created",))
 
     def hears() -> bool:
         component.call("send", "thing.Create", AMQP_URL=url)

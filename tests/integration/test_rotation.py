@@ -12,7 +12,7 @@ from tests.support.health import get
 from tests.support.system import System, running_system
 from tests.support.tls_servers import PASSWORD, ROTATING, TLSServers
 from tests.support.waiting import wait_for
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 
 FIRST, SECOND, THIRD = PASSWORD, "second-password", "third-password"
 
@@ -65,7 +65,7 @@ def system(servers: TLSServers, rotation: Rotation, tmp_path: Path) -> Iterator[
 def test_the_next_connections_use_the_new_passwords_and_nothing_is_lost_or_doubled(
     system: System, rotation: Rotation
 ) -> None:
-    ports = free_port(), free_port()
+    ports = find_free_port(), find_free_port()
     consumer = system.start("consume", HTTP_PORT=str(ports[0]), BATCH_SIZE="20")
     relay = system.start("relay", HTTP_PORT=str(ports[1]))
     consumer.wait_for_log("consuming")

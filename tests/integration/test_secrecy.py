@@ -15,8 +15,8 @@ from tests.support.retrying import make_due
 from tests.support.span_collector import TRACE, collector
 from tests.support.system import System
 from tests.support.waiting import wait_for
-from worker.console.routes import ROUTES
-from worker.dev.ports import free_port
+from worker.console.routes import CONSOLE_HTTP_ROUTES
+from worker.dev.ports import find_free_port
 
 MARK = "Mustermann-4711"
 READER, ALL = "token-of-the-reader-0123", "token-of-everybody-0123"
@@ -89,7 +89,7 @@ def test_what_a_sender_wrote_is_nowhere_but_in_the_tables(system: System, tmp_pa
     refuse_marks(system)
     tokens = tmp_path / "tokens"
     tokens.write_text(f"ann read,replay,purge,send {READER}\nbob read,bodies {ALL}\n")
-    ports = [free_port() for _ in range(3)]
+    ports = [find_free_port() for _ in range(3)]
     with collector() as (address, spans):
         settings = {
             "LOG_LEVEL": "debug",
@@ -133,7 +133,7 @@ def pages(port: int, token: str) -> str:
     """Return all that the console shows this visitor, as pages and as JSON."""
     shown = []
     with httpx.Client(base_url=f"http://127.0.0.1:{port}", timeout=30) as client:
-        for page in ROUTES:
+        for page in CONSOLE_HTTP_ROUTES:
             for accept in ("text/html", "application/json"):
                 if page.method == "GET" and page.path != "/events/stream":
                     headers = {"authorization": f"Bearer {token}", "accept": accept}

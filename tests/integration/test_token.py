@@ -7,12 +7,12 @@ from tests.support.foreign import create, parameters_without_heartbeat
 from tests.support.health import get
 from tests.support.system import System
 from tests.support.waiting import wait_for
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 
 
 def test_a_consumer_waits_for_the_token_says_so_and_then_holds_it(system: System) -> None:
     token = f"{system.queue}.lock1"
-    port = free_port()
+    port = find_free_port()
     system.sender().send([create()])
     with pika.BlockingConnection(parameters_without_heartbeat(system.amqp_url)) as predecessor:
         predecessor.channel().queue_declare(token, exclusive=True)

@@ -18,9 +18,9 @@ from tests.support.system import System
 from tests.support.waiting import wait_for
 from tools.rabbitmq import RabbitMQNode
 from worker.amqp.broker import Broker
-from worker.amqp.declarations import dead_letter_queue
+from worker.amqp.declarations import dead_letter_queue_name
 from worker.amqp.topology import TopologyDeclarer, declare
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 from worker.runtime.exceptions import BrokerUnavailable, TopologyMismatch
 from worker.settings import Settings
 
@@ -72,7 +72,7 @@ def exists(who: Settings, queue: str) -> bool:
 def test_the_backstop_queue_of_an_earlier_release_is_used_as_it_is(
     managed_broker: ManagedBroker, ours: Settings, arguments: dict[str, Any]
 ) -> None:
-    backstop = dead_letter_queue(ours)
+    backstop = dead_letter_queue_name(ours)
     declare_by_hand(ours, backstop, arguments)
     with capture_logs() as logs:
         declare_as(ours)
@@ -89,13 +89,15 @@ def test_the_backstop_queue_of_an_earlier_release_is_used_as_it_is(
 
 
 def test_a_node_that_is_away_is_passed_over(ours: Settings) -> None:
-    away = f"amqp://guest:guest@127.0.0.1:{free_port()}/%2F"
+    away = f"amqp://guest:guest@127.0.0.1:{find_free_port()}/%2F"
     for _ in range(8):  # in random order: all of them by chance once in 256 times
         declare_as(ours, f"{away},{ours.amqp_url}")
 
 
 def test_a_queue_that_was_never_ours_is_refused_with_a_way_out(ours: Settings) -> None:
-    declare_by_hand(ours, dead_letter_queue(ours), {})  # a classic queue, which a crash would empty
+    declare_by_hand(
+        ours, dead_letter_queue_name(ours), {}
+    )  # a classic queue, which a crash would empty
     with pytest.raises(TopologyMismatch, match=r"x-queue-type.*without loss"):
         declare_as(ours)
 
@@ -158,7 +160,7 @@ def test_what_somebody_else_has_declared_needs_no_right_to_declare(
 def test_what_is_missing_and_may_not_be_declared_is_named(
     ours: Settings, user: Callable[..., str]
 ) -> None:
-    declare_by_hand(ours, dead_letter_queue(ours), QUORUM)
+    declare_by_hand(ours, dead_letter_queue_name(ours), QUORUM)
     url = user(configure=r".*\.events")
     with pytest.raises(BrokerUnavailable) as refusal:
         declare_as(ours, url)
@@ -195,7 +197,7 @@ def test_a_limit_that_a_policy_sets_costs_no_message_of_the_backstop_queue(
         taken = []
         wait_for(lambda: _reject(channel, ours.command_queue, taken) == 20, "20 rejected")
         kept: set[bytes] = set()
-        backstop = dead_letter_queue(ours)
+        backstop = dead_letter_queue_name(ours)
         wait_for(lambda: _keep(channel, backstop, kept) == 20, "all in the backstop queue")
 
 

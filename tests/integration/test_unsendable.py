@@ -15,7 +15,7 @@ from tests.support.foreign import create, update
 from tests.support.health import get
 from tests.support.system import System
 from tests.support.waiting import hold, wait_for
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 
 MISBEHAVING = "tests.support.misbehaving"
 FORGED = "amq.rabbitmq.reply-to.g2dkAA5ub2RlQGxvY2FsaG9zdAAAAAAAAAAAAAAAAA==.abc"
@@ -169,7 +169,7 @@ def test_a_relay_that_is_frozen_is_replaced(system: System) -> None:
         "relay", module="tests.support.short_timeouts"
     )  # a minute is 8 seconds there
     frozen.wait_for_log("relaying")
-    port = free_port()
+    port = find_free_port()
     standby = system.start("relay", module="tests.support.short_timeouts", HTTP_PORT=str(port))
     wait_for(lambda: get(port, "/readyz")[0] == 200, "a relay that stands by")
     frozen.signal(signal.SIGSTOP)

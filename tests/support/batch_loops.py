@@ -7,12 +7,12 @@ from worker.component import Component
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.batch_loop import BatchLoop
 from worker.consumer.batch_size import BatchSizer
-from worker.consumer.decoding import Decoder
-from worker.consumer.deliveries import Deliveries
-from worker.consumer.locks import KnownLocks
-from worker.consumer.scheduler import Scheduler
-from worker.dispatch import no_heartbeat
-from worker.runtime.activity import Activity
+from worker.consumer.decoding import CommandMessageDecoder
+from worker.consumer.deliveries import QueueDeliveries
+from worker.consumer.locks import LongLockTracker
+from worker.consumer.scheduler import WaitingCommandScheduler
+from worker.dispatch import noop_heartbeat
+from worker.runtime.activity import MainThreadActivity
 
 
 class LoopParts:
@@ -25,21 +25,21 @@ class LoopParts:
         takes_waiting: Callable[[], bool] = lambda: True,
         intake: FakeIntake | None = None,
         sizer: BatchSizer | None = None,
-        locks: KnownLocks | None = None,
-        activity: Activity | None = None,
+        locks: LongLockTracker | None = None,
+        activity: MainThreadActivity | None = None,
         processor_class: type[BatchProcessor] = BatchProcessor,
     ) -> None:
         settings = component.settings
-        decoder = Decoder(component.codec, settings.max_message_bytes)
+        decoder = CommandMessageDecoder(component.codec, settings.max_message_bytes)
         self.intake = FakeIntake() if intake is None else intake
         self.sizer = sizer or BatchSizer(settings.batch_size, 10)
-        self.locks = locks or KnownLocks()
-        self.activity = activity or Activity()
+        self.locks = locks or LongLockTracker()
+        self.activity = activity or MainThreadActivity()
         self.processor = processor_class(component, self.activity)
-        self.scheduler = Scheduler(
+        self.scheduler = WaitingCommandScheduler(
             component.database, settings.component_name, decoder, takes_waiting
         )
-        deliveries = Deliveries(self.intake, decoder, self.activity, no_heartbeat)
+        deliveries = QueueDeliveries(self.intake, decoder, self.activity, noop_heartbeat)
         self.loop = BatchLoop(
             component, self.processor, deliveries, self.scheduler, self.sizer, self.locks
         )

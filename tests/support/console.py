@@ -18,13 +18,13 @@ from tests.support.component import component, settings
 from tests.support.messages import read
 from tests.support.waiting import wait_for
 from worker.component import Aggregate
-from worker.console.application import make_app
+from worker.console.application import make_console_asgi_app
 from worker.console.server import build_uvicorn_config
 from worker.console.settings import ConsoleSettings
 from worker.console.state import ConsoleState
-from worker.console.tokens import Token
+from worker.console.tokens import ConsoleAccessToken
 from worker.consumer.batch import BatchProcessor
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 from worker.settings import Settings
 
 with catch_warnings():  # it would rather have a successor of httpx, which few have yet
@@ -39,7 +39,7 @@ ORIGIN = f"http://{HOST}"
 @contextmanager
 def console(
     database: Database,
-    *tokens: Token,
+    *tokens: ConsoleAccessToken,
     host: str = "127.0.0.1",
     tokens_file: str = "",
     url: str = "",
@@ -62,7 +62,7 @@ def console(
     state = ConsoleState(own, told, [THING])
     headers = {"origin": ORIGIN, "accept": "application/json"}
     client = TestClient(
-        make_app(state),
+        make_console_asgi_app(state),
         ORIGIN,
         headers=headers,
         follow_redirects=False,
@@ -90,7 +90,7 @@ def console_of(
     own: Settings, aggregates: Sequence[Aggregate] = (THING,), **told: Any
 ) -> ConsoleState:
     """Return what a console works with, at a free port; without tokens where none are told."""
-    return ConsoleState(own, ConsoleSettings(port=free_port(), **told), aggregates)
+    return ConsoleState(own, ConsoleSettings(port=find_free_port(), **told), aggregates)
 
 
 @contextmanager

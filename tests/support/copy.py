@@ -7,11 +7,11 @@ from importlib.util import cache_from_source
 from pathlib import Path
 
 from tests.support.project import ROOT
-from worker.scaffold.aggregate_list import AggregatesSource
-from worker.scaffold.imports import find_importing_files
-from worker.scaffold.names import Name
+from worker.scaffold.aggregate_list import AggregatesModuleSourceCode
+from worker.scaffold.imports import find_files_importing_aggregate
+from worker.scaffold.names import NameSpellings
 from worker.scaffold.programs import format_with_ruff
-from worker.scaffold.sample import SAMPLE_NAME, aggregate_paths
+from worker.scaffold.sample import SAMPLE_AGGREGATE_NAME, possible_aggregate_file_paths
 
 FILE = "worker/aggregates.py"
 _OF_THE_COMPONENT = re.compile(r"(000\d|0010|c\d{3})_")  # as its migrations are called
@@ -28,8 +28,8 @@ def copy_repository(folder: Path) -> None:
         if (ROOT / name).is_file():
             (folder / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy2(ROOT / name, folder / name, follow_symlinks=False)
-    for package in AggregatesSource((folder / FILE).read_text()).entries_by_name:
-        if package != SAMPLE_NAME:
+    for package in AggregatesModuleSourceCode((folder / FILE).read_text()).entries_by_name:
+        if package != SAMPLE_AGGREGATE_NAME:
             _remove_aggregate(folder, package)
     for migration in (folder / "persistence" / "migrations" / "versions").glob("*.py"):
         if not _OF_THE_COMPONENT.match(migration.name):
@@ -43,10 +43,13 @@ def _remove_aggregate(folder: Path, package: str) -> None:
         for path in (folder / "contract").rglob("*.json")
         if f'"{package}.' in path.read_text() or path.name.startswith(f"{package}.")
     ]
-    without = AggregatesSource((folder / FILE).read_text()).without_entry(package)
+    without = AggregatesModuleSourceCode((folder / FILE).read_text()).without_entry(package)
     own = [
         folder / path
-        for path in (*aggregate_paths(Name(package)), *find_importing_files(folder, package))
+        for path in (
+            *possible_aggregate_file_paths(NameSpellings(package)),
+            *find_files_importing_aggregate(folder, package),
+        )
     ]
     for path in (*own, *contracts):
         if path.is_dir():

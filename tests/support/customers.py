@@ -12,13 +12,13 @@ from persistence.tables import dead_letters
 from tests.sample.firms import AGGREGATES, metadata
 from tests.support.component import rows, settings
 from tests.support.messages import MAX_BYTES, message
-from worker.amqp.wire import Message
+from worker.amqp.wire import ReceivedMessage
 from worker.composition import compose
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import Decoder
+from worker.consumer.decoding import CommandMessageDecoder
 
 
-def command(type: str, aggregate_id: UUID, **fields: Any) -> Message:
+def command(type: str, aggregate_id: UUID, **fields: Any) -> ReceivedMessage:
     key = f"{type.partition('.')[0]}_id"
     return message(type, {"command_id": str(uuid4()), key: str(aggregate_id), **fields})
 
@@ -53,9 +53,9 @@ class Customers:
         self._component = compose(settings(self.url, max_attempts=1), AGGREGATES)
         self._component.database.dispose()
         self._component.database = database
-        self._reader = Decoder(self._component.codec, MAX_BYTES)
+        self._reader = CommandMessageDecoder(self._component.codec, MAX_BYTES)
 
-    def apply(self, *messages: Message) -> dict[str, int]:
+    def apply(self, *messages: ReceivedMessage) -> dict[str, int]:
         """Apply one batch, and count its commands by their results."""
         batch = [self._reader.decode(each) for each in messages]
         return dict(Counter(BatchProcessor(self._component).apply(batch)))

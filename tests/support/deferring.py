@@ -3,7 +3,7 @@
 from datetime import UTC, datetime
 
 from worker.consumer.batch import BatchProcessor, BatchResult
-from worker.consumer.decisions import wait_after_error
+from worker.consumer.decisions import wait_decision_after_database_error
 from worker.consumer.decoding import DecodedMessage
 
 
@@ -11,4 +11,4 @@ def defer(
     processor: BatchProcessor, *batch: DecodedMessage, error: str = "StatementTimeout: locked"
 ) -> BatchResult:
     """Store the commands in the wait lists of their aggregates, without running them."""
-    return processor.defer(batch, wait_after_error(error, datetime.now(UTC)))
+    return processor.defer(batch, wait_decision_after_database_error(error, datetime.now(UTC)))

@@ -14,9 +14,9 @@ from tools.rabbitmq import RabbitMQNode
 from tools.servers import install_programs, server_folder
 from worker.amqp.broker import Broker
 from worker.amqp.topology import declare
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 from worker.doctor import examine
-from worker.doctor.findings import Finding
+from worker.doctor.findings import CheckFinding
 from worker.settings import Settings
 
 _GUEST = "Basic Z3Vlc3Q6Z3Vlc3Q="
@@ -83,7 +83,7 @@ class ManagedBroker:
 def running_managed_broker() -> Iterator[ManagedBroker]:
     install_programs()
     with server_folder("rabbitmq") as folder:
-        port = free_port()
+        port = find_free_port()
         config = f"management.tcp.ip = 127.0.0.1\nmanagement.tcp.port = {port}\n"
         config += "collect_statistics_interval = 200"  # milliseconds until the API tells of it
         node = RabbitMQNode(folder, config=config, plugins=["rabbitmq_management"], advanced=_SOON)
@@ -107,13 +107,13 @@ def declare_by_hand(who: Settings, **options: Any) -> None:
         getattr(connection.channel(), f"{kind}_declare")(durable=True, **options)
 
 
-def problems_mentioning(who: Settings, *words: str) -> list[Finding]:
+def problems_mentioning(who: Settings, *words: str) -> list[CheckFinding]:
     """Return the findings that report a problem and contain all these words."""
     bad = [f for f in examine(who).findings if f.state != "ok"]
     return [f for f in bad if all(word in f"{f.sentence} {f.remedy}" for word in words)]
 
 
-def only_finding(findings: list[Finding]) -> Finding:
+def only_finding(findings: list[CheckFinding]) -> CheckFinding:
     (finding,) = findings
     assert finding.remedy
     assert "\n" not in finding.sentence + finding.remedy

@@ -16,9 +16,9 @@ from worker.amqp.intake import Delivery
 from worker.consumer.batch import BatchProcessor, BatchResult
 from worker.consumer.batch_size import BatchSizer
 from worker.consumer.decisions import Wait
-from worker.consumer.decoding import Batch
-from worker.consumer.locks import WAIT_FOR_LOCKS, KnownLocks, LockPolicy
-from worker.runtime.activity import Activity
+from worker.consumer.decoding import MessageBatch
+from worker.consumer.locks import WAIT_FOR_LOCKS_POLICY, BatchLockWaitPolicy, LongLockTracker
+from worker.runtime.activity import MainThreadActivity
 
 # Called with the delivery tags of a batch before it runs. It raises to make the batch fail.
 Objection = Callable[[list[int]], None]
@@ -42,8 +42,8 @@ class FailingBatchLoop:
         self.component = component(database)
         self.intake = FakeIntake()
         self.sizer = BatchSizer(50, 10)
-        self.locks = KnownLocks()
-        self.activity = Activity()
+        self.locks = LongLockTracker()
+        self.activity = MainThreadActivity()
         self.results: Counter[str] = Counter()
         self.tags: dict[UUID, int] = {}
         self.tried: list[list[int]] = []
@@ -57,13 +57,15 @@ class FailingBatchLoop:
         before_batch = self._before_batch
 
         class Processor(BatchProcessor):
-            def apply(self, batch: Batch, lock_policy: LockPolicy = WAIT_FOR_LOCKS) -> BatchResult:
+            def apply(
+                self, batch: MessageBatch, lock_policy: BatchLockWaitPolicy = WAIT_FOR_LOCKS_POLICY
+            ) -> BatchResult:
                 before_batch(batch, lock_policy)
                 return super().apply(batch, lock_policy)
 
-            def defer(self, batch: Batch, wait: Wait) -> BatchResult:
+            def defer(self, batch: MessageBatch, wait: Wait) -> BatchResult:
                 if batch[0].is_suspected_poison:
-                    before_batch(batch, WAIT_FOR_LOCKS)
+                    before_batch(batch, WAIT_FOR_LOCKS_POLICY)
                 return super().defer(batch, wait)
 
         parts = LoopParts(
@@ -111,7 +113,7 @@ class FailingBatchLoop:
         """Return why the commands wait, in the order in which they were stored."""
         return [row["reason"] for row in rows(self.component.database, retries)]
 
-    def _before_batch(self, batch: Batch, lock_policy: LockPolicy) -> None:
+    def _before_batch(self, batch: MessageBatch, lock_policy: BatchLockWaitPolicy) -> None:
         tags = [self.tags[item.command_id] for item in batch if item.command_id]
         self.tried.append(tags)
         self.waited.append(lock_policy.waits)

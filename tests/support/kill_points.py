@@ -14,7 +14,7 @@ from typing import Any
 from alembic.operations import Operations
 
 from persistence.messages.inbox import Inbox
-from persistence.relay import RelaySession
+from persistence.relay import RelayDatabaseSession
 from persistence.unit_of_work import UnitOfWork
 from worker.amqp.broker import Broker
 from worker.amqp.intake import Intake
@@ -31,9 +31,9 @@ CONSUMER_POINTS = {
     "after ack": (Intake, "acknowledge", "after"),
 }
 RELAY_POINTS = {
-    "relay after read": (RelaySession, "read_oldest", "after"),
+    "relay after read": (RelayDatabaseSession, "read_oldest", "after"),
     "after publish before confirm": (BatchPublisher, "_publish_next_batch", "after"),
-    "after confirm before delete": (RelaySession, "delete_outbox", "before"),
+    "after confirm before delete": (RelayDatabaseSession, "delete_outbox", "before"),
 }
 MIGRATION_POINTS = {"during migration": (Operations, "create_table", "after")}
 # Two arrive also with nothing to do; these count only with something to lose.

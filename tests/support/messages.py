@@ -7,19 +7,19 @@ from uuid import UUID, uuid4
 
 from pika import BasicProperties
 
-from schemas.codec import Codec
+from schemas.codec import MessageCodec
 from tests.sample.things import THING
-from worker.amqp.wire import Message, message_from_pika
-from worker.composition import catalogue
-from worker.consumer.decoding import DecodedMessage, Decoder
+from worker.amqp.wire import ReceivedMessage, message_from_pika
+from worker.composition import build_message_catalogue
+from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
 
 MAX_BYTES = 10_000
 CREATE, UPDATE = "thing.Create", "thing.UpdateValue"
 
 
 @cache
-def codec() -> Codec:
-    return Codec(catalogue([THING]))
+def codec() -> MessageCodec:
+    return MessageCodec(build_message_catalogue([THING]))
 
 
 def create(thing_id: UUID | None = None, **fields: Any) -> dict[str, Any]:
@@ -37,7 +37,7 @@ def _body(fields: dict[str, Any]) -> dict[str, Any]:
     return {name: value for name, value in content.items() if value is not None}
 
 
-def message(type: str | None, body: Any, **properties: Any) -> Message:
+def message(type: str | None, body: Any, **properties: Any) -> ReceivedMessage:
     """Return the message as the consumer gets it; a body that is not bytes is sent as JSON."""
     data = body if isinstance(body, bytes) else json.dumps(body).encode()
     return message_from_pika(BasicProperties(type=type, **properties), data)
@@ -45,4 +45,4 @@ def message(type: str | None, body: Any, **properties: Any) -> Message:
 
 def read(type: str | None, body: Any, **properties: Any) -> DecodedMessage:
     """Return what the reader makes of such a message."""
-    return Decoder(codec(), MAX_BYTES).decode(message(type, body, **properties))
+    return CommandMessageDecoder(codec(), MAX_BYTES).decode(message(type, body, **properties))

@@ -24,7 +24,7 @@ from typing import Any
 from domain.handling import Change
 from tests.support.waiting import wait_for
 from worker.cli import main, processes
-from worker.composition import load_aggregates
+from worker.composition import import_aggregate_definitions
 
 Method = Callable[[Any, Any], Change]
 
@@ -90,7 +90,7 @@ def misbehaving(sane: Method) -> Method:
 
 
 if __name__ == "__main__":
-    kind = load_aggregates()[0]
+    kind = import_aggregate_definitions()[0]
     methods, commands = kind.handler._methods, kind.commands
     methods[commands.UpdateValue] = misbehaving(methods[commands.UpdateValue])
     if "HOLD" in os.environ:

@@ -21,7 +21,7 @@ from tests.support.component import rows, settings
 from tests.support.intake import FakeIntake
 from tests.support.messages import message
 from worker.amqp.intake import Delivery
-from worker.amqp.wire import Message
+from worker.amqp.wire import ReceivedMessage
 from worker.component import Aggregate, Component
 from worker.composition import compose
 from worker.consumer.batch_size import BatchSizer
@@ -69,7 +69,7 @@ class OrdersHarness:
         event.remove(self.database.engine, "before_cursor_execute", self._note)
         metadata.drop_all(self.database.engine)
 
-    def apply(self, *messages: Message) -> Counter[str]:
+    def apply(self, *messages: ReceivedMessage) -> Counter[str]:
         """Apply these messages as one batch, and count them by result."""
         intake = FakeIntake()
         intake.waiting += [Delivery(n, False, one) for n, one in enumerate(messages, 1)]
@@ -124,23 +124,23 @@ class OrdersHarness:
         self.statements.append(" ".join(statement.split()))
 
 
-def place(order_id: UUID, reference: str | None = None) -> Message:
+def place(order_id: UUID, reference: str | None = None) -> ReceivedMessage:
     more = {"reference": reference} if reference else {}
     return _message("Place", order_id, **more)
 
 
-def add(order_id: UUID, product: str, quantity: int = 1) -> Message:
+def add(order_id: UUID, product: str, quantity: int = 1) -> ReceivedMessage:
     return _message("AddLine", order_id, product=product, quantity=quantity)
 
 
-def drop(order_id: UUID, product: str) -> Message:
+def drop(order_id: UUID, product: str) -> ReceivedMessage:
     return _message("RemoveLine", order_id, product=product)
 
 
-def close(order_id: UUID) -> Message:
+def close(order_id: UUID) -> ReceivedMessage:
     return _message("Close", order_id)
 
 
-def _message(type: str, order_id: UUID, **fields: Any) -> Message:
+def _message(type: str, order_id: UUID, **fields: Any) -> ReceivedMessage:
     body = {"command_id": str(uuid4()), "order_id": str(order_id), **fields}
     return message(f"order.{type}", body)

@@ -2,9 +2,9 @@
 
 from uuid import UUID
 
-from persistence.operations.processes import StatusReport
+from persistence.operations.processes import ProcessStatusReport
 
-SIGN = StatusReport(
+SIGN = ProcessStatusReport(
     id=UUID(int=1),
     role="consumer",
     name="consume-1",

@@ -20,7 +20,7 @@ from tests.support.messages import message
 from worker.component import Aggregate
 from worker.composition import compose
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import Decoder
+from worker.consumer.decoding import CommandMessageDecoder
 
 PUT = "record.Put"
 _table_numbers = count()
@@ -95,7 +95,7 @@ class Records:
 
         A body gets the ids that it lacks. Raises `Refused` if the batch cannot be stored.
         """
-        reader = Decoder(self.component.codec, 1_000_000)
+        reader = CommandMessageDecoder(self.component.codec, 1_000_000)
         batch = [reader.decode(message(PUT, _with_ids(body))) for body in bodies]
         BatchProcessor(self.component).apply(batch)
         database = self.component.database

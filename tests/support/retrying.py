@@ -4,9 +4,9 @@ from datetime import UTC, datetime, timedelta
 
 from persistence.engine.database import Database
 from persistence.messages.due_commands import DueCommands
-from persistence.tables import NEVER_DUE, retries
+from persistence.tables import NEVER_DUE_TIMESTAMP, retries
 from tests.support.messages import MAX_BYTES, codec
-from worker.consumer.decoding import DecodedMessage, Decoder
+from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
 
 LONG_AGO = datetime(2000, 1, 1, tzinfo=UTC)  # by every clock: ours and the database's differ
 
@@ -14,14 +14,14 @@ LONG_AGO = datetime(2000, 1, 1, tzinfo=UTC)  # by every clock: ours and the data
 def make_due(database: Database) -> None:
     """Make the waiting commands due now."""
     with database.engine.begin() as connection:
-        has_time = retries.c.due_at < NEVER_DUE
+        has_time = retries.c.due_at < NEVER_DUE_TIMESTAMP
         a_moment_ago = database.now() - timedelta(seconds=1)
         connection.execute(retries.update().where(has_time).values(due_at=a_moment_ago))
 
 
 def read_due(database: Database, most: int = 1000) -> list[DecodedMessage]:
     """Return the commands that are due, as a consumer reads them."""
-    decoder = Decoder(codec(), MAX_BYTES)
+    decoder = CommandMessageDecoder(codec(), MAX_BYTES)
     commands = DueCommands(database, "tests")
     rows = [candidate.row for candidate in commands.due_rows(database.now(), most)]
     messages = commands.messages(row.id for row in rows)

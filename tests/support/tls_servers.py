@@ -18,7 +18,7 @@ from tests.support.certificates import LONG_AGO, Authority
 from tests.support.project import ROOT, environment
 from tools.postgresql import PostgreSQLCluster, postgresql_programs, server_user
 from tools.rabbitmq import RabbitMQNode
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 
 DOCUMENT = (ROOT / "docs" / "security.md").read_text()
 PASSWORD = "s3cret"  # what no output may show
@@ -37,7 +37,7 @@ class TLSServers:
         ours.issue("database", "localhost", user=server_user())
         self.ours, self.foreign = ours.issue("ours", "us"), other.issue("foreign", "us")
         self._authority = ours
-        self._port = free_port()
+        self._port = find_free_port()
         self.broker = RabbitMQNode(folder / "rabbitmq", config=self._broker_configuration())
         self.database = PostgreSQLCluster(folder / "postgresql", settings=self._settings())
 

@@ -8,7 +8,7 @@ from tests.support.foreign import SentCommand, create, update
 from tests.support.health import get
 from tests.support.system import Process, System
 from tests.support.waiting import wait_for
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 
 
 class Traffic:
@@ -54,7 +54,7 @@ def start_consumers(
     system: System, count: int = 2, module: str = "worker", **settings: str
 ) -> list[Process]:
     """Start consumers that log each batch, and wait until each is active or on standby."""
-    ports = [free_port() for _ in range(count)]
+    ports = [find_free_port() for _ in range(count)]
     told = {"LOG_LEVEL": "debug", **settings}
     consumers = [
         system.start("consume", module=module, HTTP_PORT=str(port), **told) for port in ports

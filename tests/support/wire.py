@@ -19,7 +19,9 @@ class WireWithServers(Wire):
         self._sender, self._subscriber = system.sender(), system.subscriber()
         self._system = system
 
-    def _deliver(self, type: str, body: dict[str, Any], headers: dict[str, Any]) -> list[Published]:
+    def _process_and_return_outbox_rows(
+        self, type: str, body: dict[str, Any], headers: dict[str, Any]
+    ) -> list[Published]:
         command = SentCommand(type, body, {"headers": headers})
         self._sender.send([command])
         wait_for(lambda: self._of(command), f"the outcome of {type}")

@@ -21,8 +21,8 @@ from persistence.columns import ExactDecimal, Timestamp, ValueObject, metadata
 from persistence.engine.errors import MappingError
 from persistence.mapping import Mapping, table
 from schemas import fields
-from schemas.codec import Codec
-from schemas.contract import describe_messages
+from schemas.codec import MessageCodec
+from schemas.contract import build_message_contract
 from schemas.errors import CatalogueError
 from schemas.message import CommandSchema, EventSchema
 from tests.sample.thing_schemas import SCHEMAS
@@ -31,7 +31,7 @@ from tests.support.component import settings
 from tests.support.memory import MemoryRepository
 from tests.support.project import ROOT
 from worker.component import Aggregate
-from worker.composition import catalogue, compose
+from worker.composition import build_message_catalogue, compose
 from worker.runtime.exceptions import SettingsError
 
 README = (ROOT / "README.md").read_text()
@@ -130,7 +130,9 @@ def test_the_aggregate_of_the_readme_is_whole(sqlite, monkeypatch):
 def test_what_follows_is_what_the_longer_form_says():
     short = Aggregate(name="thing", handler=THING.handler)
     long = replace(THING, schemas=SCHEMAS, snapshot=False)
-    assert describe_messages(catalogue([short])) == describe_messages(catalogue([long]))
+    assert build_message_contract(build_message_catalogue([short])) == build_message_contract(
+        build_message_catalogue([long])
+    )
     ours, longer = (
         [(c.name, repr(c.type), c.nullable, c.primary_key) for c in aggregate.mapping.table.c]
         for aggregate in (short, THING)
@@ -200,7 +202,7 @@ def test_a_schema_needs_to_name_only_what_is_special(basket):
         note = fields.Text(data_key="remark")
 
     special = replace(basket, schemas=(Special,))
-    command = Codec(catalogue([special])).decode(
+    command = MessageCodec(build_message_catalogue([special])).decode(
         "basket.Fill", {"command_id": str(uuid4()), "lines": [], "remark": "x"}
     )
     assert command.note == "x"
@@ -227,7 +229,9 @@ def test_an_older_version_is_all_that_is_written_of_versions(basket):
         version = 2
         message = Basket.Filled
 
-    codec = Codec(catalogue([replace(basket, schemas=(Fill1, Filled1, Filled2))]))
+    codec = MessageCodec(
+        build_message_catalogue([replace(basket, schemas=(Fill1, Filled1, Filled2))])
+    )
     basket_id = str(uuid4())
     old = codec.decode(
         "basket.Fill", {"command_id": str(uuid4()), "basket_id": basket_id, "tea": 2}
@@ -262,7 +266,7 @@ def test_an_event_that_is_no_dataclass_is_refused(basket):
         class Emptied(Event): ...
 
     with pytest.raises(CatalogueError, match=r"Odd\.Emptied needs `@dataclass\("):
-        catalogue([replace(basket, aggregate=Odd)])
+        build_message_catalogue([replace(basket, aggregate=Odd)])
 
 
 def test_the_renamed_field_of_an_event_is_always_there(basket):
@@ -304,7 +308,7 @@ def test_what_a_team_has_in_its_classes_besides_is_left_alone():
         mapping=Mapping(BasketDTO, written),
         keys=("basket_id",),
     )
-    catalogue([crate])
+    build_message_catalogue([crate])
     filler = Filler(MemoryRepository(Crate, "basket"))
     assert (filler.aggregate(), filler.key()) == ("a method of its own", "another one")
 

@@ -10,10 +10,10 @@ from sqlalchemy import inspect
 
 from domain.entity import CommandHandler, Create, EntityHandler, EntityID, UpdateValue
 from domain.messages import CommandID, EventID
-from schemas.codec import Codec
+from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
 from tests.support.backends import aggregate_named
-from worker.composition import catalogue
+from worker.composition import build_message_catalogue
 
 Created, Updated = EntityHandler.events
 COMMAND, ENTITY, EVENT = (f"00000000-0000-0000-0000-00000000000{n}" for n in (1, 2, 3))
@@ -26,8 +26,8 @@ ENTITY_ID = EntityID(UUID(ENTITY))
 
 
 @pytest.fixture(scope="module")
-def codec() -> Codec:
-    return Codec(catalogue([aggregate_named("entity")]))
+def codec() -> MessageCodec:
+    return MessageCodec(build_message_catalogue([aggregate_named("entity")]))
 
 
 COMMANDS = [

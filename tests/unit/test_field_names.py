@@ -18,7 +18,7 @@ from persistence.engine.bulk import MIN_ROWS_FOR_COPY
 from persistence.engine.errors import MappingError
 from schemas import fields
 from schemas.base import CommandSchema, EventSchema
-from schemas.catalogue import complete_schemas
+from schemas.catalogue import derive_missing_schemas_and_fields
 from schemas.errors import CatalogueError
 from tests.support.component import settings
 from tests.support.project import ROOT
@@ -28,7 +28,7 @@ from worker.composition import compose
 from worker.console.schema_forms import form_fields_for_schema
 from worker.contract.document import build_asyncapi_document
 from worker.contract.page import render_catalogue_page, snippets
-from worker.operations.drafts import draft_command
+from worker.operations.drafts import build_validated_command_draft
 
 # The keywords of SQLite that PostgreSQL does not list as its own.
 SQLITE_KEYWORDS = """autoincrement exclusive fail glob ignore indexed pragma query regexp rowid
@@ -89,7 +89,7 @@ def test_a_collection_without_item_type_is_refused_with_class_and_field(bare):
     (command,) = record_aggregate({}).handler.commands()
     extended = dataclass(frozen=True)(type("Tag", (command,), {"__annotations__": {"tags": bare}}))
     with pytest.raises(CatalogueError, match=r"Tag\.tags .*name the type of its items"):
-        complete_schemas([], {extended: "Tag"}, {})
+        derive_missing_schemas_and_fields([], {extended: "Tag"}, {})
 
 
 @pytest.fixture
@@ -125,7 +125,9 @@ def test_the_catalogue_uses_the_wire_names_of_standard_fields(renamed):
 
 
 def test_a_command_is_drafted_with_the_wire_name_of_its_id(renamed):
-    command = draft_command(renamed.codec, PUT, {"record_id": str(uuid4()), "count": 1})
+    command = build_validated_command_draft(
+        renamed.codec, PUT, {"record_id": str(uuid4()), "count": 1}
+    )
     assert command.content["Request-Id"] == command.command_id
     payload = build_asyncapi_document(renamed, "1")["components"]["messages"][PUT]["payload"]
     assert "Request-Id" not in [

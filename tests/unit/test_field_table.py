@@ -17,10 +17,10 @@ from sqlalchemy import Column, Integer, MetaData, Table, select
 import persistence.columns
 import schemas.fields
 from domain.attributes import Meta, parse_annotation
-from persistence.columns.json_types import form_of
+from persistence.columns.json_types import json_converter_for_type
 from persistence.mapping import Mapping
-from schemas.fields.fast_schema import FastSchema
-from schemas.fields.parts import PartSchema, add_derived_fields, make_schema_class
+from schemas.fields.fast_schema import FastMarshmallowSchema
+from schemas.fields.parts import PartSchema, add_schema_fields_from_dataclass, make_schema_class
 from schemas.json_body import to_compact_json
 from tests.support.project import ROOT
 
@@ -63,8 +63,8 @@ def value_of(row: Row) -> Any:
     return schema_of(row).read({"field": json.loads(row.wire)})["field"]
 
 
-def schema_of(row: Row) -> FastSchema:
-    return type("One", (FastSchema,), {"field": eval(row.field, FIELDS)})()
+def schema_of(row: Row) -> FastMarshmallowSchema:
+    return type("One", (FastMarshmallowSchema,), {"field": eval(row.field, FIELDS)})()
 
 
 def test_every_field_has_a_row():
@@ -80,7 +80,7 @@ def test_every_column_of_ours_has_a_row():
 @every_row
 def test_field_and_column_follow_from_the_python_type(row):
     one = make_dataclass("One", [("field", eval(row.python, PYTHON))])
-    schema = add_derived_fields(FastSchema, one)()
+    schema = add_schema_fields_from_dataclass(FastMarshmallowSchema, one)()
     assert schema.fields["field"].json_schema() == schema_of(row).fields["field"].json_schema()
     (column,) = Mapping(one, Table("one", MetaData())).table.c
     assert repr(column.type) == repr(eval(row.column, dict(COLUMNS)))
@@ -92,7 +92,7 @@ def test_what_the_field_reads_is_of_the_python_type(row):
     value = value_of(row)
     origin = get_origin(kind) or kind
     assert type(value) is (str if origin is Literal else origin)
-    form_of(kind).write(value)  # which refuses what is of another type inside
+    json_converter_for_type(kind).write(value)  # which refuses what is of another type inside
 
 
 @every_row

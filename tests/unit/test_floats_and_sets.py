@@ -15,11 +15,11 @@ from schemas.errors import CatalogueError, Undecodable
 from tests.support.component import settings
 from tests.support.records import PUT, Records, record_aggregate
 from worker.composition import compose
-from worker.console.schema_forms import body_from_form, form_fields_for_schema
-from worker.contract.comparison import compare_documents
+from worker.console.schema_forms import command_body_from_form, form_fields_for_schema
+from worker.contract.comparison import compare_asyncapi_documents
 from worker.contract.document import build_asyncapi_document
 from worker.contract.page import render_catalogue_page
-from worker.operations.drafts import draft_command
+from worker.operations.drafts import build_validated_command_draft
 from worker.runtime.showing import json_text
 
 Money = Annotated[Decimal, Meta(digits=9, places=2)]
@@ -140,7 +140,7 @@ def test_the_example_of_a_set_has_distinct_items(item):
     ],
 )
 def test_the_catalogue_check_finds_a_breaking_change(before, after, rule):
-    found = compare_documents(catalogue_with(value=before), catalogue_with(value=after))
+    found = compare_asyncapi_documents(catalogue_with(value=before), catalogue_with(value=after))
     assert rule in {finding.rule.id for finding in found}
 
 
@@ -151,9 +151,13 @@ def test_the_send_form_makes_a_command_and_rounds_nothing():
     assert (kinds["weight"], kinds["size"], kinds["tags"]) == ("text", "choice", "json")
 
     filled = {"field.record_id": str(uuid4()), "field.size": "7", "field.tags": '["a"]'}
-    content = body_from_form(schema, {**filled, "field.weight": "0.1"})
-    command = component.codec.decode(PUT, draft_command(component.codec, PUT, content).content)
+    content = command_body_from_form(schema, {**filled, "field.weight": "0.1"})
+    command = component.codec.decode(
+        PUT, build_validated_command_draft(component.codec, PUT, content).content
+    )
     assert (command.weight, command.size, command.tags) == (0.1, "7", {"a"})
-    content = body_from_form(schema, {**filled, "field.weight": "0.12345678901234567890123"})
+    content = command_body_from_form(
+        schema, {**filled, "field.weight": "0.12345678901234567890123"}
+    )
     with pytest.raises(Undecodable, match="weight"):
-        draft_command(component.codec, PUT, content)
+        build_validated_command_draft(component.codec, PUT, content)

@@ -11,13 +11,13 @@ from sqlalchemy import Column, Integer, MetaData, Table, Uuid
 from sqlalchemy.orm import registry
 
 from domain.messages import Command, Event
-from persistence.aggregates.mapping_checks import check_mapping
+from persistence.aggregates.mapping_checks import check_dto_table_mapping
 from persistence.columns import ExactDecimal
 from persistence.engine.database import Database
 from persistence.unit_of_work import UnitOfWork
 from schemas.base import CommandSchema, EventSchema
-from schemas.catalogue import Catalogue
-from schemas.codec import Codec
+from schemas.catalogue import MessageSchemaCatalogue
+from schemas.codec import MessageCodec
 from schemas.fields import Decimal as DecimalField
 from schemas.fields import Uuid as UuidField
 from schemas.json_body import parse_json_body
@@ -63,14 +63,14 @@ accounts = Table(
     Column("balance", ExactDecimal(18, 2), nullable=False),
     Column("version", Integer, nullable=False),
 )
-CODEC = Codec(Catalogue([PaySchema, PaidSchema]))
+CODEC = MessageCodec(MessageSchemaCatalogue([PaySchema, PaidSchema]))
 
 
 @pytest.fixture
 def bank(database: Database) -> Iterator[Database]:
     mappers = registry()
     mappers.map_imperatively(AccountDTO, accounts)
-    check_mapping(AccountDTO)
+    check_dto_table_mapping(AccountDTO)
     with database.engine.begin() as connection:
         accounts.create(connection)
     yield database

@@ -6,23 +6,23 @@ import re
 
 import pytest
 
-from schemas.codec import Codec
+from schemas.codec import MessageCodec
 from tests.support.messages import MAX_BYTES, message
 from tests.support.project import ROOT
 from worker.aggregates import AGGREGATES
-from worker.composition import catalogue
-from worker.consumer.decoding import Decoder
+from worker.composition import build_message_catalogue
+from worker.consumer.decoding import CommandMessageDecoder
 
 PAGE = (ROOT / "docs" / "wire-format.md").read_text()
 SHOWN = dict(re.findall(r"^```json ([\w.]+)\n(.*?)^```$", PAGE, re.MULTILINE | re.DOTALL))
-OURS = catalogue(AGGREGATES)
+OURS = build_message_catalogue(AGGREGATES)
 COMMANDS = ["entity.Create", "entity.UpdateValue", "CancelCommand", "SendSnapshot"]
 EVENTS = {schema.type: schema for schema in OURS.by_class.values()}
 
 
 @pytest.mark.parametrize("type", COMMANDS)
 def test_a_command_of_the_page_is_read(type: str) -> None:
-    reader = Decoder(Codec(OURS), MAX_BYTES)
+    reader = CommandMessageDecoder(MessageCodec(OURS), MAX_BYTES)
     assert reader.decode(message(type, SHOWN[type].encode())).error is None
 
 

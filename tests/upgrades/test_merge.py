@@ -9,7 +9,7 @@ from uuid import uuid4
 
 import pytest
 
-from persistence.schema.history import History
+from persistence.schema.history import MigrationHistory
 from tests.support import interpreter
 from tests.support.foreign import SentCommand
 from tests.support.project import PYTHON, ROOT, environment
@@ -17,7 +17,7 @@ from tests.support.system import System
 from tests.support.waiting import wait_for
 from tests.upgrades.commands import where_it_is_there
 from tests.upgrades.release import Release
-from worker.scaffold.aggregate_list import AggregatesSource
+from worker.scaffold.aggregate_list import AggregatesModuleSourceCode
 from worker.scaffold.programs import format_with_ruff
 
 CLONED = Release("dade5c8")
@@ -35,7 +35,7 @@ pytestmark = [
         not CLONED.is_in_history, reason=f"{CLONED.commit}, which is merged, is not in this clone"
     ),
     pytest.mark.skipif(
-        History().parents_of() != ("0010",),
+        MigrationHistory().parents_of() != ("0010",),
         reason="this is a team's clone itself: its migrations would meet those of the test's",
     ),
 ]
@@ -63,20 +63,20 @@ def clones(tmp_path_factory: pytest.TempPathFactory) -> Clones:
     run(folder, "git", "clone", "--quiet", str(before), str(merged))
     run(merged, "git", "fetch", "--quiet", str(ours), "HEAD")
     listed = merged / LISTED
-    entry = AggregatesSource(listed.read_text(), LISTED).entries_by_name["order"]
+    entry = AggregatesModuleSourceCode(listed.read_text(), LISTED).entries_by_name["order"]
     lines = listed.read_text().splitlines()
     imports = "\n".join(line for line in lines if re.match(r"(from|import) .*\border\b", line))
     run(merged, "sh", "-c", "git merge --quiet --no-edit FETCH_HEAD || true")
     if "<<<<<<<" in listed.read_text():  # both have changed it
         run(merged, "git", "checkout", "--theirs", LISTED)
-        text = AggregatesSource(listed.read_text(), LISTED).with_entry(entry, imports)
+        text = AggregatesModuleSourceCode(listed.read_text(), LISTED).with_entry(entry, imports)
         listed.write_text(format_with_ruff(merged, {LISTED: text})[LISTED])
         commit(merged)
     return Clones(before, merged)
 
 
 def component_ends(clone: Path) -> tuple[str, ...]:
-    return History((clone / MIGRATIONS / "versions",)).parents_of("c999")
+    return MigrationHistory((clone / MIGRATIONS / "versions",)).parents_of("c999")
 
 
 def run(folder: Path, *command: str) -> str:

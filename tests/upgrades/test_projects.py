@@ -6,7 +6,7 @@ from uuid import uuid4
 
 import pytest
 
-from persistence.schema.history import History
+from persistence.schema.history import MigrationHistory
 from tests.support.checker import check
 from tests.support.foreign import SentCommand
 from tests.support.shop import Shop, later_component
@@ -16,7 +16,7 @@ from tests.support.waiting import wait_for
 LATER = f"""
 import sqlalchemy as sa
 from alembic import op
-revision, down_revision = "c999", {History().parents_of("c999")[0]!r}
+revision, down_revision = "c999", {MigrationHistory().parents_of("c999")[0]!r}
 def upgrade():
     op.add_column("inbox", sa.Column("later", sa.Text(), server_default="x", nullable=False))
     op.create_table("later", sa.Column("id", sa.Integer(), primary_key=True))

@@ -15,7 +15,7 @@ from tools.demo.story import NotAsPromised, Story, new_story, publish, verify, w
 from tools.rabbitmq import rabbitmq
 from worker.dev.errors import ServerFailed
 from worker.dev.processes import run_worker_command
-from worker.dev.progress import progress_step
+from worker.dev.progress import show_progress_spinner
 
 
 def main() -> int:
@@ -42,20 +42,20 @@ def tell(screen: Screen) -> None:
     screen.title()
     story = new_story()
     with ExitStack() as stack:
-        with progress_step(screen.console, "Looking for a RabbitMQ") as say:
+        with show_progress_spinner(screen.console, "Looking for a RabbitMQ") as say:
             amqp_url = stack.enter_context(rabbitmq(say))
         place = stack.enter_context(stage(amqp_url))
-        with progress_step(screen.console, f"Migrating {place.database}"):
+        with show_progress_spinner(screen.console, f"Migrating {place.database}"):
             run_worker_command(place.environment, "migrate")
         if os.environ.get("AMQP_URL"):
             stack.callback(delete, amqp_url, place.queues, place.event_exchange)
-        with progress_step(screen.console, "Starting the worker: a consumer and a relay"):
+        with show_progress_spinner(screen.console, "Starting the worker: a consumer and a relay"):
             stack.enter_context(place.running_worker())
             queue, exchange = place.command_queue, place.event_exchange
             wait_until(
                 lambda: is_declared(amqp_url, queue), place, "the worker to declare its queue"
             )
-        with progress_step(
+        with show_progress_spinner(
             screen.console, "Publishing six messages and waiting for what comes of them"
         ):
             client = Client(amqp_url, queue, exchange)

@@ -10,18 +10,18 @@ from pika.adapters.select_connection import IOLoop
 from pika.channel import Channel
 from pika.exceptions import NoFreeChannels
 
-from worker.amqp.connection import Connection
+from worker.amqp.connection import BufferedPikaConnection
 from worker.amqp.connection_errors import translate_pika_error
 from worker.amqp.url import (
     CONNECT_TIMEOUT_SECONDS,
     build_connection_parameters,
-    choose_reachable_node,
+    choose_reachable_broker_url,
 )
 from worker.runtime.exceptions import BrokerUnavailable
 
 # Short, because the work of the primary connection waits meanwhile.
-SECONDARY_REPLY_TIMEOUT_SECONDS = 2.0
-REPLY_POLL_SECONDS = 0.5
+SECONDARY_CONNECTION_TIMEOUT_SECONDS = 2.0
+BROKER_REPLY_POLL_SECONDS = 0.5
 CLOSE_TIMEOUT_SECONDS = 5.0
 MAX_SOCKET_PEEK_BYTES = 2**22
 
@@ -57,15 +57,15 @@ class Broker(AbstractContextManager["Broker"]):
         self._while_waiting: Callable[[], None] = while_waiting
         self._reply_timeout_seconds = 2 * CONNECT_TIMEOUT_SECONDS
         # All connections on this I/O loop. Each is removed when it closes.
-        self._loop_connections: list[Connection] = []
+        self._loop_connections: list[BufferedPikaConnection] = []
         self._is_secondary = primary is not None
         if primary is not None:
             self._while_waiting = primary._while_waiting
-            self._reply_timeout_seconds = SECONDARY_REPLY_TIMEOUT_SECONDS
+            self._reply_timeout_seconds = SECONDARY_CONNECTION_TIMEOUT_SECONDS
             self._loop_connections = primary._loop_connections
         try:
-            self.node_url = choose_reachable_node(url)
-            self._connection = Connection(
+            self.node_url = choose_reachable_broker_url(url)
+            self._connection = BufferedPikaConnection(
                 build_connection_parameters(self.node_url, name, heartbeat),
                 on_open_error_callback=self._on_connection_closed,
                 on_close_callback=self._on_connection_closed,
@@ -130,11 +130,11 @@ class Broker(AbstractContextManager["Broker"]):
     def step(self, timeout: float = 0.0) -> None:
         """Send buffered frames and process incoming ones, waiting up to `timeout` seconds."""
         if not self.lost:
-            self._run_loop_once(timeout)
+            self._run_io_loop_once(timeout)
         if self.lost:
             raise self.lost
 
-    def _run_loop_once(self, timeout: float) -> None:
+    def _run_io_loop_once(self, timeout: float) -> None:
         """Run one iteration of pika's I/O loop, without raising if the connection is lost."""
         for connection in self._loop_connections:
             connection.flush()
@@ -213,19 +213,19 @@ class Broker(AbstractContextManager["Broker"]):
             # pika cannot close a connection that is still opening, so close it once it is open.
             self._connection.add_on_open_callback(lambda connection: connection.close())
         if not self._is_secondary:
-            self._shut_down_loop()
+            self._shut_down_io_loop()
 
-    def _shut_down_loop(self) -> None:
+    def _shut_down_io_loop(self) -> None:
         """Wait for all connections on the I/O loop to close, drop the rest, and close the loop."""
         try:
             deadline = monotonic() + CLOSE_TIMEOUT_SECONDS
             while self._loop_connections and monotonic() < deadline:
-                self._run_loop_once(REPLY_POLL_SECONDS)
+                self._run_io_loop_once(BROKER_REPLY_POLL_SECONDS)
                 self._while_waiting()
         finally:
             for connection in list(self._loop_connections):
                 connection._terminate_stream(BrokerUnavailable("the close was not confirmed"))
-            self._run_loop_once(0)
+            self._run_io_loop_once(0)
             self._loop.deactivate_poller()
             self._loop.close()
 
@@ -239,7 +239,7 @@ class Broker(AbstractContextManager["Broker"]):
             self.step()
         if self._connection.is_open:
             self._connection._terminate_stream(BrokerUnavailable("dropped by this process"))
-            self._run_loop_once(0)
+            self._run_io_loop_once(0)
 
     def _poll_until(self, condition: Callable[[], object], description: str) -> None:
         """Poll until the condition is true. Raises `BrokerUnavailable` if that takes too long."""
@@ -248,9 +248,9 @@ class Broker(AbstractContextManager["Broker"]):
             if monotonic() > deadline:
                 raise BrokerUnavailable(f"the broker does not answer: waited for {description}")
             self._while_waiting()
-            self.step(REPLY_POLL_SECONDS)
+            self.step(BROKER_REPLY_POLL_SECONDS)
 
-    def _on_connection_closed(self, connection: Connection, reason: object) -> None:
+    def _on_connection_closed(self, connection: BufferedPikaConnection, reason: object) -> None:
         if connection in self._loop_connections:
             self._loop_connections.remove(connection)
         self.mark_failed(translate_pika_error(reason))

@@ -16,12 +16,12 @@ SOCKET_CHUNK_BYTES = 65536  # for one read from the socket, or one write to it
 
 # An AMQP frame has a type (1 byte), a channel (2), a payload size (4), the payload and an end byte.
 _FRAME_OVERHEAD_BYTES = 8
-_METHOD_FRAME_PREFIX = struct.Struct(">BH4xI")  # type, channel, method id
-_HEADER_FRAME_PREFIX = struct.Struct(">BHI4xQ")  # type, channel, payload size, body size
-_BODY_FRAME_PREFIX = struct.Struct(">BHI")  # type, channel, payload size
+_METHOD_FRAME_PREFIX_STRUCT = struct.Struct(">BH4xI")  # type, channel, method id
+_HEADER_FRAME_PREFIX_STRUCT = struct.Struct(">BHI4xQ")  # type, channel, payload size, body size
+_BODY_FRAME_PREFIX_STRUCT = struct.Struct(">BHI")  # type, channel, payload size
 
 
-class Connection(SelectConnection):
+class BufferedPikaConnection(SelectConnection):
     """A pika connection that reads and writes in large chunks, instead of frame by frame.
 
     Attributes:
@@ -71,11 +71,11 @@ class Connection(SelectConnection):
         `start` is a complete delivery with exactly one body frame.
         """
         try:
-            method_type, channel, method_id = _METHOD_FRAME_PREFIX.unpack_from(data, start)
-            header_prefix = _HEADER_FRAME_PREFIX.unpack_from(data, header_start)
+            method_type, channel, method_id = _METHOD_FRAME_PREFIX_STRUCT.unpack_from(data, start)
+            header_prefix = _HEADER_FRAME_PREFIX_STRUCT.unpack_from(data, header_start)
             header_type, header_channel, header_size, body_size = header_prefix
             body_start = header_start + _FRAME_OVERHEAD_BYTES + header_size
-            body_prefix = _BODY_FRAME_PREFIX.unpack_from(data, body_start)
+            body_prefix = _BODY_FRAME_PREFIX_STRUCT.unpack_from(data, body_start)
         except struct.error:  # The remaining frames have not arrived yet.
             return None
         end = body_start + _FRAME_OVERHEAD_BYTES + body_size
@@ -89,10 +89,10 @@ class Connection(SelectConnection):
         if not is_simple_delivery or end > len(data) or channel not in self._channels:
             return None
         method = Basic.Deliver()
-        method.decode(data[start + _METHOD_FRAME_PREFIX.size : header_start - 1])
+        method.decode(data[start + _METHOD_FRAME_PREFIX_STRUCT.size : header_start - 1])
         properties = BasicProperties()
-        properties.decode(data[header_start + _HEADER_FRAME_PREFIX.size : body_start - 1])
-        body = data[body_start + _BODY_FRAME_PREFIX.size : end - 1]
+        properties.decode(data[header_start + _HEADER_FRAME_PREFIX_STRUCT.size : body_start - 1])
+        body = data[body_start + _BODY_FRAME_PREFIX_STRUCT.size : end - 1]
         self.bytes_received += end - start  # pika's heartbeat check reads this.
         self._channels[channel]._on_deliver(
             Method(channel, method), Header(channel, body_size, properties), body

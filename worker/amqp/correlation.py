@@ -8,9 +8,9 @@ from worker.amqp.storable import to_storable_scalar
 
 MAX_CORRELATION_HEADERS = 20  # Each one is added to every event.
 
-_VALID_HEADER_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,127}", re.ASCII)
+_VALID_HEADER_NAME_PATTERN = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,127}", re.ASCII)
 # Headers that the worker or the broker interprets, and names that a log field cannot have.
-_RESERVED_HEADER_NAME = re.compile(
+_RESERVED_HEADER_NAME_PATTERN = re.compile(
     r"x-.*|retry-.*|aggregate-.*|causation-id|schema-version|type|CC|BCC|traceparent|tracestate"
     r"|new-version|self|exc_info|stack_info"
 )
@@ -24,9 +24,9 @@ def parse_correlation_header_names(text: str) -> tuple[str, ...]:
     if len(names) > MAX_CORRELATION_HEADERS:
         raise ValueError(f"Must be at most {MAX_CORRELATION_HEADERS} names.")
     for name in names:
-        if not _VALID_HEADER_NAME.fullmatch(name):
+        if not _VALID_HEADER_NAME_PATTERN.fullmatch(name):
             raise ValueError("Must be names of headers, separated by commas: user-id,session-id.")
-        if _RESERVED_HEADER_NAME.fullmatch(name):
+        if _RESERVED_HEADER_NAME_PATTERN.fullmatch(name):
             raise ValueError(f"The header {name} has a meaning of its own and is never copied.")
     return names
 

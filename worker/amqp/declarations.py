@@ -6,10 +6,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from worker.amqp.url import first_node
+from worker.amqp.url import parse_first_amqp_url
 
-MAX_NAME_BYTES = 255
-DELIVERY_LIMIT = 20
+MAX_AMQP_NAME_BYTES = 255
+QUEUE_DELIVERY_LIMIT = 20
 # RabbitMQ 4 drops a message after 20 deliveries by default, and -1 disables that. But RabbitMQ 3
 # reads -1 as "no deliveries at all". A limit that is never reached works on both.
 NO_DELIVERY_LIMIT = 2**31 - 1
@@ -32,7 +32,7 @@ class BrokerSettings:
         return self.single_active_consumer is not False
 
 
-class Declaration(NamedTuple):
+class QueueOrExchangeDeclaration(NamedTuple):
     """The name and arguments of a queue or exchange, and the arguments of earlier releases."""
 
     kind: str  # `queue` or `exchange`
@@ -44,22 +44,22 @@ class Declaration(NamedTuple):
         return f"{self.kind} {self.name!r}"
 
 
-def dead_letter_queue(settings: BrokerSettings) -> str:
+def dead_letter_queue_name(settings: BrokerSettings) -> str:
     """Return the name of the queue that receives commands which exceed the delivery limit."""
     return f"{settings.command_queue}.dead"
 
 
-def token_queues(settings: BrokerSettings) -> list[str]:
+def consumer_lock_queue_names(settings: BrokerSettings) -> list[str]:
     """Return the three possible names of the exclusive queue that marks the active consumer."""
     return [f"{settings.command_queue}.lock{number}" for number in (1, 2, 3)]
 
 
-def is_too_long(name: str) -> bool:
+def exceeds_amqp_name_limit(name: str) -> bool:
     """Return whether a queue or exchange name exceeds AMQP's limit of 255 bytes."""
-    return len(name.encode(errors="surrogateescape")) > MAX_NAME_BYTES
+    return len(name.encode(errors="surrogateescape")) > MAX_AMQP_NAME_BYTES
 
 
-def declarations(settings: BrokerSettings) -> list[Declaration]:
+def queue_and_exchange_declarations(settings: BrokerSettings) -> list[QueueOrExchangeDeclaration]:
     """Return the declarations of the event exchange, dead-letter queue and command queue."""
     quorum: dict[str, Any] = {"x-queue-type": "quorum"}
     # A policy may limit the dead-letter queue. When it is full, further messages then stay in the
@@ -71,9 +71,9 @@ def declarations(settings: BrokerSettings) -> list[Declaration]:
     }
     command_arguments = {
         **quorum,
-        "x-delivery-limit": DELIVERY_LIMIT,
+        "x-delivery-limit": QUEUE_DELIVERY_LIMIT,
         "x-dead-letter-exchange": "",
-        "x-dead-letter-routing-key": dead_letter_queue(settings),
+        "x-dead-letter-routing-key": dead_letter_queue_name(settings),
         # Together these two make dead-lettering safe: the broker waits for that queue's confirm.
         "x-dead-letter-strategy": "at-least-once",
         "x-overflow": "reject-publish",
@@ -83,9 +83,11 @@ def declarations(settings: BrokerSettings) -> list[Declaration]:
     # Earlier releases used the first on RabbitMQ 3, and the second on RabbitMQ 4.
     legacy_arguments = [quorum, {**quorum, "x-delivery-limit": -1}]
     return [
-        Declaration("exchange", settings.event_exchange, {}),
-        Declaration("queue", dead_letter_queue(settings), dead_letter_arguments, legacy_arguments),
-        Declaration("queue", settings.command_queue, command_arguments),
+        QueueOrExchangeDeclaration("exchange", settings.event_exchange, {}),
+        QueueOrExchangeDeclaration(
+            "queue", dead_letter_queue_name(settings), dead_letter_arguments, legacy_arguments
+        ),
+        QueueOrExchangeDeclaration("queue", settings.command_queue, command_arguments),
     ]
 
 
@@ -94,12 +96,14 @@ def legacy_queue_policy_command(queue: str, amqp_url: str) -> str:
     pattern = "^" + queue.replace(".", r"\.") + "$"
     definition = f'{{"overflow":"reject-publish","delivery-limit":{NO_DELIVERY_LIMIT}}}'
     return (
-        f"rabbitmqctl set_policy --vhost '{first_node(amqp_url).vhost}' --priority 1000"
+        f"rabbitmqctl set_policy --vhost '{parse_first_amqp_url(amqp_url).vhost}' --priority 1000"
         f" --apply-to queues '{queue}' '{pattern}' '{definition}'"
     )
 
 
-def render_definitions_json(wanted: Sequence[Declaration], vhost: str) -> str:
+def render_rabbitmq_definitions_json(
+    wanted: Sequence[QueueOrExchangeDeclaration], vhost: str
+) -> str:
     """Render the queues and the exchange as JSON for `rabbitmqctl import_definitions`."""
     result: dict[str, Any] = {"queues": [], "exchanges": []}
     for declaration in wanted:
@@ -110,7 +114,7 @@ def render_definitions_json(wanted: Sequence[Declaration], vhost: str) -> str:
     return json.dumps(result, indent=2) + "\n"
 
 
-def render_topology_operator_yaml(wanted: Sequence[Declaration], vhost: str) -> str:
+def render_topology_operator_yaml(wanted: Sequence[QueueOrExchangeDeclaration], vhost: str) -> str:
     """Render the queues and the exchange as YAML for RabbitMQ's Kubernetes Topology Operator."""
     documents = []
     for declaration in wanted:

@@ -10,12 +10,12 @@ from pika import BasicProperties
 from pika.channel import Channel
 
 from worker.amqp.broker import Broker
-from worker.amqp.wire import Message, message_from_pika
+from worker.amqp.wire import ReceivedMessage, message_from_pika
 from worker.runtime.exceptions import BrokerUnavailable
 
 MAX_BATCH_BYTES = 8 * 2**20  # A larger batch might miss its deadlines.
 # A message that was requeued this often may be crashing its consumers. The queue's limit is 20.
-SUSPECTED_POISON_REDELIVERIES = 2
+REDELIVERIES_UNTIL_SUSPECTED_POISON = 2
 
 
 class Delivery(NamedTuple):
@@ -23,7 +23,7 @@ class Delivery(NamedTuple):
 
     tag: int
     maybe_poison: bool  # whether it was redelivered so often that it may be crashing consumers
-    message: Message
+    message: ReceivedMessage
     arrived: float = 0.0  # monotonic time
 
 
@@ -150,7 +150,9 @@ class Intake:
             # Without any count, every redelivered message is suspect.
             default_count = 0 if "x-acquired-count" in message.headers else None
             count = message.headers.get("x-delivery-count", default_count)
-            maybe_poison = not isinstance(count, int) or count >= SUSPECTED_POISON_REDELIVERIES
+            maybe_poison = (
+                not isinstance(count, int) or count >= REDELIVERIES_UNTIL_SUSPECTED_POISON
+            )
         self.unacknowledged_bytes += message.size
         delivery = Delivery(method.delivery_tag, maybe_poison, message, monotonic())
         self._unacknowledged[delivery.tag] = delivery

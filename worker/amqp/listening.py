@@ -6,21 +6,21 @@ from pika import BasicProperties
 from pika.channel import Channel
 
 from worker.amqp.broker import Broker
-from worker.amqp.wire import Message, message_from_pika
+from worker.amqp.wire import ReceivedMessage, message_from_pika
 
 
 def listen_to_exchange(
-    broker: Broker, exchange: str, on_message: Callable[[Message], None]
+    broker: Broker, exchange: str, on_message: Callable[[ReceivedMessage], None]
 ) -> None:
     """Bind a temporary queue to the exchange, and call back for each message during polls."""
     channel = broker.channel()
     queue = broker.call(channel.queue_declare, queue="", exclusive=True).queue
     broker.call(channel.queue_bind, queue=queue, exchange=exchange)
-    consume_without_acks(channel, queue, on_message)
+    consume_with_auto_ack(channel, queue, on_message)
 
 
-def consume_without_acks(
-    channel: Channel, queue: str, on_message: Callable[[Message], None]
+def consume_with_auto_ack(
+    channel: Channel, queue: str, on_message: Callable[[ReceivedMessage], None]
 ) -> None:
     """Consume a queue in automatic acknowledgement mode, passing each message to the callback."""
 

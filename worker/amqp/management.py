@@ -12,10 +12,10 @@ from urllib.parse import quote
 from urllib.request import HTTPSHandler, OpenerDirector, ProxyHandler, Request, build_opener
 
 from worker.amqp.declarations import BrokerSettings
-from worker.amqp.url import Node, first_node, pika_parameters_from_url
+from worker.amqp.url import ParsedAmqpUrl, parse_first_amqp_url, pika_parameters_from_url
 from worker.runtime.exceptions import ManagementApiError
 
-REQUEST_TIMEOUT_SECONDS = 2.0
+MANAGEMENT_API_TIMEOUT_SECONDS = 2.0
 _HTTP_SCHEME_AND_PORT_BY_AMQP_SCHEME = {"amqp": ("http", 15672), "amqps": ("https", 15671)}
 
 
@@ -31,11 +31,11 @@ class ManagementClient:
 
         The credentials come from `MANAGEMENT_URL` if it has any, otherwise from `AMQP_URL`.
         """
-        node = first_node(settings.amqp_url)
+        node = parse_first_amqp_url(settings.amqp_url)
         scheme, port = _HTTP_SCHEME_AND_PORT_BY_AMQP_SCHEME[node.scheme]
         host = f"[{node.host}]" if ":" in node.host else node.host
         url = settings.management_url or f"{scheme}://{host}:{port}"
-        login = Node(url) if "@" in url else node
+        login = ParsedAmqpUrl(url) if "@" in url else node
         self._node = node
         self._basic_auth_token = b64encode(f"{login.user}:{login.password}".encode()).decode()
         self.address = re.sub("//.*@", "//", url).rstrip("/")
@@ -51,7 +51,7 @@ class ManagementClient:
         # Unredirected, so that a redirect cannot send the password to another host.
         request.add_unredirected_header("Authorization", f"Basic {self._basic_auth_token}")
         try:
-            with self._url_opener.open(request, timeout=REQUEST_TIMEOUT_SECONDS) as response:
+            with self._url_opener.open(request, timeout=MANAGEMENT_API_TIMEOUT_SECONDS) as response:
                 return json.load(response)
         except HTTPError as error:
             raise ManagementApiError(f"it says {error.code} {error.reason}", error.code) from error

@@ -14,26 +14,26 @@ from pika import BasicProperties, data
 from worker.amqp.wire import UNREADABLE_HEADER_MARKER
 
 # From pika 1.5 on, the recursive decoders are private, and take the depth as a further argument.
-_DECODER_NAME_PREFIX = "_" if hasattr(data, "_decode_value") else ""
-_TABLE_DECODER_NAME = f"{_DECODER_NAME_PREFIX}decode_table"
-_VALUE_DECODER_NAME = f"{_DECODER_NAME_PREFIX}decode_value"
-_original_decode_table = getattr(data, _TABLE_DECODER_NAME)
-_original_decode_value = getattr(data, _VALUE_DECODER_NAME)
+_PIKA_DECODE_FUNCTION_PREFIX = "_" if hasattr(data, "_decode_value") else ""
+_PIKA_DECODE_TABLE_FUNCTION_NAME = f"{_PIKA_DECODE_FUNCTION_PREFIX}decode_table"
+_PIKA_DECODE_VALUE_FUNCTION_NAME = f"{_PIKA_DECODE_FUNCTION_PREFIX}decode_value"
+_original_pika_decode_table = getattr(data, _PIKA_DECODE_TABLE_FUNCTION_NAME)
+_original_pika_decode_value = getattr(data, _PIKA_DECODE_VALUE_FUNCTION_NAME)
 _original_decode_properties: Any = BasicProperties.decode
 
 # Floats are decoded here, because pika 1.4 truncates them to integers.
 _FLOAT_FORMAT_BY_TYPE_CODE = {ord("f"): struct.Struct(">f"), ord("d"): struct.Struct(">d")}
-_TIMESTAMP_TYPE_CODE = b"T"
+_AMQP_TIMESTAMP_TYPE_CODE = b"T"
 _ARRAY_AND_TABLE_TYPE_CODES = (b"A", b"F")
 
 
-def tolerate_bad_headers() -> None:
+def patch_pika_to_tolerate_bad_headers() -> None:
     """Patch pika to replace undecodable headers with a marker, instead of raising an error.
 
     Decoded properties also get the attribute `wire_bytes`, their encoded size.
     """
-    setattr(data, _TABLE_DECODER_NAME, _tolerant_decode_table)
-    setattr(data, _VALUE_DECODER_NAME, _tolerant_decode_value)
+    setattr(data, _PIKA_DECODE_TABLE_FUNCTION_NAME, _tolerant_decode_amqp_table)
+    setattr(data, _PIKA_DECODE_VALUE_FUNCTION_NAME, _tolerant_decode_amqp_value)
     BasicProperties.decode = _tolerant_decode_properties  # type: ignore[method-assign]  # no hook
 
 
@@ -49,16 +49,18 @@ def _tolerant_decode_properties(
     return self
 
 
-def _tolerant_decode_table(encoded: bytes, offset: int, *depth: int) -> tuple[dict[Any, Any], int]:
+def _tolerant_decode_amqp_table(
+    encoded: bytes, offset: int, *depth: int
+) -> tuple[dict[Any, Any], int]:
     """Decode an AMQP table, or substitute a marker. Also return the offset after the table."""
     try:
-        return _original_decode_table(encoded, offset, *depth)  # type: ignore[no-any-return]
+        return _original_pika_decode_table(encoded, offset, *depth)  # type: ignore[no-any-return]
     except Exception:  # The end of a bad value is unknown, so the whole table is skipped.
         (size,) = struct.unpack_from(">I", encoded, offset)
         return {UNREADABLE_HEADER_MARKER: True}, offset + 4 + size
 
 
-def _tolerant_decode_value(encoded: bytes, offset: int, *depth: int) -> tuple[Any, int]:
+def _tolerant_decode_amqp_value(encoded: bytes, offset: int, *depth: int) -> tuple[Any, int]:
     """Decode an AMQP field value, or substitute a marker. Also return the offset after it."""
     value_start = offset + 1
     float_format = _FLOAT_FORMAT_BY_TYPE_CODE.get(encoded[offset])
@@ -71,10 +73,10 @@ def _tolerant_decode_value(encoded: bytes, offset: int, *depth: int) -> tuple[An
             return int(number), value_end
         return number, value_end
     try:
-        return _original_decode_value(encoded, offset, *depth)  # type: ignore[no-any-return]
+        return _original_pika_decode_value(encoded, offset, *depth)  # type: ignore[no-any-return]
     except Exception:  # `struct.error`, `RecursionError` or one of pika's exceptions
         type_code = encoded[offset:value_start]
-    if type_code == _TIMESTAMP_TYPE_CODE:
+    if type_code == _AMQP_TIMESTAMP_TYPE_CODE:
         # Some senders write milliseconds, which are out of range for a date. Keep the number.
         (timestamp,) = struct.unpack_from(">q", encoded, value_start)
         return timestamp, value_start + 8

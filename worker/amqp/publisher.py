@@ -11,8 +11,8 @@ from pika.exceptions import ChannelWrongStateError, ConnectionWrongStateError
 from pika.spec import Basic
 
 from worker.amqp.broker import Broker
-from worker.amqp.listening import consume_without_acks
-from worker.amqp.wire import DIRECT_REPLY_QUEUE, Message
+from worker.amqp.listening import consume_with_auto_ack
+from worker.amqp.wire import DIRECT_REPLY_QUEUE, ReceivedMessage
 from worker.runtime.exceptions import BrokerUnavailable, Unsendable
 
 CONFIRM_TIMEOUT_SECONDS = 60.0  # without any answer; does not run while the connection is blocked
@@ -56,7 +56,9 @@ class Publisher:
         self._unconfirmed: dict[int, PublishStatus] = {}  # by sequence number, in publishing order
         self._last_seen_progress: object = None
         self._confirm_deadline = 0.0
-        self._channel: Channel = broker.open_channel(self._on_open, self._on_close)
+        self._channel: Channel = broker.open_channel(
+            self._on_channel_opened, self._on_channel_closed
+        )
 
     @property
     def pending(self) -> int:
@@ -85,9 +87,9 @@ class Publisher:
         self._unconfirmed[self._last_sequence_number] = status
         return status
 
-    def consume_direct_replies(self, on_reply: Callable[[Message], None]) -> None:
+    def consume_direct_replies(self, on_reply: Callable[[ReceivedMessage], None]) -> None:
         """Pass the replies that arrive by RabbitMQ's direct reply-to to a callback."""
-        consume_without_acks(self._channel, DIRECT_REPLY_QUEUE, on_reply)
+        consume_with_auto_ack(self._channel, DIRECT_REPLY_QUEUE, on_reply)
 
     def is_overdue(self) -> bool:
         """Return whether the confirm timeout has expired. Progress since the last call restarts it.
@@ -109,11 +111,11 @@ class Publisher:
             if self.error:
                 raise self.error
 
-    def _on_open(self, channel: Channel) -> None:
+    def _on_channel_opened(self, channel: Channel) -> None:
         channel.add_on_return_callback(self._on_return)
         channel.confirm_delivery(self._on_confirm, callback=lambda _: setattr(self, "ready", True))
 
-    def _on_close(self, error: BrokerUnavailable) -> None:
+    def _on_channel_closed(self, error: BrokerUnavailable) -> None:
         self.error = error
 
     def _on_confirm(self, frame: Any) -> None:

@@ -7,27 +7,32 @@ from typing import Any, NamedTuple
 from pika.channel import Channel
 from pika.exchange_type import ExchangeType
 
-from persistence.config.project import program_name
+from persistence.config.project import cli_program_name
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import (
     BrokerSettings,
-    Declaration,
-    declarations,
+    QueueOrExchangeDeclaration,
     legacy_queue_policy_command,
+    queue_and_exchange_declarations,
 )
-from worker.amqp.reply_codes import ACCESS_REFUSED, NOT_FOUND, PRECONDITION_FAILED, RESOURCE_LOCKED
+from worker.amqp.reply_codes import (
+    AMQP_ACCESS_REFUSED,
+    AMQP_NOT_FOUND,
+    AMQP_PRECONDITION_FAILED,
+    AMQP_RESOURCE_LOCKED,
+)
 from worker.runtime.exceptions import BrokerUnavailable, TopologyMismatch
 from worker.runtime.logger import log
-from worker.runtime.outage import LoggedErrors
+from worker.runtime.outage import AlreadyLoggedErrors
 
 QUEUE_TYPE_ARGUMENT = "x-queue-type"
-DEFAULT_EXCHANGE = "amq.default"  # its name in permissions; on the wire, the name is empty
+DEFAULT_EXCHANGE_NAME = "amq.default"  # its name in permissions; on the wire, the name is empty
 
 _INVALID_ARGUMENTS_BY_KIND: dict[str, dict[str, Any]] = {
     "queue": {"x-expires": "no number"},
     "exchange": {"alternate-exchange": 0},  # must be a string
 }
-_MISMATCH_REMEDY_BY_KIND = {
+_TOPOLOGY_MISMATCH_ADVICE_BY_KIND = {
     "queue": "Change the settings to match the queue. Or delete it, without loss once it is empty:"
     " let its current workers empty it and stop them, or move its messages to another queue with a"
     " shovel.",
@@ -36,16 +41,16 @@ _MISMATCH_REMEDY_BY_KIND = {
 }
 
 
-class DeclarationStatus(NamedTuple):
+class QueueOrExchangeStatus(NamedTuple):
     """Whether a queue or an exchange exists on the broker, with its message and consumer counts."""
 
-    declaration: Declaration
+    declaration: QueueOrExchangeDeclaration
     exists: bool | None  # None if the user has no permission to check
     messages: int = 0
     consumers: int = 0
 
 
-class ArgumentComparison(NamedTuple):
+class DeclaredArgumentsComparison(NamedTuple):
     """How an existing queue's or exchange's arguments compare with the expected ones."""
 
     # False: as this release declares it. True: as an earlier release did. None: as no release did.
@@ -65,7 +70,7 @@ class TopologyDeclarer:
         self._settings = settings
         self._used_kind = used_kind
         self._has_declared_once = False
-        self._logged_errors = LoggedErrors()
+        self._logged_errors = AlreadyLoggedErrors()
 
     def declare(self, broker: Broker) -> None:
         """Declare the objects. Raises `BrokerUnavailable`, or at startup `TopologyMismatch`."""
@@ -96,37 +101,40 @@ def declare(broker: Broker, settings: BrokerSettings, kind: str | None = None) -
         TopologyMismatch: An object exists with arguments that no release has used.
         BrokerUnavailable: An object is missing and may not be declared.
     """
-    for declaration in declarations(settings):
+    for declaration in queue_and_exchange_declarations(settings):
         if kind not in (None, declaration.kind):
             continue
         if not settings.declare:
-            _require_existing(broker, declaration, "DECLARE is false")
+            _require_queue_or_exchange_exists(broker, declaration, "DECLARE is false")
             continue
         try:
-            comparison = declare_and_compare(broker, declaration)
+            comparison = declare_and_compare_arguments(broker, declaration)
         except BrokerUnavailable as error:
-            if error.code != ACCESS_REFUSED:
+            if error.code != AMQP_ACCESS_REFUSED:
                 raise
-            _require_existing(broker, declaration, str(error))
+            _require_queue_or_exchange_exists(broker, declaration, str(error))
             continue
         if comparison.has_legacy_arguments:
             _warn_about_legacy_queue(declaration.name, settings.amqp_url)
         elif comparison.has_legacy_arguments is None:
-            remedy = _MISMATCH_REMEDY_BY_KIND[declaration.kind]
+            remedy = _TOPOLOGY_MISMATCH_ADVICE_BY_KIND[declaration.kind]
             raise TopologyMismatch(
                 f"The {declaration} was declared otherwise: {comparison.difference}. {remedy}"
             )
 
 
-def _require_existing(broker: Broker, declaration: Declaration, why_not_declared: str) -> None:
+def _require_queue_or_exchange_exists(
+    broker: Broker, declaration: QueueOrExchangeDeclaration, why_not_declared: str
+) -> None:
     """Raise `BrokerUnavailable` if a queue or exchange that cannot be declared is missing."""
     exists = inspect_declaration(broker, declaration).exists
     if exists is False:
         raise BrokerUnavailable(
             f"the {declaration} is missing, and the worker cannot declare it: {why_not_declared}."
-            f" Run `{program_name()} declare` as a user with the permission, or give this user the"
-            f" configure right, or import the output of `{program_name()} doctor --definitions`",
-            NOT_FOUND,
+            f" Run `{cli_program_name()} declare` as a user with the permission, or give this user"
+            f" the configure right, or import the output of `{cli_program_name()} doctor"
+            " --definitions`",
+            AMQP_NOT_FOUND,
         )
     if exists is None:
         # From RabbitMQ 4.3 on, even a passive declare needs some permission on the object. Carry
@@ -145,17 +153,19 @@ def _warn_about_legacy_queue(queue: str, amqp_url: str) -> None:
     )
 
 
-def inspect_declaration(broker: Broker, declaration: Declaration) -> DeclarationStatus:
+def inspect_declaration(
+    broker: Broker, declaration: QueueOrExchangeDeclaration
+) -> QueueOrExchangeStatus:
     """Check with a passive declare whether a queue or exchange exists, and read its counts."""
     try:
-        reply = _send_declare(broker, declaration, arguments=None)
+        reply = _declare_queue_or_exchange(broker, declaration, arguments=None)
     except BrokerUnavailable as error:
-        if error.code == NOT_FOUND:
-            return DeclarationStatus(declaration, exists=False)
-        if error.code == ACCESS_REFUSED:
-            return DeclarationStatus(declaration, exists=None)
+        if error.code == AMQP_NOT_FOUND:
+            return QueueOrExchangeStatus(declaration, exists=False)
+        if error.code == AMQP_ACCESS_REFUSED:
+            return QueueOrExchangeStatus(declaration, exists=None)
         raise
-    return DeclarationStatus(
+    return QueueOrExchangeStatus(
         declaration,
         exists=True,
         messages=getattr(reply, "message_count", 0),
@@ -163,46 +173,48 @@ def inspect_declaration(broker: Broker, declaration: Declaration) -> Declaration
     )
 
 
-def declare_and_compare(broker: Broker, declaration: Declaration) -> ArgumentComparison:
+def declare_and_compare_arguments(
+    broker: Broker, declaration: QueueOrExchangeDeclaration
+) -> DeclaredArgumentsComparison:
     """Declare a queue or exchange, and report whether its arguments are current, old or unknown.
 
     An existing object is not changed. Raises `BrokerUnavailable` if the permission to declare is
     missing, or if the broker cannot create the object.
     """
-    mismatch = _find_argument_mismatch(broker, declaration, declaration.arguments)
+    mismatch = _find_declare_argument_mismatch(broker, declaration, declaration.arguments)
     if mismatch is None:
-        return ArgumentComparison(False)
+        return DeclaredArgumentsComparison(False)
     for legacy_arguments in declaration.legacy_arguments:
-        if _find_argument_mismatch(broker, declaration, legacy_arguments) is None:
-            return ArgumentComparison(True)
+        if _find_declare_argument_mismatch(broker, declaration, legacy_arguments) is None:
+            return DeclaredArgumentsComparison(True)
     if inspect_declaration(broker, declaration).exists is False:
         # The refusal had another cause, such as a limit on the number of queues.
-        raise BrokerUnavailable(mismatch, PRECONDITION_FAILED)
+        raise BrokerUnavailable(mismatch, AMQP_PRECONDITION_FAILED)
     # The broker reports only one difference. Prefer the queue type, which explains the most.
     type_only = {
         name: value for name, value in declaration.arguments.items() if name == QUEUE_TYPE_ARGUMENT
     }
-    type_mismatch = _find_argument_mismatch(broker, declaration, type_only)
+    type_mismatch = _find_declare_argument_mismatch(broker, declaration, type_only)
     if type_mismatch and QUEUE_TYPE_ARGUMENT in type_mismatch:
-        return ArgumentComparison(None, type_mismatch)
-    return ArgumentComparison(None, mismatch)
+        return DeclaredArgumentsComparison(None, type_mismatch)
+    return DeclaredArgumentsComparison(None, mismatch)
 
 
-def _find_argument_mismatch(
-    broker: Broker, declaration: Declaration, arguments: dict[str, Any]
+def _find_declare_argument_mismatch(
+    broker: Broker, declaration: QueueOrExchangeDeclaration, arguments: dict[str, Any]
 ) -> str | None:
     """Declare with these arguments. Return the broker's error if they do not match, else None."""
     try:
-        _send_declare(broker, declaration, arguments)
+        _declare_queue_or_exchange(broker, declaration, arguments)
     except BrokerUnavailable as error:
-        if error.code != PRECONDITION_FAILED:
+        if error.code != AMQP_PRECONDITION_FAILED:
             raise
         return str(error)
     return None
 
 
-def _send_declare(
-    broker: Broker, declaration: Declaration, arguments: dict[str, Any] | None
+def _declare_queue_or_exchange(
+    broker: Broker, declaration: QueueOrExchangeDeclaration, arguments: dict[str, Any] | None
 ) -> Any:
     """Declare a queue or exchange, passively if `arguments` is None. Return the broker's reply."""
     options: dict[str, Any] = {declaration.kind: declaration.name, "passive": arguments is None}
@@ -212,10 +224,12 @@ def _send_declare(
     return broker.call_on_temporary_channel(method, durable=True, arguments=arguments, **options)
 
 
-def may_configure(broker: Broker, declaration: Declaration) -> bool:
+def may_configure(broker: Broker, declaration: QueueOrExchangeDeclaration) -> bool:
     """Test the configure permission, by declaring with an invalid argument."""
     invalid_arguments = _INVALID_ARGUMENTS_BY_KIND[declaration.kind]
-    return _is_permitted(lambda: _send_declare(broker, declaration, invalid_arguments))
+    return _broker_permits_request(
+        lambda: _declare_queue_or_exchange(broker, declaration, invalid_arguments)
+    )
 
 
 def may_read(broker: Broker, queue: str) -> bool:
@@ -229,7 +243,7 @@ def may_read(broker: Broker, queue: str) -> bool:
             on_message_callback=lambda *_: None,
         )
 
-    return _is_permitted(subscribe)
+    return _broker_permits_request(subscribe)
 
 
 def may_write(broker: Broker, exchange: str) -> bool:
@@ -237,12 +251,14 @@ def may_write(broker: Broker, exchange: str) -> bool:
 
     def publish(channel: Channel) -> None:
         channel.tx_select()
-        channel.basic_publish("" if exchange == DEFAULT_EXCHANGE else exchange, "", b"")
+        channel.basic_publish("" if exchange == DEFAULT_EXCHANGE_NAME else exchange, "", b"")
 
-    return _is_permitted(lambda: broker.call_on_temporary_channel("tx_rollback", before=publish))
+    return _broker_permits_request(
+        lambda: broker.call_on_temporary_channel("tx_rollback", before=publish)
+    )
 
 
-def _is_permitted(request: Callable[[], object]) -> bool:
+def _broker_permits_request(request: Callable[[], object]) -> bool:
     """Make a request, and return False if the broker refuses it for lack of permission.
 
     The broker checks permissions before arguments. So a request with an invalid argument has no
@@ -251,8 +267,8 @@ def _is_permitted(request: Callable[[], object]) -> bool:
     try:
         request()
     except BrokerUnavailable as error:
-        if error.code == ACCESS_REFUSED:
+        if error.code == AMQP_ACCESS_REFUSED:
             return False
-        if error.code not in (NOT_FOUND, RESOURCE_LOCKED, PRECONDITION_FAILED):
+        if error.code not in (AMQP_NOT_FOUND, AMQP_RESOURCE_LOCKED, AMQP_PRECONDITION_FAILED):
             raise
     return True

@@ -11,35 +11,39 @@ from urllib.parse import unquote
 from pika import BasicProperties, DeliveryMode
 
 from persistence.messages.models import OutgoingMessage, StoredCommand
-from persistence.messages.outbox import ORIGIN_HEADER
+from persistence.messages.outbox import REPLAY_ORIGIN_HEADER
 from worker.amqp.storable import to_storable_scalar, to_storable_text
 
-ATTEMPT_HEADER = "retry-attempt"  # the number of this attempt: 2 for the first retry
+ATTEMPT_NUMBER_HEADER = "retry-attempt"  # the number of this attempt: 2 for the first retry
 # The attempt that `MAX_ATTEMPTS` counts from: 1, more after a replay.
-FIRST_ATTEMPT_HEADER = "retry-first"
+FIRST_COUNTED_ATTEMPT_HEADER = "retry-first"
 RETRY_HISTORY_HEADER = "retry-history"  # the times of the earlier attempts, separated by spaces
 SCHEMA_VERSION_HEADER = "schema-version"
 CAUSATION_HEADER = "causation-id"  # the id of the command that caused an event
 EXPECTED_VERSION_HEADER = "expected-version"  # the aggregate version that a command requires
-NEW_VERSION_HEADER = "new-version"  # in an outcome: the aggregate version after the command
+NEW_AGGREGATE_VERSION_HEADER = (
+    "new-version"  # in an outcome: the aggregate version after the command
+)
 # Replaces a header value that cannot be decoded. If no header can, it is the only header's name.
 UNREADABLE_HEADER_MARKER = "unreadable-headers"
 # RabbitMQ's pseudo-queue for direct replies. The sender must consume it on the publishing channel.
 DIRECT_REPLY_QUEUE = "amq.rabbitmq.reply-to"
 
-MAX_HEADERS = 50  # kept of a sender's headers, in addition to those that the worker uses
-MAX_UNTRIMMED_PROPERTIES_BYTES = 1024  # Headers of larger properties are trimmed on arrival.
-MEMORY_BYTES_PER_PROPERTY_BYTE = 10  # an estimate of how much decoding enlarges properties
-MAX_PROPERTY_BYTES = 255
+MAX_HEADERS_PER_MESSAGE = (
+    50  # kept of a sender's headers, in addition to those that the worker uses
+)
+HEADER_TRIMMING_THRESHOLD_BYTES = 1024  # Headers of larger properties are trimmed on arrival.
+DECODED_PROPERTIES_MEMORY_FACTOR = 10  # an estimate of how much decoding enlarges properties
+MAX_AMQP_PROPERTY_BYTES = 255
 MAX_HEADER_NAME_BYTES = 128
-MAX_TABLES_PER_HEADER = 3
-MAX_FIELDS_PER_TABLE = 10
+MAX_AMQP_TABLES_PER_HEADER = 3
+MAX_FIELDS_PER_AMQP_TABLE = 10
 
 _ALWAYS_KEPT_HEADERS = (
-    ATTEMPT_HEADER,
-    FIRST_ATTEMPT_HEADER,
+    ATTEMPT_NUMBER_HEADER,
+    FIRST_COUNTED_ATTEMPT_HEADER,
     RETRY_HISTORY_HEADER,
-    ORIGIN_HEADER,
+    REPLAY_ORIGIN_HEADER,
     SCHEMA_VERSION_HEADER,
     CAUSATION_HEADER,
     EXPECTED_VERSION_HEADER,
@@ -51,8 +55,8 @@ _ALWAYS_KEPT_HEADERS = (
     "x-acquired-count",
     "x-death",
 )
-# In the same order as the fields of `Message`.
-_TEXT_PROPERTY_NAMES = (
+# In the same order as the fields of `ReceivedMessage`.
+_AMQP_TEXT_PROPERTY_NAMES = (
     "type",
     "content_type",
     "content_encoding",
@@ -63,16 +67,16 @@ _TEXT_PROPERTY_NAMES = (
     "user_id",
 )
 # The broker sets such a type when it converts a message from another protocol.
-_PLACEHOLDER_TYPES = (None, "", "amqp-1.0", "binary")
+_MESSAGE_TYPES_TREATED_AS_MISSING = (None, "", "amqp-1.0", "binary")
 # AMQP 1.0 and STOMP put this before a percent-encoded queue name, and RabbitMQ passes it on.
-_QUEUE_ADDRESS_PREFIX = re.compile(r"/queues/|(/amq)?/queue/")
+_QUEUE_ADDRESS_PREFIX_PATTERN = re.compile(r"/queues/|(/amq)?/queue/")
 
 _persistent_json_properties = partial(
     BasicProperties, "application/json", delivery_mode=DeliveryMode.Persistent
 )
 
 
-class Message(NamedTuple):
+class ReceivedMessage(NamedTuple):
     """A received AMQP message: its body, properties and headers. Absent properties are None."""
 
     body: bytes
@@ -93,7 +97,7 @@ class Message(NamedTuple):
         """Convert the command to the form in which the database keeps it for a later attempt."""
         properties = {
             name: value
-            for name in _TEXT_PROPERTY_NAMES
+            for name in _AMQP_TEXT_PROPERTY_NAMES
             if (value := getattr(self, name)) is not None
         }
         headers = {
@@ -111,48 +115,52 @@ def message_from_pika(
     priority_headers: Sequence[str] = (),
     *,
     is_stored: bool = False,
-) -> Message:
-    """Build a `Message` from pika's properties and a body, trimming oversized headers.
+) -> ReceivedMessage:
+    """Build a `ReceivedMessage` from pika's properties and a body, trimming oversized headers.
 
     If there are too many headers, those named in `priority_headers` are kept first.
     """
     raw = vars(properties)
     texts = {
-        name: None if raw[name] is None else to_storable_text(raw[name], MAX_PROPERTY_BYTES)
-        for name in _TEXT_PROPERTY_NAMES
+        name: None if raw[name] is None else to_storable_text(raw[name], MAX_AMQP_PROPERTY_BYTES)
+        for name in _AMQP_TEXT_PROPERTY_NAMES
     }
     headers = properties.headers or {}
-    if texts["type"] in _PLACEHOLDER_TYPES:
+    if texts["type"] in _MESSAGE_TYPES_TREATED_AS_MISSING:
         type_header = headers.get("type")
         if isinstance(type_header, str) and type_header:
-            texts["type"] = to_storable_text(type_header, MAX_PROPERTY_BYTES)
+            texts["type"] = to_storable_text(type_header, MAX_AMQP_PROPERTY_BYTES)
     reply_to = texts["reply_to"]
-    if reply_to and (prefix := _QUEUE_ADDRESS_PREFIX.match(reply_to)):
-        texts["reply_to"] = to_storable_text(unquote(reply_to[prefix.end() :]), MAX_PROPERTY_BYTES)
+    if reply_to and (prefix := _QUEUE_ADDRESS_PREFIX_PATTERN.match(reply_to)):
+        texts["reply_to"] = to_storable_text(
+            unquote(reply_to[prefix.end() :]), MAX_AMQP_PROPERTY_BYTES
+        )
     properties_bytes = raw.get("wire_bytes", 0)  # Set only if they came from the broker.
-    if properties_bytes > MAX_UNTRIMMED_PROPERTIES_BYTES or len(headers) > MAX_HEADERS:
+    if properties_bytes > HEADER_TRIMMING_THRESHOLD_BYTES or len(headers) > MAX_HEADERS_PER_MESSAGE:
         preferred = {name: headers[name] for name in priority_headers if name in headers}
         headers = _limit_header_count(preferred | headers)
         headers = {name: _limit_header_value(value) for name, value in headers.items()}
-    size = len(body) + MEMORY_BYTES_PER_PROPERTY_BYTE * properties_bytes
-    return Message._make((body, *texts.values(), headers, size, properties.timestamp, is_stored))
+    size = len(body) + DECODED_PROPERTIES_MEMORY_FACTOR * properties_bytes
+    return ReceivedMessage._make(
+        (body, *texts.values(), headers, size, properties.timestamp, is_stored)
+    )
 
 
-def message_from_stored_command(command: StoredCommand) -> Message:
-    """Rebuild a `Message` from a command in the database, ignoring malformed properties."""
+def message_from_stored_command(command: StoredCommand) -> ReceivedMessage:
+    """Rebuild a `ReceivedMessage` from a command in the database, ignoring malformed properties."""
     properties = command.properties if isinstance(command.properties, dict) else {}
     headers = properties.get("headers")
     if not isinstance(headers, dict):
         headers = {}
-    texts = {name: properties.get(name) for name in _TEXT_PROPERTY_NAMES}
+    texts = {name: properties.get(name) for name in _AMQP_TEXT_PROPERTY_NAMES}
     return message_from_pika(
         BasicProperties(headers=headers, **texts), command.body, is_stored=True
     )
 
 
 def _limit_header_count(headers: dict[str, Any]) -> dict[str, Any]:
-    """Keep the first `MAX_HEADERS` headers, and all headers that the worker uses."""
-    first = dict(islice(headers.items(), MAX_HEADERS))
+    """Keep the first `MAX_HEADERS_PER_MESSAGE` headers, and all headers that the worker uses."""
+    first = dict(islice(headers.items(), MAX_HEADERS_PER_MESSAGE))
     required = {name: headers[name] for name in _ALWAYS_KEPT_HEADERS if name in headers}
     return {
         to_storable_text(name, MAX_HEADER_NAME_BYTES): value
@@ -167,13 +175,13 @@ def _limit_header_value(value: object) -> object:
     return [
         {
             to_storable_text(name, MAX_HEADER_NAME_BYTES): to_storable_scalar(field)
-            for name, field in islice(table.items(), MAX_FIELDS_PER_TABLE)
+            for name, field in islice(table.items(), MAX_FIELDS_PER_AMQP_TABLE)
         }
-        for table in value[:MAX_TABLES_PER_HEADER]
+        for table in value[:MAX_AMQP_TABLES_PER_HEADER]
     ]
 
 
-def properties_of_message(message: OutgoingMessage, app_id: str) -> BasicProperties:
+def amqp_properties_for_outbox_message(message: OutgoingMessage, app_id: str) -> BasicProperties:
     """Build the AMQP properties for publishing a message from the outbox."""
     return _persistent_json_properties(
         type=message.type,
@@ -185,7 +193,7 @@ def properties_of_message(message: OutgoingMessage, app_id: str) -> BasicPropert
     )
 
 
-def properties_of_new_command(
+def amqp_properties_for_new_command(
     type: str, command_id: str, version: int, reply_to: str | None, user_id: str | None = None
 ) -> BasicProperties:
     """Build the AMQP properties for sending a command. `user_id` must be the broker login."""

@@ -3,16 +3,16 @@
 import signal
 import sys
 
-from persistence.config.project import program_name
+from persistence.config.project import cli_program_name
 from worker.cli.commands import cli
 
 # These commands run unattended, and their output is a log. People or scripts read the others.
-SERVICE_COMMANDS = ("migrate", "declare", "run", "consume", "relay")
+UNATTENDED_CLI_COMMANDS = ("migrate", "declare", "run", "consume", "relay")
 
 
 def main() -> None:
     """Run the command line, and report an expected error as one message without a traceback."""
-    is_service = len(sys.argv) > 1 and sys.argv[1] in SERVICE_COMMANDS
+    is_service = len(sys.argv) > 1 and sys.argv[1] in UNATTENDED_CLI_COMMANDS
     if not is_service:
         signal.signal(signal.SIGINT, signal.default_int_handler)
 
@@ -20,17 +20,17 @@ def main() -> None:
         """Set up the output streams and the signal handlers, just before a command runs."""
         # Imported here, because `--help` needs neither.
         from worker.runtime.output import make_output_nonblocking  # noqa: PLC0415
-        from worker.runtime.stack_dumps import show_stacks_on_signals  # noqa: PLC0415
+        from worker.runtime.stack_dumps import install_stack_dump_signal_handlers  # noqa: PLC0415
 
         # A service drops output rather than block on a slow reader. Other commands must not.
         make_output_nonblocking(include_stdout=is_service)
-        show_stacks_on_signals()
+        install_stack_dump_signal_handlers()
 
     try:
-        cli(prog_name=program_name(), obj=set_up_process)
+        cli(prog_name=cli_program_name(), obj=set_up_process)
     except Exception as error:
-        from worker.cli.errors import exit_with_error, expected_error_message  # noqa: PLC0415
+        from worker.cli.errors import exit_with_error, message_for_user_fixable_error  # noqa: PLC0415
 
-        if is_service and expected_error_message(error) is None:
+        if is_service and message_for_user_fixable_error(error) is None:
             raise  # a bug: its traceback belongs in the service's log
         exit_with_error(error)

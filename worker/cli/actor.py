@@ -4,8 +4,8 @@ import sys
 
 import click
 
-from persistence.operations.audit import READ_ACTION, os_user_name
-from worker.cli.shared_options import shared_option
+from persistence.operations.audit import AUDIT_ACTION_READ, os_user_name
+from worker.cli.shared_options import get_shared_cli_option_value
 from worker.operations.actions import audit_if_database_reachable
 from worker.settings import read_settings
 
@@ -13,16 +13,16 @@ from worker.settings import read_settings
 SERVICE_ACCOUNT_NAME = "component"
 
 
-def actor_name() -> str:
+def user_name_for_audit_log() -> str:
     """Return the name for the audit log: the value of `--as`, or the operating system user."""
-    given_name: str | None = shared_option("actor")
+    given_name: str | None = get_shared_cli_option_value("actor")
     if given_name is not None:
         if not given_name.strip():
             raise click.UsageError("--as must not be empty. Give your name.")
         return given_name.strip()
     account = os_user_name()
     # The hint is for people. A script has no terminal.
-    if sys.stderr.isatty() and _is_shared_account(account):
+    if sys.stderr.isatty() and _is_impersonal_os_account(account):
         click.echo(
             f"The audit log will record you as {account!r}. Use --as NAME to give your own name.",
             err=True,
@@ -30,13 +30,13 @@ def actor_name() -> str:
     return account
 
 
-def _is_shared_account(account: str) -> bool:
+def _is_impersonal_os_account(account: str) -> bool:
     """Return whether an operating system user identifies no person, as is usual in a container."""
     has_only_a_number = " " in account  # such as "user 10001"
     return account == SERVICE_ACCOUNT_NAME or has_only_a_number
 
 
-def record_read_access(**shown_items: object) -> None:
+def audit_message_content_access(**shown_items: object) -> None:
     """Record in the audit log that the running command shows the content of messages.
 
     Args:
@@ -46,4 +46,6 @@ def record_read_access(**shown_items: object) -> None:
     program_name = context.find_root().command_path
     command_name = context.command_path.removeprefix(program_name).strip()
     parameters = {"page": command_name, **shown_items}
-    audit_if_database_reachable(read_settings(), READ_ACTION, parameters, actor_name())
+    audit_if_database_reachable(
+        read_settings(), AUDIT_ACTION_READ, parameters, user_name_for_audit_log()
+    )

@@ -11,7 +11,7 @@ from worker.cli.resources import open_read_only_database
 from worker.runtime.showing import json_text
 from worker.runtime.time_options import resolve_past_time
 
-_LIST_COLUMNS = ("id", "at", "actor", "os_user", "action", "parameters")
+_AUDIT_LIST_COLUMNS = ("id", "at", "actor", "os_user", "action", "parameters")
 
 
 def list_audit_entries(
@@ -27,7 +27,7 @@ def list_audit_entries(
         audit_log = AuditLogReader(database, component_name, by=by, action=action, since=start)
         entries = audit_log.newest(limit, before)
     items = [asdict(entry) for entry in entries]
-    printing.print_list(items, _LIST_COLUMNS, "No audit entries.")
+    printing.print_items_as_table_or_json(items, _AUDIT_LIST_COLUMNS, "No audit entries.")
 
 
 def export_audit_entries() -> None:

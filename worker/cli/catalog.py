@@ -5,33 +5,33 @@ from pathlib import Path
 
 import click
 
-from persistence.config.project import program_name
+from persistence.config.project import cli_program_name
 from persistence.operations.senders import read_sender_counts
 from worker.cli import printing
-from worker.cli.extras import require_extra
+from worker.cli.extras import explain_missing_package_extra
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.composition import compose
-from worker.contract.accepted import read_accepted_changes
-from worker.contract.check import check_compatibility, read_released_contracts
+from worker.contract.accepted import read_accepted_breaking_changes
+from worker.contract.check import check_contract_compatibility, read_released_contracts
 from worker.contract.stored_commands import count_undecodable_commands
 from worker.runtime.showing import escape_line, json_text
-from worker.runtime.units import format_count
+from worker.runtime.units import format_count_with_noun
 
-CONTRACT_FOLDER = Path("contract")
+RELEASED_CONTRACTS_FOLDER = Path("contract")
 
-_SENDER_COLUMNS = ("type", "version", "sender", "first_seen", "last_seen", "commands")
+_SENDER_LIST_COLUMNS = ("type", "version", "sender", "first_seen", "last_seen", "commands")
 
 
 def print_catalog(html: bool, release: str) -> None:
     """Print the AsyncAPI document of the component's messages, as JSON or as an HTML page."""
-    with require_extra("catalog"):
+    with explain_missing_package_extra("catalog"):
         from worker.contract.document import build_asyncapi_document  # noqa: PLC0415
 
     catalog = build_asyncapi_document(compose(load_settings_and_logging()), release)
     if not html:
         click.echo(json_text(catalog, indent=2))
         return
-    with require_extra("catalog"):
+    with explain_missing_package_extra("catalog"):
         from worker.contract.page import render_catalogue_page  # noqa: PLC0415
 
     click.echo(render_catalogue_page(catalog))
@@ -40,18 +40,18 @@ def print_catalog(html: bool, release: str) -> None:
 def check_released_contracts(files: tuple[Path, ...], live: bool) -> None:
     """Compare the current messages with released contracts, and fail on breaking changes."""
     component = compose(load_settings_and_logging())
-    released = read_released_contracts(files or sorted(CONTRACT_FOLDER.glob("*.json")))
+    released = read_released_contracts(files or sorted(RELEASED_CONTRACTS_FOLDER.glob("*.json")))
     if not released:
         click.echo(
             "There is no released contract to compare with. To record one, run:"
-            f" {program_name()} catalog --release 1.0.0 > contract/1.0.0.json"
+            f" {cli_program_name()} catalog --release 1.0.0 > contract/1.0.0.json"
         )
-    with require_extra("catalog"):
+    with explain_missing_package_extra("catalog"):
         from worker.contract.document import build_asyncapi_document  # noqa: PLC0415
 
     current = build_asyncapi_document(component, "this")
-    accepted = read_accepted_changes(CONTRACT_FOLDER / "accepted.toml")
-    report = check_compatibility(current, released, accepted, datetime.now(UTC).date())
+    accepted = read_accepted_breaking_changes(RELEASED_CONTRACTS_FOLDER / "accepted.toml")
+    report = check_contract_compatibility(current, released, accepted, datetime.now(UTC).date())
     breaking_changes = list(report.errors)
     if live:
         with open_read_only_database(component.settings) as (database, _):
@@ -63,7 +63,8 @@ def check_released_contracts(files: tuple[Path, ...], live: bool) -> None:
         click.echo(escape_line(line), err=line in breaking_changes)
     if breaking_changes:
         raise click.ClickException(
-            f"Found {format_count(len(breaking_changes), 'breaking change')}. See docs/changes.md."
+            f"Found {format_count_with_noun(len(breaking_changes), 'breaking change')}. See"
+            " docs/changes.md."
         )
     if released:
         click.echo(f"The messages are compatible with: {', '.join(released)}.")
@@ -74,4 +75,6 @@ def list_senders() -> None:
     with open_read_only_database() as (database, component_name):
         rows = read_sender_counts(database, component_name)
     items = [{"id": f"{row.type}/{row.version}/{row.sender}", **row._asdict()} for row in rows]
-    printing.print_list(items, _SENDER_COLUMNS, "No commands have been received yet.")
+    printing.print_items_as_table_or_json(
+        items, _SENDER_LIST_COLUMNS, "No commands have been received yet."
+    )

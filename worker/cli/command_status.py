@@ -2,17 +2,17 @@
 
 from typing import Any
 
-from persistence.config.project import program_name
+from persistence.config.project import cli_program_name
 from worker.cli import printing
-from worker.cli.actor import record_read_access
+from worker.cli.actor import audit_message_content_access
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.composition import compose
 from worker.operations import history
 from worker.operations.history import LISTED_DEAD_LETTER_FIELDS
 
-_COMMAND_COLUMNS = ("id", "state", "at", "attempt")
-_DETAIL_FIELDS = (
-    *_COMMAND_COLUMNS,
+_COMMAND_STATUS_LIST_COLUMNS = ("id", "state", "at", "attempt")
+_COMMAND_STATUS_DETAIL_FIELDS = (
+    *_COMMAND_STATUS_LIST_COLUMNS,
     "outcome",
     "code",
     "reason",
@@ -30,25 +30,25 @@ def show_command_status(id_or_text: str) -> None:
     """Print the status of the command with this id, or else list the commands that match it."""
     component = compose(load_settings_and_logging())
     with open_read_only_database(component.settings) as (database, _):
-        status = history.command_report(component, database, id_or_text)
+        status = history.build_command_status_report(component, database, id_or_text)
     shown_ids = [command["id"] for command in (status, *status["commands"]) if command["at"]]
     if shown_ids:
-        record_read_access(commands=shown_ids)
-    printing.print_item(status, _terminal_fields(status))
+        audit_message_content_access(commands=shown_ids)
+    printing.print_item_as_fields_or_json(status, _flatten_status_for_display(status))
     if not printing.is_human_output():
         return
 
-    _print_section("Dead letters", status["dead_letters"], LISTED_DEAD_LETTER_FIELDS)
-    _print_section("Commands", status["commands"], _COMMAND_COLUMNS)
+    _print_table_with_heading("Dead letters", status["dead_letters"], LISTED_DEAD_LETTER_FIELDS)
+    _print_table_with_heading("Commands", status["commands"], _COMMAND_STATUS_LIST_COLUMNS)
     if status["dead_letters"]:
-        printing.console.print(f"Details: {program_name()} dead show ID", style="dim")
+        printing.console.print(f"Details: {cli_program_name()} dead show ID", style="dim")
     if not (status["at"] or status["commands"] or status["dead_letters"]):
         printing.console.print(
-            f"\n{history.unknown_command_message(component.settings)}", highlight=False
+            f"\n{history.explain_unknown_command_id(component.settings)}", highlight=False
         )
 
 
-def _terminal_fields(status: dict[str, Any]) -> dict[str, Any]:
+def _flatten_status_for_display(status: dict[str, Any]) -> dict[str, Any]:
     """Flatten a command's status and outcome into the fields that a terminal shows."""
     if status["commands"]:
         # The argument matched other commands. It is not itself a command, so it has no state.
@@ -57,11 +57,15 @@ def _terminal_fields(status: dict[str, Any]) -> dict[str, Any]:
     waiting = status["waiting"] or {}
     values = {**outcome["body"], **outcome["headers"], **status, **waiting}
     values["outcome"] = outcome["type"]
-    return {name: values[name] for name in _DETAIL_FIELDS if values.get(name) is not None}
+    return {
+        name: values[name] for name in _COMMAND_STATUS_DETAIL_FIELDS if values.get(name) is not None
+    }
 
 
-def _print_section(heading: str, items: list[dict[str, Any]], columns: tuple[str, ...]) -> None:
+def _print_table_with_heading(
+    heading: str, items: list[dict[str, Any]], columns: tuple[str, ...]
+) -> None:
     """Print a table under a heading, unless there are no items."""
     if items:
         printing.console.print(f"\n{heading}", style="bold")
-        printing.print_list(items, columns, "")
+        printing.print_items_as_table_or_json(items, columns, "")

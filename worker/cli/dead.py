@@ -8,36 +8,36 @@ from typing import Any
 import click
 from rich.text import Text
 
-from persistence.config.project import program_name
+from persistence.config.project import cli_program_name
 from persistence.operations.letters import DeadLetterReader
 from persistence.operations.selection import DeadLetterSelection
 from worker.cli import printing
-from worker.cli.actor import record_read_access
-from worker.cli.commands.dead import DEFAULT_PURGE_AGE_DAYS
-from worker.cli.resources import open_actions, open_read_only_database
+from worker.cli.actor import audit_message_content_access
+from worker.cli.commands.dead import DEFAULT_DEAD_LETTER_PURGE_AGE_DAYS
+from worker.cli.resources import open_operator_actions, open_read_only_database
 from worker.cli.shared_options import require_confirmation
 from worker.operations import letters
-from worker.operations.actions import OperatorActions, selection_from_options
+from worker.operations.actions import OperatorActions, dead_letter_selection_from_options
 from worker.operations.history import LISTED_DEAD_LETTER_FIELDS
 from worker.runtime.showing import pretty_json
-from worker.runtime.units import format_count
+from worker.runtime.units import format_count_with_noun
 
 PURGE_PROGRESS_INTERVAL_SECONDS = 5.0
 # `dead show` prints each of these fields as a section with its own heading.
-_MULTILINE_FIELDS = ("errors", "attempts", "traceback", "properties", "body")
+_MULTILINE_DEAD_LETTER_FIELDS = ("errors", "attempts", "traceback", "properties", "body")
 
 
 def list_dead_letters(limit: int, before: int | None, **filters: Any) -> None:
     """Print one page of the dead letters that match the filters, newest first."""
     with open_read_only_database() as (database, component_name):
-        selection = selection_from_options(database, **filters)
+        selection = dead_letter_selection_from_options(database, **filters)
         page = DeadLetterReader(database, component_name).newest(selection, limit, before)
     if page:
-        record_read_access(letters=[letter.id for letter in page])
+        audit_message_content_access(letters=[letter.id for letter in page])
     items = [letters.describe_dead_letter(letter) for letter in page]
-    printing.print_list(items, LISTED_DEAD_LETTER_FIELDS, "No dead letters.")
+    printing.print_items_as_table_or_json(items, LISTED_DEAD_LETTER_FIELDS, "No dead letters.")
     if page and printing.is_human_output():
-        hint = f"Details: {program_name()} dead show ID."
+        hint = f"Details: {cli_program_name()} dead show ID."
         if len(page) == limit:
             hint += f" Next page: --before {page[-1].id}."
         printing.console.print(hint, style="dim")
@@ -47,13 +47,15 @@ def show_dead_letter(letter_id: int) -> None:
     """Print all fields of one dead letter."""
     with open_read_only_database() as (database, component_name):
         letter = letters.find_letter(DeadLetterReader(database, component_name), letter_id)
-    record_read_access(letters=[letter.id])
+    audit_message_content_access(letters=[letter.id])
     item = letters.describe_dead_letter(letter)
-    short_fields = {name: value for name, value in item.items() if name not in _MULTILINE_FIELDS}
-    printing.print_item(item, short_fields)
+    short_fields = {
+        name: value for name, value in item.items() if name not in _MULTILINE_DEAD_LETTER_FIELDS
+    }
+    printing.print_item_as_fields_or_json(item, short_fields)
     if not printing.is_human_output():
         return
-    for name in _MULTILINE_FIELDS:
+    for name in _MULTILINE_DEAD_LETTER_FIELDS:
         if not item[name]:
             continue
         heading = name.capitalize()
@@ -70,10 +72,10 @@ def purge_dead_letters(
     if any_age and older_than_days is not None:
         raise click.UsageError("--all and --older-than cannot be used together.")
     if older_than_days is None and not any_age and not ids:
-        older_than_days = DEFAULT_PURGE_AGE_DAYS
-    with open_actions() as actions:
+        older_than_days = DEFAULT_DEAD_LETTER_PURGE_AGE_DAYS
+    with open_operator_actions() as actions:
         database = actions.component.database
-        selection = selection_from_options(database, ids, **filters)
+        selection = dead_letter_selection_from_options(database, ids, **filters)
         # Exclude dead letters that are stored while the user reads the question.
         selection = replace(selection, up_to=actions.letters.last())
         if older_than_days is not None:
@@ -81,11 +83,11 @@ def purge_dead_letters(
             selection = replace(selection, until=min(cutoff, selection.until or cutoff))
         total = actions.letters.count(selection)
         if total:
-            require_confirmation(f"Delete {format_count(total, 'dead letter')}?")
-        _purge_with_progress(actions, selection, total)
+            require_confirmation(f"Delete {format_count_with_noun(total, 'dead letter')}?")
+        _purge_dead_letters_with_progress(actions, selection, total)
 
 
-def _purge_with_progress(
+def _purge_dead_letters_with_progress(
     actions: OperatorActions, selection: DeadLetterSelection, total: int
 ) -> None:
     """Delete dead letters, and print how many were deleted, even if the purge fails midway."""

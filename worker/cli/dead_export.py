@@ -11,17 +11,17 @@ import click
 from persistence.messages.dead_letters import DeadLetterView
 from worker.cli import printing
 from worker.cli.input_lines import READ_CHUNK_BYTES, numbered_lines
-from worker.cli.resources import open_actions
+from worker.cli.resources import open_operator_actions
 from worker.operations import json_lines
-from worker.operations.actions import selection_from_options
+from worker.operations.actions import dead_letter_selection_from_options
 from worker.runtime.exceptions import InvalidInput
 from worker.runtime.showing import escape_line
-from worker.runtime.units import format_count
+from worker.runtime.units import format_count_with_noun
 
 # One byte of a body takes at most six bytes in an exported line, as in "\u0000".
 MAX_JSON_BYTES_PER_BODY_BYTE = 6
 # The room for all other fields of a line. It is more than AMQP and the component's limits allow.
-MAX_METADATA_BYTES = 2**20
+MAX_DEAD_LETTER_METADATA_BYTES = 2**20
 
 
 def export_dead_letters(output: IO[str], **filters: Any) -> None:
@@ -31,13 +31,13 @@ def export_dead_letters(output: IO[str], **filters: Any) -> None:
         output: A lazy file, which is opened and truncated only when it is first used for writing.
         **filters: The options that select dead letters.
     """
-    with open_actions() as actions:
-        lines = actions.export(selection_from_options(actions.reader, **filters))
-        _restrict_to_owner(output.name)
+    with open_operator_actions() as actions:
+        lines = actions.export(dead_letter_selection_from_options(actions.reader, **filters))
+        _create_owner_only_file(output.name)
         output.writelines(lines)
 
 
-def _restrict_to_owner(file_name: str) -> None:
+def _create_owner_only_file(file_name: str) -> None:
     """Create the output file if necessary, and let only its owner read it."""
     path = Path(file_name)
     # The file may belong to another user. If it is not writable either, writing reports that.
@@ -51,19 +51,23 @@ def _restrict_to_owner(file_name: str) -> None:
 def import_dead_letters(source: IO[bytes]) -> None:
     """Store the dead letters of an exported file, and report the lines that are invalid."""
     problems: list[str] = []
-    with open_actions() as actions:
+    with open_operator_actions() as actions:
         max_body_bytes = actions.component.settings.max_message_bytes
-        max_line_bytes = MAX_JSON_BYTES_PER_BODY_BYTE * max_body_bytes + MAX_METADATA_BYTES
+        max_line_bytes = (
+            MAX_JSON_BYTES_PER_BODY_BYTE * max_body_bytes + MAX_DEAD_LETTER_METADATA_BYTES
+        )
         dead_letters = _parse_dead_letters(source, max_line_bytes, problems)
         stored_count, valid_count = actions.import_letters(dead_letters, source.name)
     click.echo(
-        f"Imported {format_count(stored_count, 'dead letter')};"
+        f"Imported {format_count_with_noun(stored_count, 'dead letter')};"
         f" {valid_count - stored_count} of {valid_count} already existed."
     )
     for problem in problems[: printing.MAX_LISTED_PROBLEMS]:
         click.echo(escape_line(problem), err=True)
     if problems:
-        raise click.ClickException(f"Skipped {format_count(len(problems), 'invalid line')}.")
+        raise click.ClickException(
+            f"Skipped {format_count_with_noun(len(problems), 'invalid line')}."
+        )
 
 
 def _parse_dead_letters(

@@ -8,16 +8,25 @@ import click
 from persistence.operations.groups import DeadLetterGroup
 from persistence.operations.selection import DeadLetterSelection
 from worker.cli import printing
-from worker.cli.resources import open_actions
+from worker.cli.resources import open_operator_actions
 from worker.cli.shared_options import is_json_requested
 from worker.operations import letters
-from worker.operations.actions import selection_from_options
+from worker.operations.actions import dead_letter_selection_from_options
 
 # The affected aggregates and senders of a cause are counted in its newest dead letters only.
 MAX_SAMPLED_DEAD_LETTERS = 100
 
-_LIST_COLUMNS = ("id", "count", "first_at", "last_at", "letter", "cause", "remarks", "last_day")
-_DETAIL_FIELDS = (
+_CAUSE_LIST_COLUMNS = (
+    "id",
+    "count",
+    "first_at",
+    "last_at",
+    "letter",
+    "cause",
+    "remarks",
+    "last_day",
+)
+_CAUSE_DETAIL_FIELDS = (
     "id",
     "count",
     "kind",
@@ -39,20 +48,20 @@ _SPARKLINE_BARS = "▁▂▃▄▅▆▇█"
 
 def list_causes(limit: int, **filters: Any) -> None:
     """Print the causes of the dead letters that match the filters, most frequent first."""
-    with open_actions(is_audited=False) as actions:
-        selection = selection_from_options(actions.component.database, **filters)
+    with open_operator_actions(is_audited=False) as actions:
+        selection = dead_letter_selection_from_options(actions.component.database, **filters)
         groups = actions.groups.largest(limit, selection)
     if printing.is_human_output():
-        items = [_terminal_fields(group) for group in groups]
+        items = [_cause_fields_for_terminal(group) for group in groups]
     else:
         items = [asdict(group) for group in groups]
-    printing.print_list(items, _LIST_COLUMNS, "No dead letters.")
+    printing.print_items_as_table_or_json(items, _CAUSE_LIST_COLUMNS, "No dead letters.")
 
 
 def annotate_and_show_cause(group_id: str, **annotations: Any) -> None:
     """Store the given note, owner or hold of a cause, and then print the cause."""
     changes = {name: value for name, value in annotations.items() if value is not None}
-    with open_actions(is_audited=bool(changes)) as actions:
+    with open_operator_actions(is_audited=bool(changes)) as actions:
         if changes:
             actions.annotate_group(group_id, changes)
         group = actions.groups.find(group_id)
@@ -63,19 +72,23 @@ def annotate_and_show_cause(group_id: str, **annotations: Any) -> None:
         sample = actions.letters.newest(
             DeadLetterSelection(group=group_id), MAX_SAMPLED_DEAD_LETTERS
         )
-        affected = letters.measure_impact(actions.component, sample)
+        affected = letters.measure_dead_letter_impact(actions.component, sample)
 
     impact = affected._asdict()
     impact["most_hit"] = {str(aggregate_id): count for _, aggregate_id, count in affected.most_hit}
     impact["senders"] = dict(affected.senders)
-    values = _terminal_fields(group) | impact
-    fields = {name: printing.format_value(values[name]) for name in _DETAIL_FIELDS if values[name]}
+    values = _cause_fields_for_terminal(group) | impact
+    fields = {
+        name: printing.format_table_cell(values[name])
+        for name in _CAUSE_DETAIL_FIELDS
+        if values[name]
+    }
     item = asdict(group) | impact
     # With --json, the output is an array, like that of `dead groups`.
-    printing.print_item([item] if is_json_requested() else item, fields)
+    printing.print_item_as_fields_or_json([item] if is_json_requested() else item, fields)
 
 
-def _terminal_fields(group: DeadLetterGroup) -> dict[str, Any]:
+def _cause_fields_for_terminal(group: DeadLetterGroup) -> dict[str, Any]:
     """Return the fields of a cause, with the summaries that only a terminal shows."""
     trend = group.trend
     halved_trend = [sum(trend[start : start + 2]) for start in range(0, len(trend), 2)]

@@ -6,21 +6,21 @@ from uuid import UUID
 
 import click
 
-from persistence.config.project import program_name
+from persistence.config.project import cli_program_name
 from persistence.config.text_files import to_utf8
 from persistence.messages.dead_letters import DeadLetterView
 from persistence.operations import states
 from persistence.operations.selection import DeadLetterSelection
 from worker.cli import printing
-from worker.cli.operations import operation_progress, summarize_operation
-from worker.cli.resources import open_actions
+from worker.cli.operations import show_replay_or_snapshot_progress, summarize_replay_or_snapshot
+from worker.cli.resources import open_operator_actions
 from worker.cli.shared_options import require_confirmation
 from worker.component import Component
 from worker.operations import correcting, letters
-from worker.operations.actions import OperatorActions, selection_from_options
+from worker.operations.actions import OperatorActions, dead_letter_selection_from_options
 from worker.runtime.exceptions import NotReplayable
 from worker.runtime.showing import escape_line, pretty_json
-from worker.runtime.units import format_count
+from worker.runtime.units import format_count_with_noun
 
 
 def replay_dead_letters(
@@ -34,21 +34,21 @@ def replay_dead_letters(
     **filters: Any,
 ) -> None:
     """Replay the selected dead letters, or only preview the replay if `dry_run` is set."""
-    with open_actions(is_audited=not dry_run) as actions:
+    with open_operator_actions(is_audited=not dry_run) as actions:
         if body or edit:
             if len(ids) != 1:
                 raise click.UsageError("--body and --edit require exactly one ID.")
-            _replay_corrected(actions, ids[0], body)
+            _replay_with_corrected_body(actions, ids[0], body)
             return
 
-        selection = selection_from_options(actions.component.database, ids, **filters)
+        selection = dead_letter_selection_from_options(actions.component.database, ids, **filters)
         has_criteria = selection != DeadLetterSelection()
         if has_criteria == select_all:
             raise click.UsageError("Select dead letters either by IDs and filters, or with --all.")
         is_single_id = len(ids) == 1 and selection == DeadLetterSelection(ids=ids)
         if is_single_id and not dry_run:
             command_id = actions.replay_letter(ids[0])
-            _print_submitted(f"dead letter {ids[0]} again", command_id)
+            _print_replay_confirmation(f"dead letter {ids[0]} again", command_id)
             return
 
         selection, existing_ids = actions.select_for_replay(selection)
@@ -56,14 +56,14 @@ def replay_dead_letters(
         unknown_ids = sorted(set(ids) - set(existing_ids))
         letter_ids = [*unknown_ids, *existing_ids][:first]
         if dry_run:
-            _print_preview(actions, letter_ids)
+            _print_replay_preview(actions, letter_ids)
         elif letter_ids:
             _replay_in_batches(actions, selection, letter_ids, rate)
         else:
             click.echo("No dead letters to replay.")
 
 
-def _replay_corrected(
+def _replay_with_corrected_body(
     actions: OperatorActions, letter_id: int, body_file: IO[bytes] | None
 ) -> None:
     """Replace a dead letter by a new command, with the body from a file or else from an editor."""
@@ -71,12 +71,12 @@ def _replay_corrected(
     if body_file:
         corrected_body = to_utf8(body_file.read())
     else:
-        corrected_body = _edit_body(actions.component, letter)
+        corrected_body = _edit_dead_letter_body_in_editor(actions.component, letter)
     command_id = actions.replay_corrected(letter, corrected_body)
-    _print_submitted("the corrected body as a new command", command_id)
+    _print_replay_confirmation("the corrected body as a new command", command_id)
 
 
-def _edit_body(component: Component, letter: DeadLetterView) -> bytes:
+def _edit_dead_letter_body_in_editor(component: Component, letter: DeadLetterView) -> bytes:
     """Open a dead letter's body in an editor until it is valid, keeping the edits each time."""
     body = pretty_json(letter.body.decode(errors="backslashreplace")).encode()
     while saved_body := click.edit(body, extension=".json"):
@@ -90,17 +90,19 @@ def _edit_body(component: Component, letter: DeadLetterView) -> bytes:
     raise click.ClickException("The body was not changed, so nothing was sent.")
 
 
-def _print_submitted(description: str, command_id: UUID | None) -> None:
+def _print_replay_confirmation(description: str, command_id: UUID | None) -> None:
     """Confirm the replay of one message, and print the command line that shows its outcome."""
     arguments = f"command {command_id}" if command_id else "dead operations"
     click.echo(f"The component will process {description}. To see the outcome:")
-    click.echo(f"{program_name()} {arguments}")  # on a line of its own, so that it is easy to copy
+    click.echo(
+        f"{cli_program_name()} {arguments}"
+    )  # on a line of its own, so that it is easy to copy
 
 
-def _print_preview(actions: OperatorActions, letter_ids: list[int]) -> None:
+def _print_replay_preview(actions: OperatorActions, letter_ids: list[int]) -> None:
     """Print how many dead letters a replay would send, and the reasons for skipping the others."""
     preview = letters.preview_replay(actions.component, actions.letters, letter_ids)
-    sendable = format_count(preview.readable, "dead letter")
+    sendable = format_count_with_noun(preview.readable, "dead letter")
     click.echo(f"{sendable} can be read and would be sent; {len(preview.left)} would be skipped.")
     for reason, count in preview.reasons[: printing.MAX_LISTED_PROBLEMS]:
         click.echo(f"{count:8}  {escape_line(reason)}")
@@ -114,8 +116,8 @@ def _replay_in_batches(
 ) -> None:
     """Run a replay to its end. Exit with status 1 unless each command is applied or rejected."""
     if len(letter_ids) > 1:
-        require_confirmation(f"Replay {format_count(len(letter_ids), 'dead letter')}?")
-    with operation_progress() as report_progress:
+        require_confirmation(f"Replay {format_count_with_noun(len(letter_ids), 'dead letter')}?")
+    with show_replay_or_snapshot_progress() as report_progress:
         _, replay = actions.replay(selection, letter_ids, report_progress, rate)
         operation = replay.finish()
     if operation.state == states.CANCELLED:
@@ -127,7 +129,7 @@ def _replay_in_batches(
     unlisted_count = len(skipped) - printing.MAX_LISTED_PROBLEMS
     if unlisted_count > 0:
         click.echo(f"Skipped {unlisted_count} more. Use --dry-run to see the reasons.", err=True)
-    click.echo(summarize_operation(operation))
+    click.echo(summarize_replay_or_snapshot(operation))
     if operation.reason:
         click.echo(operation.reason, err=True)
     if operation.applied + operation.rejected < operation.asked:

@@ -3,7 +3,7 @@
 import click
 
 from worker.amqp import topology
-from worker.cli.actor import actor_name
+from worker.cli.actor import user_name_for_audit_log
 from worker.cli.resources import load_settings_and_logging
 from worker.operations.actions import audit_if_database_reachable
 
@@ -11,7 +11,7 @@ from worker.operations.actions import audit_if_database_reachable
 def declare_topology() -> None:
     """Declare the queues and the exchange or, if DECLARE is false, check that they exist."""
     settings = load_settings_and_logging()
-    actor = actor_name()
+    actor = user_name_for_audit_log()
     if settings.declare:
         audit_if_database_reachable(settings, "declare", {}, actor)
     with settings.open_broker("declare") as broker:

@@ -10,24 +10,36 @@ from rich.table import Column, Table
 from rich.text import Text
 
 from worker.amqp.declarations import (
-    Declaration,
-    declarations,
-    render_definitions_json,
+    QueueOrExchangeDeclaration,
+    queue_and_exchange_declarations,
+    render_rabbitmq_definitions_json,
     render_topology_operator_yaml,
 )
-from worker.amqp.url import first_node
+from worker.amqp.url import parse_first_amqp_url
 from worker.cli import printing
 from worker.cli.resources import load_settings_and_logging
 from worker.cli.shared_options import is_json_requested
 from worker.doctor import examine
 from worker.doctor.configuration import explain_settings_error
-from worker.doctor.findings import OK, SETTINGS, UNKNOWN, WARNING, WRONG, Finding
-from worker.doctor.report import Report
+from worker.doctor.findings import (
+    FINDING_OK,
+    FINDING_UNKNOWN,
+    FINDING_WARNING,
+    FINDING_WRONG,
+    SETTINGS_CHECK_SUBJECT,
+    CheckFinding,
+)
+from worker.doctor.report import DoctorReport
 from worker.runtime.exceptions import SettingsError
-from worker.runtime.showing import format_masked, json_text
+from worker.runtime.showing import format_with_secrets_masked, json_text
 from worker.settings import Settings
 
-_STYLE_BY_STATE = {OK: "green", WARNING: "yellow", WRONG: "bold red", UNKNOWN: "magenta"}
+_TEXT_STYLE_BY_FINDING_STATE = {
+    FINDING_OK: "green",
+    FINDING_WARNING: "yellow",
+    FINDING_WRONG: "bold red",
+    FINDING_UNKNOWN: "magenta",
+}
 
 
 def doctor(declarations_format: str | None) -> None:
@@ -36,43 +48,49 @@ def doctor(declarations_format: str | None) -> None:
     try:
         settings = load_settings_and_logging()
     except SettingsError as error:
-        report = Report()
-        report.add_findings(SETTINGS, [explain_settings_error(error)])
+        report = DoctorReport()
+        report.add_findings(SETTINGS_CHECK_SUBJECT, [explain_settings_error(error)])
     else:
         if declarations_format:
-            text_by_format = _render_declarations(declarations(settings), settings)
+            text_by_format = _render_broker_declarations(
+                queue_and_exchange_declarations(settings), settings
+            )
             click.echo(text_by_format[declarations_format], nl=False)
             return
         report = examine(settings)
         if report.missing_declarations and not settings.declare:
-            missing_by_format = _render_declarations(report.missing_declarations, settings)
+            missing_by_format = _render_broker_declarations(report.missing_declarations, settings)
     if is_json_requested():
-        _print_json_report(report, missing_by_format)
+        _print_doctor_report_as_json(report, missing_by_format)
     else:
-        _print_text_report(report, missing_by_format)
+        _print_doctor_report_as_text(report, missing_by_format)
     sys.exit(report.exit_code)
 
 
-def _render_declarations(required: Sequence[Declaration], settings: Settings) -> dict[str, str]:
+def _render_broker_declarations(
+    required: Sequence[QueueOrExchangeDeclaration], settings: Settings
+) -> dict[str, str]:
     """Render queue and exchange declarations in each supported format, keyed by its name."""
-    vhost = first_node(settings.amqp_url).vhost
+    vhost = parse_first_amqp_url(settings.amqp_url).vhost
     return {
-        "definitions": render_definitions_json(required, vhost),
+        "definitions": render_rabbitmq_definitions_json(required, vhost),
         "topology-operator": render_topology_operator_yaml(required, vhost),
     }
 
 
-def _print_json_report(report: Report, missing_by_format: dict[str, str]) -> None:
+def _print_doctor_report_as_json(report: DoctorReport, missing_by_format: dict[str, str]) -> None:
     findings = []
     for finding in report.findings:
-        findings.append({name: format_masked(value) for name, value in finding.to_dict().items()})
+        findings.append(
+            {name: format_with_secrets_masked(value) for name, value in finding.to_dict().items()}
+        )
     missing: dict[str, Any] = dict(missing_by_format)
     if "definitions" in missing:
         missing["definitions"] = json.loads(missing["definitions"])  # the other format is YAML
     click.echo(json_text({"exit_code": report.exit_code, "findings": findings, "missing": missing}))
 
 
-def _print_text_report(report: Report, missing_by_format: dict[str, str]) -> None:
+def _print_doctor_report_as_text(report: DoctorReport, missing_by_format: dict[str, str]) -> None:
     if printing.console.is_terminal:
         _print_findings_table(report.findings)
     else:
@@ -82,27 +100,29 @@ def _print_text_report(report: Report, missing_by_format: dict[str, str]) -> Non
         click.echo(f"\nMissing, as `doctor --{format_name}` would print it:\n\n{text}", nl=False)
 
 
-def _print_findings_lines(findings: Sequence[Finding]) -> None:
+def _print_findings_lines(findings: Sequence[CheckFinding]) -> None:
     """Print one line of plain text for each finding."""
     for finding in findings:
-        text = f"{format_masked(finding.sentence)} {format_masked(finding.remedy)}"
+        text = " ".join(map(format_with_secrets_masked, (finding.sentence, finding.remedy)))
         click.echo(f"{finding.state:8} {finding.subject:10} {text}".rstrip())
 
 
-def _print_findings_table(findings: Sequence[Finding]) -> None:
+def _print_findings_table(findings: Sequence[CheckFinding]) -> None:
     """Print the problems as a table, followed by one line for all checks that passed."""
     table = Table.grid("", "", Column(ratio=1), padding=(0, 2, 0, 0))
     passed_subjects = []
     for finding in findings:
-        if finding.state == OK:
+        if finding.state == FINDING_OK:
             passed_subjects.append(finding.subject)
             continue
-        state = Text(finding.state, _STYLE_BY_STATE[finding.state])
+        state = Text(finding.state, _TEXT_STYLE_BY_FINDING_STATE[finding.state])
         text = Text.assemble(
-            format_masked(finding.sentence), " ", (format_masked(finding.remedy), "dim")
+            format_with_secrets_masked(finding.sentence),
+            " ",
+            (format_with_secrets_masked(finding.remedy), "dim"),
         )
         table.add_row(state, finding.subject, text)
     printing.console.print(table)
     distinct_subjects = ", ".join(dict.fromkeys(passed_subjects))
     summary = f"{len(passed_subjects)} ok: {distinct_subjects}"
-    printing.console.print(summary, style=_STYLE_BY_STATE[OK])
+    printing.console.print(summary, style=_TEXT_STYLE_BY_FINDING_STATE[FINDING_OK])

@@ -37,7 +37,7 @@ _MESSAGE_TEMPLATES: dict[type[Exception], str] = {
 }
 
 
-def expected_error_message(error: Exception) -> str | None:
+def message_for_user_fixable_error(error: Exception) -> str | None:
     """Return the message for an error that the user can correct, or None for any other error."""
     for error_class, template in _MESSAGE_TEMPLATES.items():
         if isinstance(error, error_class):
@@ -47,7 +47,7 @@ def expected_error_message(error: Exception) -> str | None:
 
 def exit_with_error(error: Exception) -> None:
     """Print the error without a traceback and with secrets masked, and exit with status 1."""
-    message = expected_error_message(error)
+    message = message_for_user_fixable_error(error)
     if message is None:
         _log_traceback(error)
         message = _describe_unexpected_error(error)

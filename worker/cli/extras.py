@@ -18,7 +18,7 @@ OPTIONAL_PACKAGES = (
 
 
 @contextmanager
-def require_extra(extra: str) -> Iterator[None]:
+def explain_missing_package_extra(extra: str) -> Iterator[None]:
     """Wrap imports that need the packages of an extra, such as `console`.
 
     Raises:

@@ -4,16 +4,16 @@ from collections import Counter
 
 import click
 
-from persistence.operations.erasure import PersonalData
+from persistence.operations.erasure import PersonalDataEraser
 from worker.cli import printing
-from worker.cli.resources import open_actions
+from worker.cli.resources import open_operator_actions
 from worker.cli.shared_options import is_json_requested, require_confirmation
 from worker.runtime.showing import json_text
 
 MIN_SEARCH_CHARACTERS = 3  # a shorter text would match the data of almost every person
 
 # Describes, for the user, how the matching rows of each table are treated.
-_EFFECT_BY_TABLE = {
+_ERASURE_EFFECT_TEXT_BY_TABLE = {
     "retries": "waiting commands are cancelled",
     "outbox": "messages are sent first",
     "dead_letters": "deleted",
@@ -24,7 +24,7 @@ _EFFECT_BY_TABLE = {
     "audit": "the text is erased",
     "removed": "contains only the id: not changed",
 }
-_EFFECT_ON_AGGREGATE_TABLE = "a table of an aggregate: not changed"
+_AGGREGATE_TABLE_NOT_ERASED_TEXT = "a table of an aggregate: not changed"
 
 
 def erase_personal_data(text: str, dry_run: bool, wait_seconds: float) -> None:
@@ -33,13 +33,13 @@ def erase_personal_data(text: str, dry_run: bool, wait_seconds: float) -> None:
     if len(search_text) < MIN_SEARCH_CHARACTERS:
         raise click.UsageError(f"ID|TEXT must have at least {MIN_SEARCH_CHARACTERS} characters.")
     unsent_count = None  # stays None if no erasure is attempted
-    with open_actions(is_audited=not dry_run) as actions:
-        traces = PersonalData(*actions.scope, actions.reader, search_text)
+    with open_operator_actions(is_audited=not dry_run) as actions:
+        traces = PersonalDataEraser(*actions.scope, actions.reader, search_text)
         with printing.console.status("Searching"):  # takes minutes for millions of rows
             erasable_counts = traces.count()
             aggregate_counts = traces.count_in_aggregate_tables()
         if not is_json_requested():
-            _print_matches(erasable_counts, aggregate_counts)
+            _print_matching_row_counts(erasable_counts, aggregate_counts)
         if erasable_counts and not dry_run:
             require_confirmation("Erase this data?")
             with printing.console.status("Erasing"):
@@ -64,10 +64,12 @@ def erase_personal_data(text: str, dry_run: bool, wait_seconds: float) -> None:
         )
 
 
-def _print_matches(erasable_counts: Counter[str], aggregate_counts: Counter[str]) -> None:
+def _print_matching_row_counts(
+    erasable_counts: Counter[str], aggregate_counts: Counter[str]
+) -> None:
     """Print the number of matching rows in each table, and how they will be treated."""
     for table, count in (erasable_counts | aggregate_counts).items():
-        effect = _EFFECT_BY_TABLE.get(table, _EFFECT_ON_AGGREGATE_TABLE)
+        effect = _ERASURE_EFFECT_TEXT_BY_TABLE.get(table, _AGGREGATE_TABLE_NOT_ERASED_TEXT)
         click.echo(f"{table}: {count} ({effect})")
     if not erasable_counts:
         click.echo("Nothing to forget.")

@@ -19,7 +19,7 @@ def read_chunks(descriptor: int, while_idle: Callable[[], None]) -> Iterator[byt
         while_idle: Called repeatedly while no data is available. It should block briefly.
     """
     while True:
-        while not _is_readable(descriptor):
+        while not _has_input_ready(descriptor):
             while_idle()
         chunk = os.read(descriptor, READ_CHUNK_BYTES)
         yield chunk
@@ -27,7 +27,7 @@ def read_chunks(descriptor: int, while_idle: Callable[[], None]) -> Iterator[byt
             return
 
 
-def _is_readable(descriptor: int) -> bool:
+def _has_input_ready(descriptor: int) -> bool:
     readable, _, _ = select([descriptor], [], [], 0)
     return bool(readable)
 

@@ -7,9 +7,9 @@ import click
 
 NumberedLine = tuple[int, bytes]
 
-_ARRAY_START = re.compile(rb"\s*\[\s*(\{|\]|$)")
-_UNFINISHED_OBJECT = re.compile(rb"\s*\{(.*[,{\[])?\s*")
-_EXPECTED = "Give one JSON object per line"
+_JSON_ARRAY_START_PATTERN = re.compile(rb"\s*\[\s*(\{|\]|$)")
+_UNFINISHED_JSON_OBJECT_PATTERN = re.compile(rb"\s*\{(.*[,{\[])?\s*")
+_JSON_LINES_FORMAT_HINT = "Give one JSON object per line"
 
 
 def require_json_lines(lines: Iterator[NumberedLine]) -> Iterator[NumberedLine]:
@@ -32,19 +32,19 @@ def require_json_lines(lines: Iterator[NumberedLine]) -> Iterator[NumberedLine]:
     if first is None:
         return
     _, first_text = first
-    if _ARRAY_START.match(first_text):
+    if _JSON_ARRAY_START_PATTERN.match(first_text):
         raise click.ClickException(
-            f"The input is a JSON array. {_EXPECTED}: pipe it through `jq -c '.[]'`."
+            f"The input is a JSON array. {_JSON_LINES_FORMAT_HINT}: pipe it through `jq -c '.[]'`."
         )
     # Read ahead only after an unfinished line: a whole command must not wait for the next one.
-    second = next(lines, None) if _UNFINISHED_OBJECT.fullmatch(first_text) else None
+    second = next(lines, None) if _UNFINISHED_JSON_OBJECT_PATTERN.fullmatch(first_text) else None
     if second is None:
         yield first
     else:
         _, second_text = second
         if not second_text.startswith(b"{"):
             raise click.ClickException(
-                f"The input has a JSON object that spans several lines. {_EXPECTED}:"
+                f"The input has a JSON object that spans several lines. {_JSON_LINES_FORMAT_HINT}:"
                 " pipe it through `jq -c .`."
             )
         yield from (first, second)

@@ -9,11 +9,11 @@ from persistence.operations.audit import add_audit_entry, store_audit_retention_
 from persistence.schema import migrating
 from persistence.schema.additive_check import require_additive_migrations
 from persistence.schema.history import applied_revisions
-from persistence.schema.number_check import check_number_columns
-from worker.cli.actor import actor_name
+from persistence.schema.number_check import check_columns_keep_numbers_exact
+from worker.cli.actor import user_name_for_audit_log
 from worker.cli.resources import load_settings_and_logging
-from worker.cli.verifying import warn_about_stored_aggregates
-from worker.composition import check_classes, compose
+from worker.cli.verifying import warn_about_invalid_stored_aggregates
+from worker.composition import check_aggregate_classes, compose
 from worker.consumer.log_lines import IS_STARTED_BY_DEV
 from worker.runtime.logger import log
 
@@ -21,8 +21,8 @@ from worker.runtime.logger import log
 def migrate_database() -> None:
     """Apply the pending migrations, and warn if stored aggregates do not fit their classes."""
     settings = load_settings_and_logging()
-    actor = actor_name()
-    check_classes(settings)
+    actor = user_name_for_audit_log()
+    check_aggregate_classes(settings)
     warn_about_lock_wait = partial(log.warning, "a migration waits for another session")
     with settings.open_database() as database:
         old_revisions = sorted(applied_revisions(database))
@@ -41,8 +41,8 @@ def migrate_database() -> None:
             # Recorded afterwards, because the audit table may not have existed before.
             parameters = {"from": old_revisions, "to": new_revisions}
             add_audit_entry(database, settings.component_name, actor, "migrate", parameters)
-        check_number_columns(database)
+        check_columns_keep_numbers_exact(database)
     with settings.open_database(read_only=True) as read_only_database:
-        warn_about_stored_aggregates(read_only_database)
+        warn_about_invalid_stored_aggregates(read_only_database)
     state = "up to date" if is_known_schema else "newer than this program, which is supported"
     click.echo(f"The database schema is {state} (at {', '.join(new_revisions)}).")

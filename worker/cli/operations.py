@@ -10,54 +10,59 @@ import click
 
 from persistence.operations import replays
 from worker.cli import printing
-from worker.cli.resources import open_actions
-from worker.operations.replaying import ProgressCallback
+from worker.cli.resources import open_operator_actions
+from worker.operations.replaying import ReplayProgressCallback
 from worker.runtime.exceptions import StopRequested
-from worker.runtime.units import format_count
+from worker.runtime.units import format_count_with_noun
 
 STALL_WARNING_SECONDS = 10.0
 
-_LIST_COLUMNS = ("id", "began_at", "result", "selection", "state")
-_HIDDEN_SELECTION_KEYS = ("up_to", "correlation_id", "headers")
+_OPERATION_LIST_COLUMNS = ("id", "began_at", "result", "selection", "state")
+_FILTER_KEYS_HIDDEN_FROM_LIST = ("up_to", "correlation_id", "headers")
 
 
 def list_operations(limit: int, before: int | None) -> None:
     """Print one page of replays and snapshots, newest first."""
-    with open_actions(is_audited=False) as actions:
+    with open_operator_actions(is_audited=False) as actions:
         replays.update_replay_counts(*actions.scope)
         operations = replays.OperationStore(*actions.scope).latest(limit, before)
     if printing.is_human_output():
-        items = [_terminal_fields(operation) for operation in operations]
+        items = [_operation_fields_for_terminal(operation) for operation in operations]
     else:
         items = [asdict(operation) for operation in operations]
-    printing.print_list(items, _LIST_COLUMNS, "No replays or snapshots.")
+    printing.print_items_as_table_or_json(
+        items, _OPERATION_LIST_COLUMNS, "No replays or snapshots."
+    )
 
 
-def _terminal_fields(operation: replays.Operation) -> dict[str, Any]:
+def _operation_fields_for_terminal(operation: replays.Operation) -> dict[str, Any]:
     """Return the fields of a replay or snapshot, with its result and selection summarized."""
     filters = {
         name: value
         for name, value in operation.selection.items()
-        if name not in _HIDDEN_SELECTION_KEYS
+        if name not in _FILTER_KEYS_HIDDEN_FROM_LIST
     }
     _message_type, _, reason = filters.get("cause", "").partition(": ")
     return {
         **asdict(operation),
-        "result": _describe_result(operation),
+        "result": _describe_operation_counts(operation),
         "selection": reason or filters,
     }
 
 
-def summarize_operation(operation: replays.Operation) -> str:
+def summarize_replay_or_snapshot(operation: replays.Operation) -> str:
     """Return one sentence with the state and the counts of a replay or snapshot."""
-    return f"Operation {operation.id} is {operation.state}: {_describe_result(operation)}."
+    return (
+        f"Operation {operation.id} is {operation.state}: {_describe_operation_counts(operation)}."
+    )
 
 
-def _describe_result(operation: replays.Operation) -> str:
+def _describe_operation_counts(operation: replays.Operation) -> str:
     """Return the counts of a replay or snapshot, such as `3 of 4 applied, 1 rejected`."""
     is_snapshot = "queue" in operation.selection
     if is_snapshot:
-        return f"{format_count(operation.sent, 'aggregate')} sent to {operation.selection['queue']}"
+        count = format_count_with_noun(operation.sent, "aggregate")
+        return f"{count} sent to {operation.selection['queue']}"
     other_counts = {
         "rejected": operation.rejected,
         "failed again": operation.failed_again,
@@ -71,7 +76,7 @@ def _describe_result(operation: replays.Operation) -> str:
 
 
 @contextmanager
-def operation_progress() -> Iterator[ProgressCallback]:
+def show_replay_or_snapshot_progress() -> Iterator[ReplayProgressCallback]:
     """Yield a callback that shows the progress of a replay or snapshot, and handle Ctrl-C."""
     with printing.progress_bar(printing.console) as update_bar:
         reporter = _ProgressReporter(update_bar)
@@ -85,7 +90,7 @@ def operation_progress() -> Iterator[ProgressCallback]:
 class _ProgressReporter:
     """Shows an operation's progress as a bar on a terminal, or else as one line for each batch."""
 
-    def __init__(self, update_bar: printing.UpdateProgress) -> None:
+    def __init__(self, update_bar: printing.ProgressBarUpdateCallback) -> None:
         self._update_bar = update_bar
         self._has_bar = printing.console.is_terminal
         self._is_interrupted = False
@@ -106,7 +111,7 @@ class _ProgressReporter:
         """
         if self._is_interrupted:
             raise StopRequested
-        summary = summarize_operation(operation)
+        summary = summarize_replay_or_snapshot(operation)
         finished_count = operation.sent - operation.waiting + operation.skipped
         self._update_bar(finished_count, operation.asked, summary)
         if not self._has_bar and operation.sent != self._last_sent_count:
@@ -121,7 +126,7 @@ class _ProgressReporter:
     def _warn_about_stall(self, operation: replays.Operation) -> None:
         warning = f"No progress for {STALL_WARNING_SECONDS:.0f} seconds"
         if operation.waiting:
-            warning += f", with {format_count(operation.waiting, 'command')} pending"
+            warning += f", with {format_count_with_noun(operation.waiting, 'command')} pending"
         self._print(f"{warning}. Check that a relay and a consumer are running.")
         self._print("Ctrl-C stops the operation, but does not recall messages that were sent.")
 

@@ -21,7 +21,7 @@ COLUMN_GAP_CHARACTERS = 2
 MAX_LISTED_PROBLEMS = 10  # a command prints only this many of its problems individually
 
 # Takes the amount of work done, the total amount if it is known, and a text to show.
-UpdateProgress = Callable[[int, int | None, object], None]
+ProgressBarUpdateCallback = Callable[[int, int | None, object], None]
 
 # FORCE_COLOR is ignored: output that does not go to a terminal is read by programs.
 console = Console(force_terminal=bool(sys.stdout and sys.stdout.isatty()))
@@ -32,7 +32,9 @@ def is_human_output() -> bool:
     return console.is_terminal and not is_json_requested()
 
 
-def print_list(items: Sequence[dict[str, Any]], columns: Sequence[str], empty_text: str) -> None:
+def print_items_as_table_or_json(
+    items: Sequence[dict[str, Any]], columns: Sequence[str], empty_text: str
+) -> None:
     """Print items as a table on a terminal, as a JSON array with `--json`, or as JSON lines.
 
     Args:
@@ -42,7 +44,7 @@ def print_list(items: Sequence[dict[str, Any]], columns: Sequence[str], empty_te
         empty_text: The text to show instead of an empty table.
     """
     if is_human_output():
-        console.print(_build_table(items, columns) if items else empty_text)
+        console.print(_build_terminal_table(items, columns) if items else empty_text)
     elif is_json_requested():
         click.echo(json_text(items, indent=2))
     else:
@@ -50,7 +52,7 @@ def print_list(items: Sequence[dict[str, Any]], columns: Sequence[str], empty_te
             click.echo(json_text(item))
 
 
-def _build_table(items: Sequence[dict[str, Any]], columns: Sequence[str]) -> Table:
+def _build_terminal_table(items: Sequence[dict[str, Any]], columns: Sequence[str]) -> Table:
     """Build a table with one line for each item. Long texts are truncated, but ids never are."""
     table = Table(
         box=None, pad_edge=False, padding=(0, COLUMN_GAP_CHARACTERS, 0, 0), header_style="dim"
@@ -61,7 +63,7 @@ def _build_table(items: Sequence[dict[str, Any]], columns: Sequence[str]) -> Tab
         if not any(item[name] for item in items):
             continue
         heading = name.replace("_", " ")
-        cells = [format_value(item[name]) for item in items]
+        cells = [format_table_cell(item[name]) for item in items]
         full_width = max(cell_len(text) for text in (heading, *cells))
         keeps_full_width = full_width <= MIN_TRUNCATED_COLUMN_CHARACTERS or name == "id"
         required_width = full_width if keeps_full_width else MIN_TRUNCATED_COLUMN_CHARACTERS
@@ -78,7 +80,7 @@ def _build_table(items: Sequence[dict[str, Any]], columns: Sequence[str]) -> Tab
     return table
 
 
-def print_item(item: Any, fields: dict[str, Any]) -> None:
+def print_item_as_fields_or_json(item: Any, fields: dict[str, Any]) -> None:
     """Print one item as JSON or, on a terminal, as a list of its fields.
 
     Args:
@@ -91,11 +93,11 @@ def print_item(item: Any, fields: dict[str, Any]) -> None:
     table = Table.grid(padding=(0, COLUMN_GAP_CHARACTERS, 0, 0))
     for name, value in fields.items():
         label = Text(name.replace("_", " "), "dim")
-        table.add_row(label, Text(_format_in_full(value), overflow="fold"))
+        table.add_row(label, Text(_format_value_unabridged(value), overflow="fold"))
     console.print(table)
 
 
-def _format_in_full(value: Any) -> str:
+def _format_value_unabridged(value: Any) -> str:
     """Format a field's value without abbreviating it. Control characters are escaped."""
     if value is None:
         return "-"
@@ -106,17 +108,19 @@ def _format_in_full(value: Any) -> str:
     return escape_line(json_text(value).strip('"'))
 
 
-def format_value(value: Any) -> str:
+def format_table_cell(value: Any) -> str:
     """Format a value as one short line for a table cell. Control characters are escaped."""
     if value is None:
         return "-"
     if isinstance(value, datetime):
         return _format_short_time(value)
     if isinstance(value, dict):
-        parts = (f"{name.replace('_', ' ')} {format_value(part)}" for name, part in value.items())
+        parts = (
+            f"{name.replace('_', ' ')} {format_table_cell(part)}" for name, part in value.items()
+        )
         return ", ".join(parts)
     if isinstance(value, list):
-        return " ".join(map(format_value, value))
+        return " ".join(map(format_table_cell, value))
     return escape_line(str(value))
 
 
@@ -132,7 +136,7 @@ def _format_short_time(time: datetime) -> str:
 
 
 @contextmanager
-def progress_bar(target: Console) -> Iterator[UpdateProgress]:
+def progress_bar(target: Console) -> Iterator[ProgressBarUpdateCallback]:
     """Show a progress bar if the console is a terminal, and yield a function that updates it."""
     with Progress(
         BarColumn(),

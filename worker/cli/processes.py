@@ -12,24 +12,27 @@ import click
 
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable
-from persistence.operations.processes import CONSUMER, RELAY
-from persistence.schema.number_check import check_number_columns, guard_number_columns
+from persistence.operations.processes import ROLE_CONSUMER, ROLE_RELAY
+from persistence.schema.number_check import (
+    check_columns_keep_numbers_exact,
+    install_number_column_check,
+)
 from worker.amqp import topology
-from worker.cli.extras import require_extra
+from worker.cli.extras import explain_missing_package_extra
 from worker.cli.migrate import migrate_database
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.composition import compose
 from worker.consumer.consumer import Consumer
-from worker.relay.relay import Relay
+from worker.relay.relay import OutboxRelay
 from worker.runtime.backlog_metrics import BACKLOG_QUERY_TIMEOUT_SECONDS, BacklogMetrics
 from worker.runtime.exceptions import BrokerUnavailable, SettingsError
-from worker.runtime.health import Health
+from worker.runtime.health import ProcessHealth
 from worker.runtime.health_server import open_listening_socket, start_health_server
 from worker.runtime.metrics import Metrics
-from worker.runtime.presence import STATUS_WRITE_TIMEOUT_SECONDS, StatusReporter
+from worker.runtime.presence import STATUS_WRITE_TIMEOUT_SECONDS, ProcessStatusReporter
 from worker.runtime.schema_check import require_schema
 from worker.runtime.stop import StopFlag, exit_if_threads_remain
-from worker.runtime.supervisor import ChildProcess, kill_all, supervise
+from worker.runtime.supervisor import ChildProcess, kill_child_processes, supervise_child_processes
 from worker.runtime.tracing import configure_tracing
 from worker.runtime.watchdog import FALLBACK_KILL_DELAY_SECONDS, Watchdog, hang_timeout_seconds
 from worker.settings import Settings
@@ -56,8 +59,8 @@ def run_supervisor(consumer_count: int) -> None:
         environment = {"HTTP_PORT": str(health_ports[name])} if health_ports else {}
         children.append(ChildProcess(name, arguments, environment, hang_seconds))
     stop = StopFlag(settings.drain_timeout)
-    stop.install_signal_handlers(before_forced_exit=lambda: kill_all(children))
-    sys.exit(supervise(children, stop, settings.drain_timeout))
+    stop.install_signal_handlers(before_forced_exit=lambda: kill_child_processes(children))
+    sys.exit(supervise_child_processes(children, stop, settings.drain_timeout))
 
 
 def _assign_health_ports(settings: Settings, child_names: Sequence[str]) -> dict[str, int]:
@@ -98,16 +101,16 @@ def _check_configuration(settings: Settings) -> None:
 
 def run_consumer(**supervisor_options: Any) -> None:
     """Run a consumer in this process until it is stopped."""
-    _run_monitored(Consumer, CONSUMER, "consume", **supervisor_options)
+    _run_with_metrics_and_watchdog(Consumer, ROLE_CONSUMER, "consume", **supervisor_options)
 
 
 def run_relay(**supervisor_options: Any) -> None:
     """Run a relay in this process until it is stopped."""
-    _run_monitored(Relay, RELAY, "relay", **supervisor_options)
+    _run_with_metrics_and_watchdog(OutboxRelay, ROLE_RELAY, "relay", **supervisor_options)
 
 
-def _run_monitored(
-    process_class: type[Consumer] | type[Relay],
+def _run_with_metrics_and_watchdog(
+    process_class: type[Consumer] | type[OutboxRelay],
     role: str,
     command_name: str,
     *,
@@ -131,7 +134,7 @@ def _run_monitored(
     stop.install_signal_handlers()
     component = compose(settings)
     if not component.database.is_postgresql:
-        guard_number_columns(component.database)
+        install_number_column_check(component.database)
     component.tracing = configure_tracing(component_name)
     gc.freeze()  # the objects created so far are permanent, so the collector can skip them
     gc.set_threshold(GC_THRESHOLD_ALLOCATIONS)
@@ -148,7 +151,7 @@ def _run_monitored(
         component.database,
     ):
         metrics = Metrics(component_name, component.codec.command_types())
-        health = Health(health_database, settings.heartbeat, metrics)
+        health = ProcessHealth(health_database, settings.heartbeat, metrics)
         metrics.add_collector(
             BacklogMetrics(backlog_database, component_name, health.find_database_problem)
         )
@@ -158,7 +161,7 @@ def _run_monitored(
         if settings.http_port:
             with _explain_bind_error("HTTP", settings.http_host, settings.http_port):
                 start_health_server(health, settings.http_host, settings.http_port)
-        presence = StatusReporter(
+        presence = ProcessStatusReporter(
             presence_database,
             component_name,
             role,
@@ -182,13 +185,13 @@ def _run_monitored(
 def run_console() -> None:
     """Serve the web console until it is stopped."""
     settings = load_settings_and_logging("console")
-    with require_extra("console"):
-        from worker.console.server import serve as serve_console  # noqa: PLC0415
+    with explain_missing_package_extra("console"):
+        from worker.console.server import serve_web_console as serve_console  # noqa: PLC0415
         from worker.console.settings import read_console_settings  # noqa: PLC0415
 
     console_settings = read_console_settings()
     with open_read_only_database(settings) as (database, _):
-        check_number_columns(database)
+        check_columns_keep_numbers_exact(database)
     print_address = partial(click.echo, f"The console is at {console_settings.address}", err=True)
     with _explain_bind_error("CONSOLE", console_settings.host, console_settings.port):
         serve_console(settings, console_settings, print_address)
@@ -201,7 +204,7 @@ def run_development(trial: bool) -> None:
         compose(load_settings_and_logging())
         migrate_database()
         return
-    with require_extra("console"):
+    with explain_missing_package_extra("console"):
         from worker.dev.run import main  # noqa: PLC0415
 
     main()

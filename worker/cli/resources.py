@@ -4,9 +4,9 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 from persistence.engine.database import Database
-from persistence.messages.dead_letters import fill_missing_fingerprints
-from persistence.schema.migrating import check_schema
-from worker.cli.actor import actor_name
+from persistence.messages.dead_letters import backfill_dead_letter_cause_hashes
+from persistence.schema.migrating import check_migrations_applied
+from worker.cli.actor import user_name_for_audit_log
 from worker.composition import compose
 from worker.operations.actions import OperatorActions
 from worker.runtime.logs import configure_logs
@@ -33,12 +33,12 @@ def open_read_only_database(settings: Settings | None = None) -> Iterator[tuple[
     """
     settings = settings or load_settings_and_logging()
     with settings.open_database(read_only=True) as database:
-        check_schema(database)
+        check_migrations_applied(database)
         yield database, settings.component_name
 
 
 @contextmanager
-def open_actions(*, is_audited: bool = True) -> Iterator[OperatorActions]:
+def open_operator_actions(*, is_audited: bool = True) -> Iterator[OperatorActions]:
     """Open the database, and yield the operator actions, such as replay and purge.
 
     Dead letters that have no cause yet are assigned one first.
@@ -46,11 +46,11 @@ def open_actions(*, is_audited: bool = True) -> Iterator[OperatorActions]:
     Args:
         is_audited: Whether the command writes to the audit log, and so needs the user's name.
     """
-    actor = actor_name() if is_audited else None
+    actor = user_name_for_audit_log() if is_audited else None
     component = compose(load_settings_and_logging())
     with (
         component.database as database,
         open_read_only_database(component.settings) as (read_only_database, component_name),
     ):
-        fill_missing_fingerprints(database, component_name)
+        backfill_dead_letter_cause_hashes(database, component_name)
         yield OperatorActions(component, actor, read_only_database)

@@ -5,27 +5,27 @@ from pathlib import Path
 
 import click
 
-from persistence.config.project import program_name
+from persistence.config.project import cli_program_name
 from persistence.schema.writing import SchemaDifferences
 from worker.cli.resources import load_settings_and_logging
 from worker.cli.shared_options import require_confirmation
-from worker.composition import check_classes
-from worker.scaffold.changes import apply_changes, print_changes
-from worker.scaffold.creation import generate_aggregate
-from worker.scaffold.layout import editable_root
-from worker.scaffold.names import check_not_reserved, parse_name
+from worker.composition import check_aggregate_classes
+from worker.scaffold.changes import apply_file_changes, print_planned_file_changes
+from worker.scaffold.creation import generate_aggregate_files
+from worker.scaffold.layout import project_root_folder
+from worker.scaffold.names import check_not_python_keyword_or_builtin, parse_name_spellings
 from worker.scaffold.new_project import check_project_name, generate_project
 from worker.scaffold.programs import format_with_ruff
-from worker.scaffold.removal import plan_removal
+from worker.scaffold.removal import plan_aggregate_removal
 from worker.scaffold.requirement import (
     DISTRIBUTION_NAME,
-    find_download_url,
-    pinned_requirement,
+    find_pip_install_url,
+    pinned_pip_requirement,
     to_pip_url,
 )
-from worker.scaffold.sample import render_path
+from worker.scaffold.sample import sample_path_for_aggregate
 
-_UNKNOWN_REPOSITORY_WARNING = (
+_UNKNOWN_GIT_REPOSITORY_WARNING = (
     "The component's repository is unknown, so pyproject.toml requires {requirement}."
     " A colleague needs the wheel or folder that you installed, and installs it before the project."
     " To let colleagues, CI and `docker build` download it, replace that requirement with"
@@ -35,26 +35,30 @@ _UNKNOWN_REPOSITORY_WARNING = (
 
 def init(name: str, component: str | None) -> None:
     """Create a project in a new folder. `component` is the repository URL of ddd-component."""
-    project_name = parse_name(name)
+    project_name = parse_name_spellings(name)
     parent_folder = Path.cwd()
     check_project_name(project_name, parent_folder)
-    url = to_pip_url(component) if component else (find_download_url() or _ask_for_repository())
-    requirement = f"{DISTRIBUTION_NAME} @ {url}" if url else pinned_requirement()
+    url = (
+        to_pip_url(component)
+        if component
+        else (find_pip_install_url() or _prompt_for_git_repository_url())
+    )
+    requirement = f"{DISTRIBUTION_NAME} @ {url}" if url else pinned_pip_requirement()
 
     files = generate_project(project_name, requirement)
-    print_changes(parent_folder, files)
-    apply_changes(parent_folder, files)
+    print_planned_file_changes(parent_folder, files)
+    apply_file_changes(parent_folder, files)
     (parent_folder / project_name.package / ".env").chmod(0o600)  # It holds passwords.
     click.echo(f'Next: `cd {project_name.package}`, `pip install -e ".[dev]"`, and read README.md.')
     if not url:
-        click.echo(_UNKNOWN_REPOSITORY_WARNING.format(requirement=requirement), err=True)
+        click.echo(_UNKNOWN_GIT_REPOSITORY_WARNING.format(requirement=requirement), err=True)
 
 
 def _is_interactive() -> bool:
     return sys.stdin is not None and sys.stdin.isatty()
 
 
-def _ask_for_repository() -> str | None:
+def _prompt_for_git_repository_url() -> str | None:
     """Ask for the repository of ddd-component, but only if standard input is a terminal."""
     if not _is_interactive():
         return None
@@ -72,9 +76,9 @@ def _ask_for_repository() -> str | None:
 
 def new_migration(text: str, dry_run: bool) -> None:
     """Write a migration that makes the tables match the classes. `text` is its description."""
-    root = editable_root()
+    root = project_root_folder()
     settings = load_settings_and_logging()
-    check_classes(settings)
+    check_aggregate_classes(settings)
     with settings.open_database() as database:
         differences = SchemaDifferences(database)
     if not differences.steps:
@@ -82,44 +86,48 @@ def new_migration(text: str, dry_run: bool) -> None:
         return
     for step in differences.steps:
         click.echo(f"{'found':>12}  {step}")
-    next_steps = f"Next: review the migration, and run `{program_name()} migrate`."
-    _format_and_write(root, differences.migration(text), next_steps, dry_run)
+    next_steps = f"Next: review the migration, and run `{cli_program_name()} migrate`."
+    _format_and_write_generated_files(root, differences.migration(text), next_steps, dry_run)
 
 
 def new_aggregate(name: str, dry_run: bool) -> None:
     """Generate an aggregate with its migration, tests, example and entry in `AGGREGATES`."""
-    aggregate_name = parse_name(name)
-    root = editable_root()
-    check_not_reserved(aggregate_name)
+    aggregate_name = parse_name_spellings(name)
+    root = project_root_folder()
+    check_not_python_keyword_or_builtin(aggregate_name)
     package = aggregate_name.package
-    test_file = render_path("tests/features/test_entity.py", aggregate_name)
+    test_file = sample_path_for_aggregate("tests/features/test_entity.py", aggregate_name)
     next_steps = (
-        f"Next: edit the aggregate and its migration, and only then run `{program_name()} migrate`."
-        f" `pytest {test_file}` fails until you write your first business rule."
+        f"Next: edit the aggregate and its migration, and only then run `{cli_program_name()}"
+        f" migrate`. `pytest {test_file}` fails until you write your first business rule."
         f" `python -m examples.{package}` sends {package}.Create and other commands."
     )
-    _format_and_write(root, generate_aggregate(aggregate_name), next_steps, dry_run)
+    _format_and_write_generated_files(
+        root, generate_aggregate_files(aggregate_name), next_steps, dry_run
+    )
 
 
-def _format_and_write(root: Path, texts: dict[str, str], next_steps: str, dry_run: bool) -> None:
+def _format_and_write_generated_files(
+    root: Path, texts: dict[str, str], next_steps: str, dry_run: bool
+) -> None:
     """Format the generated files and list them. Unless this is a dry run, write them."""
     changes = format_with_ruff(root, texts)
-    print_changes(root, changes)
+    print_planned_file_changes(root, changes)
     if dry_run:
         click.echo("Nothing was written.")
         return
-    apply_changes(root, changes)
+    apply_file_changes(root, changes)
     click.echo(next_steps)
 
 
 def remove_aggregate(name: str, dry_run: bool) -> None:
     """Delete an aggregate's files and entry, after the user has confirmed it."""
-    aggregate_name = parse_name(name)
-    root = editable_root()
+    aggregate_name = parse_name_spellings(name)
+    root = project_root_folder()
     settings = load_settings_and_logging()
     with settings.open_database(read_only=True) as database:
-        plan = plan_removal(aggregate_name, database)
-    print_changes(root, plan.changes)
+        plan = plan_aggregate_removal(aggregate_name, database)
+    print_planned_file_changes(root, plan.changes)
     for path in plan.remaining_importers:
         click.echo(f"{'keep':>12}  {path}, which imports the aggregate: update it yourself")
     if dry_run:
@@ -129,7 +137,7 @@ def remove_aggregate(name: str, dry_run: bool) -> None:
     if not plan.is_under_git:
         click.echo("This folder is not in a git repository, so deleted files cannot be restored.")
     require_confirmation(f"Remove {aggregate_name.package}?")
-    apply_changes(root, plan.changes)
+    apply_file_changes(root, plan.changes)
     click.echo(
         f"Any further commands for {aggregate_name.package} will become dead letters."
         f" {plan.migration_advice}"

@@ -8,22 +8,22 @@ import click
 from rich.console import Console
 from rich.text import Text
 
-from persistence.config.project import program_name
+from persistence.config.project import cli_program_name
 from schemas.errors import Undecodable
-from worker.amqp.wire import Message
+from worker.amqp.wire import ReceivedMessage
 from worker.cli.watch import print_event
 from worker.operations.drafts import CommandDraft
 from worker.operations.events import describe_message
 from worker.operations.sending import QUEUE_FULL_MESSAGE, is_rejection_or_failure
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.runtime.showing import escape_line, json_text
-from worker.runtime.units import format_count
+from worker.runtime.units import format_count_with_noun
 
 error_console = Console(stderr=True)
 
 
 @dataclass(kw_only=True)
-class SendReport:
+class SendResultPrinter:
     """Prints the result of each command that `send` publishes, as soon as the result is known.
 
     For commands from standard input, only problems are printed, each with its line number. With
@@ -50,7 +50,7 @@ class SendReport:
     def add_invalid_line(self, line_number: int, error: Undecodable) -> None:
         """Report an input line that is not a valid command."""
         self._counts_by_result["invalid"] += 1
-        self._add_line_failure(line_number, str(error))
+        self._report_failed_input_line(line_number, str(error))
 
     def add_confirm(self, command: CommandDraft, is_accepted: bool) -> None:
         """Report that the broker has accepted or refused a command.
@@ -66,9 +66,9 @@ class SendReport:
         self._counts_by_result["refused by the broker"] += 1
         if not self.reads_stdin:
             raise BrokerUnavailable(QUEUE_FULL_MESSAGE)
-        self._add_line_failure(command.line, QUEUE_FULL_MESSAGE)
+        self._report_failed_input_line(command.line, QUEUE_FULL_MESSAGE)
 
-    def add_outcome(self, command: CommandDraft, outcome: Message) -> None:
+    def add_outcome(self, command: CommandDraft, outcome: ReceivedMessage) -> None:
         """Report the outcome message that has arrived for a command."""
         self._counts_by_result[outcome.type or "?"] += 1
         if is_rejection_or_failure(outcome):
@@ -79,16 +79,19 @@ class SendReport:
         """Report the commands that had no outcome within the timeout."""
         self.failure_count += command_count
         _print_error(
-            f"No outcome within {timeout_seconds:g} s for {format_count(command_count, 'command')}."
+            f"No outcome within {timeout_seconds:g} s for"
+            f" {format_count_with_noun(command_count, 'command')}."
             " A command that was sent may still be applied."
         )
-        _print_error(f"Run `{program_name()} waiting groups` to see which commands wait, and why.")
+        _print_error(
+            f"Run `{cli_program_name()} waiting groups` to see which commands wait, and why."
+        )
 
     def print_totals(self) -> None:
         """Print the counts by result to standard error, apart from the output for programs."""
         _print_error(f"{self}.")
 
-    def _print_result(self, command: CommandDraft, outcome: Message | None = None) -> None:
+    def _print_result(self, command: CommandDraft, outcome: ReceivedMessage | None = None) -> None:
         if self.as_json:
             item = {
                 "line": command.line,
@@ -109,7 +112,7 @@ class SendReport:
         else:
             click.echo(json_text(command.content))
 
-    def _add_line_failure(self, line_number: int, reason: str) -> None:
+    def _report_failed_input_line(self, line_number: int, reason: str) -> None:
         self.failure_count += 1
         _print_error(f"line {line_number}: {reason}")
 

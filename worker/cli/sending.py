@@ -11,20 +11,20 @@ from typing import IO, Any
 import click
 
 from persistence.config.text_files import to_utf8
-from schemas.codec import Codec
+from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
 from schemas.fields.json_numbers import parse_json_float
 from schemas.json_body import parse_json_body
 from worker.cli import printing
-from worker.cli.actor import actor_name
+from worker.cli.actor import user_name_for_audit_log
 from worker.cli.input_lines import numbered_lines, read_chunks
 from worker.cli.json_lines import require_json_lines
 from worker.cli.resources import load_settings_and_logging
-from worker.cli.send_report import SendReport, error_console
+from worker.cli.send_report import SendResultPrinter, error_console
 from worker.cli.shared_options import is_json_requested
 from worker.composition import compose
 from worker.operations.actions import audit_if_database_reachable
-from worker.operations.drafts import CommandDraft, draft_command
+from worker.operations.drafts import CommandDraft, build_validated_command_draft
 from worker.operations.sending import CommandSender
 from worker.runtime.showing import escape_line
 
@@ -42,7 +42,7 @@ def send_commands(
 ) -> None:
     """Validate and publish commands, and exit with status 1 if any of them did not succeed."""
     settings = load_settings_and_logging()
-    actor = actor_name()
+    actor = user_name_for_audit_log()
     codec = compose(settings).codec
     has_dash = fields == ("-",) or (type == "-" and not fields)  # `send TYPE -` or `send -`
     reads_stdin = has_dash and not file
@@ -52,7 +52,7 @@ def send_commands(
     command_id = command.command_id if command else None
     audit_if_database_reachable(settings, "send", {"type": type, "command_id": command_id}, actor)
 
-    report = SendReport(
+    report = SendResultPrinter(
         reads_stdin=reads_stdin, waits_for_outcomes=wait, as_json=is_json_requested()
     )
     with settings.open_broker("send") as broker:
@@ -60,20 +60,24 @@ def send_commands(
         sender = CommandSender(broker, settings.command_queue, report.add_confirm, on_outcome)
         if command:
             sender.send(command)
-            _wait_for_results(sender, report, timeout_seconds, after_poll=lambda: None)
+            _wait_for_confirms_and_outcomes(
+                sender, report, timeout_seconds, after_poll=lambda: None
+            )
         else:
             max_line_bytes = settings.max_message_bytes
             try:
-                _send_stdin(sender, report, codec, type, version, max_line_bytes, timeout_seconds)
+                _send_commands_from_stdin(
+                    sender, report, codec, type, version, max_line_bytes, timeout_seconds
+                )
             finally:
                 report.print_totals()  # also after a lost connection or Ctrl-C
     sys.exit(1 if report.failure_count else 0)
 
 
-def _send_stdin(
+def _send_commands_from_stdin(
     sender: CommandSender,
-    report: SendReport,
-    codec: Codec,
+    report: SendResultPrinter,
+    codec: MessageCodec,
     type: str,
     version: int,
     max_line_bytes: int,
@@ -93,18 +97,18 @@ def _send_stdin(
 
         for line_number, line in require_json_lines(lines):
             try:
-                command = _command_from_line(codec, type, version, line, max_line_bytes)
+                command = _command_from_json_line(codec, type, version, line, max_line_bytes)
             except Undecodable as error:
                 report.add_invalid_line(line_number, error)
             else:
                 sender.send(command._replace(line=line_number))
             done_bytes += len(line) + 1
             show_progress()
-        _wait_for_results(sender, report, timeout_seconds, after_poll=show_progress)
+        _wait_for_confirms_and_outcomes(sender, report, timeout_seconds, after_poll=show_progress)
 
 
-def _command_from_line(
-    codec: Codec, type: str, version: int, line: bytes, max_line_bytes: int
+def _command_from_json_line(
+    codec: MessageCodec, type: str, version: int, line: bytes, max_line_bytes: int
 ) -> CommandDraft:
     """Build a command from a line of JSON. If `type` is `-`, the line must contain the type."""
     if len(line) > max_line_bytes:
@@ -113,12 +117,12 @@ def _command_from_line(
     content = parse_json_body(line)
     if type == "-":
         type = str(content.pop("type", ""))
-    return draft_command(codec, type, content, version)
+    return build_validated_command_draft(codec, type, content, version)
 
 
-def _wait_for_results(
+def _wait_for_confirms_and_outcomes(
     sender: CommandSender,
-    report: SendReport,
+    report: SendResultPrinter,
     timeout_seconds: float,
     after_poll: Callable[[], None],
 ) -> None:
@@ -137,7 +141,7 @@ def _wait_for_results(
 
 
 def _command_from_arguments(
-    codec: Codec, type: str, fields: tuple[str, ...], file: IO[bytes] | None, version: int
+    codec: MessageCodec, type: str, fields: tuple[str, ...], file: IO[bytes] | None, version: int
 ) -> CommandDraft:
     """Build one command from `FIELD=VALUE` arguments or from a JSON file.
 
@@ -149,13 +153,13 @@ def _command_from_arguments(
     try:
         if file:
             content = parse_json_body(to_utf8(file.read()))
-            return draft_command(codec, type, content, version)
+            return build_validated_command_draft(codec, type, content, version)
         content = dict(_parse_field_argument(argument) for argument in fields)
         # Only values given with "=" are converted to the schema's type. A name given with ":="
         # still ends with its colon here, so it matches no key of the content.
         names_as_written = {argument.partition("=")[0] for argument in fields}
         names_to_convert = names_as_written & content.keys()
-        return draft_command(codec, type, content, version, names_to_convert)
+        return build_validated_command_draft(codec, type, content, version, names_to_convert)
     except Undecodable as error:
         raise click.ClickException(escape_line(str(error))) from error
 

@@ -5,7 +5,7 @@ from typing import Any
 import click
 
 
-def shared_option(name: str) -> Any:
+def get_shared_cli_option_value(name: str) -> Any:
     """Return the value of one of the `SHARED_OPTIONS`, or None if the running command lacks it."""
     context = click.get_current_context(silent=True)
     if context is None:
@@ -15,7 +15,7 @@ def shared_option(name: str) -> Any:
 
 def is_json_requested() -> bool:
     """Return whether the running command was given `--json`."""
-    return bool(shared_option("as_json"))
+    return bool(get_shared_cli_option_value("as_json"))
 
 
 def require_confirmation(question: str) -> None:
@@ -25,7 +25,7 @@ def require_confirmation(question: str) -> None:
         click.ClickException: The user declined, or the input ended without an answer.
     """
     try:
-        if shared_option("yes") or click.confirm(question):
+        if get_shared_cli_option_value("yes") or click.confirm(question):
             return
     except click.Abort:
         click.echo(err=True)  # end the line of the prompt

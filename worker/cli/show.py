@@ -7,9 +7,9 @@ from uuid import UUID
 import click
 
 from domain.exceptions import NotFound
-from persistence.schema.migrating import check_schema
+from persistence.schema.migrating import check_migrations_applied
 from worker.cli import printing
-from worker.cli.actor import record_read_access
+from worker.cli.actor import audit_message_content_access
 from worker.cli.resources import load_settings_and_logging
 from worker.composition import compose
 
@@ -20,12 +20,12 @@ def show_aggregate(type_words: tuple[str, ...], aggregate_id: UUID) -> None:
     aggregates_by_type = {aggregate.name: aggregate for aggregate in component.aggregates}
     aggregate_type = _resolve_aggregate_type(type_words, aggregates_by_type)
     with component.read_database() as database:
-        check_schema(database)
+        check_migrations_applied(database)
         try:
             view = component.queries(aggregate_type, database).get(aggregate_id)
         except NotFound as error:
             raise click.ClickException(str(error)) from error
-    record_read_access(aggregate=aggregate_id)
+    audit_message_content_access(aggregate=aggregate_id)
 
     # The id comes first, under the name that it has in messages, such as `entity_id`.
     id_name = aggregates_by_type[aggregate_type].keys[0]
@@ -33,7 +33,7 @@ def show_aggregate(type_words: tuple[str, ...], aggregate_id: UUID) -> None:
     for field in fields(view):
         if field.name != "id":
             content[field.name] = getattr(view, field.name)
-    printing.print_item(content, content)
+    printing.print_item_as_fields_or_json(content, content)
 
 
 def _resolve_aggregate_type(type_words: tuple[str, ...], known_types: Collection[str]) -> str:

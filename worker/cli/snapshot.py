@@ -6,22 +6,22 @@ from time import monotonic, sleep
 import click
 
 from persistence.operations import replays, states
-from worker.cli.operations import operation_progress, summarize_operation
-from worker.cli.resources import open_actions
+from worker.cli.operations import show_replay_or_snapshot_progress, summarize_replay_or_snapshot
+from worker.cli.resources import open_operator_actions
 from worker.operations.actions import RELAY_POLL_INTERVAL_SECONDS
 from worker.runtime.exceptions import StopRequested
 
 
 def send_snapshot(queue: str, aggregates: tuple[str, ...]) -> None:
     """Request a snapshot, and show its progress until it ends or the user presses Ctrl-C."""
-    with open_actions() as actions:
+    with open_operator_actions() as actions:
         operation_id = actions.snapshot(queue, aggregates)
         operations = replays.OperationStore(*actions.scope)
         with suppress(StopRequested):
             _wait_for_snapshot(operations, operation_id)
         operations.stop(operation_id)  # has an effect only if the user interrupted the wait
         operation = operations.find(operation_id)
-    click.echo(summarize_operation(operation))
+    click.echo(summarize_replay_or_snapshot(operation))
     if operation.state != states.DONE:
         raise click.ClickException(operation.reason or "The snapshot was not completed.")
     if operation.skipped:
@@ -34,7 +34,7 @@ def _wait_for_snapshot(operations: replays.OperationStore, operation_id: int) ->
     """Poll a snapshot and show its progress for as long as it is running."""
     sent_count = 0
     last_progress_at = monotonic()
-    with operation_progress() as report_progress:
+    with show_replay_or_snapshot_progress() as report_progress:
         operation = operations.find(operation_id)
         while operation.state == states.RUNNING:
             if operation.sent > sent_count:

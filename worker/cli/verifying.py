@@ -8,35 +8,39 @@ import click
 
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
-from persistence.schema.number_check import check_number_columns
+from persistence.schema.number_check import check_columns_keep_numbers_exact
 from worker.aggregate_entry import Aggregate
 from worker.cli import printing
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.cli.shared_options import is_json_requested
-from worker.composition import compose, load_aggregates
+from worker.composition import compose, import_aggregate_definitions
 from worker.runtime.logger import log
 from worker.runtime.showing import escape_line, json_text
-from worker.runtime.units import format_count
-from worker.verification import check_all_stored, check_sample, describe_problem
+from worker.runtime.units import format_count_with_noun
+from worker.verification import (
+    aggregate_problem_to_json,
+    spot_check_stored_aggregates,
+    verify_all_stored_aggregates,
+)
 
 
 def verify_stored_aggregates(names: tuple[str, ...]) -> None:
     """Load the stored aggregates, print each problem, and exit with status 1 if there is any."""
     settings = load_settings_and_logging()
-    aggregates = _select_aggregates(compose(settings).aggregates, names)
+    aggregates = _select_aggregate_types_by_name(compose(settings).aggregates, names)
     checked_count = 0
     faulty_count = 0
-    printer = _ProblemPrinter()
+    printer = _AggregateProblemPrinter()
     with open_read_only_database(settings) as (database, _):
-        check_number_columns(database)
+        check_columns_keep_numbers_exact(database)
         for aggregate in aggregates:
-            for page in check_all_stored(aggregate, database):
+            for page in verify_all_stored_aggregates(aggregate, database):
                 checked_count += page.aggregate_count
                 faulty_count += len({problem.aggregate_id for problem in page.problems})
                 for problem in page.problems:
-                    printer.add(describe_problem(aggregate, problem))
+                    printer.add(aggregate_problem_to_json(aggregate, problem))
     printer.finish()
-    summary = f"Checked {format_count(checked_count, 'aggregate')}"
+    summary = f"Checked {format_count_with_noun(checked_count, 'aggregate')}"
     if not faulty_count:
         click.echo(f"{summary}: no problems.", err=True)
         return
@@ -44,10 +48,10 @@ def verify_stored_aggregates(names: tuple[str, ...]) -> None:
     sys.exit(1)
 
 
-def warn_about_stored_aggregates(database: Database) -> None:
+def warn_about_invalid_stored_aggregates(database: Database) -> None:
     """Check stored aggregates for a few seconds, and log a warning for each kind of problem."""
     try:
-        warnings = check_sample(load_aggregates(), database)
+        warnings = spot_check_stored_aggregates(import_aggregate_definitions(), database)
     except PersistenceError as error:
         log.warning("stored aggregates could not be checked", error=str(error))
         return
@@ -59,7 +63,9 @@ def warn_about_stored_aggregates(database: Database) -> None:
         )
 
 
-def _select_aggregates(aggregates: Sequence[Aggregate], names: Sequence[str]) -> list[Aggregate]:
+def _select_aggregate_types_by_name(
+    aggregates: Sequence[Aggregate], names: Sequence[str]
+) -> list[Aggregate]:
     """Return the aggregates with these names, or all if there is no name."""
     known_names = [aggregate.name for aggregate in aggregates]
     for name in names:
@@ -70,7 +76,7 @@ def _select_aggregates(aggregates: Sequence[Aggregate], names: Sequence[str]) ->
     return [aggregate for aggregate in aggregates if not names or aggregate.name in names]
 
 
-class _ProblemPrinter:
+class _AggregateProblemPrinter:
     """Prints each problem of a stored aggregate immediately, so that none is kept in memory."""
 
     def __init__(self) -> None:

@@ -10,16 +10,20 @@ import click
 
 from persistence.operations.waiting import WaitingCommands
 from worker.cli import printing
-from worker.cli.actor import record_read_access
-from worker.cli.resources import load_settings_and_logging, open_actions, open_read_only_database
+from worker.cli.actor import audit_message_content_access
+from worker.cli.resources import (
+    load_settings_and_logging,
+    open_operator_actions,
+    open_read_only_database,
+)
 from worker.cli.shared_options import require_confirmation
 from worker.composition import compose
 from worker.operations import waiting
 from worker.operations.actions import OperatorActions
-from worker.runtime.units import format_count
+from worker.runtime.units import format_count_with_noun
 
-_COMMAND_COLUMNS = ("id", "due_at", "error", "reason", "type", "attempt")
-_CAUSE_COLUMNS = ("id", "commands", "since", "reason", "error", "type")
+_WAITING_COMMAND_LIST_COLUMNS = ("id", "due_at", "error", "reason", "type", "attempt")
+_WAIT_CAUSE_LIST_COLUMNS = ("id", "commands", "since", "reason", "error", "type")
 
 
 def list_waiting_commands(type: str | None, since: timedelta | None, limit: int) -> None:
@@ -30,11 +34,13 @@ def list_waiting_commands(type: str | None, since: timedelta | None, limit: int)
     # Only an error text can quote a message, so the other commands need no audit entry.
     ids_with_error = [row.id for row in rows if row.error]
     if ids_with_error:
-        record_read_access(commands=ids_with_error)
+        audit_message_content_access(commands=ids_with_error)
     items = [waiting.describe_waiting_command(component, row) for row in rows]
     if printing.is_human_output():
         items = [{**item, "due_at": item["due_at"] or "its turn"} for item in items]
-    printing.print_list(items, _COMMAND_COLUMNS, "No waiting commands.")
+    printing.print_items_as_table_or_json(
+        items, _WAITING_COMMAND_LIST_COLUMNS, "No waiting commands."
+    )
 
 
 def list_waiting_causes(type: str | None, since: timedelta | None, limit: int) -> None:
@@ -42,11 +48,11 @@ def list_waiting_causes(type: str | None, since: timedelta | None, limit: int) -
     with open_read_only_database() as (database, component_name):
         causes = WaitingCommands(database, component_name, type, since).causes()
     items = [cause._asdict() for cause in causes[:limit]]
-    printing.print_list(items, _CAUSE_COLUMNS, "No waiting commands.")
+    printing.print_items_as_table_or_json(items, _WAIT_CAUSE_LIST_COLUMNS, "No waiting commands.")
 
 
 @dataclass(frozen=True, kw_only=True)
-class _CommandSelection:
+class _WaitingCommandSelection:
     """The waiting commands that the user has selected, either by ids or by filters."""
 
     ids: Sequence[UUID]
@@ -80,45 +86,47 @@ class _CommandSelection:
 
 def make_commands_due_now(**options: Any) -> None:
     """Set the due time of the selected waiting commands to the current time."""
-    _change_due_time(_CommandSelection(**options), None, "Send {} now?", "Due now: {}.")
+    _change_due_time(_WaitingCommandSelection(**options), None, "Send {} now?", "Due now: {}.")
 
 
 def reschedule_commands(to: timedelta | datetime, **options: Any) -> None:
     """Set the due time of the selected waiting commands to a time, or to a delay from now."""
-    _change_due_time(_CommandSelection(**options), to, "Move {}?", "Moved {}.")
+    _change_due_time(_WaitingCommandSelection(**options), to, "Move {}?", "Moved {}.")
 
 
 def _change_due_time(
-    selection: _CommandSelection,
+    selection: _WaitingCommandSelection,
     due: timedelta | datetime | None,
     question_template: str,
     result_template: str,
 ) -> None:
     """Reschedule waiting commands, after asking for confirmation if there are several."""
-    with open_actions() as actions:
+    with open_operator_actions() as actions:
         ids = selection.find_ids(actions)
         if len(ids) > 1:
-            require_confirmation(question_template.format(format_count(len(ids), "command")))
+            require_confirmation(
+                question_template.format(format_count_with_noun(len(ids), "command"))
+            )
         unchanged_ids = actions.reschedule(ids, due, **selection.filters)
         problems = _explain_unchanged_commands(actions, selection, unchanged_ids)
-    _print_result(result_template, len(ids) - len(unchanged_ids), problems)
+    _print_changed_command_count(result_template, len(ids) - len(unchanged_ids), problems)
 
 
 def cancel_commands(**options: Any) -> None:
     """Cancel the selected waiting commands, after asking for confirmation."""
-    selection = _CommandSelection(**options)
-    with open_actions() as actions:
+    selection = _WaitingCommandSelection(**options)
+    with open_operator_actions() as actions:
         ids = selection.find_ids(actions)
         if ids:  # ask even for one command, because a cancelled command does not wait again
-            require_confirmation(f"Cancel {format_count(len(ids), 'command')}?")
+            require_confirmation(f"Cancel {format_count_with_noun(len(ids), 'command')}?")
         with printing.console.status("Cancelling"):
             unchanged_ids = actions.cancel(ids, **selection.filters)
         problems = _explain_unchanged_commands(actions, selection, unchanged_ids)
-    _print_result("Cancelled {}.", len(ids) - len(unchanged_ids), problems)
+    _print_changed_command_count("Cancelled {}.", len(ids) - len(unchanged_ids), problems)
 
 
 def _explain_unchanged_commands(
-    actions: OperatorActions, selection: _CommandSelection, unchanged_ids: Sequence[UUID]
+    actions: OperatorActions, selection: _WaitingCommandSelection, unchanged_ids: Sequence[UUID]
 ) -> list[str]:
     """Return a message for each command that was selected by its id but could not be changed."""
     if not selection.ids:
@@ -126,13 +134,15 @@ def _explain_unchanged_commands(
         return []
     problems = []
     for command_id in unchanged_ids:
-        reason = waiting.explain_unchanged_command(actions.waiting.find(command_id))
+        reason = waiting.explain_failed_cancel_or_reschedule(actions.waiting.find(command_id))
         problems.append(f"{command_id} {reason}.")
     return problems
 
 
-def _print_result(template: str, changed_count: int, problems: Sequence[str]) -> None:
+def _print_changed_command_count(
+    template: str, changed_count: int, problems: Sequence[str]
+) -> None:
     """Print how many commands were changed, and then fail if there are problems."""
-    click.echo(template.format(format_count(changed_count, "command")))
+    click.echo(template.format(format_count_with_noun(changed_count, "command")))
     if problems:
         raise click.ClickException(" ".join(problems))

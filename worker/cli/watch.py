@@ -6,9 +6,9 @@ import click
 from rich.text import Text
 
 from worker.amqp.listening import listen_to_exchange
-from worker.amqp.wire import Message
+from worker.amqp.wire import ReceivedMessage
 from worker.cli import printing
-from worker.cli.actor import record_read_access
+from worker.cli.actor import audit_message_content_access
 from worker.cli.resources import load_settings_and_logging
 from worker.operations.events import describe_message, event_matches_filters
 from worker.runtime.showing import escape_line, json_text
@@ -22,13 +22,13 @@ def watch_events(types: tuple[str, ...], aggregate: UUID | None, correlation: st
     settings = load_settings_and_logging()
     stop = StopFlag(drain_timeout=0)
 
-    def print_if_selected(event: Message) -> None:
+    def print_if_selected(event: ReceivedMessage) -> None:
         if event_matches_filters(event, types, aggregate, correlation):
             print_event(event)
 
     with settings.open_broker("watch") as broker:
         listen_to_exchange(broker, settings.event_exchange, print_if_selected)
-        record_read_access(types=types, aggregate=aggregate)
+        audit_message_content_access(types=types, aggregate=aggregate)
         # Installed only now: nothing checks the flag while connecting, which may take long.
         stop.install_signal_handlers()
         click.echo(f"Watching {settings.event_exchange}. Press Ctrl-C to stop.", err=True)
@@ -36,7 +36,7 @@ def watch_events(types: tuple[str, ...], aggregate: UUID | None, correlation: st
             broker.step(STOP_CHECK_INTERVAL_SECONDS)
 
 
-def print_event(event: Message) -> None:
+def print_event(event: ReceivedMessage) -> None:
     """Print an event or an outcome on one line: formatted on a terminal, and otherwise as JSON."""
     if not printing.is_human_output():
         click.echo(json_text(describe_message(event)))

@@ -19,8 +19,8 @@ from schemas.errors import Undecodable
 from worker.console.errors import RequestError
 from worker.console.guard import SecurityMiddleware
 from worker.console.request import JSON_MEDIA_TYPE, ConsoleRequest
-from worker.console.roles import BODIES
-from worker.console.routes import ROUTES, ConsoleRoute
+from worker.console.roles import ROLE_VIEW_MESSAGE_BODIES
+from worker.console.routes import CONSOLE_HTTP_ROUTES, ConsoleRoute
 from worker.console.state import ConsoleState
 from worker.runtime import exceptions
 from worker.runtime.showing import json_text
@@ -40,7 +40,7 @@ HTTP_STATUS_BY_EXCEPTION: dict[type[Exception], int] = {
 }
 
 
-def make_app(state: ConsoleState) -> Starlette:
+def make_console_asgi_app(state: ConsoleState) -> Starlette:
     """Build the ASGI application. It starts the sampler, and closes the state on shutdown."""
 
     @asynccontextmanager
@@ -52,9 +52,9 @@ def make_app(state: ConsoleState) -> Starlette:
     static_files = Mount("/static", StaticFiles(packages=[("worker.console", "static")]))
     routes = [
         Route(route.path, partial(_handle_request, route), methods=[route.method])
-        for route in ROUTES
+        for route in CONSOLE_HTTP_ROUTES
     ]
-    public_paths = {route.path for route in ROUTES if not route.roles}
+    public_paths = {route.path for route in CONSOLE_HTTP_ROUTES if not route.roles}
     expected_errors = (RequestError, *HTTP_STATUS_BY_EXCEPTION)
     app = Starlette(
         routes=[static_files, *routes],
@@ -75,7 +75,7 @@ async def _handle_request(route: ConsoleRoute, starlette_request: Request) -> Re
         await request.read_body_fields(is_anonymous=not route.roles)
     is_search = any(map(request.field, route.search_fields))
     if is_search:
-        request.require_roles(BODIES)
+        request.require_roles(ROLE_VIEW_MESSAGE_BODIES)
     request.require_storable_fields()  # Again, for the fields of a POST.
     if not route.roles:
         # Login and logout change the sessions, which only the event loop may do.

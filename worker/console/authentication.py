@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from worker.console.roles import ALL_ROLES
 from worker.console.settings import ConsoleSettings
-from worker.console.tokens import Token, read_tokens_file
+from worker.console.tokens import ConsoleAccessToken, read_tokens_file
 from worker.consumer.log_lines import IS_STARTED_BY_DEV
 from worker.runtime.exceptions import SettingsError
 from worker.runtime.logger import log
@@ -27,7 +27,7 @@ class LoginSession(NamedTuple):
     token_secret: str
 
 
-class FileVersion(NamedTuple):
+class FileStatSignature(NamedTuple):
     """The file attributes that show whether the tokens file has changed."""
 
     inode: int
@@ -36,7 +36,7 @@ class FileVersion(NamedTuple):
     mode: int
 
 
-_UNREADABLE_FILE = FileVersion(0, 0, 0, 0)
+_UNREADABLE_FILE_SIGNATURE = FileStatSignature(0, 0, 0, 0)
 
 
 class Authenticator:
@@ -47,12 +47,12 @@ class Authenticator:
 
     def __init__(self, settings: ConsoleSettings) -> None:
         self._settings = settings
-        self._file_version: FileVersion | None = None
-        self._file_tokens: tuple[Token, ...] = ()
+        self._file_version: FileStatSignature | None = None
+        self._file_tokens: tuple[ConsoleAccessToken, ...] = ()
         self._sessions: dict[str, LoginSession] = {}
         self._reload_tokens_file_if_changed()
 
-    def user_for_token(self, secret: str) -> Token | None:
+    def user_for_token(self, secret: str) -> ConsoleAccessToken | None:
         """Return the user with this secret, or None if the secret is unknown or expired."""
         now = datetime.now(UTC)
         encoded_secret = secret.encode(errors="surrogatepass")
@@ -64,13 +64,13 @@ class Authenticator:
                 user = token
         return user
 
-    def user_for_session(self, session_id: str) -> Token | None:
+    def user_for_session(self, session_id: str) -> ConsoleAccessToken | None:
         """Return the user of a login session, or None if the session is unknown or expired.
 
         If the console requires no token, return an anonymous user with all roles.
         """
         if self._settings.has_no_tokens:
-            return Token(None, ALL_ROLES)
+            return ConsoleAccessToken(None, ALL_ROLES)
         if IS_STARTED_BY_DEV:
             return self._user_for_dev_session(session_id)
         session = self._sessions.get(session_id)
@@ -89,7 +89,9 @@ class Authenticator:
         if len(self._sessions) >= MAX_SESSIONS:
             oldest_id = next(iter(self._sessions))
             del self._sessions[oldest_id]
-        new_id = _dev_session_id(secret) if IS_STARTED_BY_DEV else token_urlsafe(32)
+        new_id = (
+            _derive_dev_session_id_from_token(secret) if IS_STARTED_BY_DEV else token_urlsafe(32)
+        )
         self._sessions[new_id] = LoginSession(now + SESSION_LIFETIME_SECONDS, secret)
         return new_id
 
@@ -97,15 +99,18 @@ class Authenticator:
         """End a login session, if it exists."""
         self._sessions.pop(session_id, None)
 
-    def _user_for_dev_session(self, session_id: str) -> Token | None:
-        """Return the user for a session id that `_dev_session_id` derived from their token."""
-        tokens_by_id = {_dev_session_id(token.secret): token for token in self._current_tokens()}
+    def _user_for_dev_session(self, session_id: str) -> ConsoleAccessToken | None:
+        """Return the user for a session id that was derived from their token under `dev`."""
+        tokens_by_id = {
+            _derive_dev_session_id_from_token(token.secret): token
+            for token in self._current_tokens()
+        }
         for expected_id, token in tokens_by_id.items():
             if compare_digest(expected_id.encode(), session_id.encode()):
                 return token
         return None
 
-    def _current_tokens(self) -> tuple[Token, ...]:
+    def _current_tokens(self) -> tuple[ConsoleAccessToken, ...]:
         """Return the tokens of the settings and of the latest version of the tokens file."""
         self._reload_tokens_file_if_changed()
         return self._settings.tokens + self._file_tokens
@@ -115,7 +120,7 @@ class Authenticator:
         path = self._settings.tokens_file
         if not path:
             return
-        version = _read_file_version(path)
+        version = _read_file_stat_signature(path)
         if version == self._file_version:
             return
         try:
@@ -129,15 +134,15 @@ class Authenticator:
             log.warning("others on this machine may read the tokens", file=path)
 
 
-def _read_file_version(path: str) -> FileVersion:
+def _read_file_stat_signature(path: str) -> FileStatSignature:
     try:
         stat = Path(path).stat()
     except OSError:
-        return _UNREADABLE_FILE  # The attempt to read the file logs the reason, once.
-    return FileVersion(stat.st_ino, stat.st_ctime_ns, stat.st_size, stat.st_mode)
+        return _UNREADABLE_FILE_SIGNATURE  # The attempt to read the file logs the reason, once.
+    return FileStatSignature(stat.st_ino, stat.st_ctime_ns, stat.st_size, stat.st_mode)
 
 
-def _dev_session_id(secret: str) -> str:
+def _derive_dev_session_id_from_token(secret: str) -> str:
     """Derive a session id from a token, so that the login survives restarts of the console.
 
     `worker dev` restarts the console whenever a source file is saved.

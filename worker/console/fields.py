@@ -15,7 +15,7 @@ def parse_form_fields(body: bytes, max_fields: int) -> list[tuple[str, str]]:
         raise RequestError(422, "The form cannot be read.") from error
 
 
-def parse_json_fields(body: bytes, max_fields: int) -> list[tuple[str, str]]:
+def parse_json_as_form_fields(body: bytes, max_fields: int) -> list[tuple[str, str]]:
     """Parse a JSON object into the fields of an equivalent form. A list repeats its field."""
     fields: list[tuple[str, str]] = []
     for name, value in parse_json_body(body).items():

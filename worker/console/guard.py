@@ -13,17 +13,17 @@ from starlette.types import ASGIApp, Message, Receive, Scope, Send
 from worker.console.errors import RequestError
 from worker.console.pages.login import log_in_and_redirect
 from worker.console.request import MAX_ANONYMOUS_REQUEST_BYTES, ConsoleRequest
-from worker.console.roles import CATALOGUE
+from worker.console.roles import ROLE_VIEW_CATALOGUE
 from worker.console.settings import is_loopback
-from worker.console.tokens import Token
+from worker.console.tokens import ConsoleAccessToken
 from worker.runtime.logger import log
 
-SAFE_METHODS = {"GET", "HEAD"}
+SAFE_HTTP_METHODS = {"GET", "HEAD"}
 # The values of `Sec-Fetch-Site` for a request from a console page, and for a typed address.
-TRUSTED_FETCH_SITES = {"same-origin", "none"}
+TRUSTED_SEC_FETCH_SITE_VALUES = {"same-origin", "none"}
 # No page of the console comes near these limits.
-MAX_PATH_CHARACTERS = 1000
-MAX_QUERY_FIELDS = 300
+MAX_URL_PATH_CHARACTERS = 1000
+MAX_URL_QUERY_PARAMETERS = 300
 MAX_LOGGED_CHARACTERS = 200
 
 CONTENT_SECURITY_POLICY = (
@@ -58,17 +58,17 @@ class SecurityMiddleware:
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         if scope["type"] != "http":
             return await self.app(scope, receive, send)
-        request = ConsoleRequest(_without_path_prefix(scope))
+        request = ConsoleRequest(_strip_proxy_path_prefix(scope))
 
         async def send_with_headers(message: Message) -> None:
             if message["type"] == "http.response.start":
-                _complete_response_headers(request, MutableHeaders(scope=message))
+                _add_security_headers_and_prefix(request, MutableHeaders(scope=message))
                 if message["status"] in (401, 403):
                     _log_denied_request(request, message["status"])
             await send(message)
 
         try:
-            _validate_request(request)
+            _check_request_host_origin_and_size(request)
             responder = self._authenticate_or_redirect(request) or self.app
         except RequestError as error:
             responder = JSONResponse({"error": str(error)}, error.status)
@@ -83,13 +83,13 @@ class SecurityMiddleware:
         path: str = request.scope["path"]
         if path in self.public_paths or path.startswith("/static/"):
             return None
-        wants_page = request.method in SAFE_METHODS and request.wants_html
+        wants_page = request.method in SAFE_HTTP_METHODS and request.wants_html
         if path == "/" and wants_page and "token" in request.query_params:
             return _log_in_with_url_token(request)
         if _authenticate(request):
             return None
         if request.app_state.console.has_public_catalogue and path.startswith("/catalogue"):
-            request.scope["user"] = Token(None, frozenset({CATALOGUE}))
+            request.scope["user"] = ConsoleAccessToken(None, frozenset({ROLE_VIEW_CATALOGUE}))
             return None
         if wants_page:
             return _redirect_to_login(next_url=f"{path}?{request.url.query}".rstrip("?"))
@@ -98,7 +98,7 @@ class SecurityMiddleware:
         )
 
 
-def _without_path_prefix(scope: Scope) -> Scope:
+def _strip_proxy_path_prefix(scope: Scope) -> Scope:
     """Remove the path of `CONSOLE_URL` from a request, unless the reverse proxy already has."""
     prefix = ConsoleRequest(scope).app_state.console.path_prefix
     if not f"{scope['path']}/".startswith(f"{prefix}/"):
@@ -106,7 +106,7 @@ def _without_path_prefix(scope: Scope) -> Scope:
     return {**scope, "path": scope["path"].removeprefix(prefix) or "/"}
 
 
-def _complete_response_headers(request: ConsoleRequest, headers: MutableHeaders) -> None:
+def _add_security_headers_and_prefix(request: ConsoleRequest, headers: MutableHeaders) -> None:
     """Add the security headers to a response, and the reverse proxy's path to a redirect."""
     if headers.get("location", "").startswith("/"):
         headers["location"] = request.app_state.console.path_prefix + headers["location"]
@@ -116,15 +116,15 @@ def _complete_response_headers(request: ConsoleRequest, headers: MutableHeaders)
         headers["connection"] = "close"  # Avoid reading the remainder of a chunked body.
 
 
-def _validate_request(request: ConsoleRequest) -> None:
+def _check_request_host_origin_and_size(request: ConsoleRequest) -> None:
     """Reject a request with a wrong host, a foreign origin, or an oversized URL or cookie."""
     if not _is_allowed_host(request):
         raise RequestError(400, "This console does not go by that host name: set CONSOLE_URL.")
     if _is_cross_site_request(request):
         raise RequestError(403, "The request comes from another site.")
     is_oversized = (
-        len(request.scope["path"]) > MAX_PATH_CHARACTERS
-        or request.scope["query_string"].count(b"&") > MAX_QUERY_FIELDS
+        len(request.scope["path"]) > MAX_URL_PATH_CHARACTERS
+        or request.scope["query_string"].count(b"&") > MAX_URL_QUERY_PARAMETERS
         # Python before 3.12.6 takes seconds to parse a long cookie.
         or len(request.headers.get("cookie", "")) > MAX_ANONYMOUS_REQUEST_BYTES
     )
@@ -161,17 +161,19 @@ def _is_cross_site_request(request: ConsoleRequest) -> bool:
     if fetch_site == "same-origin" and not settings.has_no_tokens:
         # Trust the browser: a proxy may have rewritten the `Host` header.
         has_foreign_origin = False
-    if request.method in SAFE_METHODS:
+    if request.method in SAFE_HTTP_METHODS:
         is_link = headers.get("sec-fetch-mode") == "navigate"
-        return has_foreign_origin or (fetch_site not in TRUSTED_FETCH_SITES and not is_link)
+        return has_foreign_origin or (
+            fetch_site not in TRUSTED_SEC_FETCH_SITE_VALUES and not is_link
+        )
     if origin is None:
         # Browsers send `Origin` with a POST. Without it, neither a cookie nor a local address is
         # enough: the client must show that it is a program, by an `Authorization` header.
         return "authorization" not in headers
-    return has_foreign_origin or fetch_site not in TRUSTED_FETCH_SITES
+    return has_foreign_origin or fetch_site not in TRUSTED_SEC_FETCH_SITE_VALUES
 
 
-def _authenticate(request: ConsoleRequest) -> Token | None:
+def _authenticate(request: ConsoleRequest) -> ConsoleAccessToken | None:
     """Find the user by bearer token or session cookie, and store the user in the request."""
     authenticator = request.app_state.authenticator
     scheme, _, credentials = request.headers.get("authorization", "").partition(" ")
@@ -202,7 +204,9 @@ def _log_in_with_url_token(request: ConsoleRequest) -> Response:
     in with an attacker's token.
     """
     clean_url = f"/?{request.url.remove_query_params('token').query}".rstrip("?")
-    is_cross_site = request.headers.get("sec-fetch-site", "none") not in TRUSTED_FETCH_SITES
+    is_cross_site = (
+        request.headers.get("sec-fetch-site", "none") not in TRUSTED_SEC_FETCH_SITE_VALUES
+    )
     if request.app_state.console.has_no_tokens or is_cross_site:
         return RedirectResponse(clean_url, 303)
     response = log_in_and_redirect(request, request.query_params["token"], clean_url)

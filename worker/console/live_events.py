@@ -13,14 +13,14 @@ from worker.runtime.exceptions import BrokerUnavailable
 from worker.settings import Settings
 
 MAX_BUFFERED_EVENTS = 50  # For each page. A person cannot read more at a time.
-MAX_LISTENERS = 50
+MAX_LIVE_EVENT_LISTENERS = 50
 BROKER_POLL_SECONDS = 0.5
 RECONNECT_DELAY_SECONDS = 2
 THREAD_JOIN_TIMEOUT_SECONDS = 5.0
 
 
 @dataclass(eq=False)
-class EventListener:
+class LiveEventPageBuffer:
     """The filter and the event buffer of one open page of live events.
 
     Attributes:
@@ -64,15 +64,15 @@ class LiveEventFeed:
     def __init__(self, settings: Settings) -> None:
         self._settings = settings
         # The set is replaced, never changed, so that the thread can iterate without the lock.
-        self._listeners: set[EventListener] = set()
+        self._listeners: set[LiveEventPageBuffer] = set()
         self._lock = Lock()
         self.closed = Event()
         self.thread: Thread | None = None
 
-    def add_listener(self, listener: EventListener) -> bool:
+    def add_listener(self, listener: LiveEventPageBuffer) -> bool:
         """Add a listener. Return False if there are too many listeners, or the feed is closed."""
         with self._lock:
-            if len(self._listeners) >= MAX_LISTENERS or self.closed.is_set():
+            if len(self._listeners) >= MAX_LIVE_EVENT_LISTENERS or self.closed.is_set():
                 return False
             self._listeners = self._listeners | {listener}
             if self.thread is None:
@@ -80,7 +80,7 @@ class LiveEventFeed:
                 self.thread.start()
         return True
 
-    def remove_listener(self, listener: EventListener) -> None:
+    def remove_listener(self, listener: LiveEventPageBuffer) -> None:
         """Stop passing events to a listener."""
         with self._lock:
             self._listeners = self._listeners - {listener}
@@ -100,13 +100,13 @@ class LiveEventFeed:
                     self.thread = None
                     return
             try:
-                self._consume_while_needed()
+                self._consume_while_listeners_remain()
             except BrokerUnavailable as error:
                 reason = mask_secrets(str(error))
                 self._set_broker_error(f"The broker is away, and asked again: {reason}")
                 self.closed.wait(RECONNECT_DELAY_SECONDS)
 
-    def _consume_while_needed(self) -> None:
+    def _consume_while_listeners_remain(self) -> None:
         """Connect to the broker, and consume events until the last listener has left."""
         with self._settings.open_broker("console") as broker:
             listen_to_exchange(broker, self._settings.event_exchange, self._dispatch_to_listeners)

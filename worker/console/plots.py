@@ -4,11 +4,11 @@ from collections.abc import Sequence
 from math import floor, log10
 from typing import NamedTuple
 
-from worker.console.sampling import POINTS_PER_PLOT, Sample
+from worker.console.sampling import POINTS_PER_PLOT, MetricsSample
 
 PLOTTED_COMMAND_RESULTS = ("applied", "rejected", "failed", "retrying")
 
-Series = Sequence[float | None]  # The values of one line, oldest first. None is a gap.
+PlotSeries = Sequence[float | None]  # The values of one line, oldest first. None is a gap.
 
 
 class Plot(NamedTuple):
@@ -19,12 +19,14 @@ class Plot(NamedTuple):
     svg_paths: dict[str, str]
 
 
-def build_plots(samples: list[Sample]) -> list[Plot]:
+def build_plots(samples: list[MetricsSample]) -> list[Plot]:
     """Build the plots of command rates, waiting messages and dead letters."""
-    rates = {result: _rate_series(samples, result) for result in PLOTTED_COMMAND_RESULTS}
+    rates = {
+        result: _commands_per_second_series(samples, result) for result in PLOTTED_COMMAND_RESULTS
+    }
     # Samples from before the console's start have no `work`.
-    backlog: dict[str, Series] = {
-        "queued": [_messages_in_command_queue(sample) for sample in samples],
+    backlog: dict[str, PlotSeries] = {
+        "queued": [_count_messages_in_command_queue(sample) for sample in samples],
         "waiting": [sample.work.retries if sample.work else None for sample in samples],
         "outbox": [sample.work.outbox if sample.work else None for sample in samples],
     }
@@ -35,19 +37,19 @@ def build_plots(samples: list[Sample]) -> list[Plot]:
     ]
 
 
-def _rate_series(samples: list[Sample], result: str) -> Series:
+def _commands_per_second_series(samples: list[MetricsSample], result: str) -> PlotSeries:
     """Return the commands per second with one result, with gaps for database outages."""
     return [None if sample.database_error else sample.rates.get(result, 0.0) for sample in samples]
 
 
-def _messages_in_command_queue(sample: Sample) -> int | None:
+def _count_messages_in_command_queue(sample: MetricsSample) -> int | None:
     """Return the sum of ready and unacknowledged messages, or None if it is unknown."""
     if sample.queued is None:
         return None
     return sample.queued + (sample.held or 0)
 
 
-def _build_plot(title: str, lines: dict[str, Series]) -> Plot:
+def _build_plot(title: str, lines: dict[str, PlotSeries]) -> Plot:
     values = [value for series in lines.values() for value in series if value]
     axis_maximum = _round_up_for_axis(max(values, default=0))
     svg_paths = {name: svg_path(series, axis_maximum) for name, series in lines.items()}
@@ -60,7 +62,7 @@ def _round_up_for_axis(value: float) -> float:
     return next(magnitude * factor for factor in (1, 2, 5, 10) if magnitude * factor >= value)
 
 
-def svg_path(series: Series, axis_maximum: float) -> str:
+def svg_path(series: PlotSeries, axis_maximum: float) -> str:
     """Return the SVG path data for a line, scaled to a height of 1 and aligned to the right."""
     segments = []
     is_after_gap = True

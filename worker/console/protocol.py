@@ -13,7 +13,7 @@ MAX_HEADER_LINES = 100  # Including the request line.
 READ_BUFFER_BYTES = 2**10
 
 
-class SlowClientProtocol(H11Protocol, BufferedProtocol):
+class IdleLimitingHttpProtocol(H11Protocol, BufferedProtocol):
     """uvicorn's HTTP/1.1 protocol, with a time limit and a count limit for idle connections.
 
     A connection is idle while the server waits for the client to send a request, or to read a
@@ -23,7 +23,7 @@ class SlowClientProtocol(H11Protocol, BufferedProtocol):
 
     # Both are shared by all connections.
     _read_buffer: ClassVar = bytearray(READ_BUFFER_BYTES)
-    _idle_timers: ClassVar[dict["SlowClientProtocol", TimerHandle]] = {}  # Oldest first.
+    _idle_timers: ClassVar[dict["IdleLimitingHttpProtocol", TimerHandle]] = {}  # Oldest first.
 
     def connection_made(self, transport: BaseTransport) -> None:
         # uvicorn serves stream connections, so the transport can both read and write.

@@ -10,16 +10,16 @@ from typing import Any
 from persistence.config.masking import mask_secrets
 from persistence.messages.dead_letters import DeadLetterView
 from persistence.operations.groups import DeadLetterGroup
-from worker.doctor.findings import Finding
+from worker.doctor.findings import CheckFinding
 from worker.operations.letters import describe_dead_letter
 
 # The parts of dead letters and events that every user may see.
-UNRESTRICTED_DEAD_LETTER_FIELDS = frozenset(
+UNREDACTED_DEAD_LETTER_FIELDS = frozenset(
     {"id", "kind", "command_id", "type", "attempts", "body_bytes", "died_at", "group"}
 )
-UNRESTRICTED_EVENT_HEADERS = ("aggregate-type", "aggregate-id", "aggregate-version", "causation-id")
+UNREDACTED_EVENT_HEADERS = ("aggregate-type", "aggregate-id", "aggregate-version", "causation-id")
 # These hold search terms, failure reasons, or bodies that an earlier release recorded.
-RESTRICTED_AUDIT_PARAMETERS = ("text", "old", "new", "cause")
+REDACTED_AUDIT_PARAMETERS = ("text", "old", "new", "cause")
 
 
 @dataclass(frozen=True)
@@ -53,7 +53,7 @@ class Redactor:
             return message
         return message.partition(":")[0]
 
-    def redact_finding(self, finding: Finding) -> dict[str, str]:
+    def redact_finding(self, finding: CheckFinding) -> dict[str, str]:
         """Return a doctor's finding as a dictionary, redacted for the user and without secrets."""
         if not self.may_see_bodies:
             finding = finding.redacted()
@@ -61,7 +61,7 @@ class Redactor:
 
     def redact_parameters(self, parameters: dict[str, object]) -> dict[str, object]:
         """Return the parameters of an audit entry or an operation that the user may see."""
-        hidden = () if self.may_see_bodies else RESTRICTED_AUDIT_PARAMETERS
+        hidden = () if self.may_see_bodies else REDACTED_AUDIT_PARAMETERS
         return {name: value for name, value in parameters.items() if name not in hidden}
 
     def redact_dead_letter(self, letter: DeadLetterView) -> dict[str, Any]:
@@ -69,7 +69,7 @@ class Redactor:
         values = describe_dead_letter(letter)
         if not self.may_see_bodies:
             values = {
-                name: value if name in UNRESTRICTED_DEAD_LETTER_FIELDS else None
+                name: value if name in UNREDACTED_DEAD_LETTER_FIELDS else None
                 for name, value in values.items()
             }
         reason = self.redact_reason(letter.reason, letter.kind)
@@ -79,8 +79,6 @@ class Redactor:
 def redact_event(event: dict[str, Any]) -> dict[str, Any]:
     """Return an event without its body, its correlation id, and headers that senders can set."""
     headers = {
-        name: value
-        for name, value in event["headers"].items()
-        if name in UNRESTRICTED_EVENT_HEADERS
+        name: value for name, value in event["headers"].items() if name in UNREDACTED_EVENT_HEADERS
     }
     return event | {"body": None, "correlation_id": None, "headers": headers}

@@ -14,12 +14,12 @@ from starlette.types import Receive, Scope
 
 from persistence.operations import audit
 from worker.console.errors import RequestError, invalid_field_error
-from worker.console.fields import parse_form_fields, parse_json_fields
+from worker.console.fields import parse_form_fields, parse_json_as_form_fields
 from worker.console.redaction import Redactor
-from worker.console.roles import ALL_ROLES, BODIES
+from worker.console.roles import ALL_ROLES, ROLE_VIEW_MESSAGE_BODIES
 from worker.console.state import ConsoleState
-from worker.console.templating import TEMPLATES, prefix_links
-from worker.console.tokens import Token
+from worker.console.templating import JINJA_ENVIRONMENT, add_proxy_prefix_to_links
+from worker.console.tokens import ConsoleAccessToken
 from worker.operations.actions import OperatorActions, audit_if_database_reachable
 from worker.runtime.logger import log
 from worker.runtime.showing import json_text
@@ -31,7 +31,7 @@ MAX_REQUEST_FIELDS = 20_000
 MAX_ANONYMOUS_REQUEST_BYTES = 2**13
 MAX_ANONYMOUS_REQUEST_FIELDS = 10
 # To change more dead letters or commands than this at once, the user must type their number.
-TYPED_CONFIRMATION_THRESHOLD = 100
+BULK_SIZE_NEEDING_TYPED_CONFIRMATION = 100
 MAX_DATABASE_INTEGER = 2**63 - 1
 
 T = TypeVar("T")
@@ -57,9 +57,9 @@ class ConsoleRequest(Request):
     # The user and their roles
 
     @property
-    def user(self) -> Token:
+    def user(self) -> ConsoleAccessToken:
         """The authenticated user. On a page that needs no token, a user without name or roles."""
-        return self.scope.get("user") or Token(None, frozenset())
+        return self.scope.get("user") or ConsoleAccessToken(None, frozenset())
 
     @property
     def actor_name(self) -> str:
@@ -74,7 +74,7 @@ class ConsoleRequest(Request):
     @property
     def redactor(self) -> Redactor:
         """The object that removes message content which this user may not see."""
-        return Redactor(may_see_bodies=self.has_role(BODIES))
+        return Redactor(may_see_bodies=self.has_role(ROLE_VIEW_MESSAGE_BODIES))
 
     def has_role(self, role: str) -> bool:
         """Return whether the user has this role."""
@@ -121,7 +121,9 @@ class ConsoleRequest(Request):
             if max(declared_bytes, len(body)) > max_bytes:
                 raise RequestError(413, "That is too large.")
         media_type = self.headers.get("content-type", "").partition(";")[0].strip()
-        parse_fields = parse_json_fields if media_type == JSON_MEDIA_TYPE else parse_form_fields
+        parse_fields = (
+            parse_json_as_form_fields if media_type == JSON_MEDIA_TYPE else parse_form_fields
+        )
         self.fields = await run_in_threadpool(parse_fields, bytes(body), max_fields)
 
     def require_storable_fields(self) -> None:
@@ -131,15 +133,18 @@ class ConsoleRequest(Request):
 
     def field(self, name: str) -> str | None:
         """Return the first non-empty value of a field, or None. Forms also send empty fields."""
-        return next(iter(self._non_empty_values(name)), None)
+        return next(iter(self._non_empty_field_values(name)), None)
 
-    def _non_empty_values(self, name: str) -> list[str]:
+    def _non_empty_field_values(self, name: str) -> list[str]:
         return [value for field_name, value in self.fields if field_name == name and value]
 
     def parse_field_list(self, name: str, field_type: click.ParamType[T]) -> list[T]:
         """Parse all values of a repeated field, by the same rules as a command-line option."""
         try:
-            return [field_type.convert(value, None, None) for value in self._non_empty_values(name)]
+            return [
+                field_type.convert(value, None, None)
+                for value in self._non_empty_field_values(name)
+            ]
         except click.UsageError as error:
             raise invalid_field_error(name, str(error)) from error
 
@@ -182,7 +187,7 @@ class ConsoleRequest(Request):
         if self.parse_int_field("count") != count:
             raise RequestError(409, f"It is about {count} by now: look at them again.")
         affected = min(count, limit or count)
-        needs_typed_number = affected > TYPED_CONFIRMATION_THRESHOLD
+        needs_typed_number = affected > BULK_SIZE_NEEDING_TYPED_CONFIRMATION
         if needs_typed_number and self.parse_int_field("typed") not in (affected, count):
             raise invalid_field_error("typed", f"Enter the number {affected} to confirm.", 409)
 
@@ -203,7 +208,11 @@ class ConsoleRequest(Request):
         Args:
             **viewed: The ids of the items on the page, by the kind of item.
         """
-        if not self.has_role(BODIES) or not all(viewed.values()) or self.filter_errors:
+        if (
+            not self.has_role(ROLE_VIEW_MESSAGE_BODIES)
+            or not all(viewed.values())
+            or self.filter_errors
+        ):
             return
         url = str(self.url)
         is_repeated = self.app_state.was_viewed_recently(self.actor_name, url)
@@ -213,7 +222,7 @@ class ConsoleRequest(Request):
         self.log_body_access(**viewed)
         parameters = {"page": self.url.path, **viewed}
         audit_if_database_reachable(
-            self.app_state.settings, audit.READ_ACTION, parameters, self.actor_name
+            self.app_state.settings, audit.AUDIT_ACTION_READ, parameters, self.actor_name
         )
 
     def log_body_access(self, **viewed: object) -> None:
@@ -246,7 +255,9 @@ class ConsoleRequest(Request):
         column = sort.removeprefix("-")
         if column not in sortable_columns:
             raise RequestError(422, f"Sort by one of these: {', '.join(sortable_columns)}.")
-        get_cell = make_attrgetter(TEMPLATES, column)  # Works for objects and for dictionaries.
+        get_cell = make_attrgetter(
+            JINJA_ENVIRONMENT, column
+        )  # Works for objects and for dictionaries.
 
         def none_last(row: T) -> tuple[bool, Any]:
             cell = get_cell(row)
@@ -270,12 +281,12 @@ class ConsoleRequest(Request):
         variables = {
             "request": self,
             "may": {role: self.has_role(role) for role in ALL_ROLES},
-            "confirmation_threshold": TYPED_CONFIRMATION_THRESHOLD,
+            "confirmation_threshold": BULK_SIZE_NEEDING_TYPED_CONFIRMATION,
             **html_only,
             **data,
         }
-        html = TEMPLATES.get_template(template).render(variables)
-        html = prefix_links(self.app_state.console.path_prefix, html)
+        html = JINJA_ENVIRONMENT.get_template(template).render(variables)
+        html = add_proxy_prefix_to_links(self.app_state.console.path_prefix, html)
         if self.filter_errors:
             status = 422
         return Response(html, status, media_type="text/html")

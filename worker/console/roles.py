@@ -1,9 +1,15 @@
 """The roles that a console token can grant."""
 
-READ = "read"  # View the pages, without the content of messages.
-BODIES = "bodies"  # View and search message bodies, and texts that may quote them.
-REPLAY = "replay"  # Replay dead letters, put causes on hold, and reschedule waiting commands.
-PURGE = "purge"  # Delete dead letters, and cancel waiting commands.
-SEND = "send"  # Send new commands.
-CATALOGUE = "catalogue"  # View only the message catalogue. `READ` includes this role.
-ALL_ROLES = frozenset({READ, BODIES, REPLAY, PURGE, SEND, CATALOGUE})
+ROLE_READ = "read"  # View the pages, without the content of messages.
+ROLE_VIEW_MESSAGE_BODIES = (
+    "bodies"  # View and search message bodies, and texts that may quote them.
+)
+ROLE_REPLAY = "replay"  # Replay dead letters, put causes on hold, and reschedule waiting commands.
+ROLE_PURGE = "purge"  # Delete dead letters, and cancel waiting commands.
+ROLE_SEND = "send"  # Send new commands.
+ROLE_VIEW_CATALOGUE = (
+    "catalogue"  # View only the message catalogue. `ROLE_READ` includes this role.
+)
+ALL_ROLES = frozenset(
+    {ROLE_READ, ROLE_VIEW_MESSAGE_BODIES, ROLE_REPLAY, ROLE_PURGE, ROLE_SEND, ROLE_VIEW_CATALOGUE}
+)

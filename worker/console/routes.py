@@ -21,7 +21,14 @@ from worker.console.pages import (
     waiting,
 )
 from worker.console.request import ConsoleRequest
-from worker.console.roles import BODIES, CATALOGUE, PURGE, READ, REPLAY, SEND
+from worker.console.roles import (
+    ROLE_PURGE,
+    ROLE_READ,
+    ROLE_REPLAY,
+    ROLE_SEND,
+    ROLE_VIEW_CATALOGUE,
+    ROLE_VIEW_MESSAGE_BODIES,
+)
 
 
 class ConsoleRoute(NamedTuple):
@@ -42,54 +49,86 @@ class ConsoleRoute(NamedTuple):
     is_slow: bool = False
 
 
-LETTER_SEARCH_FIELDS = ("text", "aggregate")
+DEAD_LETTER_SEARCH_FIELDS = ("text", "aggregate")
 
 # Add a new page to the menu in templates/macros.html, to docs/console.md, and to
 # tests/integration/test_console_page.py as well.
-ROUTES = (
+CONSOLE_HTTP_ROUTES = (
     ConsoleRoute("GET", "/login", (), login.log_in),
     ConsoleRoute("POST", "/login", (), login.log_in),
     ConsoleRoute("POST", "/logout", (), login.log_out),
-    ConsoleRoute("GET", "/", (READ,), status.show_overview),
-    ConsoleRoute("GET", "/doctor", (READ,), status.show_doctor_report, is_slow=True),
-    ConsoleRoute("GET", "/processes", (READ,), status.show_processes),
-    ConsoleRoute("GET", "/handover", (READ,), status.show_shift_handover, is_slow=True),
-    ConsoleRoute("GET", "/command", (READ,), command.show_command, is_slow=True),
-    ConsoleRoute("GET", "/groups", (READ,), causes.list_causes, LETTER_SEARCH_FIELDS),
-    ConsoleRoute("GET", "/groups/{id}", (READ,), causes.show_cause),
-    ConsoleRoute("POST", "/groups/{id}", (REPLAY,), causes.annotate_cause),
-    ConsoleRoute("GET", "/letters", (READ,), dead_letters.list_letters, LETTER_SEARCH_FIELDS),
+    ConsoleRoute("GET", "/", (ROLE_READ,), status.show_overview),
+    ConsoleRoute("GET", "/doctor", (ROLE_READ,), status.show_doctor_report, is_slow=True),
+    ConsoleRoute("GET", "/processes", (ROLE_READ,), status.show_processes),
+    ConsoleRoute("GET", "/handover", (ROLE_READ,), status.show_shift_handover, is_slow=True),
+    ConsoleRoute("GET", "/command", (ROLE_READ,), command.show_command_status_page, is_slow=True),
     ConsoleRoute(
-        "GET", "/letters/chosen", (READ,), letter_actions.show_replay_preview, LETTER_SEARCH_FIELDS
+        "GET", "/groups", (ROLE_READ,), causes.list_dead_letter_causes, DEAD_LETTER_SEARCH_FIELDS
+    ),
+    ConsoleRoute("GET", "/groups/{id}", (ROLE_READ,), causes.show_dead_letter_cause),
+    ConsoleRoute("POST", "/groups/{id}", (ROLE_REPLAY,), causes.set_cause_note_owner_or_hold),
+    ConsoleRoute(
+        "GET", "/letters", (ROLE_READ,), dead_letters.list_dead_letters, DEAD_LETTER_SEARCH_FIELDS
     ),
     ConsoleRoute(
-        "GET", "/letters/export", (READ, BODIES), dead_letters.export_letters, LETTER_SEARCH_FIELDS
+        "GET",
+        "/letters/chosen",
+        (ROLE_READ,),
+        letter_actions.show_replay_preview,
+        DEAD_LETTER_SEARCH_FIELDS,
     ),
     ConsoleRoute(
-        "POST", "/letters/replay", (REPLAY,), letter_actions.replay_letters, LETTER_SEARCH_FIELDS
+        "GET",
+        "/letters/export",
+        (ROLE_READ, ROLE_VIEW_MESSAGE_BODIES),
+        dead_letters.export_dead_letters,
+        DEAD_LETTER_SEARCH_FIELDS,
     ),
     ConsoleRoute(
-        "POST", "/letters/purge", (PURGE,), letter_actions.purge_letters, LETTER_SEARCH_FIELDS
+        "POST",
+        "/letters/replay",
+        (ROLE_REPLAY,),
+        letter_actions.start_dead_letter_replay,
+        DEAD_LETTER_SEARCH_FIELDS,
     ),
-    ConsoleRoute("GET", "/letters/{id:int}", (READ,), dead_letters.show_letter),
-    ConsoleRoute("POST", "/letters/{id:int}/replay", (REPLAY,), letter_actions.replay_one_letter),
     ConsoleRoute(
-        "POST", "/letters/{id:int}/correct", (REPLAY, BODIES, SEND), letter_actions.correct_letter
+        "POST",
+        "/letters/purge",
+        (ROLE_PURGE,),
+        letter_actions.purge_dead_letters,
+        DEAD_LETTER_SEARCH_FIELDS,
     ),
-    ConsoleRoute("GET", "/operations", (READ,), operations.list_operations),
-    ConsoleRoute("GET", "/operations/{id:int}", (READ,), operations.show_operation),
-    ConsoleRoute("POST", "/operations/{id:int}/stop", (REPLAY,), operations.stop_operation),
-    ConsoleRoute("POST", "/snapshots", (REPLAY, BODIES), operations.start_snapshot),
-    ConsoleRoute("GET", "/waiting", (READ,), waiting.list_waiting_commands),
-    ConsoleRoute("POST", "/waiting/now", (REPLAY,), waiting.make_commands_due_now),
-    ConsoleRoute("POST", "/waiting/move", (REPLAY,), waiting.reschedule_commands),
-    ConsoleRoute("POST", "/waiting/cancel", (PURGE,), waiting.cancel_commands),
-    ConsoleRoute("GET", "/events", (READ,), events.show_live_events, ("correlation",)),
-    ConsoleRoute("GET", "/events/stream", (READ,), events.stream_events, ("correlation",)),
-    ConsoleRoute("GET", "/aggregate", (READ,), aggregate.show_aggregate, ("id",)),
-    ConsoleRoute("GET", "/send", (READ,), send.show_send_form),
-    ConsoleRoute("POST", "/send", (SEND,), send.send_command),
-    ConsoleRoute("GET", "/catalogue", (CATALOGUE,), catalogue.show_catalogue),
-    ConsoleRoute("GET", "/catalogue.json", (CATALOGUE,), catalogue.show_catalogue_json),
-    ConsoleRoute("GET", "/audit", (READ,), audit.list_audit_entries),
+    ConsoleRoute("GET", "/letters/{id:int}", (ROLE_READ,), dead_letters.show_dead_letter),
+    ConsoleRoute(
+        "POST", "/letters/{id:int}/replay", (ROLE_REPLAY,), letter_actions.replay_one_dead_letter
+    ),
+    ConsoleRoute(
+        "POST",
+        "/letters/{id:int}/correct",
+        (ROLE_REPLAY, ROLE_VIEW_MESSAGE_BODIES, ROLE_SEND),
+        letter_actions.resend_edited_dead_letter,
+    ),
+    ConsoleRoute("GET", "/operations", (ROLE_READ,), operations.list_replays_and_snapshots),
+    ConsoleRoute("GET", "/operations/{id:int}", (ROLE_READ,), operations.show_replay_or_snapshot),
+    ConsoleRoute(
+        "POST", "/operations/{id:int}/stop", (ROLE_REPLAY,), operations.stop_replay_or_snapshot
+    ),
+    ConsoleRoute(
+        "POST",
+        "/snapshots",
+        (ROLE_REPLAY, ROLE_VIEW_MESSAGE_BODIES),
+        operations.start_sending_state_snapshot,
+    ),
+    ConsoleRoute("GET", "/waiting", (ROLE_READ,), waiting.list_waiting_commands),
+    ConsoleRoute("POST", "/waiting/now", (ROLE_REPLAY,), waiting.make_commands_due_now),
+    ConsoleRoute("POST", "/waiting/move", (ROLE_REPLAY,), waiting.reschedule_commands),
+    ConsoleRoute("POST", "/waiting/cancel", (ROLE_PURGE,), waiting.cancel_commands),
+    ConsoleRoute("GET", "/events", (ROLE_READ,), events.show_live_events, ("correlation",)),
+    ConsoleRoute("GET", "/events/stream", (ROLE_READ,), events.stream_events, ("correlation",)),
+    ConsoleRoute("GET", "/aggregate", (ROLE_READ,), aggregate.show_aggregate, ("id",)),
+    ConsoleRoute("GET", "/send", (ROLE_READ,), send.show_send_form),
+    ConsoleRoute("POST", "/send", (ROLE_SEND,), send.send_command),
+    ConsoleRoute("GET", "/catalogue", (ROLE_VIEW_CATALOGUE,), catalogue.show_catalogue),
+    ConsoleRoute("GET", "/catalogue.json", (ROLE_VIEW_CATALOGUE,), catalogue.show_catalogue_json),
+    ConsoleRoute("GET", "/audit", (ROLE_READ,), audit.list_audit_entries),
 )

@@ -12,40 +12,49 @@ from persistence.config.masking import mask_secrets
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.operations.activity import (
-    COMMANDS_BY_STATUS,
-    DEAD_LETTERS_BY_KIND,
+    COMMAND_TIME_AND_STATUS_COLUMNS,
+    DEAD_LETTER_TIME_AND_KIND_COLUMNS,
     count_per_interval,
 )
 from persistence.operations.groups import DeadLetterGroups
 from persistence.operations.waiting import WaitingCommands
 from persistence.operations.work_status import WorkStatus, read_work_status
 from worker.amqp.broker import Broker
-from worker.amqp.declarations import declarations
+from worker.amqp.declarations import queue_and_exchange_declarations
 from worker.amqp.management import ManagementClient
-from worker.amqp.topology import DeclarationStatus, inspect_declaration
+from worker.amqp.topology import QueueOrExchangeStatus, inspect_declaration
 from worker.doctor.broker import explain_broker_error
 from worker.doctor.database import check_schema_version, explain_database_error
-from worker.doctor.findings import BROKER, DATABASE, PROCESSES, TOPOLOGY, WORK, Finding
+from worker.doctor.findings import (
+    BACKLOG_CHECK_SUBJECT,
+    BROKER_CHECK_SUBJECT,
+    DATABASE_CHECK_SUBJECT,
+    PROCESSES_CHECK_SUBJECT,
+    TOPOLOGY_CHECK_SUBJECT,
+    CheckFinding,
+)
 from worker.doctor.queue_status import QueueStatus, read_queue_status
-from worker.doctor.queues import examine_existence_and_usage
-from worker.doctor.readiness import examine_readiness
-from worker.doctor.report import Report
-from worker.doctor.work import examine_work
+from worker.doctor.queues import check_queue_existence_and_usage
+from worker.doctor.readiness import check_readiness_endpoints
+from worker.doctor.report import DoctorReport
+from worker.doctor.work import check_processes_and_backlogs
 from worker.runtime.exceptions import BrokerUnavailable, ManagementApiError
 from worker.settings import Settings
 
 SAMPLE_INTERVAL_SECONDS = 5.0
 POINTS_PER_PLOT = int(3600 / SAMPLE_INTERVAL_SECONDS)  # One hour of samples.
 SAMPLES_PER_DAY_PLOT_POINT = 24  # Two minutes.
-MAX_SAMPLE_AGE = timedelta(seconds=2)  # Opening the overview replaces an older sample.
-REFRESH_WAIT_SECONDS = 0.5
+MAX_METRICS_AGE_BEFORE_REFRESH = timedelta(
+    seconds=2
+)  # Opening the overview replaces an older sample.
+METRICS_REFRESH_TIMEOUT_SECONDS = 0.5
 QUERY_TIMEOUT_SECONDS = 2
 MANAGEMENT_API_RETRY_SECONDS = 60.0
 THREAD_JOIN_TIMEOUT_SECONDS = 5.0
 
 
 @dataclass
-class Sample:
+class MetricsSample:
     """The measurements of the component at one time. A value is None if it could not be read.
 
     The field names are keys of the JSON API.
@@ -77,7 +86,7 @@ class Sample:
     broker_error: str | None = None
 
 
-class Sampler(Thread):
+class MetricsSampler(Thread):
     """A thread that measures the component every few seconds, and keeps a day of history.
 
     Attributes:
@@ -100,10 +109,10 @@ class Sampler(Thread):
         self._closed = Event()
         self._wake_up = Event()
         self._sample_taken = Event()
-        self.latest: Sample | None = None
-        self.last_hour: deque[Sample] = deque(maxlen=POINTS_PER_PLOT)
-        self.last_day: deque[Sample] = deque(maxlen=POINTS_PER_PLOT)
-        self.findings: list[Finding] = []
+        self.latest: MetricsSample | None = None
+        self.last_hour: deque[MetricsSample] = deque(maxlen=POINTS_PER_PLOT)
+        self.last_day: deque[MetricsSample] = deque(maxlen=POINTS_PER_PLOT)
+        self.findings: list[CheckFinding] = []
         self.first_seen_at: dict[Hashable, datetime] = {}
         self.started_at = datetime.now(UTC)
         self.database_down_since: datetime | None = None
@@ -126,10 +135,14 @@ class Sampler(Thread):
 
     def refresh_if_stale(self) -> None:
         """Request a new sample if the latest is too old, and wait briefly for it."""
-        if self.is_alive() and self.latest and datetime.now(UTC) - self.latest.at > MAX_SAMPLE_AGE:
+        if (
+            self.is_alive()
+            and self.latest
+            and datetime.now(UTC) - self.latest.at > MAX_METRICS_AGE_BEFORE_REFRESH
+        ):
             self._sample_taken.clear()
             self._wake_up.set()
-            self._sample_taken.wait(REFRESH_WAIT_SECONDS)
+            self._sample_taken.wait(METRICS_REFRESH_TIMEOUT_SECONDS)
 
     def close(self) -> None:
         """Stop the sampling thread, and wait a few seconds for it to end."""
@@ -145,11 +158,11 @@ class Sampler(Thread):
             is_plotted: False for an extra sample between two regular ones. The hour's plots leave
                 it out, because their points are evenly spaced.
         """
-        report = Report()
-        sample = Sample(datetime.now(UTC))
+        report = DoctorReport()
+        sample = MetricsSample(datetime.now(UTC))
         self._measure_broker(report, sample)
         self._measure_database(report, sample)
-        report.add_findings(PROCESSES, examine_readiness(self._settings))
+        report.add_findings(PROCESSES_CHECK_SUBJECT, check_readiness_endpoints(self._settings))
         self.first_seen_at = {
             finding.problem_key: self.first_seen_at.get(finding.problem_key, sample.at)
             for finding in report.findings
@@ -164,26 +177,26 @@ class Sampler(Thread):
         self._extend_day_history_if_due(sample)
         self.latest = sample
 
-    def _extend_day_history_if_due(self, sample: Sample) -> None:
+    def _extend_day_history_if_due(self, sample: MetricsSample) -> None:
         """Add a point to the day's plots if the previous point is old enough."""
         step = timedelta(seconds=SAMPLE_INTERVAL_SECONDS * SAMPLES_PER_DAY_PLOT_POINT)
         if self.last_day and sample.at - self.last_day[-1].at < step:
             return
         # Use mean rates: a single sample would miss the commands between two points.
         recent_samples = list(self.last_hour)[-SAMPLES_PER_DAY_PLOT_POINT:]
-        self.last_day.append(replace(sample, rates=_mean_rates(recent_samples)))
+        self.last_day.append(replace(sample, rates=_mean_command_rates_by_result(recent_samples)))
 
     def _backfill_history(
-        self, history: deque[Sample], step_seconds: float, current_dead_letters: int
+        self, history: deque[MetricsSample], step_seconds: float, current_dead_letters: int
     ) -> None:
         """Fill a plot's history for the time before the console started, from the database."""
         now = datetime.now(UTC)
         name = self._settings.component_name
         results_by_step = count_per_interval(
-            self._database, name, COMMANDS_BY_STATUS, step_seconds, POINTS_PER_PLOT
+            self._database, name, COMMAND_TIME_AND_STATUS_COLUMNS, step_seconds, POINTS_PER_PLOT
         )
         dead_letters_by_step = count_per_interval(
-            self._database, name, DEAD_LETTERS_BY_KIND, step_seconds, POINTS_PER_PLOT
+            self._database, name, DEAD_LETTER_TIME_AND_KIND_COLUMNS, step_seconds, POINTS_PER_PLOT
         )
         dead_letter_count = current_dead_letters
         for steps_ago in range(1, max(results_by_step, default=0) + 1):
@@ -191,21 +204,22 @@ class Sampler(Thread):
             counts = results_by_step[steps_ago]
             rates = {result: count / step_seconds for result, count in counts.items()}
             at = now - timedelta(seconds=step_seconds * steps_ago)
-            history.appendleft(Sample(at, rates, dead=dead_letter_count))
+            history.appendleft(MetricsSample(at, rates, dead=dead_letter_count))
 
-    def _measure_database(self, report: Report, sample: Sample) -> None:
+    def _measure_database(self, report: DoctorReport, sample: MetricsSample) -> None:
         """Add the database's measurements to the sample, and its findings to the report."""
         name = self._settings.component_name
         groups = DeadLetterGroups(self._database, name)
         interval = SAMPLE_INTERVAL_SECONDS
         try:
             result_counts = count_per_interval(
-                self._database, name, COMMANDS_BY_STATUS, interval, 1
+                self._database, name, COMMAND_TIME_AND_STATUS_COLUMNS, interval, 1
             )[0]
-            report.add_findings(DATABASE, [check_schema_version(self._database)])
+            report.add_findings(DATABASE_CHECK_SUBJECT, [check_schema_version(self._database)])
             work = read_work_status(self._database, name)
             report.add_findings(
-                WORK, examine_work(work, report.queue_status, groups, self._settings)
+                BACKLOG_CHECK_SUBJECT,
+                check_processes_and_backlogs(work, report.queue_status, groups, self._settings),
             )
             dead_letter_count = sum(work.dead_letters.values())
             if not self.last_hour:
@@ -220,10 +234,10 @@ class Sampler(Thread):
             sample.relay = work.relay_works
         except PersistenceError as error:
             finding = explain_database_error(self._database, error, report.queue_status)
-            report.add_findings(DATABASE, [finding])
+            report.add_findings(DATABASE_CHECK_SUBJECT, [finding])
             sample.database_error = mask_secrets(str(error))
 
-    def _measure_broker(self, report: Report, sample: Sample) -> None:
+    def _measure_broker(self, report: DoctorReport, sample: MetricsSample) -> None:
         """Add the broker's measurements to the sample, and its findings to the report."""
         settings = self._settings
         try:
@@ -231,15 +245,17 @@ class Sampler(Thread):
             self._broker.step()
             states = {
                 declaration.name: inspect_declaration(self._broker, declaration)
-                for declaration in declarations(settings)
+                for declaration in queue_and_exchange_declarations(settings)
             }
         except BrokerUnavailable as error:
             self._disconnect_from_broker()
-            report.add_findings(BROKER, [explain_broker_error(settings, error)])
+            report.add_findings(BROKER_CHECK_SUBJECT, [explain_broker_error(settings, error)])
             sample.broker_error = mask_secrets(str(error))
             return
         for state in states.values():
-            report.add_findings(TOPOLOGY, examine_existence_and_usage(state, settings))
+            report.add_findings(
+                TOPOLOGY_CHECK_SUBJECT, check_queue_existence_and_usage(state, settings)
+            )
         status = self._read_queue_status(states[settings.command_queue])
         report.queue_status = status
         if status:
@@ -247,7 +263,7 @@ class Sampler(Thread):
             sample.consumers = status.consumers
             sample.held = status.unacknowledged
 
-    def _read_queue_status(self, queue: DeclarationStatus) -> QueueStatus | None:
+    def _read_queue_status(self, queue: QueueOrExchangeStatus) -> QueueStatus | None:
         """Read the queue's counts. After the management API fails, do without it for a while."""
         if monotonic() >= self._retry_management_at:
             try:
@@ -263,7 +279,7 @@ class Sampler(Thread):
             broker.close()
 
 
-def _mean_rates(samples: list[Sample]) -> dict[str, float]:
+def _mean_command_rates_by_result(samples: list[MetricsSample]) -> dict[str, float]:
     """Return the mean commands per second of these samples, by result."""
     results = {result for sample in samples for result in sample.rates}
     return {

@@ -7,13 +7,13 @@ from worker.contract.page import types_of
 from worker.operations.drafts import parse_json_or_keep_text
 from worker.runtime.showing import pretty_json
 
-Schema = dict[str, Any]
+JsonSchema = dict[str, Any]
 
 # Keeps the command's properties apart from the form's own fields, `type` and `check`.
 FORM_FIELD_PREFIX = "field."
 
 
-def form_fields_for_schema(schema: Schema, id_name: str = "command_id") -> list[dict[str, Any]]:
+def form_fields_for_schema(schema: JsonSchema, id_name: str = "command_id") -> list[dict[str, Any]]:
     """Describe a form field for each property of a command's JSON Schema.
 
     The command id, whose property is named `id_name`, gets no field, because it is generated.
@@ -26,10 +26,10 @@ def form_fields_for_schema(schema: Schema, id_name: str = "command_id") -> list[
     ]
 
 
-def _describe_form_field(name: str, schema: Schema, *, is_required: bool) -> dict[str, Any]:
+def _describe_form_field(name: str, schema: JsonSchema, *, is_required: bool) -> dict[str, Any]:
     """Describe the form field for one property. Its `kind` is `choice`, `text` or `json`."""
-    types = _non_null_types(schema)
-    choices = _choices_as_text(schema)
+    types = _non_null_json_schema_types(schema)
+    choices = _enum_choices_as_text(schema)
     if choices:
         kind = "choice"
     elif types and types <= {"string", "integer", "number"}:
@@ -47,9 +47,9 @@ def _describe_form_field(name: str, schema: Schema, *, is_required: bool) -> dic
     }
 
 
-def _choices_as_text(schema: Schema) -> list[str]:
+def _enum_choices_as_text(schema: JsonSchema) -> list[str]:
     """Return the values of an enum or a boolean, as JSON text unless the type is a string."""
-    types = _non_null_types(schema)
+    types = _non_null_json_schema_types(schema)
     if types == {"boolean"}:
         return ["true", "false"]
     values = [value for value in schema.get("enum", ()) if value is not None]
@@ -58,7 +58,7 @@ def _choices_as_text(schema: Schema) -> list[str]:
     return [json.dumps(value) for value in values]
 
 
-def body_from_form(schema: Schema, form: dict[str, str]) -> dict[str, Any]:
+def command_body_from_form(schema: JsonSchema, form: dict[str, str]) -> dict[str, Any]:
     """Build a command's body from a submitted form.
 
     Empty fields are left out. A field is parsed as JSON unless its schema asks for a string.
@@ -68,11 +68,11 @@ def body_from_form(schema: Schema, form: dict[str, str]) -> dict[str, Any]:
         text = form.get(FORM_FIELD_PREFIX + name)
         if not text:
             continue
-        is_string = _non_null_types(property_schema) == {"string"}
+        is_string = _non_null_json_schema_types(property_schema) == {"string"}
         body[name] = text if is_string else parse_json_or_keep_text(text)
     return body
 
 
-def _non_null_types(schema: Schema) -> set[str]:
+def _non_null_json_schema_types(schema: JsonSchema) -> set[str]:
     """Return the JSON types that a schema allows, except `null`."""
     return set(types_of(schema)) - {"null"}

@@ -9,19 +9,19 @@ import h11  # noqa: F401 - `protocol` needs it; `worker console` reports it if i
 import uvicorn
 
 from worker.console import application
-from worker.console.protocol import SlowClientProtocol
+from worker.console.protocol import IdleLimitingHttpProtocol
 from worker.console.settings import ConsoleSettings
 from worker.console.state import ConsoleState
 from worker.runtime.logger import log
 from worker.settings import Settings
 
 # The environment variable in which uvicorn expects the proxies that may set `X-Forwarded-For`.
-TRUSTED_PROXIES_VARIABLE = "FORWARDED_ALLOW_IPS"
+TRUSTED_PROXIES_ENV_VAR = "FORWARDED_ALLOW_IPS"
 MAX_CONCURRENT_CONNECTIONS = 200
 SHUTDOWN_GRACE_SECONDS = 3  # Open event streams are cut off after this time.
 
 
-def serve(
+def serve_web_console(
     settings: Settings, console_settings: ConsoleSettings, on_listening: Callable[[], object]
 ) -> None:
     """Serve the console until SIGINT or SIGTERM arrives.
@@ -44,12 +44,12 @@ def serve(
 def build_uvicorn_config(state: ConsoleState) -> uvicorn.Config:
     """Build the uvicorn configuration for the console."""
     return uvicorn.Config(
-        application.make_app(state),
-        http=SlowClientProtocol,
+        application.make_console_asgi_app(state),
+        http=IdleLimitingHttpProtocol,
         log_config=None,
         access_log=False,
         server_header=False,
-        proxy_headers=bool(os.environ.get(TRUSTED_PROXIES_VARIABLE)),
+        proxy_headers=bool(os.environ.get(TRUSTED_PROXIES_ENV_VAR)),
         timeout_graceful_shutdown=SHUTDOWN_GRACE_SECONDS,
         limit_concurrency=MAX_CONCURRENT_CONNECTIONS,
     )

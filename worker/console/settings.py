@@ -8,8 +8,13 @@ from urllib.parse import urlsplit
 from environs import validate
 
 from worker.console.roles import ALL_ROLES
-from worker.console.tokens import SECRET_PATTERN, SECRET_REQUIREMENTS, Token, read_tokens_file
-from worker.environment import Environment, raise_as_settings_error
+from worker.console.tokens import (
+    TOKEN_SECRET_RULES_TEXT,
+    VALID_TOKEN_SECRET_PATTERN,
+    ConsoleAccessToken,
+    read_tokens_file,
+)
+from worker.environment import EnvVariableReader, raise_as_settings_error
 from worker.runtime.exceptions import SettingsError
 
 _PUBLIC_URL_PATTERN = re.compile(r"(https?://[\w.-]+(:\d+)?(/[\w.~-]+)*/?)?\Z", re.ASCII)
@@ -35,7 +40,7 @@ class ConsoleSettings:
 
     host: str = "127.0.0.1"
     port: int = 8088
-    tokens: tuple[Token, ...] = field(default=(), repr=False)
+    tokens: tuple[ConsoleAccessToken, ...] = field(default=(), repr=False)
     tokens_file: str = ""
     url: str = ""
     has_public_catalogue: bool = False
@@ -65,11 +70,13 @@ def read_console_settings() -> ConsoleSettings:
         SettingsError: A value is invalid, or other machines could connect without a token. The
             message is one line, and names the variable.
     """
-    valid_secret = validate.Regexp(SECRET_PATTERN, error=f"Must have {SECRET_REQUIREMENTS}.")
+    valid_secret = validate.Regexp(
+        VALID_TOKEN_SECRET_PATTERN, error=f"Must have {TOKEN_SECRET_RULES_TEXT}."
+    )
     valid_url = validate.Regexp(
         _PUBLIC_URL_PATTERN, error="Must be such as https://ops.example/console."
     )
-    env = Environment()
+    env = EnvVariableReader()
     host = env.str("CONSOLE_HOST", "127.0.0.1")
     port = env.int("CONSOLE_PORT", 8088, validate=validate.Range(1, 65535))
     secret = env.str("CONSOLE_TOKEN", "", validate=valid_secret)
@@ -81,7 +88,7 @@ def read_console_settings() -> ConsoleSettings:
     settings = ConsoleSettings(
         host=host,
         port=port,
-        tokens=(Token("console", ALL_ROLES, secret),) if secret else (),
+        tokens=(ConsoleAccessToken("console", ALL_ROLES, secret),) if secret else (),
         tokens_file=tokens_file,
         url=url,
         has_public_catalogue=has_public_catalogue,

@@ -7,7 +7,7 @@ from threading import Event, Thread
 from time import monotonic
 from typing import Any, NamedTuple
 
-from persistence.config.project import package
+from persistence.config.project import project_package_name
 from persistence.engine.database import Database
 from persistence.operations.groups import DeadLetterGroups
 from persistence.operations.letters import DeadLetterReader
@@ -17,7 +17,7 @@ from worker.component import Aggregate
 from worker.composition import compose
 from worker.console import live_events
 from worker.console.authentication import Authenticator
-from worker.console.sampling import Sampler
+from worker.console.sampling import MetricsSampler
 from worker.console.settings import ConsoleSettings
 from worker.contract.document import build_asyncapi_document
 from worker.runtime.release import release
@@ -78,7 +78,7 @@ class ConsoleState:
         self.search_slots = Semaphore(MAX_CONCURRENT_SEARCHES)
         self.pending_searches = 0
         self.replays: dict[int, BackgroundReplay] = {}
-        self.sampler = Sampler(settings)
+        self.sampler = MetricsSampler(settings)
         self.event_feed = live_events.LiveEventFeed(settings)
         self._last_viewed_at: dict[tuple[str, str], float] = {}  # By user name and URL.
 
@@ -102,7 +102,9 @@ class ConsoleState:
     @cached_property
     def catalogue(self) -> dict[str, Any]:
         """The AsyncAPI document that describes every message, as `worker catalog` prints it."""
-        return build_asyncapi_document(self.component, release(package() or "ddd-component"))
+        return build_asyncapi_document(
+            self.component, release(project_package_name() or "ddd-component")
+        )
 
     @cached_property
     def catalogue_json(self) -> str:

@@ -4,18 +4,23 @@ import re
 from datetime import UTC, datetime
 
 from persistence.config.masking import mask_secrets
-from persistence.config.project import program_name
+from persistence.config.project import cli_program_name
 from persistence.messages.causes import innermost_project_frame
 from worker.contract.page import create_template_environment
 from worker.doctor.locks import describe_lock_holders
 from worker.doctor.processes import describe_consumer_states
-from worker.runtime.showing import escape_multiline, format_masked, json_text, pretty_json
-from worker.runtime.units import format_count, format_duration
+from worker.runtime.showing import (
+    escape_multiline,
+    format_with_secrets_masked,
+    json_text,
+    pretty_json,
+)
+from worker.runtime.units import format_count_with_noun, format_duration
 
 SECONDS_PER_DAY = 86400
 
 
-def prefix_links(path_prefix: str, html: str) -> str:
+def add_proxy_prefix_to_links(path_prefix: str, html: str) -> str:
     """Put the reverse proxy's path in front of each link of a page that begins with `/`."""
     if not path_prefix:
         return html
@@ -56,18 +61,18 @@ def format_time_until(time: datetime) -> str:
     return f"in {format_duration(seconds)}"
 
 
-TEMPLATES = create_template_environment("worker.console")
-TEMPLATES.globals["program"] = program_name
+JINJA_ENVIRONMENT = create_template_environment("worker.console")
+JINJA_ENVIRONMENT.globals["program"] = cli_program_name
 # The names are spelled out, so that renaming a function cannot break a template.
-TEMPLATES.filters.update(
+JINJA_ENVIRONMENT.filters.update(
     {
         "consumer_states": describe_consumer_states,
-        "count_of": format_count,
+        "count_of": format_count_with_noun,
         "duration": format_duration,
         "json_text": json_text,
         "lock_holders": describe_lock_holders,
         "pretty_json": pretty_json,
-        "printable": format_masked,
+        "printable": format_with_secrets_masked,
         "split_at_project_frame": split_at_project_frame,
         "time_ago": format_time_ago,
         "time_until": format_time_until,

@@ -5,22 +5,22 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from pathlib import Path
 
-from persistence.config.masking import register_secret
+from persistence.config.masking import register_secret_for_masking
 from persistence.config.text_files import read_text_file
-from worker.console.roles import ALL_ROLES, CATALOGUE, READ
+from worker.console.roles import ALL_ROLES, ROLE_READ, ROLE_VIEW_CATALOGUE
 from worker.runtime.exceptions import SettingsError
 
 MIN_SECRET_CHARACTERS = 16  # Long enough that a secret cannot be guessed.
 # The empty string matches too: it stands for an unset `CONSOLE_TOKEN`.
-SECRET_PATTERN = re.compile(rf"([ -~\xa0-\xff]{{{MIN_SECRET_CHARACTERS},}})?\Z")
-SECRET_REQUIREMENTS = (
+VALID_TOKEN_SECRET_PATTERN = re.compile(rf"([ -~\xa0-\xff]{{{MIN_SECRET_CHARACTERS},}})?\Z")
+TOKEN_SECRET_RULES_TEXT = (
     f"at least {MIN_SECRET_CHARACTERS} characters, all of which HTTP headers can carry"
     " (Latin-1, best ASCII)"
 )
 
 
 @dataclass(frozen=True)
-class Token:
+class ConsoleAccessToken:
     """A console user: a name and roles, with the secret that authenticates them.
 
     Attributes:
@@ -37,7 +37,7 @@ class Token:
     expires_at: datetime | None = None
 
 
-def read_tokens_file(path: str) -> tuple[Token, ...]:
+def read_tokens_file(path: str) -> tuple[ConsoleAccessToken, ...]:
     """Parse a file with lines of the form `NAME ROLE,ROLE SECRET [EXPIRY]`.
 
     The secrets are registered for masking, so that logs never show them.
@@ -65,11 +65,11 @@ def read_tokens_file(path: str) -> tuple[Token, ...]:
     if not tokens:
         raise SettingsError(f"{location}: it names nobody; a line is NAME ROLE,ROLE TOKEN.")
     for token in tokens:
-        register_secret(token.secret)
+        register_secret_for_masking(token.secret)
     return tuple(tokens)
 
 
-def _parse_token_line(line: str) -> Token:
+def _parse_token_line(line: str) -> ConsoleAccessToken:
     """Parse one line of the tokens file. Raises `ValueError` if it is invalid."""
     # The file was decoded with `surrogateescape`, which turns invalid bytes into surrogates.
     if any("\ud800" <= character <= "\udfff" for character in line):
@@ -83,12 +83,12 @@ def _parse_token_line(line: str) -> Token:
     if unknown_roles:
         valid_roles = ", ".join(sorted(ALL_ROLES))
         raise ValueError(f"there is no role {min(unknown_roles)}, but {valid_roles}")
-    if READ in roles:
-        roles |= {CATALOGUE}
-    if not SECRET_PATTERN.match(secret):
-        raise ValueError(f"a token must have {SECRET_REQUIREMENTS}")
+    if ROLE_READ in roles:
+        roles |= {ROLE_VIEW_CATALOGUE}
+    if not VALID_TOKEN_SECRET_PATTERN.match(secret):
+        raise ValueError(f"a token must have {TOKEN_SECRET_RULES_TEXT}")
     expires_at = _parse_expiry(expiry[0]) if expiry else None
-    return Token(name, roles, secret, expires_at)
+    return ConsoleAccessToken(name, roles, secret, expires_at)
 
 
 def _parse_expiry(text: str) -> datetime:

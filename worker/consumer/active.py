@@ -5,23 +5,25 @@ from hashlib import sha256
 from time import monotonic
 
 from persistence.engine.errors import PersistenceError
-from persistence.engine.locks import LockSession
+from persistence.engine.locks import LockHoldingConnection
 from persistence.engine.sessions import IDLE_SESSION_TIMEOUT_SECONDS
-from persistence.messages.retries import notification_channel
+from persistence.messages.retries import due_command_notify_channel
 from worker.runtime.logger import log
 from worker.runtime.pause import MainLoopWaiter
 from worker.settings import Settings
 
 LOCK_POLL_SECONDS = 0.2
-WAITING_LOCK_POLL_SECONDS = 2.0
-CHECKS_PER_TIMEOUT = 3  # The server ends a session that holds a lock and is idle for too long.
+WAITING_COMMANDS_LOCK_POLL_SECONDS = 2.0
+LOCK_CHECKS_PER_IDLE_TIMEOUT = (
+    3  # The server ends a session that holds a lock and is idle for too long.
+)
 
 
 class NotActive(Exception):
     """The consumer must give its deliveries back to the queue: another one may be active."""
 
 
-class ActiveLock:
+class ActiveConsumerLock:
     """Holds a consumer's two locks, in one database session that is used for nothing else.
 
     The lock of the queue makes a consumer the active one, so that commands keep their order. With
@@ -38,14 +40,14 @@ class ActiveLock:
         queue_digest = sha256(queue_name).hexdigest()[:8]
         self._queue_lock_name = f"{settings.component_name}.consumer.{queue_digest}"
         self._waiting_lock_name = f"{settings.component_name}.waiting"
-        self._session: LockSession | None = None
+        self._session: LockHoldingConnection | None = None
         self._has_queue_lock = False
         self._has_waiting_lock = False
         self._next_check_at = 0.0  # These times are those of `monotonic`.
         self._next_waiting_attempt_at = 0.0
 
     @property
-    def listening_session(self) -> LockSession | None:
+    def listening_session(self) -> LockHoldingConnection | None:
         """The session that is notified of due commands, while this consumer takes them."""
         return self._session if self._has_waiting_lock else None
 
@@ -71,7 +73,7 @@ class ActiveLock:
             if keeps_order:  # Otherwise only the waiting commands pass to another consumer.
                 raise
         timeout_seconds = min(self._settings.heartbeat, IDLE_SESSION_TIMEOUT_SECONDS)
-        self._next_check_at = monotonic() + timeout_seconds / CHECKS_PER_TIMEOUT
+        self._next_check_at = monotonic() + timeout_seconds / LOCK_CHECKS_PER_IDLE_TIMEOUT
         return True
 
     def acquire_waiting_commands(self) -> bool:
@@ -82,10 +84,10 @@ class ActiveLock:
         """
         if self._has_waiting_lock or monotonic() < self._next_waiting_attempt_at:
             return self._has_waiting_lock
-        self._next_waiting_attempt_at = monotonic() + WAITING_LOCK_POLL_SECONDS
+        self._next_waiting_attempt_at = monotonic() + WAITING_COMMANDS_LOCK_POLL_SECONDS
         session = self._open_session()
         if session.acquire(self._waiting_lock_name):
-            session.listen(notification_channel(self._settings.component_name))
+            session.listen(due_command_notify_channel(self._settings.component_name))
             self._has_waiting_lock = True
         return self._has_waiting_lock
 
@@ -130,7 +132,7 @@ class ActiveLock:
             with suppress(PersistenceError):  # The server may have ended it already.
                 session.close()
 
-    def _open_session(self) -> LockSession:
+    def _open_session(self) -> LockHoldingConnection:
         if self._session is None:
-            self._session = LockSession(self._database, self._queue_lock_name)
+            self._session = LockHoldingConnection(self._database, self._queue_lock_name)
         return self._session

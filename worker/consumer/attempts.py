@@ -7,20 +7,20 @@ from typing import NamedTuple
 
 from persistence.messages.inbox import InboxEntry
 from worker.amqp.wire import (
-    ATTEMPT_HEADER,
-    FIRST_ATTEMPT_HEADER,
+    ATTEMPT_NUMBER_HEADER,
+    FIRST_COUNTED_ATTEMPT_HEADER,
     RETRY_HISTORY_HEADER,
-    Message,
+    ReceivedMessage,
     utc_now_iso,
 )
 
 # The size of headers is limited, so only the times of the first and the latest attempts are kept.
-FIRST_TIMES_KEPT = 3
-LATEST_TIMES_KEPT = 7
+FIRST_ATTEMPT_TIMESTAMPS_KEPT = 3
+LATEST_ATTEMPT_TIMESTAMPS_KEPT = 7
 MAX_JITTER_FACTOR = 1.25
 
 
-class Attempt(NamedTuple):
+class CommandAttempt(NamedTuple):
     """An attempt to apply a command.
 
     Attributes:
@@ -43,37 +43,39 @@ class Attempt(NamedTuple):
         """The headers that are stored with a command that waits for this attempt."""
         history = " ".join(self.history)
         return {
-            ATTEMPT_HEADER: self.number,
-            FIRST_ATTEMPT_HEADER: self.first,
+            ATTEMPT_NUMBER_HEADER: self.number,
+            FIRST_COUNTED_ATTEMPT_HEADER: self.first,
             RETRY_HISTORY_HEADER: history,
         }
 
-    def next_attempt(self) -> "Attempt":
+    def next_attempt(self) -> "CommandAttempt":
         return self._replace(number=self.number + 1)
 
 
-def current_attempt(message: Message, entry: InboxEntry | None) -> Attempt:
+def current_attempt(message: ReceivedMessage, entry: InboxEntry | None) -> CommandAttempt:
     """Return the attempt that is being made now."""
     if entry is None:  # Then the headers do not count: a sender may have set them.
-        return Attempt(1, 1, [utc_now_iso()])
-    first = message.headers.get(FIRST_ATTEMPT_HEADER)
+        return CommandAttempt(1, 1, [utc_now_iso()])
+    first = message.headers.get(FIRST_COUNTED_ATTEMPT_HEADER)
     if not (isinstance(first, int) and first <= entry.attempt):
         first = 1
     times = [*str(message.headers.get(RETRY_HISTORY_HEADER) or "").split(), utc_now_iso()]
-    latest = times[FIRST_TIMES_KEPT:][-LATEST_TIMES_KEPT:]
-    return Attempt(entry.attempt, first, [*times[:FIRST_TIMES_KEPT], *latest])
+    latest = times[FIRST_ATTEMPT_TIMESTAMPS_KEPT:][-LATEST_ATTEMPT_TIMESTAMPS_KEPT:]
+    return CommandAttempt(entry.attempt, first, [*times[:FIRST_ATTEMPT_TIMESTAMPS_KEPT], *latest])
 
 
-def postponed_attempt(message: Message, entry: InboxEntry | None) -> Attempt:
+def uncounted_attempt_for_deferral(
+    message: ReceivedMessage, entry: InboxEntry | None
+) -> CommandAttempt:
     """Return the attempt of a command that waits without having run. Nothing is used up."""
     if entry is None:
-        return Attempt(1, 1, [])
+        return CommandAttempt(1, 1, [])
     # It gets a new number all the same, so that a copy of its old row is recognized as one.
     number, first, history = current_attempt(message, entry)
-    return Attempt(number + 1, first + 1, history[:-1])
+    return CommandAttempt(number + 1, first + 1, history[:-1])
 
 
-def retry_delay_after(tries: int, retry_delays: Sequence[float]) -> timedelta:
+def retry_delay_after_attempts(tries: int, retry_delays: Sequence[float]) -> timedelta:
     """Return the time until the next attempt. The last of the delays is repeated."""
     seconds = retry_delays[min(tries, len(retry_delays)) - 1]
     return timedelta(seconds=seconds * uniform(1, MAX_JITTER_FACTOR))  # noqa: S311 - no secret

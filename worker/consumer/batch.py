@@ -11,28 +11,30 @@ from typing import NamedTuple
 from uuid import UUID
 
 from persistence.engine.errors import PersistenceError, SavepointsRequired
-from persistence.messages.crash_counts import delay_after_crash
+from persistence.messages.crash_counts import postpone_command_in_case_of_crash
 from persistence.messages.inbox import InboxEntry
 from persistence.messages.results import RETRYING, CommandResult
 from persistence.unit_of_work import UnitOfWork
-from worker.aggregate_entry import KindAndId
+from worker.aggregate_entry import AggregateKindAndId
 from worker.component import Component
 from worker.consumer import decisions
-from worker.consumer.attempts import retry_delay_after
+from worker.consumer.attempts import retry_delay_after_attempts
 from worker.consumer.decisions import BatchContext, Decision, FailAttempt, Run, Wait, WaitListState
-from worker.consumer.decoding import Batch, DecodedMessage
-from worker.consumer.locks import WAIT_FOR_LOCKS, LockPolicy
-from worker.consumer.log_lines import FailureLog, command_log_line
-from worker.consumer.settlement import Settlement
-from worker.consumer.wait_lists import WaitLists, wait_list_key
-from worker.dispatch import CommandDispatcher, Heartbeat, no_heartbeat
-from worker.runtime.activity import Activity
+from worker.consumer.decoding import DecodedMessage, MessageBatch
+from worker.consumer.locks import WAIT_FOR_LOCKS_POLICY, BatchLockWaitPolicy
+from worker.consumer.log_lines import BatchFailureLogBuffer, command_log_line
+from worker.consumer.settlement import CommandDecisionExecutor
+from worker.consumer.wait_lists import AggregateWaitLists, wait_list_key
+from worker.dispatch import CommandDispatcher, HeartbeatCallback, noop_heartbeat
+from worker.runtime.activity import MainThreadActivity
 from worker.runtime.logger import log
 
 SHORT_LOCK_TIMEOUT_SECONDS = 0.1  # for the locks that cannot be skipped, such as a table's
 BYTES_BETWEEN_COLLECTIONS = 64 * 2**20
 
-Decide = Callable[[DecodedMessage, InboxEntry | None, WaitListState, BatchContext], Decision]
+CommandDecisionFunction = Callable[
+    [DecodedMessage, InboxEntry | None, WaitListState, BatchContext], Decision
+]
 
 
 class BatchResult(Counter[str]):
@@ -52,19 +54,19 @@ class BatchResult(Counter[str]):
     def __init__(self, settled: Sequence[tuple[DecodedMessage, CommandResult]] = ()) -> None:
         super().__init__([command_result for _, command_result in settled])
         self.settled = settled
-        self.unfinished: Batch = ()
-        self.locked_rows: Batch = ()
-        self.blocked_duplicates: Batch = ()
+        self.unfinished: MessageBatch = ()
+        self.locked_rows: MessageBatch = ()
+        self.blocked_duplicates: MessageBatch = ()
         self.joined_ready_lists = Counter[UUID]()
         self.next_due_at: datetime | None = None
         self.met_long_lock = False
 
 
-class _WrittenBatch(NamedTuple):
+class _UncommittedBatch(NamedTuple):
     """A batch whose changes are written, but not yet committed."""
 
     result: BatchResult
-    failures: FailureLog
+    failures: BatchFailureLogBuffer
     deleted_row_ids: set[int]
 
 
@@ -84,35 +86,37 @@ class BatchProcessor:
     def __init__(
         self,
         component: Component,
-        activity: Activity | None = None,
-        heartbeat: Heartbeat = no_heartbeat,
+        activity: MainThreadActivity | None = None,
+        heartbeat: HeartbeatCallback = noop_heartbeat,
     ) -> None:
         self._component = component
         self._settings = component.settings
-        self._activity = activity or Activity()
+        self._activity = activity or MainThreadActivity()
         self._heartbeat = heartbeat
         self._max_seconds = component.settings.batch_seconds
         self._bytes_since_collection = 0
 
     # Operations
 
-    def apply(self, batch: Batch, lock_policy: LockPolicy = WAIT_FOR_LOCKS) -> BatchResult:
+    def apply(
+        self, batch: MessageBatch, lock_policy: BatchLockWaitPolicy = WAIT_FOR_LOCKS_POLICY
+    ) -> BatchResult:
         """Apply commands. One that fails is settled too, and does not affect the others."""
         with (
-            self._counting_crashes(batch),
-            self._run_and_write(batch, lock_policy) as (unit, written),
+            self._raise_crash_counts_while_running(batch),
+            self._run_handlers_and_write_changes(batch, lock_policy) as (unit, written),
         ):
             return self._commit(unit, written)
 
-    def dry_run(self, batch: Batch) -> BatchResult:
+    def dry_run(self, batch: MessageBatch) -> BatchResult:
         """Apply commands and roll back, to learn whether the database would take them."""
         with (
-            self._counting_crashes(batch),
-            self._run_and_write(batch, WAIT_FOR_LOCKS) as (_, written),
+            self._raise_crash_counts_while_running(batch),
+            self._run_handlers_and_write_changes(batch, WAIT_FOR_LOCKS_POLICY) as (_, written),
         ):
             return written.result
 
-    def defer(self, batch: Batch, wait: Wait) -> BatchResult:
+    def defer(self, batch: MessageBatch, wait: Wait) -> BatchResult:
         """Store commands in the wait lists of their aggregates, without running any."""
 
         def decide(
@@ -121,11 +125,13 @@ class BatchProcessor:
             wait_list: WaitListState,
             context: BatchContext,
         ) -> Decision:
-            return decisions.decide_deferred(item, entry, wait_list, context, wait)
+            return decisions.decide_action_for_deferred_command(
+                item, entry, wait_list, context, wait
+            )
 
-        return self._settle_without_handlers(batch, decide)
+        return self._record_results_without_handlers(batch, decide)
 
-    def fail_attempt(self, batch: Batch, error: Exception) -> BatchResult:
+    def fail_attempt(self, batch: MessageBatch, error: Exception) -> BatchResult:
         """Count a failed attempt for commands whose changes the database has refused."""
 
         def decide(
@@ -134,24 +140,24 @@ class BatchProcessor:
             wait_list: WaitListState,
             context: BatchContext,
         ) -> Decision:
-            decision = decisions.decide(item, entry, wait_list, context)
+            decision = decisions.decide_command_action(item, entry, wait_list, context)
             return FailAttempt(error) if isinstance(decision, Run) else decision
 
-        return self._settle_without_handlers(batch, decide)
+        return self._record_results_without_handlers(batch, decide)
 
-    def fail(self, batch: Batch) -> BatchResult:
+    def fail(self, batch: MessageBatch) -> BatchResult:
         """Make dead letters of commands from the broker's dead-letter queue."""
 
         def decide(
             item: DecodedMessage, entry: InboxEntry | None, _: WaitListState, context: BatchContext
         ) -> Decision:
-            return decisions.decide_dead_lettered(
+            return decisions.decide_action_for_dead_lettered(
                 item, entry, context, self._settings.command_queue
             )
 
         with self._unit_of_work(batch) as unit:
             unit.set_lock_timeout(SHORT_LOCK_TIMEOUT_SECONDS)  # Commands would wait meanwhile.
-            return self._settle_and_commit(unit, batch, decide)
+            return self._write_results_and_commit(unit, batch, decide)
 
     def lower_crash_counts(self) -> None:
         """Lower the counts that are still raised because the database was unavailable."""
@@ -160,9 +166,9 @@ class BatchProcessor:
     # Transactions
 
     @contextmanager
-    def _run_and_write(
-        self, batch: Batch, lock_policy: LockPolicy
-    ) -> Iterator[tuple[UnitOfWork, _WrittenBatch]]:
+    def _run_handlers_and_write_changes(
+        self, batch: MessageBatch, lock_policy: BatchLockWaitPolicy
+    ) -> Iterator[tuple[UnitOfWork, _UncommittedBatch]]:
         """Run the handlers and write their changes; the block may commit them.
 
         A failed command is undone in memory. Where that is not enough, the batch starts again with
@@ -172,7 +178,7 @@ class BatchProcessor:
         with self._component.tracing.batch_span(self._settings.command_queue, headers):
             with self._unit_of_work(batch) as unit:
                 try:
-                    written = self._lock_and_settle(unit, batch, lock_policy)
+                    written = self._lock_aggregates_and_apply_batch(unit, batch, lock_policy)
                 except SavepointsRequired as error:
                     log.debug("again, with savepoints", commands=len(batch), because=str(error))
                 else:
@@ -180,40 +186,50 @@ class BatchProcessor:
                     return
             with self._unit_of_work(batch) as unit:
                 unit.use_savepoints()
-                yield unit, self._lock_and_settle(unit, batch, lock_policy)
+                yield unit, self._lock_aggregates_and_apply_batch(unit, batch, lock_policy)
 
-    def _lock_and_settle(
-        self, unit: UnitOfWork, batch: Batch, lock_policy: LockPolicy
-    ) -> _WrittenBatch:
+    def _lock_aggregates_and_apply_batch(
+        self, unit: UnitOfWork, batch: MessageBatch, lock_policy: BatchLockWaitPolicy
+    ) -> _UncommittedBatch:
         handlers = self._component.handlers(unit, self._heartbeat)
         locked_by_others = self._lock_aggregates(unit, handlers, batch, lock_policy)
-        return self._settle(unit, handlers, batch, decisions.decide, locked_by_others)
+        return self._decide_and_write_command_results(
+            unit, handlers, batch, decisions.decide_command_action, locked_by_others
+        )
 
-    def _settle_without_handlers(self, batch: Batch, decide: Decide) -> BatchResult:
+    def _record_results_without_handlers(
+        self, batch: MessageBatch, decide: CommandDecisionFunction
+    ) -> BatchResult:
         with self._unit_of_work(batch) as unit:
-            return self._settle_and_commit(unit, batch, decide)
+            return self._write_results_and_commit(unit, batch, decide)
 
-    def _settle_and_commit(self, unit: UnitOfWork, batch: Batch, decide: Decide) -> BatchResult:
+    def _write_results_and_commit(
+        self, unit: UnitOfWork, batch: MessageBatch, decide: CommandDecisionFunction
+    ) -> BatchResult:
         handlers = self._component.handlers(unit, self._heartbeat)
-        written = self._settle(unit, handlers, batch, decide, locked_by_others=frozenset())
+        written = self._decide_and_write_command_results(
+            unit, handlers, batch, decide, locked_by_others=frozenset()
+        )
         return self._commit(unit, written)
 
-    def _settle(
+    def _decide_and_write_command_results(
         self,
         unit: UnitOfWork,
         handlers: CommandDispatcher,
-        batch: Batch,
-        decide: Decide,
-        locked_by_others: Set[KindAndId],
-    ) -> _WrittenBatch:
+        batch: MessageBatch,
+        decide: CommandDecisionFunction,
+        locked_by_others: Set[AggregateKindAndId],
+    ) -> _UncommittedBatch:
         """Do the steps that all operations share, from the locks of the rows to the write."""
-        batch, locked_rows = self._lock_rows(unit, batch)
+        batch, locked_rows = self._lock_waiting_command_rows(unit, batch)
         # Read only after all locks, to see what their previous holders have committed.
         now = unit.now()
         wait_lists = self._read_inbox_and_wait_lists(unit, batch, locked_by_others, now)
         batch, blocked_duplicates = self._lock_rows_of_duplicates(unit, batch)
         hung_ids = self._activity.previously_hung_commands
-        settlement = Settlement(unit, self._component, handlers, wait_lists, now, hung_ids)
+        settlement = CommandDecisionExecutor(
+            unit, self._component, handlers, wait_lists, now, hung_ids
+        )
         settings = self._settings
         context = BatchContext(
             now, settings.max_attempts, settings.keeps_order, self._component.why_not_allowed
@@ -224,7 +240,7 @@ class BatchProcessor:
             decision = decide(item, entry, wait_lists.state_of(item), context)
             return settlement.carry_out(item, entry, decision)
 
-        settled = self._for_each_command(batch, decide_and_act)
+        settled = self._process_commands_until_deadline(batch, decide_and_act)
         unit.write()
 
         result = BatchResult(settled)
@@ -235,13 +251,17 @@ class BatchProcessor:
         result.next_due_at = unit.retries.next_due_at
         result.met_long_lock = settlement.met_long_lock
         row_ids = {item.row.id for item, _ in settled if item.row}
-        return _WrittenBatch(result, settlement.failures, row_ids - settlement.kept_row_ids)
+        return _UncommittedBatch(result, settlement.failures, row_ids - settlement.kept_row_ids)
 
     # Steps
 
     def _lock_aggregates(
-        self, unit: UnitOfWork, handlers: CommandDispatcher, batch: Batch, policy: LockPolicy
-    ) -> set[KindAndId]:
+        self,
+        unit: UnitOfWork,
+        handlers: CommandDispatcher,
+        batch: MessageBatch,
+        policy: BatchLockWaitPolicy,
+    ) -> set[AggregateKindAndId]:
         """Lock and load the aggregates in the order of their ids; return the skipped ones."""
         if not policy.waits:
             unit.set_lock_timeout(SHORT_LOCK_TIMEOUT_SECONDS)
@@ -254,7 +274,9 @@ class BatchProcessor:
         ]
         return handlers.lock(commands, wait=policy.waits, skipped_kinds=policy.locked_kinds)
 
-    def _lock_rows(self, unit: UnitOfWork, batch: Batch) -> tuple[Batch, Batch]:
+    def _lock_waiting_command_rows(
+        self, unit: UnitOfWork, batch: MessageBatch
+    ) -> tuple[MessageBatch, MessageBatch]:
         """Lock the rows of waiting commands; return the commands to settle, and the skipped ones.
 
         A command whose row is gone is in neither: it has been cancelled or settled elsewhere.
@@ -278,7 +300,9 @@ class BatchProcessor:
                 skipped.append(item)
         return to_settle, skipped
 
-    def _lock_rows_of_duplicates(self, unit: UnitOfWork, batch: Batch) -> tuple[Batch, Batch]:
+    def _lock_rows_of_duplicates(
+        self, unit: UnitOfWork, batch: MessageBatch
+    ) -> tuple[MessageBatch, MessageBatch]:
         """Lock the rows in which duplicates of waiting commands will store their `reply_to`.
 
         Return the commands to settle, and the duplicates whose rows others have locked.
@@ -293,8 +317,12 @@ class BatchProcessor:
         return to_settle, [item for item in batch if item.command_id in held_ids]
 
     def _read_inbox_and_wait_lists(
-        self, unit: UnitOfWork, batch: Batch, locked_by_others: Set[KindAndId], now: datetime
-    ) -> WaitLists:
+        self,
+        unit: UnitOfWork,
+        batch: MessageBatch,
+        locked_by_others: Set[AggregateKindAndId],
+        now: datetime,
+    ) -> AggregateWaitLists:
         """Read the inbox and, with a second statement only if there are any, the wait lists."""
         command_ids = {item.command_id for item in batch if item.command_id}
         keys = {key for item in batch if (key := wait_list_key(self._component, item))}
@@ -303,10 +331,10 @@ class BatchProcessor:
         keys_with_list |= unit.inbox.read_with_wait_lists(command_ids, keys - keys_with_list, now)
         row_ids = [row.id for row in rows]
         heads = unit.list_heads(keys_with_list, row_ids, now) if keys_with_list else {}
-        return WaitLists(self._component, heads, locked_by_others, now)
+        return AggregateWaitLists(self._component, heads, locked_by_others, now)
 
-    def _for_each_command(
-        self, batch: Batch, settle: Callable[[DecodedMessage], CommandResult]
+    def _process_commands_until_deadline(
+        self, batch: MessageBatch, settle: Callable[[DecodedMessage], CommandResult]
     ) -> list[tuple[DecodedMessage, CommandResult]]:
         """Settle one command after the other, until the time of the batch is over."""
         settled: list[tuple[DecodedMessage, CommandResult]] = []
@@ -336,7 +364,7 @@ class BatchProcessor:
             self._activity.command = None
         return settled
 
-    def _commit(self, unit: UnitOfWork, written: _WrittenBatch) -> BatchResult:
+    def _commit(self, unit: UnitOfWork, written: _UncommittedBatch) -> BatchResult:
         """Commit, and then write the log lines that a rollback would have made untrue."""
         unit.commit()
         self._activity.crash_counts.forget(written.deleted_row_ids)
@@ -346,7 +374,7 @@ class BatchProcessor:
         return written.result
 
     @contextmanager
-    def _counting_crashes(self, batch: Batch) -> Iterator[None]:
+    def _raise_crash_counts_while_running(self, batch: MessageBatch) -> Iterator[None]:
         """Keep the crash counts of the waiting commands raised while the block runs."""
         database = self._component.database
         rows = [item.row for item in batch if item.row]
@@ -354,8 +382,10 @@ class BatchProcessor:
         try:
             for row in rows:
                 if row.starts:  # The delay grows slowly, since a restart takes time, too.
-                    delay = retry_delay_after(max(1, row.starts // 2), self._settings.retry_delays)
-                    delay_after_crash(database, row.id, database.now() + delay)
+                    delay = retry_delay_after_attempts(
+                        max(1, row.starts // 2), self._settings.retry_delays
+                    )
+                    postpone_command_in_case_of_crash(database, row.id, database.now() + delay)
             if rows:
                 self._activity.crash_counts.raise_counts(database, [row.id for row in rows])
             yield
@@ -363,7 +393,7 @@ class BatchProcessor:
             with suppress(PersistenceError):  # They are lowered before the next batch then.
                 self.lower_crash_counts()
 
-    def _unit_of_work(self, batch: Batch) -> UnitOfWork:
+    def _unit_of_work(self, batch: MessageBatch) -> UnitOfWork:
         """Begin a unit of work, after running the garbage collector if many bytes have passed.
 
         The collector counts objects, and a large message has as few as a small one. Reference

@@ -19,18 +19,20 @@ from worker.component import Component
 from worker.consumer import decisions, recovery
 from worker.consumer.batch import BatchProcessor, BatchResult
 from worker.consumer.batch_size import BatchSizer
-from worker.consumer.decoding import Batch, DecodedMessage
-from worker.consumer.deliveries import Deliveries
-from worker.consumer.headers import schema_version
-from worker.consumer.locks import KnownLocks, LockPolicy
-from worker.consumer.pending import BlockedDuplicates, PendingCommands
+from worker.consumer.decoding import DecodedMessage, MessageBatch
+from worker.consumer.deliveries import QueueDeliveries
+from worker.consumer.headers import schema_version_from_headers
+from worker.consumer.locks import BatchLockWaitPolicy, LongLockTracker
+from worker.consumer.pending import LockBlockedDuplicateCommands, PendingCommands
 from worker.consumer.recovery import DatabaseState
-from worker.consumer.scheduler import Scheduler
+from worker.consumer.scheduler import WaitingCommandScheduler
 from worker.runtime.logger import log
 
-WAITING_BATCH_SECONDS = 0.2  # A new command waits for about so long while waiting ones are due.
+WAITING_COMMAND_BATCH_TARGET_SECONDS = (
+    0.2  # A new command waits for about so long while waiting ones are due.
+)
 # The server cancels our statements at 0.9 of the deadline, so an earlier end has another cause.
-EARLY_END_SHARE_OF_DEADLINE = 0.8
+EARLY_FAILURE_FRACTION_OF_DB_TIMEOUT = 0.8
 
 
 class BatchLoop:
@@ -52,10 +54,10 @@ class BatchLoop:
         self,
         component: Component,
         processor: BatchProcessor,
-        deliveries: Deliveries,
-        scheduler: Scheduler,
+        deliveries: QueueDeliveries,
+        scheduler: WaitingCommandScheduler,
         sizer: BatchSizer,
-        locks: KnownLocks,
+        locks: LongLockTracker,
     ) -> None:
         settings = component.settings
         self._component = component
@@ -63,18 +65,18 @@ class BatchLoop:
         self._deliveries = deliveries
         self._scheduler = scheduler
         self._locks = locks
-        self._early_end_seconds = EARLY_END_SHARE_OF_DEADLINE * settings.database_deadline
+        self._early_end_seconds = EARLY_FAILURE_FRACTION_OF_DB_TIMEOUT * settings.database_deadline
         self._max_seconds_of_failure = settings.batch_seconds
         slow_command_ids: set[UUID | None] = set()
-        waiting_seconds = min(WAITING_BATCH_SECONDS, settings.batch_seconds)
+        waiting_seconds = min(WAITING_COMMAND_BATCH_TARGET_SECONDS, settings.batch_seconds)
         waiting_sizer = BatchSizer(settings.batch_size, waiting_seconds)
         self._from_queue = PendingCommands(sizer, slow_command_ids)
         self._from_waiting = PendingCommands(waiting_sizer, slow_command_ids)
-        self._blocked_duplicates = BlockedDuplicates()
+        self._blocked_duplicates = LockBlockedDuplicateCommands()
         self._failed_source: PendingCommands | None = None
         self._waiting_lead_seconds = 0.0  # how much more time they have had than the queue
         self._tried = recovery.RecoveryState()
-        self.batch_for_dry_run: Batch = ()
+        self.batch_for_dry_run: MessageBatch = ()
 
     @property
     def unsettled(self) -> bool:
@@ -114,11 +116,11 @@ class BatchLoop:
         """
         if self._tried.database is DatabaseState.UNAVAILABLE:
             check_database_writable(self._component.database)
-            self._tried = recovery.after_test_write(self._tried)
+            self._tried = recovery.recovery_state_after_test_write(self._tried)
         self._scheduler.begin()
         self._from_queue.extend(self._blocked_duplicates.take_due())
         policy = self._locks.policy()
-        source = self._choose_source(policy)
+        source = self._choose_new_or_waiting_commands(policy)
         if source is None:
             return BatchResult()
         # For each command that joins a wait list, the scheduler owes that list two rows. They count
@@ -127,9 +129,13 @@ class BatchLoop:
         started_at = monotonic()
         result = BatchResult()
         try:
-            batch = self._take_new(policy) if source is self._from_queue else self._take_waiting()
+            batch = (
+                self._take_new(policy)
+                if source is self._from_queue
+                else self._take_batch_of_waiting_commands()
+            )
             if batch:
-                result = self._run(source, batch, policy)
+                result = self._apply_batch(source, batch, policy)
         finally:  # A failure counts too, or a source that keeps failing would keep its turn.
             seconds = monotonic() - started_at
             if not result:  # But a timeout must not give the other source a long turn.
@@ -139,7 +145,9 @@ class BatchLoop:
 
     # Choosing the next batch
 
-    def _choose_source(self, policy: LockPolicy) -> PendingCommands | None:
+    def _choose_new_or_waiting_commands(
+        self, policy: BatchLockWaitPolicy
+    ) -> PendingCommands | None:
         queue_has_work = self._queue_has_work(policy)
         waiting_has_work = bool(self._from_waiting) or self._scheduler.seconds_until_work == 0
         if not (queue_has_work and waiting_has_work):
@@ -153,12 +161,12 @@ class BatchLoop:
             return self._from_waiting
         return self._from_queue
 
-    def _queue_has_work(self, policy: LockPolicy) -> bool:
+    def _queue_has_work(self, policy: BatchLockWaitPolicy) -> bool:
         if self._deliveries:
             return True
-        return any(not self._is_held_back(item, policy) for item in self._from_queue)
+        return any(not self._is_command_table_locked(item, policy) for item in self._from_queue)
 
-    def _is_held_back(self, item: DecodedMessage, policy: LockPolicy) -> bool:
+    def _is_command_table_locked(self, item: DecodedMessage, policy: BatchLockWaitPolicy) -> bool:
         """Tell whether the table of a new command's own aggregate is locked.
 
         Such a command stays unacknowledged, so that the backlog stays in the queue.
@@ -166,20 +174,20 @@ class BatchLoop:
         if not policy.locked_kinds:
             return False
         # By the type: a message of which its class made no command must keep its place, too.
-        version = schema_version(item.message.headers) or 1
+        version = schema_version_from_headers(item.message.headers) or 1
         owner = self._component.aggregate_for_type(item.message.type or "", version)
         return owner is not None and owner.name in policy.locked_kinds
 
-    def _take_new(self, policy: LockPolicy) -> Batch:
+    def _take_new(self, policy: BatchLockWaitPolicy) -> MessageBatch:
         pending = self._from_queue
         if policy.locked_kinds:
             pending.extend(self._deliveries.take(pending.sizer.size))
-            return pending.next_batch(lambda item: self._is_held_back(item, policy))
+            return pending.next_batch(lambda item: self._is_command_table_locked(item, policy))
         if not pending:
             pending.extend(self._deliveries.take(pending.sizer.size))
         return pending.next_batch()
 
-    def _take_waiting(self) -> Batch:
+    def _take_batch_of_waiting_commands(self) -> MessageBatch:
         pending = self._from_waiting
         self._processor.lower_crash_counts()  # A count that is left would look like a crash.
         if self._scheduler.owes_rows:
@@ -191,33 +199,37 @@ class BatchLoop:
 
     # Running it
 
-    def _run(self, source: PendingCommands, batch: Batch, policy: LockPolicy) -> BatchResult:
+    def _apply_batch(
+        self, source: PendingCommands, batch: MessageBatch, policy: BatchLockWaitPolicy
+    ) -> BatchResult:
         started_at = monotonic()
         try:
             if batch[0].is_suspected_poison:
-                result = self._defer_suspects(batch)
+                result = self._defer_suspected_poison_messages(batch)
             else:
                 result = self._processor.apply(batch, policy)
         except PersistenceError as error:
-            return self._recover(source, batch, policy, error, monotonic() - started_at)
+            return self._recover_from_failed_batch(
+                source, batch, policy, error, monotonic() - started_at
+            )
         if result:
             source.sizer.note_duration(result.total(), monotonic() - started_at)
-        self._finish(source, result)
-        self._tried = recovery.after_commit(
+        self._acknowledge_committed_batch(source, result)
+        self._tried = recovery.recovery_state_after_commit(
             self._tried, has_pending_commands=self._has_pending_commands
         )
         return result
 
-    def _defer_suspects(self, batch: Batch) -> BatchResult:
+    def _defer_suspected_poison_messages(self, batch: MessageBatch) -> BatchResult:
         """Store messages that have returned to the queue twice, before any is applied again.
 
         So none reaches the queue's delivery limit, and crash counts can find the one at fault.
         """
         log.warning("set aside commands with which processes have ended", commands=len(batch))
-        wait = decisions.wait_after_crashes(self._component.database.now())
+        wait = decisions.wait_decision_for_suspected_poison(self._component.database.now())
         return self._processor.defer(batch, wait)
 
-    def _finish(self, source: PendingCommands, result: BatchResult) -> None:
+    def _acknowledge_committed_batch(self, source: PendingCommands, result: BatchResult) -> None:
         """Acknowledge a committed batch, and tell the scheduler and the locks its result."""
         if source is self._from_queue:
             self._deliveries.acknowledge([item for item, _ in result.settled])
@@ -231,11 +243,11 @@ class BatchLoop:
 
     # When it fails
 
-    def _recover(
+    def _recover_from_failed_batch(
         self,
         source: PendingCommands,
-        batch: Batch,
-        policy: LockPolicy,
+        batch: MessageBatch,
+        policy: BatchLockWaitPolicy,
         error: PersistenceError,
         seconds: float,
     ) -> BatchResult:
@@ -246,19 +258,19 @@ class BatchLoop:
             waited_for_locks=policy.waits,
             ended_before_deadline=seconds < self._early_end_seconds,
         )
-        decision, self._tried = recovery.recover(failed, self._tried)
+        decision, self._tried = recovery.decide_failed_batch_recovery(failed, self._tried)
         self._failed_source = source
         if isinstance(error, LockTimeout):
             # No batch waits for locks while this one keeps being met.
             self._locks.note_long_lock()
         match decision:
             case recovery.Defer():
-                return self._defer(source, batch, decision.error)
+                return self._defer_batch_after_error(source, batch, decision.error)
             case recovery.FailCommand():
                 return self._fail_command(source, batch, decision.error)
             case recovery.Outage():
                 source.put_back(batch)
-                self._raise_outage(decision.error, batch if decision.needs_dry_run else ())
+                self._raise_database_outage(decision.error, batch if decision.needs_dry_run else ())
             case recovery.RepeatWithoutWaiting(locked_kind=str(kind)):
                 source.put_back(batch)
                 self._skip_locked_table(kind, error)
@@ -277,27 +289,31 @@ class BatchLoop:
         # The lock may last, and the other source may not need the table.
         self._failed_source = None
         if self.is_blocked_by_locked_tables:
-            self._raise_outage(error, batch_for_dry_run=[next(iter(self._from_queue))])
+            self._raise_database_outage(error, batch_for_dry_run=[next(iter(self._from_queue))])
 
-    def _defer(self, source: PendingCommands, batch: Batch, error: PersistenceError) -> BatchResult:
+    def _defer_batch_after_error(
+        self, source: PendingCommands, batch: MessageBatch, error: PersistenceError
+    ) -> BatchResult:
         database = self._component.database
         try:
             if self._tried.database is not DatabaseState.WRITABLE:
                 # If no command can be written, this one is not to blame.
                 check_database_writable(database)
-            wait = decisions.wait_after_error(f"{type(error).__name__}: {error}", database.now())
+            wait = decisions.wait_decision_after_database_error(
+                f"{type(error).__name__}: {error}", database.now()
+            )
             result = self._processor.defer(batch, wait)
         except PersistenceError as second_error:
             source.put_back(batch)
-            self._raise_outage(DatabaseUnavailable(str(second_error)), batch)
-        self._finish(source, result)
-        self._tried = recovery.after_deferral(
+            self._raise_database_outage(DatabaseUnavailable(str(second_error)), batch)
+        self._acknowledge_committed_batch(source, result)
+        self._tried = recovery.recovery_state_after_deferral(
             self._tried, has_pending_commands=self._has_pending_commands
         )
         return result
 
     def _fail_command(
-        self, source: PendingCommands, batch: Batch, error: PersistenceError
+        self, source: PendingCommands, batch: MessageBatch, error: PersistenceError
     ) -> BatchResult:
         if isinstance(error, StatementTimeout):
             source.note_slow_command(batch[0])
@@ -306,14 +322,16 @@ class BatchLoop:
         except PersistenceError as second_error:
             source.put_back(batch)  # Not even the failure can be stored, so the message is kept.
             reason = f"a refused command cannot be stored: {second_error}"
-            self._raise_outage(DatabaseUnavailable(reason), batch)
-        self._finish(source, result)
-        self._tried = recovery.after_commit(
+            self._raise_database_outage(DatabaseUnavailable(reason), batch)
+        self._acknowledge_committed_batch(source, result)
+        self._tried = recovery.recovery_state_after_commit(
             self._tried, has_pending_commands=self._has_pending_commands
         )
         return result
 
-    def _raise_outage(self, error: PersistenceError, batch_for_dry_run: Batch) -> NoReturn:
+    def _raise_database_outage(
+        self, error: PersistenceError, batch_for_dry_run: MessageBatch
+    ) -> NoReturn:
         self.batch_for_dry_run = batch_for_dry_run
-        self._tried = recovery.after_outage(self._tried)
+        self._tried = recovery.recovery_state_after_outage(self._tried)
         raise error

@@ -3,13 +3,13 @@
 from time import monotonic, thread_time
 
 from persistence.engine.errors import PersistenceError
-from worker.consumer.active import ActiveLock, NotActive
+from worker.consumer.active import ActiveConsumerLock, NotActive
 from worker.consumer.batch import BatchResult
 from worker.consumer.batch_loop import BatchLoop
-from worker.consumer.counting import ConsumerMetrics, SenderCounter
-from worker.consumer.database_outage import DatabaseOutage
-from worker.consumer.dead_letter_queue import DeadLetterQueue
-from worker.runtime.activity import Activity
+from worker.consumer.counting import CommandsPerSenderCounter, ConsumerMetrics
+from worker.consumer.database_outage import DatabaseOutageWaiter
+from worker.consumer.dead_letter_queue import DeadLetterQueueConsumer
+from worker.runtime.activity import MainThreadActivity
 from worker.runtime.logger import log
 from worker.runtime.pause import MainLoopWaiter
 
@@ -23,11 +23,11 @@ class BatchRunner:
 
     def __init__(
         self,
-        lock: ActiveLock,
-        outage: DatabaseOutage,
+        lock: ActiveConsumerLock,
+        outage: DatabaseOutageWaiter,
         counting: ConsumerMetrics,
-        senders: SenderCounter,
-        activity: Activity,
+        senders: CommandsPerSenderCounter,
+        activity: MainThreadActivity,
         pause: MainLoopWaiter,
     ) -> None:
         self._lock = lock
@@ -37,7 +37,7 @@ class BatchRunner:
         self._activity = activity
         self._pause = pause
 
-    def run_next(self, source: BatchLoop | DeadLetterQueue) -> bool:
+    def run_next(self, source: BatchLoop | DeadLetterQueueConsumer) -> bool:
         """Run the source's next batch, and tell whether any command was settled.
 
         No error of the database ends the process: this waits a moment, and returns False.
@@ -56,21 +56,27 @@ class BatchRunner:
             self._back_off(source, error)
             return False
         if result:
-            self._count(result, monotonic() - started_at, thread_time() - cpu_seconds_before)
+            self._record_batch_metrics(
+                result, monotonic() - started_at, thread_time() - cpu_seconds_before
+            )
         if self._outage.seconds and (result or not source.unsettled):
             self._outage.note_success(source)
         if not self._outage.seconds:
             self._senders.write_if_due()  # also when idle, to store the last counts
         return bool(result)
 
-    def _back_off(self, source: BatchLoop | DeadLetterQueue, error: PersistenceError) -> None:
+    def _back_off(
+        self, source: BatchLoop | DeadLetterQueueConsumer, error: PersistenceError
+    ) -> None:
         self._lock.request_check()
         pause_seconds = self._outage.note_failure(error, source, source.batch_for_dry_run)
         if self._outage.seconds > GIVE_BACK_AFTER_SECONDS:
             raise NotActive("the database does not take our work") from error
         self._pause(pause_seconds)
 
-    def _count(self, result: BatchResult, seconds: float, cpu_seconds: float) -> None:
+    def _record_batch_metrics(
+        self, result: BatchResult, seconds: float, cpu_seconds: float
+    ) -> None:
         self._activity.note_batch(seconds, cpu_seconds)
         self._counting.count_settled(result, seconds)
         self._senders.count(command for command, _ in result.settled)

@@ -1,7 +1,7 @@
 """Chooses how many commands go into the next batch."""
 
 FIRST_BATCH_SIZE = 256
-PARTS_AFTER_TIMEOUT = 32
+BATCH_SPLIT_PARTS_AFTER_TIMEOUT = 32
 
 
 class BatchSizer:
@@ -33,7 +33,7 @@ class BatchSizer:
             self._overhead_seconds = 4 * self._target_seconds
         self._overhead_seconds = min(self._overhead_seconds, seconds)
         seconds -= self._overhead_seconds
-        fitting_size = self._fitting_size(commands, seconds)
+        fitting_size = self._size_fitting_target_duration(commands, seconds)
         if self._commands_left_in_parts > 0:
             self._commands_left_in_parts -= commands
         elif seconds > self._target_seconds:
@@ -43,8 +43,10 @@ class BatchSizer:
 
     def split_into_parts(self, commands: int, seconds: float) -> None:
         """Have a batch that has exceeded a deadline repeated in small parts."""
-        self._size = min(max(1, commands // 2), self._fitting_size(commands, seconds))
-        self._part_size = max(1, commands // PARTS_AFTER_TIMEOUT)
+        self._size = min(
+            max(1, commands // 2), self._size_fitting_target_duration(commands, seconds)
+        )
+        self._part_size = max(1, commands // BATCH_SPLIT_PARTS_AFTER_TIMEOUT)
         self._commands_left_in_parts = commands
 
     def halve(self, commands: int) -> None:
@@ -52,5 +54,5 @@ class BatchSizer:
         self._size = max(1, commands // 2)
         self._commands_left_in_parts = 0
 
-    def _fitting_size(self, commands: int, seconds: float) -> int:
+    def _size_fitting_target_duration(self, commands: int, seconds: float) -> int:
         return max(1, int(commands * self._target_seconds / max(seconds, 1e-6)))

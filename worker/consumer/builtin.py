@@ -5,18 +5,18 @@ from uuid import UUID
 
 from domain.exceptions import DomainError, NotFound
 from domain.messages import CancelCommand, CommandCancelled, SendSnapshot, SnapshotBegun
-from persistence.messages.dead_letters import CANCELLED
+from persistence.messages.dead_letters import DEAD_LETTER_KIND_CANCELLED
 from persistence.messages.models import OutgoingMessage
 from persistence.messages.results import RETRYING
 from persistence.operations import replays
 from persistence.unit_of_work import UnitOfWork
 from schemas.errors import Undecodable
-from worker.amqp.wire import RETRY_HISTORY_HEADER, Message
+from worker.amqp.wire import RETRY_HISTORY_HEADER, ReceivedMessage
 from worker.component import Component
 from worker.consumer.dead_letters import build_dead_letter
-from worker.consumer.decoding import DecodedMessage, Decoder
-from worker.consumer.recorder import ResultRecorder
-from worker.permissions import NOT_ALLOWED_CODE
+from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
+from worker.consumer.recorder import CommandResultRecorder
+from worker.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 
 BuiltinCommand = CancelCommand | SendSnapshot
 
@@ -27,16 +27,18 @@ class NotWaiting(DomainError):
     code = "not-waiting"
 
 
-class BuiltinHandlers:
+class BuiltinCommandHandlers:
     """Handles the built-in commands in one unit of work."""
 
-    def __init__(self, unit: UnitOfWork, component: Component, recorder: ResultRecorder) -> None:
+    def __init__(
+        self, unit: UnitOfWork, component: Component, recorder: CommandResultRecorder
+    ) -> None:
         self._unit = unit
         self._component = component
         self._recorder = recorder
-        self._decoder = Decoder(component.codec, component.settings.max_message_bytes)
+        self._decoder = CommandMessageDecoder(component.codec, component.settings.max_message_bytes)
 
-    def handle(self, command: BuiltinCommand, message: Message) -> OutgoingMessage:
+    def handle(self, command: BuiltinCommand, message: ReceivedMessage) -> OutgoingMessage:
         """Apply a command, add its outcome to the outbox, and return that.
 
         Raises:
@@ -46,7 +48,7 @@ class BuiltinHandlers:
         if isinstance(command, CancelCommand):
             outcome = self._handle_cancel(command, message)
         else:
-            outcome = self._handle_snapshot(command, message)
+            outcome = self._store_snapshot_request(command, message)
         self._unit.outbox.add(outcome)
         return outcome
 
@@ -54,10 +56,10 @@ class BuiltinHandlers:
         """Fail a waiting command for an operator. Raises `NotFound` or `NotWaiting`."""
         self._fail_as_cancelled(self._find_waiting(command_id))
 
-    def _handle_cancel(self, command: CancelCommand, message: Message) -> OutgoingMessage:
+    def _handle_cancel(self, command: CancelCommand, message: ReceivedMessage) -> OutgoingMessage:
         target = self._find_waiting(command.cancels)
-        if refusal := self._why_not_cancelled(target, message.user_id):
-            raise Undecodable(NOT_ALLOWED_CODE, refusal)
+        if refusal := self._cancel_permission_denial_reason(target, message.user_id):
+            raise Undecodable(SENDER_NOT_ALLOWED_ERROR_CODE, refusal)
         self._fail_as_cancelled(target)
         event = CommandCancelled(command_id=command.command_id, cancelled=command.cancels)
         return self._recorder.outcomes.encode_outcome(event, message)
@@ -85,17 +87,21 @@ class BuiltinHandlers:
         if target.row.error:
             reason += f" Before that: {target.row.error}"
         history = str(target.message.headers.get(RETRY_HISTORY_HEADER) or "").split()
-        dead_letter = build_dead_letter(target, CANCELLED, reason, attempts=history)
+        dead_letter = build_dead_letter(
+            target, DEAD_LETTER_KIND_CANCELLED, reason, attempts=history
+        )
         self._recorder.record_failed(target, dead_letter, "It was cancelled before it was applied.")
 
-    def _why_not_cancelled(self, target: DecodedMessage, user: str | None) -> str | None:
+    def _cancel_permission_denial_reason(
+        self, target: DecodedMessage, user: str | None
+    ) -> str | None:
         """Return why this user may not cancel a command; None if they may send it."""
-        for type_ in sorted(self._types_needed_to_cancel(target, user)):
+        for type_ in sorted(self._permissions_needed_to_cancel(target, user)):
             if refusal := self._component.why_not_allowed(type_, user):
                 return refusal
         return None
 
-    def _types_needed_to_cancel(self, target: DecodedMessage, user: str | None) -> set[str]:
+    def _permissions_needed_to_cancel(self, target: DecodedMessage, user: str | None) -> set[str]:
         """Return the types that a user must be allowed to send in order to cancel a command.
 
         For another user's `CancelCommand`, that is the type which it cancels, or else every type.
@@ -109,7 +115,9 @@ class BuiltinHandlers:
                 return {inner_target.message.type or ""}
         return {*self._component.restrictable_command_types} - {SendSnapshot.__name__}
 
-    def _handle_snapshot(self, command: SendSnapshot, message: Message) -> OutgoingMessage:
+    def _store_snapshot_request(
+        self, command: SendSnapshot, message: ReceivedMessage
+    ) -> OutgoingMessage:
         """Store the operation by which the relay sends the snapshot."""
         kinds = self._component.resolve_snapshot_aggregates(command.aggregates)
         outcomes = self._recorder.outcomes
@@ -122,5 +130,5 @@ class BuiltinHandlers:
         row = request.to_operation_row(
             component_name, message.user_id or "unknown", command.command_id, kinds
         )
-        replays.insert_operation(self._unit.session, self._unit.now(), row)
+        replays.insert_replay_or_snapshot_row(self._unit.session, self._unit.now(), row)
         return outcome

@@ -15,32 +15,37 @@ from worker.amqp.broker import Broker
 from worker.amqp.intake import MAX_BATCH_BYTES, Intake
 from worker.amqp.topology import TopologyDeclarer
 from worker.component import Component
-from worker.consumer.active import ActiveLock, NotActive
+from worker.consumer.active import ActiveConsumerLock, NotActive
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.batch_loop import BatchLoop
 from worker.consumer.batch_runner import BatchRunner
 from worker.consumer.batch_size import BatchSizer
-from worker.consumer.counting import ConsumerMetrics, SenderCounter
-from worker.consumer.database_outage import DatabaseOutage
-from worker.consumer.dead_letter_queue import DeadLetterQueue
-from worker.consumer.decoding import Decoder
-from worker.consumer.deliveries import Deliveries
-from worker.consumer.locks import KnownLocks
-from worker.consumer.notifications import DueNotifications
-from worker.consumer.scheduler import Scheduler
-from worker.consumer.takeover import Takeover
+from worker.consumer.counting import CommandsPerSenderCounter, ConsumerMetrics
+from worker.consumer.database_outage import DatabaseOutageWaiter
+from worker.consumer.dead_letter_queue import DeadLetterQueueConsumer
+from worker.consumer.decoding import CommandMessageDecoder
+from worker.consumer.deliveries import QueueDeliveries
+from worker.consumer.locks import LongLockTracker
+from worker.consumer.notifications import DueCommandNotificationListener
+from worker.consumer.scheduler import WaitingCommandScheduler
+from worker.consumer.takeover import QueueTakeover
 from worker.runtime.backoff import OutageRetrier
 from worker.runtime.exceptions import BrokerUnavailable, StopRequested
-from worker.runtime.health import Health
+from worker.runtime.health import ProcessHealth
 from worker.runtime.logger import log
 from worker.runtime.pause import MainLoopWaiter
 from worker.runtime.stop import StopFlag
 
-THROTTLED_READ_SECONDS = 0.1  # between two reads while `MAX_BATCH_BYTES` of messages are held
+READ_INTERVAL_WHEN_FULL_SECONDS = (
+    0.1  # between two reads while `MAX_BATCH_BYTES` of messages are held
+)
 DRAIN_POLL_SECONDS = 0.05
-RECONNECT_SECONDS = (0.1, 0.5)  # a random time in this range, so that consumers do not act in step
+RECONNECT_DELAY_RANGE_SECONDS = (
+    0.1,
+    0.5,
+)  # a random time in this range, so that consumers do not act in step
 
-_ALL_COMMANDS_BLOCKED = "every command waits for a lock, or for what the database refuses"
+_ALL_COMMANDS_BLOCKED_REASON = "every command waits for a lock, or for what the database refuses"
 
 
 class Consumer:
@@ -54,7 +59,7 @@ class Consumer:
         health: Where the process reports its state.
     """
 
-    def __init__(self, component: Component, stop: StopFlag, health: Health) -> None:
+    def __init__(self, component: Component, stop: StopFlag, health: ProcessHealth) -> None:
         settings = component.settings
         database = component.database
         pause = MainLoopWaiter(stop, health)
@@ -67,19 +72,21 @@ class Consumer:
         self._topology = TopologyDeclarer(settings, "queue")
         self._retry_broker = OutageRetrier(health.broker_outage, BrokerUnavailable, pause)
         self._is_after_broker_outage = False
-        self._lock = ActiveLock(settings, pause)
-        self._takeover = Takeover(settings, database, self._lock, health, pause)
+        self._lock = ActiveConsumerLock(settings, pause)
+        self._takeover = QueueTakeover(settings, database, self._lock, health, pause)
 
-        self._decoder = Decoder(component.codec, settings.max_message_bytes)
+        self._decoder = CommandMessageDecoder(component.codec, settings.max_message_bytes)
         self._processor = BatchProcessor(component, health.activity, pause.keep_alive_if_due)
         self._sizer = BatchSizer(settings.batch_size, settings.batch_seconds)
-        self._known_locks = KnownLocks()
+        self._known_locks = LongLockTracker()
         connect_for_dead_letters = partial(self._connect, "backstop")  # the connection's name
-        self._dead_letter_queue = DeadLetterQueue(
-            settings, self._processor, connect_for_dead_letters, self._deliveries_of
+        self._dead_letter_queue = DeadLetterQueueConsumer(
+            settings, self._processor, connect_for_dead_letters, self._new_delivery_source
         )
-        self._database_outage = DatabaseOutage(database, self._processor, health, pause, self._lock)
-        self._senders = SenderCounter(database, settings.component_name, health.metrics)
+        self._database_outage = DatabaseOutageWaiter(
+            database, self._processor, health, pause, self._lock
+        )
+        self._senders = CommandsPerSenderCounter(database, settings.component_name, health.metrics)
         counting = ConsumerMetrics(database, health)
         self._runner = BatchRunner(
             self._lock, self._database_outage, counting, self._senders, health.activity, pause
@@ -95,12 +102,12 @@ class Consumer:
             self._database_outage.wait_until_usable()
             while not self._stop:
                 broker = self._retry_broker(self._connect_and_declare)
-                self._serve(broker)
+                self._consume_on_one_connection(broker)
                 if not self._stop:
-                    self._pause(uniform(*RECONNECT_SECONDS))  # noqa: S311 - not a secret
+                    self._pause(uniform(*RECONNECT_DELAY_RANGE_SECONDS))  # noqa: S311 - not a secret
         log.info("stopped")
 
-    def _serve(self, broker: Broker) -> None:
+    def _consume_on_one_connection(self, broker: Broker) -> None:
         """Use one connection until the process stops, or the connection or the lock is lost."""
         self._health.record_connection(broker)
         try:
@@ -124,9 +131,9 @@ class Consumer:
         with self._pause.polling_connection(broker.step, holds_messages=False):
             self._database_outage.wait_until_active()
             self._takeover.wait_for_queue(broker, after_outage=self._is_after_broker_outage)
-            self._take_over_process_records()
+            self._mark_previous_consumer_inactive()
 
-    def _take_over_process_records(self) -> None:
+    def _mark_previous_consumer_inactive(self) -> None:
         """Mark the previous consumer as inactive, and read which commands made consumers hang."""
         database = self._component.database
         name = self._settings.component_name
@@ -143,7 +150,9 @@ class Consumer:
         scheduler = self._new_scheduler()
         commands = self._new_batch_loop(intake, scheduler)
         try:
-            with closing(DueNotifications(broker, self._lock, scheduler.wake_up)) as notifications:
+            with closing(
+                DueCommandNotificationListener(broker, self._lock, scheduler.wake_up)
+            ) as notifications:
                 self._consume(broker, intake, commands, notifications)
             self._drain(intake, commands)
         except StopRequested:
@@ -152,7 +161,11 @@ class Consumer:
             raise
 
     def _consume(
-        self, broker: Broker, intake: Intake, commands: BatchLoop, notifications: DueNotifications
+        self,
+        broker: Broker,
+        intake: Intake,
+        commands: BatchLoop,
+        notifications: DueCommandNotificationListener,
     ) -> None:
         """Run the main loop until the stop flag is set."""
         self._health.set_serving(True)
@@ -162,7 +175,7 @@ class Consumer:
             self._wait_for_work(broker, intake, commands)
             self._runner.run_next(commands)
             self._runner.run_next(self._dead_letter_queue)
-            self._report_locked_tables(commands)
+            self._set_not_ready_if_tables_locked(commands)
         self._health.set_serving(False)
 
     def _wait_for_work(self, broker: Broker, intake: Intake, commands: BatchLoop) -> None:
@@ -174,7 +187,7 @@ class Consumer:
         seconds = min(commands.seconds_until_work, self._dead_letter_queue.seconds_until_work)
         if intake.unacknowledged_bytes >= MAX_BATCH_BYTES:
             # The held commands may be blocked for long. Keep reading, slowly, so that others pass.
-            seconds = min(seconds, THROTTLED_READ_SECONDS)
+            seconds = min(seconds, READ_INTERVAL_WHEN_FULL_SECONDS)
         self._pause.wait_for_data(seconds)
         while (
             message_count < len(intake) < self._sizer.size
@@ -183,10 +196,10 @@ class Consumer:
             message_count = len(intake)
             broker.step(0)
 
-    def _report_locked_tables(self, commands: BatchLoop) -> None:
+    def _set_not_ready_if_tables_locked(self, commands: BatchLoop) -> None:
         if not self._database_outage.seconds:  # An outage reports its own reason.
             self._health.not_ready_reason = (
-                _ALL_COMMANDS_BLOCKED if commands.is_blocked_by_locked_tables else None
+                _ALL_COMMANDS_BLOCKED_REASON if commands.is_blocked_by_locked_tables else None
             )
 
     def _drain(self, intake: Intake, commands: BatchLoop) -> None:
@@ -255,18 +268,20 @@ class Consumer:
         finally:
             broker.drop_connection()
 
-    def _new_scheduler(self) -> Scheduler:
+    def _new_scheduler(self) -> WaitingCommandScheduler:
         database = self._component.database
         name = self._settings.component_name
-        return Scheduler(database, name, self._decoder, self._lock.acquire_waiting_commands)
+        return WaitingCommandScheduler(
+            database, name, self._decoder, self._lock.acquire_waiting_commands
+        )
 
-    def _new_batch_loop(self, intake: Intake, scheduler: Scheduler) -> BatchLoop:
-        deliveries = self._deliveries_of(intake)
+    def _new_batch_loop(self, intake: Intake, scheduler: WaitingCommandScheduler) -> BatchLoop:
+        deliveries = self._new_delivery_source(intake)
         return BatchLoop(
             self._component, self._processor, deliveries, scheduler, self._sizer, self._known_locks
         )
 
-    def _deliveries_of(self, intake: Intake) -> Deliveries:
-        return Deliveries(
+    def _new_delivery_source(self, intake: Intake) -> QueueDeliveries:
+        return QueueDeliveries(
             intake, self._decoder, self._health.activity, self._pause.keep_alive_if_due
         )

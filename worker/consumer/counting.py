@@ -7,30 +7,30 @@ from time import monotonic
 
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
-from persistence.messages.outbox import RETRY_KIND
+from persistence.messages.outbox import MESSAGE_KIND_RETRY
 from persistence.messages.results import APPLIED, FAILED, REJECTED
-from persistence.operations.senders import SenderKey, add_sender_counts
+from persistence.operations.senders import SenderCountKey, add_sender_counts
 from worker.amqp.storable import to_storable_text
 from worker.consumer.batch import BatchResult
 from worker.consumer.decoding import DecodedMessage
-from worker.consumer.headers import schema_version
-from worker.consumer.older_releases import is_retry
-from worker.runtime.health import Health
+from worker.consumer.headers import schema_version_from_headers
+from worker.consumer.older_releases import is_legacy_retry_message
+from worker.runtime.health import ProcessHealth
 from worker.runtime.logger import log
 from worker.runtime.metrics import Metrics
-from worker.runtime.outage import LoggedErrors
-from worker.runtime.showing import format_masked
+from worker.runtime.outage import AlreadyLoggedErrors
+from worker.runtime.showing import format_with_secrets_masked
 
-_FINAL_RESULTS = {APPLIED, REJECTED, FAILED}  # so the command has an outcome
+_FINAL_COMMAND_RESULTS = {APPLIED, REJECTED, FAILED}  # so the command has an outcome
 # Seconds by which a command's timestamp may be ahead of our clock, or behind. Others are ignored:
 # they have another unit, or were never set.
-MAX_SECONDS_AHEAD = 3600.0
-MAX_AGE_SECONDS = 365 * 86_400.0
-SENDERS_WRITE_INTERVAL_SECONDS = 5.0
-MAX_SENDERS = 200  # counted one by one; senders can choose any number of names
-OTHER_SENDERS = "(others)"
-UNNAMED_SENDER = "(says no name)"
-MAX_NAME_BYTES = 100
+MAX_TIMESTAMP_SECONDS_IN_FUTURE = 3600.0
+MAX_PLAUSIBLE_MESSAGE_AGE_SECONDS = 365 * 86_400.0
+SENDER_COUNTS_FLUSH_INTERVAL_SECONDS = 5.0
+MAX_TRACKED_SENDERS = 200  # counted one by one; senders can choose any number of names
+OVERFLOW_SENDERS_LABEL = "(others)"
+UNNAMED_SENDER_LABEL = "(says no name)"
+MAX_SENDER_NAME_BYTES = 100
 
 _SenderKey = tuple[str | None, int | None, str | None, str | None]
 
@@ -38,14 +38,16 @@ _SenderKey = tuple[str | None, int | None, str | None, str | None]
 class ConsumerMetrics:
     """Keeps the consumer's metrics."""
 
-    def __init__(self, database: Database, health: Health) -> None:
+    def __init__(self, database: Database, health: ProcessHealth) -> None:
         self._database = database
         self._metrics = health.metrics
         self._activity = health.activity
         about = "1 while the broker has this consumer."
         self._metrics.add_callback_gauge("consumer_attached", about, lambda: health.is_active)
         about = "Time since the oldest command was published that this consumer has not settled."
-        self._metrics.add_callback_gauge("oldest_waiting_command_seconds", about, self._oldest)
+        self._metrics.add_callback_gauge(
+            "oldest_waiting_command_seconds", about, self._oldest_unacked_message_age
+        )
 
     def count_settled(self, result: BatchResult, seconds: float) -> None:
         """Count the commands of a committed batch that took `seconds`."""
@@ -59,32 +61,36 @@ class ConsumerMetrics:
             [
                 message.timestamp
                 for message, command_result in settled
-                if command_result in _FINAL_RESULTS
+                if command_result in _FINAL_COMMAND_RESULTS
             ]
         )
         for published, count in times.items():
-            if (age := self._age(published)) is not None:
+            if (age := self._message_age_seconds(published)) is not None:
                 self._metrics.command_ages.observe(age, count)
         self._metrics.summary.add(result, seconds)
         retries = sum(item.row is not None for item, _ in result.settled)
-        self._metrics.published.labels(RETRY_KIND).inc(retries)
+        self._metrics.published.labels(MESSAGE_KIND_RETRY).inc(retries)
 
-    def _oldest(self) -> float | None:
+    def _oldest_unacked_message_age(self) -> float | None:
         intake = self._activity.intake  # read once: this is another thread, and it may become None
         if intake is None:
             return None
         if (oldest := intake.oldest) is None:
             return 0.0
-        age = self._age(oldest.message.timestamp)
+        age = self._message_age_seconds(oldest.message.timestamp)
         return monotonic() - oldest.arrived if age is None else age
 
-    def _age(self, published: int | None) -> float | None:
+    def _message_age_seconds(self, published: int | None) -> float | None:
         """Return the age in seconds, or None if there is no timestamp that is plausible."""
         age = self._database.now().timestamp() - (published or 0)
-        return max(0.0, age) if -MAX_SECONDS_AHEAD < age < MAX_AGE_SECONDS else None
+        return (
+            max(0.0, age)
+            if -MAX_TIMESTAMP_SECONDS_IN_FUTURE < age < MAX_PLAUSIBLE_MESSAGE_AGE_SECONDS
+            else None
+        )
 
 
-class SenderCounter:
+class CommandsPerSenderCounter:
     """Counts commands by type, version and sender: `app_id`, or `user_id` if there is none."""
 
     def __init__(self, database: Database, component_name: str, metrics: Metrics) -> None:
@@ -92,18 +98,18 @@ class SenderCounter:
         self._component_name = component_name
         self._metrics = metrics
         self._new_counts: Counter[_SenderKey] = Counter()
-        self._unwritten: Counter[SenderKey] = Counter()
-        self._known: set[SenderKey] = set()
-        self._due = monotonic() + SENDERS_WRITE_INTERVAL_SECONDS
-        self._logged = LoggedErrors()
+        self._unwritten: Counter[SenderCountKey] = Counter()
+        self._known: set[SenderCountKey] = set()
+        self._due = monotonic() + SENDER_COUNTS_FLUSH_INTERVAL_SECONDS
+        self._logged = AlreadyLoggedErrors()
 
     def count(self, commands: Iterable[DecodedMessage]) -> None:
         """Count settled commands; retries are left out, because they were counted before."""
         messages = [each.message for each in commands if each.command is not None]
         self._new_counts.update(
-            (m.type, schema_version(m.headers), m.app_id, m.user_id)
+            (m.type, schema_version_from_headers(m.headers), m.app_id, m.user_id)
             for m in messages
-            if not (m.headers and is_retry(m))
+            if not (m.headers and is_legacy_retry_message(m))
         )
 
     def write_if_due(self) -> None:
@@ -112,21 +118,23 @@ class SenderCounter:
 
     def write(self) -> None:
         """Store the counts. If that fails, they are kept for the next time."""
-        self._due = monotonic() + SENDERS_WRITE_INTERVAL_SECONDS
+        self._due = monotonic() + SENDER_COUNTS_FLUSH_INTERVAL_SECONDS
         counts = self._new_counts
         self._new_counts = Counter()
         for (type, number, app_id, user_id), commands in counts.items():
             assert type is not None  # The decoder has found a command, so both are valid.
             assert number is not None
-            name = to_storable_text(app_id or user_id or UNNAMED_SENDER, max_bytes=MAX_NAME_BYTES)
-            sender = SenderKey(type, number, name)
-            if sender not in self._known and len(self._known) >= MAX_SENDERS:
-                sender = SenderKey(type, number, OTHER_SENDERS)
+            name = to_storable_text(
+                app_id or user_id or UNNAMED_SENDER_LABEL, max_bytes=MAX_SENDER_NAME_BYTES
+            )
+            sender = SenderCountKey(type, number, name)
+            if sender not in self._known and len(self._known) >= MAX_TRACKED_SENDERS:
+                sender = SenderCountKey(type, number, OVERFLOW_SENDERS_LABEL)
             self._known.add(sender)
             self._unwritten[sender] += commands
-            self._metrics.commands_by_sender.labels(type, number, format_masked(sender.sender)).inc(
-                commands
-            )
+            self._metrics.commands_by_sender.labels(
+                type, number, format_with_secrets_masked(sender.sender)
+            ).inc(commands)
         if not self._unwritten:
             return
         try:

@@ -7,31 +7,31 @@ import warnings
 from collections.abc import Callable, Sequence
 from time import monotonic
 
-from worker.amqp.wire import Message
-from worker.dispatch import Heartbeat
+from worker.amqp.wire import ReceivedMessage
+from worker.dispatch import HeartbeatCallback
 
 DECODE_TIMEOUT_SECONDS = 10.0  # for one message
 HEARTBEAT_INTERVAL_SECONDS = 0.5
 
-Decode = Callable[[Message], object]
+DecodeMessageFunction = Callable[[ReceivedMessage], object]
 
 
 def find_crashing_messages(
-    messages: Sequence[Message], decode: Decode, heartbeat: Heartbeat
+    messages: Sequence[ReceivedMessage], decode: DecodeMessageFunction, heartbeat: HeartbeatCallback
 ) -> set[int]:
     """Return the indexes of the messages that end or hang the child process that decodes them."""
     crashing: set[int] = set()
     index = 0
     while index < len(messages):
-        index += _count_decoded_in_child(messages[index:], decode, heartbeat)
+        index += _count_messages_decoded_in_subprocess(messages[index:], decode, heartbeat)
         if index < len(messages):
             crashing.add(index)
             index += 1
     return crashing
 
 
-def _count_decoded_in_child(
-    messages: Sequence[Message], decode: Decode, heartbeat: Heartbeat
+def _count_messages_decoded_in_subprocess(
+    messages: Sequence[ReceivedMessage], decode: DecodeMessageFunction, heartbeat: HeartbeatCallback
 ) -> int:
     """Return how many messages a child process has decoded before it ended or hung."""
     read_end, write_end = os.pipe()

@@ -6,19 +6,19 @@ from contextlib import suppress
 from persistence.engine import errors
 from persistence.engine.database import Database
 from persistence.write_probe import check_database_writable
-from worker.consumer.active import LOCK_POLL_SECONDS, ActiveLock
+from worker.consumer.active import LOCK_POLL_SECONDS, ActiveConsumerLock
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import Batch
+from worker.consumer.decoding import MessageBatch
 from worker.runtime.backoff import OutageRetrier
-from worker.runtime.health import Health
+from worker.runtime.health import ProcessHealth
 from worker.runtime.outage import OutageTracker
 from worker.runtime.pause import MainLoopWaiter
 from worker.runtime.schema_check import require_schema
 
-MAX_BATCHES_FOR_DRY_RUNS = 16
+MAX_FAILED_BATCHES_KEPT_FOR_DRY_RUN = 16
 
 
-class DatabaseOutage(OutageRetrier):
+class DatabaseOutageWaiter(OutageRetrier):
     """Waits, with a backoff, until the database takes the consumer's work.
 
     An outage is over when the operation that failed works again, not when a test query does.
@@ -28,9 +28,9 @@ class DatabaseOutage(OutageRetrier):
         self,
         database: Database,
         processor: BatchProcessor,
-        health: Health,
+        health: ProcessHealth,
         pause: MainLoopWaiter,
-        active: ActiveLock,
+        active: ActiveConsumerLock,
     ) -> None:
         handled = (
             errors.DatabaseUnavailable,
@@ -44,7 +44,9 @@ class DatabaseOutage(OutageRetrier):
         self._health = health
         self._active = active
         self._failing_loops: set[object] = set()
-        self._batches_for_dry_runs: deque[Batch] = deque(maxlen=MAX_BATCHES_FOR_DRY_RUNS)
+        self._batches_for_dry_runs: deque[MessageBatch] = deque(
+            maxlen=MAX_FAILED_BATCHES_KEPT_FOR_DRY_RUN
+        )
 
     def wait_until_usable(self) -> None:
         """Return when work can begin. Raises `UnsuitableDatabase` if no waiting would help."""
@@ -55,7 +57,7 @@ class DatabaseOutage(OutageRetrier):
         self(self._become_active)
 
     def note_failure(
-        self, error: errors.PersistenceError, loop: object, dry_run: Batch = ()
+        self, error: errors.PersistenceError, loop: object, dry_run: MessageBatch = ()
     ) -> float:
         """Note that a loop cannot do its work, and return the seconds to wait.
 

@@ -7,21 +7,21 @@ from time import monotonic
 
 from persistence.engine import errors
 from worker.amqp.broker import Broker
-from worker.amqp.declarations import dead_letter_queue
+from worker.amqp.declarations import dead_letter_queue_name
 from worker.amqp.intake import Intake
 from worker.consumer.batch import BatchProcessor, BatchResult
-from worker.consumer.decoding import Batch
-from worker.consumer.deliveries import Deliveries
+from worker.consumer.decoding import MessageBatch
+from worker.consumer.deliveries import QueueDeliveries
 from worker.runtime.backoff import Backoff
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.runtime.logger import log
-from worker.runtime.outage import LoggedErrors
+from worker.runtime.outage import AlreadyLoggedErrors
 from worker.settings import Settings
 
-MAX_RECONNECT_SECONDS = 60.0
-MAX_STORE_RETRY_SECONDS = 5.0
+MAX_RECONNECT_DELAY_SECONDS = 60.0
+MAX_DATABASE_RETRY_DELAY_SECONDS = 5.0
 # After these errors commands may still be applied, so they are no reason for an outage.
-_ERRORS_OF_ONE_MESSAGE = (
+_DATABASE_ERRORS_CAUSED_BY_MESSAGE = (
     errors.StatementRefused,
     errors.ConcurrentWrite,
     errors.TransactionConflict,
@@ -30,7 +30,7 @@ _ERRORS_OF_ONE_MESSAGE = (
 )
 
 
-class DeadLetterQueue:
+class DeadLetterQueueConsumer:
     """Settles the dead-letter queue on a connection of its own, which a message may end.
 
     No command from this queue is ever applied, or stored to be applied later. If the database
@@ -43,29 +43,29 @@ class DeadLetterQueue:
         deliveries_of: Returns the decoding source for a subscription.
     """
 
-    batch_for_dry_run: Batch = ()
+    batch_for_dry_run: MessageBatch = ()
 
     def __init__(
         self,
         settings: Settings,
         processor: BatchProcessor,
         connect: Callable[[Broker], Broker],
-        deliveries_of: Callable[[Intake], Deliveries],
+        deliveries_of: Callable[[Intake], QueueDeliveries],
     ) -> None:
         self._settings = settings
         self._processor = processor
         self._connect = connect
         self._deliveries_of = deliveries_of
-        self._queue = dead_letter_queue(settings)
+        self._queue = dead_letter_queue_name(settings)
         self._broker: Broker | None = None
         self._intake: Intake | None = None
-        self._taken: Batch = ()
+        self._taken: MessageBatch = ()
         self._open_at = 0.0
-        self._reconnect_backoff = Backoff(1.0, MAX_RECONNECT_SECONDS)
+        self._reconnect_backoff = Backoff(1.0, MAX_RECONNECT_DELAY_SECONDS)
         self._store_at = 0.0
-        self._store_backoff = Backoff(0.05, MAX_STORE_RETRY_SECONDS)
-        self._logged_losses = LoggedErrors()
-        self._logged_refusals = LoggedErrors()
+        self._store_backoff = Backoff(0.05, MAX_DATABASE_RETRY_DELAY_SECONDS)
+        self._logged_losses = AlreadyLoggedErrors()
+        self._logged_refusals = AlreadyLoggedErrors()
         self._stopped = False
 
     @property
@@ -96,16 +96,16 @@ class DeadLetterQueue:
         if self._intake is None or not self.unsettled:
             return BatchResult()
         with self._handling_connection_loss():
-            return self._settle_next(self._intake)
+            return self._store_and_ack_next_message(self._intake)
         return BatchResult()
 
-    def _settle_next(self, intake: Intake) -> BatchResult:
+    def _store_and_ack_next_message(self, intake: Intake) -> BatchResult:
         deliveries = self._deliveries_of(intake)
         batch = self._taken or deliveries.take(1)
         if self._intake is not intake:  # A heartbeat has found the connection lost.
             return BatchResult()
         self._taken = batch
-        result = self._store(batch)
+        result = self._store_dead_letter(batch)
         if not result:
             self._store_at = monotonic() + self._store_backoff.next_delay()
             return result
@@ -116,11 +116,11 @@ class DeadLetterQueue:
             deliveries.acknowledge(batch)
         return result
 
-    def _store(self, batch: Batch) -> BatchResult:
+    def _store_dead_letter(self, batch: MessageBatch) -> BatchResult:
         """Store the dead letter. The result is empty if that must be tried again."""
         try:
             return self._processor.fail(batch)
-        except _ERRORS_OF_ONE_MESSAGE as error:
+        except _DATABASE_ERRORS_CAUSED_BY_MESSAGE as error:
             if self._logged_refusals.add_if_new(str(error)):
                 log.error("cannot store a dead letter", queue=self._queue, error=str(error))
             return BatchResult()
@@ -149,7 +149,7 @@ class DeadLetterQueue:
         except BrokerUnavailable as error:
             reason = str(error)
             self.close()
-            if monotonic() > self._open_at + MAX_RECONNECT_SECONDS:  # it was open for long
+            if monotonic() > self._open_at + MAX_RECONNECT_DELAY_SECONDS:  # it was open for long
                 self._reconnect_backoff.reset()
                 self._logged_losses.clear()
             if self._logged_losses.add_if_new(reason):

@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 
 from persistence.messages.models import DeadLetter
 from schemas.errors import Undecodable
-from worker.consumer.decoding import TOO_LARGE, DecodedMessage
+from worker.consumer.decoding import FAILURE_KIND_TOO_LARGE, DecodedMessage
 from worker.consumer.error_texts import masked_traceback
 
 
@@ -36,7 +36,7 @@ def build_dead_letter(
         errors=dict(errors or {}),
         attempts=list(attempts),
         traceback=masked_traceback(error) if error else None,
-        is_too_large=getattr(item.error, "kind", None) == TOO_LARGE,
+        is_too_large=getattr(item.error, "kind", None) == FAILURE_KIND_TOO_LARGE,
     )
 
 

@@ -1,6 +1,6 @@
 """Decides what happens to a command. These functions read nothing and change nothing.
 
-`decide` goes through the following cases, and the first that fits wins:
+`decide_command_action` goes through the following cases, and the first that fits wins:
 
 1. The message is an event, or its sender may not send it: `Ignore`, or `Fail`.
 2. The inbox knows its `command_id`: `Duplicate`, or `Fail` if the content is another.
@@ -47,12 +47,15 @@ from persistence.messages.retries import (
     WAITS_FOR_LOCK,
     WAITS_FOR_TURN,
 )
-from persistence.tables import NEVER_DUE
+from persistence.tables import NEVER_DUE_TIMESTAMP
 from schemas.errors import Undecodable
 from worker.consumer import older_releases
-from worker.consumer.decoding import CRASH, UNKNOWN_TYPE, DecodedMessage
-from worker.consumer.headers import expected_version, future_date_in
-from worker.permissions import NOT_ALLOWED_CODE
+from worker.consumer.decoding import FAILURE_KIND_CRASH, FAILURE_KIND_UNKNOWN_TYPE, DecodedMessage
+from worker.consumer.headers import (
+    future_delivery_time_from_headers,
+    read_expected_aggregate_version,
+)
+from worker.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 
 LOCK_RETRY_DELAY = timedelta(seconds=2)
 
@@ -139,59 +142,66 @@ class BatchContext(NamedTuple):
     why_not_allowed: Callable[[str, str | None], str | None]
 
 
-_RUN = Run()
-_WAIT_FOR_TURN = Wait(WAITS_FOR_TURN, NEVER_DUE)
+_RUN_HANDLER_DECISION = Run()
+_WAIT_BEHIND_EARLIER_COMMANDS = Wait(WAITS_FOR_TURN, NEVER_DUE_TIMESTAMP)
 
 
-def decide(
+def decide_command_action(
     item: DecodedMessage, entry: InboxEntry | None, wait_list: WaitListState, context: BatchContext
 ) -> Decision:
     """Decide what happens to a command, given its inbox entry and its wait list."""
-    decision = _decide_from_inbox(item, entry, context)
+    decision = _decide_if_duplicate_or_forbidden(item, entry, context)
     # A shortcut for speed: cases 3 and 4 cannot apply to a valid command without headers.
     if decision is None and (item.command is None or item.message.headers):
-        decision = _decide_from_message(item, entry, context)
+        decision = _decide_if_invalid_or_delayed(item, entry, context)
     if decision is not None:
         return decision
-    if wait_list.has_earlier_commands and not _may_overtake(item, wait_list, context):
-        return _WAIT_FOR_TURN
+    if wait_list.has_earlier_commands and not _may_overtake_waiting_commands(
+        item, wait_list, context
+    ):
+        return _WAIT_BEHIND_EARLIER_COMMANDS
     if wait_list.is_locked:
         return Wait(WAITS_FOR_LOCK, context.now + LOCK_RETRY_DELAY)
-    return _decide_attempt(item, context)
+    return _decide_to_run_or_fail(item, context)
 
 
-def decide_deferred(
+def decide_action_for_deferred_command(
     item: DecodedMessage,
     entry: InboxEntry | None,
     wait_list: WaitListState,
     context: BatchContext,
     wait: Wait,
 ) -> Decision:
-    """Decide as `decide` does, except that no command runs: it waits as `wait` says instead."""
-    decision = _decide_from_inbox(item, entry, context)
+    """Decide as `decide_command_action` does, but let a command wait instead of running it."""
+    decision = _decide_if_duplicate_or_forbidden(item, entry, context)
     if decision is None:
-        decision = _decide_from_message(item, entry, context)
+        decision = _decide_if_invalid_or_delayed(item, entry, context)
     if decision is not None:
         return decision
-    return Wait(WAITS_FOR_TURN, NEVER_DUE, wait.error) if wait_list.has_earlier_commands else wait
+    return (
+        Wait(WAITS_FOR_TURN, NEVER_DUE_TIMESTAMP, wait.error)
+        if wait_list.has_earlier_commands
+        else wait
+    )
 
 
-def decide_dead_lettered(
+def decide_action_for_dead_lettered(
     item: DecodedMessage, entry: InboxEntry | None, context: BatchContext, command_queue: str
 ) -> Decision:
     """Decide about a message that the broker has moved to the dead-letter queue. It never runs."""
-    if decision := _decide_from_inbox(item, entry, context):
+    if decision := _decide_if_duplicate_or_forbidden(item, entry, context):
         return decision
     match item.message.headers.get("x-death"):
         # The broker puts the latest entry first. Senders and other queues can add entries.
         case [{"queue": queue, "reason": "expired"}, *_] if queue == command_queue:
             return Fail("expired", "It waited longer than its sender allowed.")
     return Fail(
-        CRASH, "Every worker that took this command died, up to the queue's delivery limit."
+        FAILURE_KIND_CRASH,
+        "Every worker that took this command died, up to the queue's delivery limit.",
     )
 
 
-def wait_after_error(error: str, now: datetime) -> Wait:
+def wait_decision_after_database_error(error: str, now: datetime) -> Wait:
     """Return how a command waits that the database could not take, through no fault of its own.
 
     The reason `lock` covers deadlocks and missing privileges, too; the error tells them apart.
@@ -199,12 +209,12 @@ def wait_after_error(error: str, now: datetime) -> Wait:
     return Wait(WAITS_FOR_LOCK, now + LOCK_RETRY_DELAY, error)
 
 
-def wait_after_crashes(now: datetime) -> Wait:
+def wait_decision_for_suspected_poison(now: datetime) -> Wait:
     """Return how a suspected poison message waits: it runs at once, but from its row."""
     return Wait(WAITS_FOR_ATTEMPT, now, "processes ended while they had this command")
 
 
-def is_awaited_attempt(item: DecodedMessage, entry: InboxEntry | None) -> bool:
+def is_attempt_expected_by_inbox(item: DecodedMessage, entry: InboxEntry | None) -> bool:
     """Tell whether this is the row for which the inbox entry waits, and not a copy."""
     if entry is None or entry.status != RETRYING or item.row is None:
         return False
@@ -217,7 +227,7 @@ def has_crashed_too_often(item: DecodedMessage, max_attempts: int) -> bool:
     return item.row is not None and item.crash_count >= max(2, max_attempts)
 
 
-def _decide_from_inbox(
+def _decide_if_duplicate_or_forbidden(
     item: DecodedMessage, entry: InboxEntry | None, context: BatchContext
 ) -> Decision | None:
     """Decide cases 1 and 2."""
@@ -225,55 +235,61 @@ def _decide_from_inbox(
         return Ignore()
     message = item.message
     # Only a message that a sender publishes is checked; a stored one was checked when it came.
-    was_checked = entry is not None and (message.is_stored or older_releases.is_retry(message))
+    was_checked = entry is not None and (
+        message.is_stored or older_releases.is_legacy_retry_message(message)
+    )
     refusal = None if was_checked else context.why_not_allowed(message.type or "", message.user_id)
     if refusal:
-        return Fail(NOT_ALLOWED_CODE, refusal)
-    if entry is None or is_awaited_attempt(item, entry):
+        return Fail(SENDER_NOT_ALLOWED_ERROR_CODE, refusal)
+    if entry is None or is_attempt_expected_by_inbox(item, entry):
         return None
-    is_same_content = older_releases.has_digest(item, entry.digest)
+    is_same_content = older_releases.message_matches_stored_digest(item, entry.digest)
     if isinstance(item.error, Undecodable) and not (is_same_content and entry.status == FAILED):
-        return fail_as_invalid(item.error)
+        return dead_letter_decision_for_invalid(item.error)
     if not is_same_content:
         return Fail("command-id-reused", "Another command had this command_id before.")
     return Duplicate()
 
 
-def _decide_from_message(
+def _decide_if_invalid_or_delayed(
     item: DecodedMessage, entry: InboxEntry | None, context: BatchContext
 ) -> Decision | None:
     """Decide cases 3 and 4."""
-    if isinstance(item.error, Undecodable) and not _may_be_of_a_newer_release(item, item.error):
-        return fail_as_invalid(item.error)
+    if isinstance(item.error, Undecodable) and not _may_be_command_of_newer_release(
+        item, item.error
+    ):
+        return dead_letter_decision_for_invalid(item.error)
     if isinstance(item.error, DomainError):
         return Reject(item.error)
     headers = item.message.headers
     try:
-        expected_version(headers)
-        date = future_date_in(headers, context.now) if entry is None else None
+        read_expected_aggregate_version(headers)
+        date = future_delivery_time_from_headers(headers, context.now) if entry is None else None
     except Undecodable as fault:
-        return fail_as_invalid(fault)
+        return dead_letter_decision_for_invalid(fault)
     return Wait(WAITS_FOR_DATE, date) if date else None
 
 
-def _decide_attempt(item: DecodedMessage, context: BatchContext) -> Decision:
+def _decide_to_run_or_fail(item: DecodedMessage, context: BatchContext) -> Decision:
     """Decide cases 7 to 9."""
     if has_crashed_too_often(item, context.max_attempts):
         reason = f"Every process that applied this command ended; there were {item.crash_count}."
-        return Fail(CRASH, reason)
+        return Fail(FAILURE_KIND_CRASH, reason)
     if item.error is not None:
         return FailAttempt(item.error)
-    version = expected_version(item.message.headers)
-    return _RUN if version is None else Run(version)
+    version = read_expected_aggregate_version(item.message.headers)
+    return _RUN_HANDLER_DECISION if version is None else Run(version)
 
 
-def _may_be_of_a_newer_release(item: DecodedMessage, fault: Undecodable) -> bool:
+def _may_be_command_of_newer_release(item: DecodedMessage, fault: Undecodable) -> bool:
     """Tell whether the next consumer of a rolling update may know the type of a stored command."""
     is_stored_command = item.row is not None and item.command_id is not None
-    return is_stored_command and fault.kind == UNKNOWN_TYPE and bool(item.message.type)
+    return is_stored_command and fault.kind == FAILURE_KIND_UNKNOWN_TYPE and bool(item.message.type)
 
 
-def _may_overtake(item: DecodedMessage, wait_list: WaitListState, context: BatchContext) -> bool:
+def _may_overtake_waiting_commands(
+    item: DecodedMessage, wait_list: WaitListState, context: BatchContext
+) -> bool:
     """Tell whether a new command may pass a list that only waits for the scheduler.
 
     Parallel consumers promise no order, and together they would fill a list faster than the one
@@ -282,6 +298,6 @@ def _may_overtake(item: DecodedMessage, wait_list: WaitListState, context: Batch
     return not context.keeps_order and wait_list.is_ready and item.row is None
 
 
-def fail_as_invalid(fault: Undecodable) -> Fail:
+def dead_letter_decision_for_invalid(fault: Undecodable) -> Fail:
     """Return the decision for a message that is invalid."""
     return Fail(fault.kind, fault.reason, fault)

@@ -8,27 +8,29 @@ from typing import Any, NamedTuple
 
 from domain.messages import Command, CommandID
 from persistence.messages.models import StoredCommand
-from persistence.messages.retries import WaitingRow
-from schemas.codec import Codec, uuid_or_none
+from persistence.messages.retries import WaitingCommandRow
+from schemas.codec import MessageCodec, uuid_or_none
 from schemas.digests import command_digest
 from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body
 from worker.amqp import wire
-from worker.amqp.wire import Message, message_from_stored_command
-from worker.consumer.content_types import describe_wrong_format
-from worker.consumer.headers import schema_version
+from worker.amqp.wire import ReceivedMessage, message_from_stored_command
+from worker.consumer.content_types import describe_unsupported_content_type
+from worker.consumer.headers import schema_version_from_headers
 from worker.runtime.exceptions import Quit
 
 # A body above the limit is refused. Up to this many times the limit, it is still parsed, so that
 # the `CommandFailed` can name the command.
-_PARSED_MULTIPLE_OF_LIMIT = 4
-TOO_LARGE = "too-large"
-UNKNOWN_TYPE = "unknown-type"
-CRASH = "crash"  # the code and the kind of dead letter of a command that ends its processes
+_OVERSIZED_BODY_PARSE_LIMIT_FACTOR = 4
+FAILURE_KIND_TOO_LARGE = "too-large"
+FAILURE_KIND_UNKNOWN_TYPE = "unknown-type"
+FAILURE_KIND_CRASH = (
+    "crash"  # the code and the kind of dead letter of a command that ends its processes
+)
 
 # The beginning of an event that a component has published. It shows that a body is an event if the
 # body is too large to be parsed.
-_EVENT_BODY_START = re.compile(
+_EVENT_BODY_PREFIX_PATTERN = re.compile(
     rb'\{\s*"event_id":\s*"[\w-]{36}",\s*"command_id":\s*(null|"[\w-]{36}")'
 )
 
@@ -47,14 +49,14 @@ class DecodedMessage(NamedTuple):
         row: Its row, if it came from the table of waiting commands.
     """
 
-    message: Message
+    message: ReceivedMessage
     command_id: CommandID | None
     digest: str
     command: Command | None = None
     error: Exception | None = None
     delivery_tag: int = 0
     is_suspected_poison: bool = False
-    row: WaitingRow | None = None
+    row: WaitingCommandRow | None = None
 
     @property
     def is_event(self) -> bool:
@@ -66,30 +68,30 @@ class DecodedMessage(NamedTuple):
         return self.row.starts if self.row else 0
 
 
-Batch = Sequence[DecodedMessage]
+MessageBatch = Sequence[DecodedMessage]
 
 
-class Decoder:
+class CommandMessageDecoder:
     """Decodes deliveries and stored rows. Its methods never raise."""
 
-    def __init__(self, codec: Codec, max_message_bytes: int) -> None:
+    def __init__(self, codec: MessageCodec, max_message_bytes: int) -> None:
         self._codec = codec
         self._max_bytes = max_message_bytes
 
     def decode(
-        self, message: Message, delivery_tag: int = 0, is_suspected_poison: bool = False
+        self, message: ReceivedMessage, delivery_tag: int = 0, is_suspected_poison: bool = False
     ) -> DecodedMessage:
         """Return the command or the fault of a message."""
         content: dict[str, Any] = {}
         content_digest = ""
         try:
-            content = self._content(message)
+            content = self._parse_body(message)
             content_digest = command_digest(message.type or "", content)
-            command = self._command(message, content)
+            command = self._decode_command(message, content)
         except BaseException as error:  # A project's schemas and classes can raise anything.
             fault = error if isinstance(error, Exception) else Quit(error)
-            faulty = _without_command(
-                message, content, content_digest, fault, self._id_name(message)
+            faulty = _build_undecodable_message(
+                message, content, content_digest, fault, self._command_id_field_name(message)
             )
             return faulty._replace(
                 delivery_tag=delivery_tag, is_suspected_poison=is_suspected_poison
@@ -99,7 +101,7 @@ class Decoder:
             message, command_id, content_digest, command, None, delivery_tag, is_suspected_poison
         )
 
-    def decode_row(self, row: WaitingRow, command: StoredCommand) -> DecodedMessage:
+    def decode_row(self, row: WaitingCommandRow, command: StoredCommand) -> DecodedMessage:
         """Return a waiting command. Its id comes from the row, as the message may be damaged."""
         item = self.decode(message_from_stored_command(command))
         command_id = CommandID(row.command_id) if row.command_id else item.command_id
@@ -107,31 +109,33 @@ class Decoder:
             item.message, command_id, item.digest, item.command, item.error, row=row
         )
 
-    def describe_crashing_message(self, message: Message, delivery_tag: int = 0) -> DecodedMessage:
+    def describe_crashing_message(
+        self, message: ReceivedMessage, delivery_tag: int = 0
+    ) -> DecodedMessage:
         """Return the fault of a message that must not be decoded, because that ends the process."""
         content: dict[str, Any] = {}
         with suppress(Undecodable):
-            content = self._content(message)
+            content = self._parse_body(message)
         content_digest = command_digest(message.type or "", content) if content else ""
-        fault = Undecodable(CRASH, "The process that reads this message ends.")
-        return _without_command(
-            message, content, content_digest, fault, self._id_name(message)
+        fault = Undecodable(FAILURE_KIND_CRASH, "The process that reads this message ends.")
+        return _build_undecodable_message(
+            message, content, content_digest, fault, self._command_id_field_name(message)
         )._replace(delivery_tag=delivery_tag)
 
-    def _content(self, message: Message) -> dict[str, Any]:
-        if len(message.body) > _PARSED_MULTIPLE_OF_LIMIT * self._max_bytes:
-            raise self._too_large(message)
+    def _parse_body(self, message: ReceivedMessage) -> dict[str, Any]:
+        if len(message.body) > _OVERSIZED_BODY_PARSE_LIMIT_FACTOR * self._max_bytes:
+            raise self._build_too_large_error(message)
         try:
             return parse_json_body(message.body)
         except Undecodable:
-            if reason := describe_wrong_format(message):  # which says more
+            if reason := describe_unsupported_content_type(message):  # which says more
                 raise Undecodable("malformed", reason) from None
             raise
 
-    def _command(self, message: Message, content: dict[str, Any]) -> Command:
+    def _decode_command(self, message: ReceivedMessage, content: dict[str, Any]) -> Command:
         if len(message.body) > self._max_bytes:
-            raise self._too_large(message)
-        if reason := describe_wrong_format(message):
+            raise self._build_too_large_error(message)
+        if reason := describe_unsupported_content_type(message):
             raise Undecodable("malformed", reason)
         if not message.type:  # some senders put it into the body
             where = " A field 'type' in the body names none." if "type" in content else ""
@@ -139,23 +143,33 @@ class Decoder:
                 f"The message has no type, nor a header of that name.{where} Set the AMQP property"
                 " 'type'; from AMQP 1.0, the application property of that name."
             )
-            raise Undecodable(UNKNOWN_TYPE, reason)
-        version = schema_version(message.headers)
+            raise Undecodable(FAILURE_KIND_UNKNOWN_TYPE, reason)
+        version = schema_version_from_headers(message.headers)
         if version is None:
-            raise Undecodable(UNKNOWN_TYPE, "The schema-version is not an integer, such as 1.")
+            raise Undecodable(
+                FAILURE_KIND_UNKNOWN_TYPE, "The schema-version is not an integer, such as 1."
+            )
         return self._codec.decode(message.type, content, version)
 
-    def _id_name(self, message: Message) -> str:
+    def _command_id_field_name(self, message: ReceivedMessage) -> str:
         """Return the name of `command_id` in the body; a schema can change it with `data_key`."""
-        return self._codec.command_id_name(message.type or "", schema_version(message.headers))
+        return self._codec.command_id_name(
+            message.type or "", schema_version_from_headers(message.headers)
+        )
 
-    def _too_large(self, message: Message) -> Undecodable:
+    def _build_too_large_error(self, message: ReceivedMessage) -> Undecodable:
         size = len(message.body)
-        return Undecodable(TOO_LARGE, f"The body has {size} bytes, more than {self._max_bytes}.")
+        return Undecodable(
+            FAILURE_KIND_TOO_LARGE, f"The body has {size} bytes, more than {self._max_bytes}."
+        )
 
 
-def _without_command(
-    message: Message, content: dict[str, Any], content_digest: str, error: Exception, id_name: str
+def _build_undecodable_message(
+    message: ReceivedMessage,
+    content: dict[str, Any],
+    content_digest: str,
+    error: Exception,
+    id_name: str,
 ) -> DecodedMessage:
     """Return a message without a command, with all that is known about it."""
     content_digest = content_digest or sha256(message.body).hexdigest()
@@ -163,7 +177,7 @@ def _without_command(
         # The traceback refers to the frames of the parser, and so to the whole message: the
         # reference cycle would keep it in memory.
         error.__cause__ = error.__context__ = error.__traceback__ = None
-        beginning = None if content else _EVENT_BODY_START.match(message.body)
+        beginning = None if content else _EVENT_BODY_PREFIX_PATTERN.match(message.body)
         ids = parse_json_body(beginning[0] + b"}") if beginning else content
         # It has the form of a component's event, which no command has.
         has_id = message.message_id is not None and ids.get("event_id") == message.message_id

@@ -2,16 +2,20 @@
 
 from worker.amqp.intake import Intake
 from worker.consumer.crash_probe import find_crashing_messages
-from worker.consumer.decoding import Batch, DecodedMessage, Decoder
-from worker.dispatch import Heartbeat
-from worker.runtime.activity import Activity
+from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage, MessageBatch
+from worker.dispatch import HeartbeatCallback
+from worker.runtime.activity import MainThreadActivity
 
 
-class Deliveries:
+class QueueDeliveries:
     """The messages that one queue has delivered. Methods may raise `BrokerUnavailable`."""
 
     def __init__(
-        self, intake: Intake, decoder: Decoder, activity: Activity, heartbeat: Heartbeat
+        self,
+        intake: Intake,
+        decoder: CommandMessageDecoder,
+        activity: MainThreadActivity,
+        heartbeat: HeartbeatCallback,
     ) -> None:
         self._intake = intake
         self._decoder = decoder
@@ -40,14 +44,14 @@ class Deliveries:
             for delivery in deliveries
         ]
         if self._activity.previously_hung_commands:
-            items = [self._suspected_if_it_hung(item) for item in items]
+            items = [self._mark_suspect_if_hung_before(item) for item in items]
         return items
 
-    def acknowledge(self, items: Batch) -> None:
+    def acknowledge(self, items: MessageBatch) -> None:
         """Acknowledge messages whose transaction has been committed."""
         if items:
             self._intake.acknowledge([item.delivery_tag for item in items])
 
-    def _suspected_if_it_hung(self, item: DecodedMessage) -> DecodedMessage:
+    def _mark_suspect_if_hung_before(self, item: DecodedMessage) -> DecodedMessage:
         has_hung = item.command_id in self._activity.previously_hung_commands
         return item._replace(is_suspected_poison=True) if has_hung else item

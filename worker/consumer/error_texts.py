@@ -9,10 +9,12 @@ from worker.amqp.storable import to_storable_text
 
 MAX_TRACEBACK_BYTES = 8192  # the part of a traceback that a dead letter keeps
 _MAX_CHAINED_EXCEPTIONS = 10
-_MAX_BYTES_TO_MASK = 2 * MAX_TRACEBACK_BYTES  # Secrets are masked before a text is cut to its size.
+_MAX_BYTES_SCANNED_FOR_SECRETS = (
+    2 * MAX_TRACEBACK_BYTES
+)  # Secrets are masked before a text is cut to its size.
 
 
-def error_summary(error: Exception) -> str:
+def error_summary_without_message(error: Exception) -> str:
     """Describe an error for the log, without its message, which could quote a sender's data."""
     name = type(error).__name__
     if isinstance(error, AggregateLoadError):
@@ -20,18 +22,21 @@ def error_summary(error: Exception) -> str:
     return name
 
 
-def error_reason(error: Exception) -> str:
+def masked_error_class_and_message(error: Exception) -> str:
     """Return the class of the error and the beginning of its message, without secrets."""
     # The database's own message has more detail.
     message = getattr(error, "server_message", None) or error
-    text = mask_secrets(to_storable_text(message, _MAX_BYTES_TO_MASK))
+    text = mask_secrets(to_storable_text(message, _MAX_BYTES_SCANNED_FOR_SECRETS))
     return f"{type(error).__name__}: {to_storable_text(text)}"
 
 
 def masked_traceback(error: Exception) -> str:
     """Return the end of the traceback, where the error was raised, without secrets."""
     text = to_storable_text("".join(traceback.format_exception(error)), max_bytes=sys.maxsize)
-    return _last_bytes(mask_secrets(_last_bytes(text, _MAX_BYTES_TO_MASK)), MAX_TRACEBACK_BYTES)
+    return _truncate_to_last_bytes(
+        mask_secrets(_truncate_to_last_bytes(text, _MAX_BYTES_SCANNED_FOR_SECRETS)),
+        MAX_TRACEBACK_BYTES,
+    )
 
 
 def traceback_without_messages(error: BaseException | None) -> str:
@@ -44,5 +49,5 @@ def traceback_without_messages(error: BaseException | None) -> str:
     return "\n\n".join(parts)[-MAX_TRACEBACK_BYTES:]
 
 
-def _last_bytes(text: str, size: int) -> str:
+def _truncate_to_last_bytes(text: str, size: int) -> str:
     return text.encode()[-size:].decode(errors="ignore")

@@ -12,19 +12,19 @@ from worker.amqp.wire import EXPECTED_VERSION_HEADER, SCHEMA_VERSION_HEADER
 
 DELIVER_AT_HEADER = "deliver-at"
 DELAY_HEADER = "x-delay"  # milliseconds, as senders to RabbitMQ's delayed-message plugin set it
-MAX_DELAY = timedelta(days=3653)  # the longest time that a command may wait for its date
-_MAX_TIMESTAMP_IN_SECONDS = 10**11  # A greater AMQP timestamp is in milliseconds.
-_INTEGER_TEXT = re.compile(r"[+-]?\d{1,30}", re.ASCII)
+MAX_DELIVERY_DELAY = timedelta(days=3653)  # the longest time that a command may wait for its date
+_MILLISECOND_TIMESTAMP_THRESHOLD = 10**11  # A greater AMQP timestamp is in milliseconds.
+_INTEGER_TEXT_PATTERN = re.compile(r"[+-]?\d{1,30}", re.ASCII)
 
 
-def schema_version(headers: Mapping[str, Any]) -> int | None:
+def schema_version_from_headers(headers: Mapping[str, Any]) -> int | None:
     """Return the version of the message's schema, or None if the header is no integer."""
     return (
         _header_integer(headers[SCHEMA_VERSION_HEADER]) if SCHEMA_VERSION_HEADER in headers else 1
     )
 
 
-def expected_version(headers: Mapping[str, Any]) -> int | None:
+def read_expected_aggregate_version(headers: Mapping[str, Any]) -> int | None:
     """Return the version that the aggregate must have; raise `Undecodable` if it is no integer."""
     value = headers.get(EXPECTED_VERSION_HEADER)
     if value is None:
@@ -38,36 +38,36 @@ def expected_version(headers: Mapping[str, Any]) -> int | None:
 def _header_integer(value: object) -> int | None:
     """Return the integer in a header, or None. Some clients send every header as text."""
     if isinstance(value, str):
-        return int(value) if _INTEGER_TEXT.fullmatch(value) else None
+        return int(value) if _INTEGER_TEXT_PATTERN.fullmatch(value) else None
     number = to_int_if_whole(value)
     return number if type(number) is int else None
 
 
-def future_date_in(headers: Mapping[str, Any], now: datetime) -> datetime | None:
+def future_delivery_time_from_headers(headers: Mapping[str, Any], now: datetime) -> datetime | None:
     """Return the date in the headers if it is still to come. Raises `Undecodable` if invalid."""
     date = headers.get(DELIVER_AT_HEADER)
     delay = headers.get(DELAY_HEADER)
     if date is None and delay is None:
         return None
-    wait = _parse_delay(delay) if date is None else _parse_date(date) - now
-    if wait > MAX_DELAY:
+    wait = _parse_delay_header(delay) if date is None else _parse_deliver_at_header(date) - now
+    if wait > MAX_DELIVERY_DELAY:
         name = DELAY_HEADER if date is None else DELIVER_AT_HEADER
         raise Undecodable("invalid", f"{name}: More than ten years away.")
     return now + wait if wait > timedelta(0) else None
 
 
-def _parse_date(value: Any) -> datetime:
+def _parse_deliver_at_header(value: Any) -> datetime:
     try:
         if isinstance(value, datetime):  # an AMQP timestamp, which is in UTC
             return value if value.tzinfo else value.replace(tzinfo=UTC)
-        if isinstance(value, int) and value > _MAX_TIMESTAMP_IN_SECONDS:
+        if isinstance(value, int) and value > _MILLISECOND_TIMESTAMP_THRESHOLD:
             return datetime.fromtimestamp(value / 1000, UTC)
         return Timestamp().from_wire(value)
     except Exception as error:  # of `fromtimestamp`, or of the field
         raise Undecodable("invalid", f"{DELIVER_AT_HEADER}: {Timestamp.invalid}") from error
 
 
-def _parse_delay(value: Any) -> timedelta:
+def _parse_delay_header(value: Any) -> timedelta:
     """Return how long to wait; a negative number, as the plugin leaves it, is no time."""
     number = _header_integer(value)
     if number is None:

@@ -5,11 +5,11 @@ from typing import NamedTuple
 
 from worker.runtime.logger import log
 
-SKIP_LOCKED_SECONDS = 30.0  # after a lock was held for too long
+SKIP_LOCKED_MODE_DURATION_SECONDS = 30.0  # after a lock was held for too long
 LOCKED_TABLE_RETRY_SECONDS = 2.0
 
 
-class LockPolicy(NamedTuple):
+class BatchLockWaitPolicy(NamedTuple):
     """How one batch treats locks.
 
     Attributes:
@@ -21,10 +21,10 @@ class LockPolicy(NamedTuple):
     locked_kinds: frozenset[str] = frozenset()
 
 
-WAIT_FOR_LOCKS = LockPolicy(waits=True)
+WAIT_FOR_LOCKS_POLICY = BatchLockWaitPolicy(waits=True)
 
 
-class KnownLocks:
+class LongLockTracker:
     """Remembers the long locks that batches have met.
 
     Waiting is right for the short locks of other batches. A long lock would stop all commands.
@@ -34,11 +34,11 @@ class KnownLocks:
         self._skip_locked_until = 0.0
         self._retry_tables_at: dict[str, float] = {}  # by kind of aggregate
 
-    def policy(self) -> LockPolicy:
+    def policy(self) -> BatchLockWaitPolicy:
         """Return the policy for the next batch."""
         now = monotonic()
         kinds = frozenset(kind for kind, at in self._retry_tables_at.items() if at > now)
-        return LockPolicy(waits=now >= self._skip_locked_until, locked_kinds=kinds)
+        return BatchLockWaitPolicy(waits=now >= self._skip_locked_until, locked_kinds=kinds)
 
     def seconds_until_table_retry(self) -> float:
         """Return the time until the next locked table is tried again; 0 if there is none."""
@@ -46,11 +46,11 @@ class KnownLocks:
         return min((at - now for at in self._retry_tables_at.values() if at > now), default=0.0)
 
     def note_long_lock(self) -> None:
-        self._skip_locked_until = monotonic() + SKIP_LOCKED_SECONDS
+        self._skip_locked_until = monotonic() + SKIP_LOCKED_MODE_DURATION_SECONDS
 
     def note_locked_table(self, kind: str) -> None:
         now = monotonic()
         last_retry_at = self._retry_tables_at.get(kind)
-        if last_retry_at is None or now > last_retry_at + SKIP_LOCKED_SECONDS:
+        if last_retry_at is None or now > last_retry_at + SKIP_LOCKED_MODE_DURATION_SECONDS:
             log.warning("a table is locked; commands that need it wait", aggregate=kind)
         self._retry_tables_at[kind] = now + LOCKED_TABLE_RETRY_SECONDS

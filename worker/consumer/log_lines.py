@@ -19,12 +19,12 @@ from worker.runtime.logger import log
 
 IS_STARTED_BY_DEV = "STARTED_BY_DEV" in os.environ  # Developers read this log, so it may show more.
 
-LogLine = dict[str, Any]  # the fields of one structured log line
+LogLineFields = dict[str, Any]  # the fields of one structured log line
 
 
 def command_log_line(
     component: Component, item: DecodedMessage, event: str, **more: object
-) -> LogLine:
+) -> LogLineFields:
     """Return a log line about a command, with the ids that people search for."""
     message = item.message
     ids = {
@@ -33,10 +33,12 @@ def command_log_line(
         "aggregate_id": component.aggregate_id(item.command),
         "correlation_id": message.correlation_id or item.command_id,
     }
-    return _log_line(component, message.headers, event, ids) | more
+    return _build_log_line_with_ids(component, message.headers, event, ids) | more
 
 
-def outgoing_log_line(component: Component, row: OutboxRow, event: str, **more: object) -> LogLine:
+def outgoing_message_log_line(
+    component: Component, row: OutboxRow, event: str, **more: object
+) -> LogLineFields:
     ids = {
         "type": row.message.type,
         "message_id": row.message.message_id,
@@ -45,12 +47,12 @@ def outgoing_log_line(component: Component, row: OutboxRow, event: str, **more: 
         "aggregate_version": row.headers.get("aggregate-version"),
         "correlation_id": row.message.correlation_id,
     }
-    return _log_line(component, row.headers, event, ids) | more
+    return _build_log_line_with_ids(component, row.headers, event, ids) | more
 
 
-def _log_line(
+def _build_log_line_with_ids(
     component: Component, headers: dict[str, Any], event: str, ids: Mapping[str, object]
-) -> LogLine:
+) -> LogLineFields:
     """Return a log line with the known ids. A sender's header replaces no other field."""
     parent = valid_trace_headers(headers).get("traceparent")
     all_ids = {**ids, "trace_id": parent.split("-")[1] if parent else None}
@@ -59,12 +61,12 @@ def _log_line(
     return {**copied, "event": event, **known_ids}
 
 
-class FailureLog:
+class BatchFailureLogBuffer:
     """Collects the log lines of a batch that are written only if it is committed."""
 
     def __init__(self, component: Component) -> None:
         self._component = component
-        self._lines: list[tuple[int, LogLine]] = []  # with their levels
+        self._lines: list[tuple[int, LogLineFields]] = []  # with their levels
 
     def add(
         self, event: str, item: DecodedMessage, attempt: int, error: str, **more: object

@@ -4,13 +4,13 @@ import os
 from collections.abc import Callable
 
 from persistence.engine.errors import PersistenceError
-from persistence.engine.locks import LockSession
+from persistence.engine.locks import LockHoldingConnection
 from worker.amqp.broker import Broker
-from worker.consumer.active import ActiveLock
+from worker.consumer.active import ActiveConsumerLock
 from worker.runtime.logger import log
 
 
-class DueNotifications:
+class DueCommandNotificationListener:
     """Reads the notifications of the lock's session, also while the consumer waits for the broker.
 
     Args:
@@ -19,11 +19,13 @@ class DueNotifications:
         wake_up: Called when commands may have become due.
     """
 
-    def __init__(self, broker: Broker, lock: ActiveLock, wake_up: Callable[[], None]) -> None:
+    def __init__(
+        self, broker: Broker, lock: ActiveConsumerLock, wake_up: Callable[[], None]
+    ) -> None:
         self._broker = broker
         self._lock = lock
         self._wake_up = wake_up
-        self._session: LockSession | None = None
+        self._session: LockHoldingConnection | None = None
         self._descriptor: int | None = None
 
     def read(self) -> None:
@@ -33,7 +35,7 @@ class DueNotifications:
         answer to a query, and the socket does not become readable for it again.
         """
         try:
-            self._follow(self._lock.listening_session)
+            self._watch_session_socket(self._lock.listening_session)
             if self._session and self._descriptor is not None and self._session.notifications():
                 self._wake_up()
         except PersistenceError as error:
@@ -48,7 +50,7 @@ class DueNotifications:
             os.close(self._descriptor)
             self._descriptor = None
 
-    def _follow(self, session: LockSession | None) -> None:
+    def _watch_session_socket(self, session: LockHoldingConnection | None) -> None:
         if session is self._session:
             return
         self.close()

@@ -8,20 +8,20 @@ from uuid import UUID
 
 from persistence.messages.inbox import InboxEntry
 from persistence.unit_of_work import UnitOfWork
-from schemas.digests import command_digest, digests_of_number_variants
+from schemas.digests import command_digest, digests_of_int_and_float_spellings
 from schemas.json_body import parse_json_body
-from worker.amqp.wire import ATTEMPT_HEADER, Message
+from worker.amqp.wire import ATTEMPT_NUMBER_HEADER, ReceivedMessage
 from worker.consumer.decoding import DecodedMessage
 
 
-def is_retry(message: Message) -> bool:
+def is_legacy_retry_message(message: ReceivedMessage) -> bool:
     """Tell whether a message may be a later attempt. Older relays published these, as no user."""
-    return bool(message.headers.get(ATTEMPT_HEADER)) and (
+    return bool(message.headers.get(ATTEMPT_NUMBER_HEADER)) and (
         message.is_stored or message.user_id is None
     )
 
 
-def restore_row(
+def restore_missing_waiting_command(
     unit: UnitOfWork, item: DecodedMessage, entry: InboxEntry, list_key: UUID | None, now: datetime
 ) -> bool:
     """Store a copy of a waiting command at the end of its list if its row is missing; tell if so.
@@ -31,13 +31,13 @@ def restore_row(
     if unit.retries.find(entry.command_id, entry.attempt, lock=False) is not None:
         return False
     command = item.message._replace(is_stored=True).to_stored_command(
-        **{ATTEMPT_HEADER: entry.attempt}
+        **{ATTEMPT_NUMBER_HEADER: entry.attempt}
     )
     unit.retries.add(command, now, entry.command_id, entry.attempt, joins=list_key)
     return True
 
 
-def has_digest(item: DecodedMessage, stored_digest: str) -> bool:
+def message_matches_stored_digest(item: DecodedMessage, stored_digest: str) -> bool:
     """Tell whether a digest in the inbox was made of the same content as this message.
 
     The first release computed it differently, and a sender may write 7.0 for 7 in a repeat.
@@ -48,4 +48,4 @@ def has_digest(item: DecodedMessage, stored_digest: str) -> bool:
     content = parse_json_body(item.message.body)
     if stored_digest == command_digest(type_, content, skip_normalization=True):
         return True
-    return stored_digest in digests_of_number_variants(type_, content)
+    return stored_digest in digests_of_int_and_float_spellings(type_, content)

@@ -4,21 +4,21 @@ from functools import cache
 from typing import Any
 
 from domain.messages import Event
-from persistence.aggregates.identity_map import SavedEvent
+from persistence.aggregates.identity_map import EventWithAggregateVersion
 from persistence.messages.models import OutgoingMessage
 from persistence.messages.outbox import Outbox
 from schemas.codec import EncodedEvent
 from worker.amqp import wire
 from worker.amqp.correlation import select_correlation_headers
-from worker.amqp.declarations import dead_letter_queue
-from worker.amqp.wire import Message
+from worker.amqp.declarations import dead_letter_queue_name
+from worker.amqp.wire import ReceivedMessage
 from worker.component import Component
 from worker.consumer.decoding import DecodedMessage
 from worker.consumer.trace_headers import valid_trace_headers
 from worker.runtime.logger import log
 
 
-class OutcomeWriter:
+class OutcomeOutboxWriter:
     """Turns events into messages, and adds outcomes to the outbox of one unit of work."""
 
     def __init__(self, component: Component, outbox: Outbox) -> None:
@@ -26,7 +26,9 @@ class OutcomeWriter:
         self._settings = component.settings
         self._outbox = outbox
 
-    def encode_aggregate_event(self, saved: SavedEvent, cause: Message) -> list[OutgoingMessage]:
+    def encode_aggregate_event(
+        self, saved: EventWithAggregateVersion, cause: ReceivedMessage
+    ) -> list[OutgoingMessage]:
         """Return the messages of an aggregate's event, one for each version, the oldest first.
 
         An old subscriber reads the first message. It ignores the others as repeats, because they
@@ -44,7 +46,7 @@ class OutcomeWriter:
         ]
 
     def encode_outcome(
-        self, event: Event, cause: Message, version: int | None = None
+        self, event: Event, cause: ReceivedMessage, version: int | None = None
     ) -> OutgoingMessage:
         """Return the message of an outcome that no aggregate produced, such as a rejection.
 
@@ -53,11 +55,15 @@ class OutcomeWriter:
             cause: The message of the command.
             version: The version of the command's aggregate, if it is known.
         """
-        headers = {} if version is None else {wire.NEW_VERSION_HEADER: version}
+        headers = {} if version is None else {wire.NEW_AGGREGATE_VERSION_HEADER: version}
         return self._build_message(self._component.codec.encode(event), event, cause, headers)
 
     def _build_message(
-        self, encoded: EncodedEvent, event: Event, cause: Message, own_headers: dict[str, Any]
+        self,
+        encoded: EncodedEvent,
+        event: Event,
+        cause: ReceivedMessage,
+        own_headers: dict[str, Any],
     ) -> OutgoingMessage:
         """Add the ids and headers to an encoded event. Snapshots get theirs in the relay.
 
@@ -88,7 +94,7 @@ class OutcomeWriter:
 
     def is_own_queue(self, queue: str) -> bool:
         """Tell whether this component consumes the queue, so that no reply may go there."""
-        return queue in (self._settings.command_queue, dead_letter_queue(self._settings))
+        return queue in (self._settings.command_queue, dead_letter_queue_name(self._settings))
 
     def reply(self, item: DecodedMessage, outcome: OutgoingMessage) -> None:
         """Send the outcome to each reply address of a command, each with its own correlation id."""
@@ -99,12 +105,12 @@ class OutcomeWriter:
             addresses += item.row.askers
         for reply_to, correlation_id in addresses:
             if reply_to and self.is_own_queue(reply_to):
-                _warn_of_own_queue(reply_to)
+                _warn_of_reply_to_own_queue(reply_to)
             elif reply_to:
                 reply = outcome._replace(correlation_id=correlation_id or outcome.correlation_id)
                 self._outbox.add(reply, reply_to=reply_to)
 
 
 @cache
-def _warn_of_own_queue(queue: str) -> None:
+def _warn_of_reply_to_own_queue(queue: str) -> None:
     log.warning("a sender's reply_to is our own queue; no replies go there", queue=queue)

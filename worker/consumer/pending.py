@@ -7,7 +7,7 @@ from time import monotonic
 from uuid import UUID
 
 from worker.consumer.batch_size import BatchSizer
-from worker.consumer.decoding import Batch, DecodedMessage
+from worker.consumer.decoding import DecodedMessage, MessageBatch
 
 MAX_REMEMBERED_SLOW_COMMANDS = 1000
 BLOCKED_DUPLICATE_RETRY_SECONDS = 1.0
@@ -32,10 +32,10 @@ class PendingCommands:
     def __iter__(self) -> Iterator[DecodedMessage]:
         return iter(self._items)
 
-    def extend(self, items: Batch) -> None:
+    def extend(self, items: MessageBatch) -> None:
         self._items.extend(items)
 
-    def put_back(self, batch: Batch) -> None:
+    def put_back(self, batch: MessageBatch) -> None:
         """Return commands of the last batch, which come before all others of their aggregates."""
         self._items.extendleft(reversed(batch))
 
@@ -77,7 +77,7 @@ class PendingCommands:
         return first.command_id not in slow_ids and other.command_id not in slow_ids
 
 
-class BlockedDuplicates:
+class LockBlockedDuplicateCommands:
     """Messages that ask for the outcome of a waiting command whose row others have locked.
 
     Their `reply_to` cannot be stored yet, so they stay unacknowledged. They change no aggregate, so
@@ -95,12 +95,12 @@ class BlockedDuplicates:
     def seconds_until_retry(self) -> float:
         return max(0.0, self._retry_at - monotonic()) if self._items else inf
 
-    def add(self, items: Batch) -> None:
+    def add(self, items: MessageBatch) -> None:
         if not self._items:
             self._retry_at = monotonic() + BLOCKED_DUPLICATE_RETRY_SECONDS
         self._items += items
 
-    def take_due(self) -> Batch:
+    def take_due(self) -> MessageBatch:
         """Remove and return all of them, if it is time to try them again."""
         if self.seconds_until_retry > 0:
             return ()

@@ -14,14 +14,14 @@ from persistence.unit_of_work import UnitOfWork
 from worker.amqp.storable import to_storable_text
 from worker.component import Component
 from worker.consumer import older_releases
-from worker.consumer.attempts import Attempt
-from worker.consumer.decisions import is_awaited_attempt
+from worker.consumer.attempts import CommandAttempt
+from worker.consumer.decisions import is_attempt_expected_by_inbox
 from worker.consumer.decoding import DecodedMessage
-from worker.consumer.outcomes import OutcomeWriter
-from worker.permissions import NOT_ALLOWED_CODE
+from worker.consumer.outcomes import OutcomeOutboxWriter
+from worker.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 
 
-class NewWaitingRow(NamedTuple):
+class NewWaitingCommandRow(NamedTuple):
     """When, why and where a command waits. `WaitingRow` explains the columns."""
 
     due_at: datetime
@@ -33,18 +33,18 @@ class NewWaitingRow(NamedTuple):
     starts: int = 0
 
 
-class ResultRecorder:
+class CommandResultRecorder:
     """Has one method for each way in which a command can leave a batch."""
 
     def __init__(self, unit: UnitOfWork, component: Component) -> None:
         self._unit = unit
         self._component = component
-        self.outcomes = OutcomeWriter(component, unit.outbox)
+        self.outcomes = OutcomeOutboxWriter(component, unit.outbox)
 
     def record_applied(self, item: DecodedMessage, outcome: OutgoingMessage) -> CommandResult:
         """Record a command whose events, including its `outcome`, are in the outbox."""
         self.outcomes.reply(item, outcome)
-        return self._record(item, results.APPLIED, outcome)
+        return self._write_inbox_entry(item, results.APPLIED, outcome)
 
     def record_rejected(
         self, item: DecodedMessage, rejection: DomainError, version: int | None
@@ -57,7 +57,7 @@ class ResultRecorder:
             reason=to_storable_text(rejection),
         )
         outcome = self.outcomes.encode_outcome(event, item.message, version)
-        return self._publish_and_record(item, results.REJECTED, outcome)
+        return self._publish_outcome_and_write_inbox(item, results.REJECTED, outcome)
 
     def record_failed(
         self, item: DecodedMessage, dead_letter: DeadLetter, public_reason: str | None = None
@@ -76,17 +76,21 @@ class ResultRecorder:
         )
         outcome = self.outcomes.encode_outcome(event, item.message)
         entry = self._unit.inbox.get(item.command_id)
-        owns_id = is_awaited_attempt(item, entry) if entry else dead_letter.kind != NOT_ALLOWED_CODE
+        owns_id = (
+            is_attempt_expected_by_inbox(item, entry)
+            if entry
+            else dead_letter.kind != SENDER_NOT_ALLOWED_ERROR_CODE
+        )
         if item.command_id and owns_id:
-            return self._publish_and_record(item, results.FAILED, outcome)
+            return self._publish_outcome_and_write_inbox(item, results.FAILED, outcome)
         self.outcomes.reply(item, outcome)
         return results.DEAD
 
     def record_waiting(
-        self, item: DecodedMessage, attempt: Attempt, row: NewWaitingRow
+        self, item: DecodedMessage, attempt: CommandAttempt, row: NewWaitingCommandRow
     ) -> CommandResult:
         """Store a command for an attempt. A row that it already has is replaced."""
-        self._record(item, results.RETRYING, attempt_number=attempt.number)
+        self._write_inbox_entry(item, results.RETRYING, attempt_number=attempt.number)
         self._unit.retries.add(
             item.message.to_stored_command(**attempt.headers),
             command_id=item.command_id,
@@ -99,7 +103,7 @@ class ResultRecorder:
     def record_duplicate(self, item: DecodedMessage, entry: InboxEntry) -> CommandResult:
         """Answer a copy of a known command: now if that has ended, else when it does."""
         message = item.message
-        reply_to = None if older_releases.is_retry(message) else message.reply_to
+        reply_to = None if older_releases.is_legacy_retry_message(message) else message.reply_to
         if entry.status == results.RETRYING:
             if reply_to:
                 asker = [reply_to, message.correlation_id]
@@ -108,14 +112,14 @@ class ResultRecorder:
             self.outcomes.reply(item, outcome)
         return results.DUPLICATE
 
-    def _publish_and_record(
+    def _publish_outcome_and_write_inbox(
         self, item: DecodedMessage, status: results.InboxStatus, outcome: OutgoingMessage
     ) -> CommandResult:
         self._unit.outbox.add(outcome)
         self.outcomes.reply(item, outcome)
-        return self._record(item, status, outcome)
+        return self._write_inbox_entry(item, status, outcome)
 
-    def _record(
+    def _write_inbox_entry(
         self,
         item: DecodedMessage,
         status: results.InboxStatus,

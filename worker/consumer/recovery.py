@@ -144,18 +144,28 @@ class FailedBatch(NamedTuple):
     ended_before_deadline: bool = False
 
 
-_ERRORS_CAUSED_BY_OTHERS = (errors.ConcurrentWrite, errors.TransactionConflict, errors.StaleSession)
-_ERRORS_THAT_DEFER = (
+_ERRORS_FROM_CONCURRENT_TRANSACTIONS = (
+    errors.ConcurrentWrite,
+    errors.TransactionConflict,
+    errors.StaleSession,
+)
+_ERRORS_THAT_DEFER_COMMAND = (
     errors.TransactionConflict,
     errors.StaleSession,
     errors.LockTimeout,
     errors.AmbiguousDatabaseError,
 )
-_ERRORS_THAT_FAIL = (errors.ConcurrentWrite, errors.StatementRefused, errors.StatementTimeout)
-_TIMEOUTS = (errors.StatementTimeout, errors.DatabaseTimeout)
+_ERRORS_THAT_FAIL_COMMAND = (
+    errors.ConcurrentWrite,
+    errors.StatementRefused,
+    errors.StatementTimeout,
+)
+_DATABASE_TIMEOUT_ERRORS = (errors.StatementTimeout, errors.DatabaseTimeout)
 
 
-def recover(batch: FailedBatch, tried: RecoveryState) -> tuple[Recovery, RecoveryState]:
+def decide_failed_batch_recovery(
+    batch: FailedBatch, tried: RecoveryState
+) -> tuple[Recovery, RecoveryState]:
     """Return the decision about a failed batch, and the new state of the recovery."""
     error = _reclassify_error(batch.error, tried.database)
     # `kind` is set if the lock was met while aggregates were being locked. If the batch skipped
@@ -163,7 +173,7 @@ def recover(batch: FailedBatch, tried: RecoveryState) -> tuple[Recovery, Recover
     if isinstance(error, errors.LockTimeout) and (batch.waited_for_locks or error.aggregate_type):
         locked_kind = None if batch.waited_for_locks else error.aggregate_type
         return RepeatWithoutWaiting(locked_kind), replace(tried, was_repeated=True)
-    if type(error) in _ERRORS_CAUSED_BY_OTHERS and not tried.was_repeated:
+    if type(error) in _ERRORS_FROM_CONCURRENT_TRANSACTIONS and not tried.was_repeated:
         return Repeat(), replace(tried, was_repeated=True)
 
     tried = replace(tried, was_repeated=False)
@@ -171,30 +181,34 @@ def recover(batch: FailedBatch, tried: RecoveryState) -> tuple[Recovery, Recover
     was_cancelled = (
         is_alone and type(error) is errors.StatementTimeout and batch.ended_before_deadline
     )
-    if type(error) in _ERRORS_THAT_DEFER or was_cancelled:
-        return _recover_from_conflict(batch, error, tried)
-    if type(error) in _ERRORS_THAT_FAIL and is_alone:
+    if type(error) in _ERRORS_THAT_DEFER_COMMAND or was_cancelled:
+        return _decide_recovery_from_conflict(batch, error, tried)
+    if type(error) in _ERRORS_THAT_FAIL_COMMAND and is_alone:
         return FailCommand(error), tried
-    if type(error) in (*_ERRORS_THAT_FAIL, errors.DatabaseTimeout) and not is_alone:
-        return Split(was_too_slow=type(error) in _TIMEOUTS), tried
+    if type(error) in (*_ERRORS_THAT_FAIL_COMMAND, errors.DatabaseTimeout) and not is_alone:
+        return Split(was_too_slow=type(error) in _DATABASE_TIMEOUT_ERRORS), tried
     # No dry run: the batch may have a command that never passes, and would block the queue.
-    return Outage(error), after_outage(tried)
+    return Outage(error), recovery_state_after_outage(tried)
 
 
-def after_outage(tried: RecoveryState) -> RecoveryState:
+def recovery_state_after_outage(tried: RecoveryState) -> RecoveryState:
     return replace(tried, database=DatabaseState.UNAVAILABLE)
 
 
-def after_test_write(tried: RecoveryState) -> RecoveryState:
+def recovery_state_after_test_write(tried: RecoveryState) -> RecoveryState:
     return replace(tried, database=DatabaseState.WRITABLE)
 
 
-def after_commit(tried: RecoveryState, *, has_pending_commands: bool) -> RecoveryState:
+def recovery_state_after_commit(
+    tried: RecoveryState, *, has_pending_commands: bool
+) -> RecoveryState:
     """Reset the state, but keep that of the database: a pending command may have been the cause."""
     return RecoveryState(database=tried.database if has_pending_commands else DatabaseState.WORKING)
 
 
-def after_deferral(tried: RecoveryState, *, has_pending_commands: bool) -> RecoveryState:
+def recovery_state_after_deferral(
+    tried: RecoveryState, *, has_pending_commands: bool
+) -> RecoveryState:
     """Keep counting conflicts, and ask for a new test write: the database may be away by now."""
     was_away = has_pending_commands and tried.database is not DatabaseState.WORKING
     database = DatabaseState.UNAVAILABLE if was_away else DatabaseState.WORKING
@@ -210,7 +224,7 @@ def _reclassify_error(error: PersistenceError, database: DatabaseState) -> Persi
     return error
 
 
-def _recover_from_conflict(
+def _decide_recovery_from_conflict(
     batch: FailedBatch, error: PersistenceError, tried: RecoveryState
 ) -> tuple[Recovery, RecoveryState]:
     # Waiting commands do not count: one may fail again and again, with no other batch between.
@@ -222,5 +236,5 @@ def _recover_from_conflict(
     if batch.size > 1:
         return Split(), tried
     if tried.conflicts > tried.max_conflicts and not batch.has_waiting_commands:
-        return Outage(error, needs_dry_run=True), after_outage(tried)
+        return Outage(error, needs_dry_run=True), recovery_state_after_outage(tried)
     return Defer(error), tried

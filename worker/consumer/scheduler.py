@@ -1,6 +1,6 @@
 """Chooses the waiting commands that go into the next batch.
 
-The scheduler keeps only the first row of each wait list due: if dated rows (`WaitingRow`) become
+The scheduler keeps only the first row of each wait list due: if dated rows become
 due in a list that has other rows, it gives them places at its end. It takes the lists in the order
 of their due times, a few rows from each. When a list has had its turn, its next row is due from
 that moment, so the list goes to the back: all lists that are ready take turns.
@@ -18,23 +18,25 @@ from time import monotonic
 from uuid import UUID
 
 from persistence.engine.database import Database
-from persistence.engine.queries import MAX_PAGE_BYTES
-from persistence.messages.due_commands import Candidate, DueCommands
+from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
+from persistence.messages.due_commands import BatchCandidateRow, DueCommands
 from persistence.messages.results import RETRYING
-from persistence.messages.retries import WAITS_FOR_ATTEMPT, WAITS_FOR_LOCK, WaitingRow
+from persistence.messages.retries import WAITS_FOR_ATTEMPT, WAITS_FOR_LOCK, WaitingCommandRow
 from worker.consumer.batch import BatchResult
-from worker.consumer.decoding import DecodedMessage, Decoder
+from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
 from worker.runtime.logger import log
 
 ROWS_OWED_PER_JOIN = 2
-MIN_ROWS_PER_TURN = 16  # Rows of one aggregate share the cost of locking, loading and saving it.
+MIN_BATCH_ROWS_PER_WAIT_LIST = (
+    16  # Rows of one aggregate share the cost of locking, loading and saving it.
+)
 DATED_ROWS_PLACED_PER_STEP = 2000
 POLL_INTERVAL_SECONDS = 0.5  # for rows that other processes make due without a notification
 SWEEP_INTERVAL_SECONDS = 2.0
 LOCKED_ROW_RETRY_SECONDS = 1.0
 
 
-class Scheduler:
+class WaitingCommandScheduler:
     """Takes the due commands of a component. Methods that read may raise a `PersistenceError`.
 
     Args:
@@ -48,7 +50,7 @@ class Scheduler:
         self,
         database: Database,
         component_name: str,
-        decoder: Decoder,
+        decoder: CommandMessageDecoder,
         is_in_charge: Callable[[], bool],
     ) -> None:
         self._database = database
@@ -99,21 +101,21 @@ class Scheduler:
         now = self._database.now()
         due = self._due_rows(now, limit)
         if not due:
-            self._sleep_until_next_due_row(now)
+            self._schedule_next_poll(now)
             return []
         shared_keys = {each.row.joins for each in due if each.shares_list and each.row.joins}
         if shared_keys:
-            placed = self._place_dated_rows(shared_keys, now)
+            placed = self._append_due_delayed_to_wait_lists(shared_keys, now)
             if placed >= DATED_ROWS_PLACED_PER_STEP // 2:
                 return []  # That was a step's work, and more lists may be hidden behind these rows.
             now = self._database.now()  # The first row of each of these lists is due from now on.
             due = [each for each in self._due_rows(now, limit) if not each.shares_list]
         # Round up: only a full batch lets the batch size grow.
-        rows_per_list = max(MIN_ROWS_PER_TURN, ceil(limit / max(1, len(due))))
+        rows_per_list = max(MIN_BATCH_ROWS_PER_WAIT_LIST, ceil(limit / max(1, len(due))))
         keys = dict.fromkeys(each.row.line for each in due if each.row.line)
         first_keys = list(islice(keys, ceil(limit / rows_per_list)))
         lines = self._commands.first_in_lines(first_keys, rows_per_list, now) if keys else {}
-        return self._load(choose_rows(due, lines, now), limit)
+        return self._load_and_decode_rows(choose_waiting_rows_for_batch(due, lines, now), limit)
 
     def take_owed(self, limit: int) -> list[DecodedMessage]:
         """Return the next commands of the lists that new commands have joined."""
@@ -121,18 +123,18 @@ class Scheduler:
             self._rows_owed.clear()
             return []
         keys = list(islice(self._rows_owed, limit))
-        self._place_dated_rows(set(keys), self._database.now())
+        self._append_due_delayed_to_wait_lists(set(keys), self._database.now())
         now = self._database.now()  # A first row that was just placed is due from now on.
         most_owed = max(self._rows_owed[key] for key in keys)
         lines = self._commands.first_in_lines(keys, min(most_owed, limit // len(keys)), now)
         chosen = []
         for key in keys:
-            line = [] if self._is_skipped(key) else lines.get(key, [])
-            turn = list(rows_of_turn(line[: self._rows_owed[key]], now))
+            line = [] if self._is_wait_list_skipped(key) else lines.get(key, [])
+            turn = list(leading_ready_rows_of_wait_list(line[: self._rows_owed[key]], now))
             chosen += turn
             if not turn:
                 del self._rows_owed[key]
-        return self._load(chosen, limit)
+        return self._load_and_decode_rows(chosen, limit)
 
     def note_result(self, result: BatchResult) -> None:
         """Update the schedule with the changes that a committed batch made to wait lists."""
@@ -142,7 +144,7 @@ class Scheduler:
         for item in result.locked_rows:
             assert item.row is not None
             log.debug("skipped a waiting command whose row is locked", row=item.row.id)
-            self._skip(item.row.list_key or item.row.id)
+            self._skip_locked_list_briefly(item.row.list_key or item.row.id)
         for item, command_result in result.settled if self._rows_owed else ():
             key = item.row.list_key if item.row else None
             if key is not None and key in self._rows_owed:
@@ -153,7 +155,7 @@ class Scheduler:
         for key, joined in result.joined_ready_lists.items():
             self._rows_owed[key] += ROWS_OWED_PER_JOIN * joined
 
-    def _due_rows(self, now: datetime, limit: int) -> list[Candidate]:
+    def _due_rows(self, now: datetime, limit: int) -> list[BatchCandidateRow]:
         self._skipped_until = {
             skipped: until for skipped, until in self._skipped_until.items() if until > monotonic()
         }
@@ -161,30 +163,32 @@ class Scheduler:
         row_ids = [skipped for skipped in self._skipped_until if isinstance(skipped, int)]
         return self._commands.due_rows(now, limit, keys, row_ids)
 
-    def _sleep_until_next_due_row(self, now: datetime) -> None:
+    def _schedule_next_poll(self, now: datetime) -> None:
         next_poll = now + timedelta(seconds=POLL_INTERVAL_SECONDS)
         wake_at = self._commands.next_due_at(now, next_poll) or next_poll
         self._look_at = monotonic() + (wake_at - self._database.now()).total_seconds()
 
-    def _place_dated_rows(self, keys: set[UUID], now: datetime) -> int:
+    def _append_due_delayed_to_wait_lists(self, keys: set[UUID], now: datetime) -> int:
         rows_per_list = max(2, DATED_ROWS_PLACED_PER_STEP // len(keys))
         placement = self._commands.place_dated_rows(keys, rows_per_list, now)
         for key in placement.blocked_keys:
-            self._skip(key)
+            self._skip_locked_list_briefly(key)
         return placement.row_count
 
-    def _skip(self, key_or_row_id: UUID | int) -> None:
+    def _skip_locked_list_briefly(self, key_or_row_id: UUID | int) -> None:
         self._skipped_until[key_or_row_id] = monotonic() + LOCKED_ROW_RETRY_SECONDS
 
-    def _is_skipped(self, key: UUID) -> bool:
+    def _is_wait_list_skipped(self, key: UUID) -> bool:
         return self._skipped_until.get(key, 0.0) > monotonic()
 
-    def _load(self, chosen: Sequence[Candidate], limit: int) -> list[DecodedMessage]:
-        """Read and decode the first of these rows: up to `limit`, and about `MAX_PAGE_BYTES`."""
-        rows: list[WaitingRow] = []
+    def _load_and_decode_rows(
+        self, chosen: Sequence[BatchCandidateRow], limit: int
+    ) -> list[DecodedMessage]:
+        """Read and decode the first of these rows: up to `limit`, and one page of bytes."""
+        rows: list[WaitingCommandRow] = []
         total_bytes = 0
         for candidate in chosen[:limit]:
-            if total_bytes >= MAX_PAGE_BYTES:
+            if total_bytes >= MAX_QUERY_PAGE_BYTES:
                 break
             rows.append(candidate.row)
             total_bytes += candidate.body_bytes
@@ -194,21 +198,25 @@ class Scheduler:
         ]
 
 
-def choose_rows(
-    due: Sequence[Candidate], lines: Mapping[UUID, Sequence[Candidate]], now: datetime
-) -> list[Candidate]:
+def choose_waiting_rows_for_batch(
+    due: Sequence[BatchCandidateRow],
+    lines: Mapping[UUID, Sequence[BatchCandidateRow]],
+    now: datetime,
+) -> list[BatchCandidateRow]:
     """Return the due rows in their order, each with the rows of its list that can go along."""
-    chosen: dict[int, Candidate] = {}
+    chosen: dict[int, BatchCandidateRow] = {}
     for candidate in due:
         line = lines.get(candidate.row.line, ()) if candidate.row.line else ()
-        for each in rows_of_turn(line, now):
+        for each in leading_ready_rows_of_wait_list(line, now):
             chosen.setdefault(each.row.id, each)
         # If it is not first in its list after all, its batch makes it wait for its turn.
         chosen.setdefault(candidate.row.id, candidate)
     return list(chosen.values())
 
 
-def rows_of_turn(line: Sequence[Candidate], now: datetime) -> Iterator[Candidate]:
+def leading_ready_rows_of_wait_list(
+    line: Sequence[BatchCandidateRow], now: datetime
+) -> Iterator[BatchCandidateRow]:
     """Yield the first rows of a list that can go into one batch."""
     for candidate in line:
         if not candidate.row.is_ready(now):

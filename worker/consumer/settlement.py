@@ -17,16 +17,16 @@ from persistence.messages.retries import (
     WAITS_FOR_DATE,
     WAITS_FOR_LOCK,
     WAITS_FOR_TURN,
-    WaitingRow,
-    in_microseconds,
+    WaitingCommandRow,
+    datetime_to_microseconds,
 )
 from persistence.unit_of_work import UnitOfWork
 from schemas.errors import Undecodable
 from worker.amqp.storable import to_storable_text
-from worker.amqp.wire import NEW_VERSION_HEADER, Message
+from worker.amqp.wire import NEW_AGGREGATE_VERSION_HEADER, ReceivedMessage
 from worker.component import Component
 from worker.consumer import attempts, dead_letters, error_texts, log_lines, older_releases
-from worker.consumer.builtin import BuiltinCommand, BuiltinHandlers
+from worker.consumer.builtin import BuiltinCommand, BuiltinCommandHandlers
 from worker.consumer.decisions import (
     Decision,
     Duplicate,
@@ -36,12 +36,12 @@ from worker.consumer.decisions import (
     Reject,
     Run,
     Wait,
-    fail_as_invalid,
-    is_awaited_attempt,
+    dead_letter_decision_for_invalid,
+    is_attempt_expected_by_inbox,
 )
-from worker.consumer.decoding import CRASH, DecodedMessage
-from worker.consumer.recorder import NewWaitingRow, ResultRecorder
-from worker.consumer.wait_lists import WaitLists
+from worker.consumer.decoding import FAILURE_KIND_CRASH, DecodedMessage
+from worker.consumer.recorder import CommandResultRecorder, NewWaitingCommandRow
+from worker.consumer.wait_lists import AggregateWaitLists
 from worker.dispatch import CommandDispatcher
 from worker.runtime.showing import escape_line
 
@@ -49,7 +49,7 @@ from worker.runtime.showing import escape_line
 LONG_LOCK_MICROSECONDS = 10_000_000
 
 
-class Settlement:
+class CommandDecisionExecutor:
     """Settles the commands of one unit of work, one after the other.
 
     Attributes:
@@ -63,7 +63,7 @@ class Settlement:
         unit: UnitOfWork,
         component: Component,
         handlers: CommandDispatcher,
-        wait_lists: WaitLists,
+        wait_lists: AggregateWaitLists,
         now: datetime,
         hung_command_ids: Set[UUID],
     ) -> None:
@@ -74,9 +74,9 @@ class Settlement:
         self._wait_lists = wait_lists
         self._now = now
         self._hung_command_ids = hung_command_ids
-        self._recorder = ResultRecorder(unit, component)
-        self._builtin = BuiltinHandlers(unit, component, self._recorder)
-        self.failures = log_lines.FailureLog(component)
+        self._recorder = CommandResultRecorder(unit, component)
+        self._builtin = BuiltinCommandHandlers(unit, component, self._recorder)
+        self.failures = log_lines.BatchFailureLogBuffer(component)
         self.kept_row_ids: set[int] = set()
         self.met_long_lock = False
 
@@ -84,28 +84,30 @@ class Settlement:
         self, item: DecodedMessage, entry: InboxEntry | None, decision: Decision
     ) -> CommandResult:
         """Carry out a decision, and return the command's result. `entry` is its inbox entry."""
-        if item.row is not None and not is_awaited_attempt(item, entry):
+        if item.row is not None and not is_attempt_expected_by_inbox(item, entry):
             # A stray copy, which no other step deletes.
             self._unit.retries.delete_by_ids([item.row.id])
             item = item._replace(row=None)
         match decision:
             case Run():
-                return self._run(item, decision.expected_version)
+                return self._run_command_and_record_result(item, decision.expected_version)
             case Wait():
-                return self._wait(item, entry, decision)
+                return self._store_as_waiting_command(item, entry, decision)
             case Duplicate():
                 assert entry is not None
-                return self._duplicate(item, entry)
+                return self._answer_duplicate_command(item, entry)
             case Reject():
-                return self._reject(item, decision.rejection)
+                return self._reject_command(item, decision.rejection)
             case Fail():
-                return self._fail(item, entry, decision)
+                return self._dead_letter_command(item, entry, decision)
             case FailAttempt():
-                return self._fail_attempt(item, decision.error)
+                return self._schedule_retry_or_dead_letter(item, decision.error)
             case Ignore():
                 return results.IGNORED
 
-    def _run(self, item: DecodedMessage, expected_version: int | None) -> CommandResult:
+    def _run_command_and_record_result(
+        self, item: DecodedMessage, expected_version: int | None
+    ) -> CommandResult:
         """Call the handler. Its result is one of applied, rejected and a failed attempt."""
         command = item.command
         assert command is not None
@@ -113,19 +115,21 @@ class Settlement:
             if isinstance(command, BuiltinCommand):
                 outcome = self._builtin.handle(command, item.message)
             else:
-                outcome = self._handle(command, item.message, expected_version)
+                outcome = self._call_handler_and_store_events(
+                    command, item.message, expected_version
+                )
         except Undecodable as fault:  # from a built-in handler
-            return self._fail(item, None, fail_as_invalid(fault))
+            return self._dead_letter_command(item, None, dead_letter_decision_for_invalid(fault))
         except DomainError as rejection:
-            return self._reject(item, rejection)
+            return self._reject_command(item, rejection)
         except PersistenceError:
             raise  # The batch has failed, not this command.
         except Exception as error:  # A bug in a handler can raise anything.
-            return self._fail_attempt(item, error)
+            return self._schedule_retry_or_dead_letter(item, error)
         return self._recorder.record_applied(item, outcome)
 
-    def _handle(
-        self, command: Command, message: Message, expected_version: int | None
+    def _call_handler_and_store_events(
+        self, command: Command, message: ReceivedMessage, expected_version: int | None
     ) -> OutgoingMessage:
         """Run the handler of an aggregate, add its events to the outbox, and return the outcome."""
         if expected_version is not None:
@@ -143,29 +147,34 @@ class Settlement:
             ]
             outcome_index = [saved.event for saved in saved_events].index(outcome_event)
         for outgoing in encoded[outcome_index]:
-            outgoing.headers[NEW_VERSION_HEADER] = new_version
+            outgoing.headers[NEW_AGGREGATE_VERSION_HEADER] = new_version
         for saved, versions in zip(saved_events, encoded, strict=True):
             for outgoing in versions:
                 self._unit.outbox.add(outgoing, aggregate_id=saved.aggregate_id)
         return encoded[outcome_index][0]  # A reply has the oldest version, which all can read.
 
-    def _duplicate(self, item: DecodedMessage, entry: InboxEntry) -> CommandResult:
+    def _answer_duplicate_command(self, item: DecodedMessage, entry: InboxEntry) -> CommandResult:
         """Answer a copy. If the command waits but has lost its row, the copy becomes that row."""
         if entry.status == results.RETRYING:
             key = self._wait_lists.key_of(item)
-            if older_releases.restore_row(self._unit, item, entry, key, self._now) and key:
+            if (
+                older_releases.restore_missing_waiting_command(
+                    self._unit, item, entry, key, self._now
+                )
+                and key
+            ):
                 self._wait_lists.note_dated_row(key)
                 self._wait_lists.block(key)
         return self._recorder.record_duplicate(item, entry)
 
-    def _reject(self, item: DecodedMessage, rejection: DomainError) -> CommandResult:
+    def _reject_command(self, item: DecodedMessage, rejection: DomainError) -> CommandResult:
         try:
             version = self._handlers.version(item.command)
         except AggregateLoadError as error:  # The handler has rejected without loading it.
-            return self._fail_attempt(item, error)
+            return self._schedule_retry_or_dead_letter(item, error)
         return self._recorder.record_rejected(item, rejection, version)
 
-    def _fail(
+    def _dead_letter_command(
         self, item: DecodedMessage, entry: InboxEntry | None, decision: Fail
     ) -> CommandResult:
         if decision.decoding_error:
@@ -173,10 +182,10 @@ class Settlement:
                 item, dead_letters.build_undecodable_dead_letter(item, decision.decoding_error)
             )
         reason = decision.reason
-        if decision.kind in (CRASH, "expired"):
+        if decision.kind in (FAILURE_KIND_CRASH, "expired"):
             self.failures.add("command given up", item, entry.attempt if entry else 1, reason)
         owner = self._component.aggregate_for(item.command)
-        if decision.kind == CRASH and item.crash_count and owner:
+        if decision.kind == FAILURE_KIND_CRASH and item.crash_count and owner:
             aggregate_id = self._component.aggregate_id(item.command)
             table = owner.mapping.table.name
             reason += (
@@ -185,71 +194,77 @@ class Settlement:
         dead_letter = dead_letters.build_dead_letter(item, decision.kind, reason)
         return self._recorder.record_failed(item, dead_letter, decision.reason)
 
-    def _fail_attempt(self, item: DecodedMessage, error: Exception) -> CommandResult:
+    def _schedule_retry_or_dead_letter(
+        self, item: DecodedMessage, error: Exception
+    ) -> CommandResult:
         """Store the command for its next attempt, or fail it after `MAX_ATTEMPTS`."""
         attempt = attempts.current_attempt(item.message, self._unit.inbox.get(item.command_id))
         self.failures.add_traceback(item, error)
         if attempt.counted_attempts >= self._settings.max_attempts:
-            return self._fail_last_attempt(item, attempt, error)
-        due_at = self._unit.now() + attempts.retry_delay_after(
+            return self._dead_letter_after_last_attempt(item, attempt, error)
+        due_at = self._unit.now() + attempts.retry_delay_after_attempts(
             attempt.counted_attempts, self._settings.retry_delays
         )
-        summary = error_texts.error_summary(error)
+        summary = error_texts.error_summary_without_message(error)
         self.failures.add(
             "attempt failed", item, attempt.number, summary, next_at=due_at.isoformat()
         )
-        row = NewWaitingRow(
+        row = NewWaitingCommandRow(
             due_at,
             WAITS_FOR_ATTEMPT,
-            error=to_storable_text(escape_line(error_texts.error_reason(error))),
+            error=to_storable_text(escape_line(error_texts.masked_error_class_and_message(error))),
         )
         if self._settings.ordered_retries:
-            row = self._as_first_in_list(item, row)
+            row = self._as_first_in_wait_list(item, row)
         else:
             row = row._replace(joins=self._wait_lists.key_of(item))
         return self._recorder.record_waiting(item, attempt.next_attempt(), row)
 
-    def _fail_last_attempt(
-        self, item: DecodedMessage, attempt: attempts.Attempt, error: Exception
+    def _dead_letter_after_last_attempt(
+        self, item: DecodedMessage, attempt: attempts.CommandAttempt, error: Exception
     ) -> CommandResult:
-        summary = error_texts.error_summary(error)
+        summary = error_texts.error_summary_without_message(error)
         self.failures.add("attempt failed, command given up", item, attempt.number, summary)
         if isinstance(error, Undecodable):  # a stored command of a type that is still unknown
             dead_letter = dead_letters.build_dead_letter(
                 item, error.kind, error.reason, attempts=attempt.history
             )
             return self._recorder.record_failed(item, dead_letter)
-        reason = error_texts.error_reason(error)
+        reason = error_texts.masked_error_class_and_message(error)
         dead_letter = dead_letters.build_dead_letter(
             item, "failed", reason, attempts=attempt.history, error=error
         )
         public_reason = f"It could not be applied; attempts: {attempt.counted_attempts}."
         return self._recorder.record_failed(item, dead_letter, public_reason)
 
-    def _wait(self, item: DecodedMessage, entry: InboxEntry | None, wait: Wait) -> CommandResult:
+    def _store_as_waiting_command(
+        self, item: DecodedMessage, entry: InboxEntry | None, wait: Wait
+    ) -> CommandResult:
         """Store a command that has not run, or let it keep the row that it has."""
         row = item.row
-        # A row with a place in a list keeps it. A dated row has none yet (see `WaitingRow`): it
-        # stays as it is behind others, but needs a place if later commands are to wait for it.
+        # A row with a place in a list keeps it. A dated row has none yet (see `WaitingCommandRow`):
+        # it stays as it is behind others, but needs a place if later commands are to wait for it.
         if row and (row.line or (row.joins and wait.reason == WAITS_FOR_TURN)):
-            return self._keep_row(item, row, wait)
-        attempt = attempts.postponed_attempt(item.message, entry)
+            return self._keep_row_in_wait_list(item, row, wait)
+        attempt = attempts.uncounted_attempt_for_deferral(item.message, entry)
         # If its handler has hung before, it runs alone, like a command that has crashed a process.
         has_hung = item.is_suspected_poison and item.command_id in self._hung_command_ids
-        new_row = NewWaitingRow(wait.due_at, wait.reason, wait.error, starts=int(has_hung))
+        new_row = NewWaitingCommandRow(wait.due_at, wait.reason, wait.error, starts=int(has_hung))
         if wait.reason == WAITS_FOR_DATE:
             key = self._wait_lists.key_of(item)
-            new_row = new_row._replace(joins=key, place=in_microseconds(wait.due_at))
+            new_row = new_row._replace(joins=key, place=datetime_to_microseconds(wait.due_at))
         elif wait.reason == WAITS_FOR_TURN:
-            new_row = self._as_last_in_list(item, new_row)
+            new_row = self._as_last_in_wait_list(item, new_row)
         else:
-            new_row = self._as_first_in_list(item, new_row)
+            new_row = self._as_first_in_wait_list(item, new_row)
         if wait.reason == WAITS_FOR_LOCK:  # One log line is enough for the whole list.
             why = wait.error or "another transaction has its aggregate"
             self.failures.add("a command waits for a lock", item, attempt.number, why)
         return self._recorder.record_waiting(item, attempt, new_row)
 
-    def _keep_row(self, item: DecodedMessage, row: WaitingRow, wait: Wait) -> CommandResult:
+    def _keep_row_in_wait_list(
+        self, item: DecodedMessage, row: WaitingCommandRow, wait: Wait
+    ) -> CommandResult:
         """Leave a row in its list. Its attempt and its inbox entry stay as they are."""
         self.kept_row_ids.add(row.id)
         if row.joins:  # The scheduler gives it a place, in order with the other dated rows.
@@ -261,10 +276,14 @@ class Settlement:
         if row.line and wait.reason != WAITS_FOR_TURN:
             self._wait_lists.block(row.line)
         if wait.reason == row.reason == WAITS_FOR_LOCK:
-            self.met_long_lock |= in_microseconds(self._now) - row.place > LONG_LOCK_MICROSECONDS
+            self.met_long_lock |= (
+                datetime_to_microseconds(self._now) - row.place > LONG_LOCK_MICROSECONDS
+            )
         return results.RETRYING
 
-    def _as_first_in_list(self, item: DecodedMessage, new_row: NewWaitingRow) -> NewWaitingRow:
+    def _as_first_in_wait_list(
+        self, item: DecodedMessage, new_row: NewWaitingCommandRow
+    ) -> NewWaitingCommandRow:
         """Place a row so that all later commands of its aggregate wait behind it."""
         key = self._wait_lists.key_of(item)
         if key is None:
@@ -273,7 +292,9 @@ class Settlement:
         place = item.row.place if item.row and item.row.line else None
         return new_row._replace(line=key, place=place)
 
-    def _as_last_in_list(self, item: DecodedMessage, new_row: NewWaitingRow) -> NewWaitingRow:
+    def _as_last_in_wait_list(
+        self, item: DecodedMessage, new_row: NewWaitingCommandRow
+    ) -> NewWaitingCommandRow:
         """Place a row behind all commands that wait for its aggregate."""
         key = self._wait_lists.key_of(item)
         assert key is not None

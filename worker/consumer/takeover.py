@@ -7,7 +7,7 @@ commands overtake them. The queue's count of consumers alone does not tell when 
 - While the queue has no leader that answers, the broker reports no consumers and no messages.
 
 So the active consumer also holds a token: an exclusive queue, which RabbitMQ deletes when the
-connection ends. `judge_queue` is the rule, and `Takeover` applies it.
+connection ends. `judge_if_queue_has_other_consumer` is the rule, and `QueueTakeover` applies it.
 
 RabbitMQ 4.3 keeps the token of a node that is down, and requeues that node's deliveries after a
 minute. The next consumer waits that out, takes a spare token, and records its name in the database.
@@ -23,26 +23,26 @@ from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.operations import processes
 from worker.amqp.broker import Broker
-from worker.amqp.declarations import Declaration, token_queues
-from worker.amqp.token import TokenClaimResult, claim_token
+from worker.amqp.declarations import QueueOrExchangeDeclaration, consumer_lock_queue_names
+from worker.amqp.token import ConsumerLockQueueClaim, claim_token
 from worker.amqp.topology import inspect_declaration
-from worker.consumer.active import ActiveLock
-from worker.runtime.health import Health
+from worker.consumer.active import ActiveConsumerLock
+from worker.runtime.health import ProcessHealth
 from worker.runtime.logger import log
-from worker.runtime.outage import LoggedErrors
+from worker.runtime.outage import AlreadyLoggedErrors
 from worker.runtime.pause import MainLoopWaiter
 from worker.settings import Settings
 
 POLL_INTERVAL_SECONDS = 0.2
-REQUEUE_SECONDS = 2.0  # Allowed for a requeue that cannot be observed.
-REPORT_AFTER_SECONDS = 3.0  # A shorter wait is normal, and does not affect readiness.
-HEARTBEATS_UNTIL_DROPPED = 3  # RabbitMQ has dropped a silent connection by then.
+BROKER_REQUEUE_WAIT_SECONDS = 2.0  # Allowed for a requeue that cannot be observed.
+REPORT_LONG_WAIT_AFTER_SECONDS = 3.0  # A shorter wait is normal, and does not affect readiness.
+MISSED_HEARTBEATS_UNTIL_DISCONNECT = 3  # RabbitMQ has dropped a silent connection by then.
 # A cluster gives up a frozen node within 75 seconds, and RabbitMQ 4.3 requeues the deliveries of a
 # lost node after 60.
-NODE_TIMEOUT_SECONDS = 90.0
+LOST_BROKER_NODE_TIMEOUT_SECONDS = 90.0
 
 
-class Predecessors(Enum):
+class PreviousConsumers(Enum):
     """The consumers that may have been subscribed recently, according to the database."""
 
     NONE = auto()
@@ -50,7 +50,7 @@ class Predecessors(Enum):
     SOME_WITHOUT_TOKEN = auto()  # or the database does not say
 
 
-class QueueVerdict(Enum):
+class QueueOccupancy(Enum):
     """Whether the queue is free of other consumers. The value is the reason, for the log."""
 
     FREE = "the queue has no other consumer"
@@ -60,35 +60,35 @@ class QueueVerdict(Enum):
 
 
 @dataclass(frozen=True, kw_only=True)
-class QueueObservation:
+class ObservedQueueState:
     """The state at one moment. `consumers` is None if the broker does not show the queue."""
 
-    token: TokenClaimResult
+    token: ConsumerLockQueueClaim
     consumers: int | None
     ready_messages: int
-    predecessors: Predecessors
+    predecessors: PreviousConsumers
 
 
-def judge_queue(seen: QueueObservation) -> QueueVerdict:
-    """Tell whether the queue is free. `PROBABLY_FREE` must last for `REQUEUE_SECONDS`."""
-    if seen.token is TokenClaimResult.TAKEN:
-        return QueueVerdict.TOKEN_IS_TAKEN
+def judge_if_queue_has_other_consumer(seen: ObservedQueueState) -> QueueOccupancy:
+    """Tell whether the queue is free. `PROBABLY_FREE` must last until requeuing is over."""
+    if seen.token is ConsumerLockQueueClaim.TAKEN:
+        return QueueOccupancy.TOKEN_IS_TAKEN
     if seen.consumers is None:
-        return QueueVerdict.PROBABLY_FREE
+        return QueueOccupancy.PROBABLY_FREE
     if seen.consumers == 0:
         # Only a leader reports messages. Two zeros may also mean that there is no leader.
-        if seen.ready_messages or seen.predecessors is Predecessors.NONE:
-            return QueueVerdict.FREE
-        return QueueVerdict.PROBABLY_FREE
+        if seen.ready_messages or seen.predecessors is PreviousConsumers.NONE:
+            return QueueOccupancy.FREE
+        return QueueOccupancy.PROBABLY_FREE
     if (
-        seen.token is TokenClaimResult.OURS
-        and seen.predecessors is not Predecessors.SOME_WITHOUT_TOKEN
+        seen.token is ConsumerLockQueueClaim.OURS
+        and seen.predecessors is not PreviousConsumers.SOME_WITHOUT_TOKEN
     ):
-        return QueueVerdict.PROBABLY_FREE  # The connection of the counted consumer has ended.
-    return QueueVerdict.HAS_CONSUMER
+        return QueueOccupancy.PROBABLY_FREE  # The connection of the counted consumer has ended.
+    return QueueOccupancy.HAS_CONSUMER
 
 
-class Takeover:
+class QueueTakeover:
     """Waits until the command queue is free, and reports a long wait in the log and in `/readyz`.
 
     Args:
@@ -103,8 +103,8 @@ class Takeover:
         self,
         settings: Settings,
         database: Database,
-        lock: ActiveLock,
-        health: Health,
+        lock: ActiveConsumerLock,
+        health: ProcessHealth,
         pause: MainLoopWaiter,
     ) -> None:
         self._settings = settings
@@ -112,11 +112,11 @@ class Takeover:
         self._lock = lock
         self._health = health
         self._pause = pause
-        self._queue = Declaration("queue", settings.command_queue, {})
-        self._token_names = token_queues(settings)
-        self._drop_seconds = HEARTBEATS_UNTIL_DROPPED * settings.heartbeat
+        self._queue = QueueOrExchangeDeclaration("queue", settings.command_queue, {})
+        self._token_names = consumer_lock_queue_names(settings)
+        self._drop_seconds = MISSED_HEARTBEATS_UNTIL_DISCONNECT * settings.heartbeat
         self._has_subscribed = False
-        self._logged = LoggedErrors()
+        self._logged = AlreadyLoggedErrors()
         health.activity.uses_token = settings.keeps_order  # until the broker refuses it
 
     def wait_for_queue(self, broker: Broker, *, after_outage: bool) -> None:
@@ -132,116 +132,128 @@ class Takeover:
         if not self._settings.keeps_order:
             return
         if after_outage:  # A broker that has just started shows its queues before it requeues.
-            self._pause(REQUEUE_SECONDS)
+            self._pause(BROKER_REQUEUE_WAIT_SECONDS)
         try:
-            token_name = self._last_token_name()
-            token = self._wait_until_free(broker, token_name)
-            if token is TokenClaimResult.TAKEN:
-                token_name, token = self._claim_any_token(broker)
-            self._health.activity.uses_token = token is TokenClaimResult.OURS and self._record(
-                token_name
+            token_name = self._last_recorded_token_queue_name()
+            token = self._wait_until_old_consumer_left(broker, token_name)
+            if token is ConsumerLockQueueClaim.TAKEN:
+                token_name, token = self._claim_any_exclusive_token_queue(broker)
+            self._health.activity.uses_token = (
+                token is ConsumerLockQueueClaim.OURS and self._store_token_queue_name(token_name)
             )
         finally:
             self._health.not_ready_reason = None
             self._logged.clear()
         self._has_subscribed = True
 
-    def _wait_until_free(self, broker: Broker, token_name: str) -> TokenClaimResult:
+    def _wait_until_old_consumer_left(
+        self, broker: Broker, token_name: str
+    ) -> ConsumerLockQueueClaim:
         """Poll until the queue is free or the wait is too long; return the state of the token."""
         started_at = occupied_at = monotonic()
-        token = TokenClaimResult.TAKEN
+        token = ConsumerLockQueueClaim.TAKEN
         while True:
-            if token is TokenClaimResult.TAKEN:
+            if token is ConsumerLockQueueClaim.TAKEN:
                 token = claim_token(broker, token_name)
                 occupied_at = monotonic()
-            verdict = judge_queue(self._observe(broker, token))
-            if verdict is QueueVerdict.FREE:
+            verdict = judge_if_queue_has_other_consumer(self._observe_queue_state(broker, token))
+            if verdict is QueueOccupancy.FREE:
                 return token
-            if verdict is not QueueVerdict.PROBABLY_FREE:
+            if verdict is not QueueOccupancy.PROBABLY_FREE:
                 occupied_at = monotonic()
-            if monotonic() - occupied_at >= REQUEUE_SECONDS:
+            if monotonic() - occupied_at >= BROKER_REQUEUE_WAIT_SECONDS:
                 return token
             waited_seconds = monotonic() - started_at
             if waited_seconds > self._longest_wait_seconds(verdict):
                 log.warning("another consumer stays on the queue: the order is not certain")
                 return token
-            if waited_seconds > REPORT_AFTER_SECONDS:
-                self._report(verdict)
+            if waited_seconds > REPORT_LONG_WAIT_AFTER_SECONDS:
+                self._report_wait_reason(verdict)
             self._lock.ensure_held()
             self._pause(POLL_INTERVAL_SECONDS)
 
-    def _longest_wait_seconds(self, verdict: QueueVerdict) -> float:
+    def _longest_wait_seconds(self, verdict: QueueOccupancy) -> float:
         """Limit the wait: a foreign program, or the token of a lost node, may stay for ever."""
         match verdict:
-            case QueueVerdict.HAS_CONSUMER:
+            case QueueOccupancy.HAS_CONSUMER:
                 return self._drop_seconds
-            case QueueVerdict.TOKEN_IS_TAKEN:
-                return max(self._drop_seconds, NODE_TIMEOUT_SECONDS)
+            case QueueOccupancy.TOKEN_IS_TAKEN:
+                return max(self._drop_seconds, LOST_BROKER_NODE_TIMEOUT_SECONDS)
             case _:
                 return inf
 
-    def _claim_any_token(self, broker: Broker) -> tuple[str, TokenClaimResult]:
+    def _claim_any_exclusive_token_queue(
+        self, broker: Broker
+    ) -> tuple[str, ConsumerLockQueueClaim]:
         for name in self._token_names:
             token = claim_token(broker, name)
-            if token is not TokenClaimResult.TAKEN:
+            if token is not ConsumerLockQueueClaim.TAKEN:
                 break
         return name, token
 
-    def _observe(self, broker: Broker, token: TokenClaimResult) -> QueueObservation:
-        predecessors = self._predecessors()
+    def _observe_queue_state(
+        self, broker: Broker, token: ConsumerLockQueueClaim
+    ) -> ObservedQueueState:
+        predecessors = self._classify_previous_consumers()
         queue = inspect_declaration(broker, self._queue)
-        return QueueObservation(
+        return ObservedQueueState(
             token=token,
             consumers=None if queue.exists is None else queue.consumers,
             ready_messages=queue.messages,
             predecessors=predecessors,
         )
 
-    def _predecessors(self) -> Predecessors:
+    def _classify_previous_consumers(self) -> PreviousConsumers:
         activity = self._health.activity
-        recent_seconds = self._drop_seconds + NODE_TIMEOUT_SECONDS
+        recent_seconds = self._drop_seconds + LOST_BROKER_NODE_TIMEOUT_SECONDS
         try:
             known = processes.list_processes(
                 self._database, self._settings.component_name, recent_seconds
             )
         except PersistenceError as error:
             self._log_database_error(error)
-            return Predecessors.SOME_WITHOUT_TOKEN
-        consumers = [each for each in known if each.role == processes.CONSUMER]
+            return PreviousConsumers.SOME_WITHOUT_TOKEN
+        consumers = [each for each in known if each.role == processes.ROLE_CONSUMER]
         others = [each for each in consumers if each.id != activity.process_id]
         if not others and not self._has_subscribed:
-            return Predecessors.NONE
+            return PreviousConsumers.NONE
         if activity.uses_token and all(each.uses_token or each.has_stopped for each in others):
-            return Predecessors.ALL_USE_TOKENS
-        return Predecessors.SOME_WITHOUT_TOKEN
+            return PreviousConsumers.ALL_USE_TOKENS
+        return PreviousConsumers.SOME_WITHOUT_TOKEN
 
-    def _last_token_name(self) -> str:
+    def _last_recorded_token_queue_name(self) -> str:
         names = self._token_names
         try:
-            recorded = processes.last_token(self._database, self._settings.component_name, names)
+            recorded = processes.read_last_taken_queue_token(
+                self._database, self._settings.component_name, names
+            )
         except PersistenceError as error:
             self._log_database_error(error)
             self._health.activity.uses_token = False  # The predecessor may have another token.
             recorded = None
         return recorded or names[0]
 
-    def _record(self, token_name: str) -> bool:
+    def _store_token_queue_name(self, token_name: str) -> bool:
         """Record the token's name, and tell whether the next consumer will find it."""
         process_id = self._health.activity.process_id
         try:
-            processes.record_token(self._database, process_id, token_name, self._token_names)
+            processes.record_taken_queue_token(
+                self._database, process_id, token_name, self._token_names
+            )
         except PersistenceError as error:
             self._log_database_error(error)
             return False
-        return self._last_token_name() == token_name  # This process may have no row yet.
+        return (
+            self._last_recorded_token_queue_name() == token_name
+        )  # This process may have no row yet.
 
     def _log_database_error(self, error: PersistenceError) -> None:
         """Log each error once. Commands can be applied without the table of processes."""
         if self._logged.add_if_new(str(error)):
             log.warning("the table of processes cannot be used", error=str(error))
 
-    def _report(self, verdict: QueueVerdict) -> None:
-        self._health.not_ready_reason = f"{processes.WAITING_TO_TAKE_OVER}: {verdict.value}"
+    def _report_wait_reason(self, verdict: QueueOccupancy) -> None:
+        self._health.not_ready_reason = f"{processes.WAITING_FOR_QUEUE_TAKEOVER}: {verdict.value}"
         if self._logged.add_if_new(verdict.value):
             queue = self._settings.command_queue
-            log.warning(processes.WAITING_TO_TAKE_OVER, queue=queue, reason=verdict.value)
+            log.warning(processes.WAITING_FOR_QUEUE_TAKEOVER, queue=queue, reason=verdict.value)

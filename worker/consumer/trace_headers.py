@@ -3,10 +3,10 @@
 import re
 from typing import Any
 
-_TRACEPARENT = re.compile(
+_TRACEPARENT_PATTERN = re.compile(
     r"(?!ff)[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}", re.ASCII
 )
-_TRACESTATE = re.compile(r"[ -~\t]{1,512}")
+_TRACESTATE_PATTERN = re.compile(r"[ -~\t]{1,512}")
 
 
 def valid_trace_headers(headers: dict[str, Any]) -> dict[str, str]:
@@ -15,8 +15,8 @@ def valid_trace_headers(headers: dict[str, Any]) -> dict[str, str]:
         return {}
     parent = headers.get("traceparent")
     state = headers.get("tracestate")
-    if not isinstance(parent, str) or not _TRACEPARENT.fullmatch(parent):
+    if not isinstance(parent, str) or not _TRACEPARENT_PATTERN.fullmatch(parent):
         return {}
-    if not isinstance(state, str) or not _TRACESTATE.fullmatch(state):
+    if not isinstance(state, str) or not _TRACESTATE_PATTERN.fullmatch(state):
         return {"traceparent": parent}
     return {"traceparent": parent, "tracestate": state}

@@ -5,16 +5,16 @@ from collections.abc import Mapping, Set
 from datetime import datetime
 from uuid import UUID
 
-from persistence.messages.list_heads import ListHead
+from persistence.messages.list_heads import WaitListHead
 from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body
-from worker.aggregate_entry import KindAndId
+from worker.aggregate_entry import AggregateKindAndId
 from worker.component import Component
 from worker.consumer.decisions import WaitListState
 from worker.consumer.decoding import DecodedMessage
-from worker.consumer.headers import schema_version
+from worker.consumer.headers import schema_version_from_headers
 
-_NOTHING_IN_THE_WAY = WaitListState()
+_UNBLOCKED_WAIT_LIST_STATE = WaitListState()
 
 
 def wait_list_key(component: Component, item: DecodedMessage) -> UUID | None:
@@ -28,7 +28,7 @@ def wait_list_key(component: Component, item: DecodedMessage) -> UUID | None:
     if item.command is not None:
         return component.aggregate_id(item.command)
     message = item.message
-    version = schema_version(message.headers)
+    version = schema_version_from_headers(message.headers)
     if item.is_event or isinstance(item.error, Undecodable) or version is None:
         return None
     try:
@@ -38,7 +38,7 @@ def wait_list_key(component: Component, item: DecodedMessage) -> UUID | None:
     return component.aggregate_id_in_message(message.type or "", version, content)
 
 
-class WaitLists:
+class AggregateWaitLists:
     """Tells for each command of a batch whether earlier commands or locks block it.
 
     Attributes:
@@ -48,8 +48,8 @@ class WaitLists:
     def __init__(
         self,
         component: Component,
-        heads: Mapping[UUID, ListHead],
-        locked_by_others: Set[KindAndId],
+        heads: Mapping[UUID, WaitListHead],
+        locked_by_others: Set[AggregateKindAndId],
         now: datetime,
     ) -> None:
         """`heads`: the first rows of the lists, without the rows that are in the batch."""
@@ -66,10 +66,10 @@ class WaitLists:
 
     def state_of(self, item: DecodedMessage) -> WaitListState:
         if not (self._heads or self._blocked or self._locked_by_others):
-            return _NOTHING_IN_THE_WAY
+            return _UNBLOCKED_WAIT_LIST_STATE
         key = self.key_of(item)
         if key is None:
-            return _NOTHING_IN_THE_WAY
+            return _UNBLOCKED_WAIT_LIST_STATE
         is_locked = self._is_locked(item)
         if key in self._blocked:
             return WaitListState(has_earlier_commands=True, is_locked=is_locked)

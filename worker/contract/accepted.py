@@ -6,11 +6,11 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from persistence.config.text_files import read_text_file
-from worker.contract.rules import RULES
+from worker.contract.rules import COMPATIBILITY_RULES_BY_ID
 from worker.runtime.exceptions import InvalidInput
 
 
-class AcceptedChange(NamedTuple):
+class AcceptedBreakingChange(NamedTuple):
     """An entry of accepted.toml: an incompatible change that is allowed until a date.
 
     Attributes:
@@ -26,7 +26,7 @@ class AcceptedChange(NamedTuple):
     until: date
 
 
-def read_accepted_changes(path: Path) -> list[AcceptedChange]:
+def read_accepted_breaking_changes(path: Path) -> list[AcceptedBreakingChange]:
     """Read the accepted changes from a TOML file. A missing file means that there are none.
 
     Raises:
@@ -41,8 +41,8 @@ def read_accepted_changes(path: Path) -> list[AcceptedChange]:
     return [_parse_accepted_change(entry, path) for entry in content.get("accepted", [])]
 
 
-def _parse_accepted_change(entry: dict[str, Any], path: Path) -> AcceptedChange:
-    field_types: dict[str, type] = AcceptedChange.__annotations__
+def _parse_accepted_change(entry: dict[str, Any], path: Path) -> AcceptedBreakingChange:
+    field_types: dict[str, type] = AcceptedBreakingChange.__annotations__
     for name, field_type in field_types.items():
         if not isinstance(entry.get(name), field_type) or not entry[name]:
             expected = "a date such as 2030-01-31" if field_type is date else "text"
@@ -50,6 +50,6 @@ def _parse_accepted_change(entry: dict[str, Any], path: Path) -> AcceptedChange:
                 f"{path}: in the entry {entry}, {name} is not {expected}. Each entry needs the keys"
                 " rule, where, reason and until."
             )
-    if entry["rule"] not in RULES:
+    if entry["rule"] not in COMPATIBILITY_RULES_BY_ID:
         raise InvalidInput(f"{path}: no rule is named {entry['rule']}; docs/changes.md lists them.")
-    return AcceptedChange(**{name: entry[name] for name in field_types})
+    return AcceptedBreakingChange(**{name: entry[name] for name in field_types})

@@ -6,33 +6,33 @@ from typing import Any
 
 from schemas.contract import MessageDescription
 from worker.component import Aggregate
-from worker.contract.differences import Json
+from worker.contract.differences import JsonObject
 
 AMQP_BINDING_VERSION = "0.3.0"
 
 
-def message_key(message: MessageDescription) -> str:
+def asyncapi_message_key(message: MessageDescription) -> str:
     """Return the key of a message in the document, such as `account.Open` or `account.Open.v2`."""
     name = re.sub(r"[^\w.-]", "-", message.type, flags=re.ASCII)
     return name if message.version == 1 else f"{name}.v{message.version}"
 
 
-def aggregate_tags(aggregate: Aggregate | None) -> list[Json]:
+def asyncapi_tags_for_aggregate(aggregate: Aggregate | None) -> list[JsonObject]:
     """Return the tag that groups a message: its aggregate, or `outcomes` for a built-in one."""
     return [{"name": aggregate.name if aggregate else "outcomes"}]
 
 
-def amqp_binding(binding: Json) -> Json:
+def asyncapi_amqp_binding(binding: JsonObject) -> JsonObject:
     """Wrap AMQP settings as the `bindings` of a channel, an operation or a message."""
     return {"amqp": {**binding, "bindingVersion": AMQP_BINDING_VERSION}}
 
 
-def amqp_property_location(name: str, description: str) -> Json:
+def asyncapi_amqp_property_pointer(name: str, description: str) -> JsonObject:
     """Point to an AMQP property as the place of a correlation id or a reply address."""
     return {"location": f"$message.header#/{name}", "description": description}
 
 
-def channel_references(channel: str, message_keys: Iterable[str]) -> Json:
+def asyncapi_channel_references(channel: str, message_keys: Iterable[str]) -> JsonObject:
     """Return the references by which an operation names a channel and some of its messages."""
     return {
         "channel": {"$ref": f"#/channels/{channel}"},
@@ -40,17 +40,17 @@ def channel_references(channel: str, message_keys: Iterable[str]) -> Json:
     }
 
 
-def string_schema(description: str, **keywords: Any) -> Json:
+def string_schema(description: str, **keywords: Any) -> JsonObject:
     """Return the JSON Schema of a string, with further keywords such as `maxLength`."""
     return {"type": "string", **keywords, "description": description}
 
 
-def integer_schema(description: str, **keywords: Any) -> Json:
+def integer_schema(description: str, **keywords: Any) -> JsonObject:
     """Return the JSON Schema of an integer, with further keywords such as `minimum`."""
     return {"type": "integer", **keywords, "description": description}
 
 
-def object_schema(properties: Json, required: list[str]) -> Json:
+def object_schema(properties: JsonObject, required: list[str]) -> JsonObject:
     """Return the JSON Schema of an object with these properties."""
     schema = {"type": "object", "properties": properties}
     return {**schema, "required": required} if required else schema

@@ -7,10 +7,10 @@ from pathlib import Path
 from typing import NamedTuple
 
 from persistence.config.text_files import read_text_file
-from worker.contract.accepted import AcceptedChange
-from worker.contract.comparison import Finding, compare_documents
-from worker.contract.differences import Json
-from worker.contract.rules import ERROR, LEVELS
+from worker.contract.accepted import AcceptedBreakingChange
+from worker.contract.comparison import ContractChangeFinding, compare_asyncapi_documents
+from worker.contract.differences import JsonObject
+from worker.contract.rules import SEVERITY_ERROR, SEVERITY_LEVELS
 from worker.runtime.exceptions import InvalidInput
 
 
@@ -26,7 +26,7 @@ class CompatibilityReport(NamedTuple):
     notes: list[str]
 
 
-def read_released_contracts(paths: Iterable[Path]) -> dict[str, Json]:
+def read_released_contracts(paths: Iterable[Path]) -> dict[str, JsonObject]:
     """Read the AsyncAPI documents of earlier releases, and return them by file name.
 
     Raises:
@@ -46,8 +46,11 @@ def read_released_contracts(paths: Iterable[Path]) -> dict[str, Json]:
     return released
 
 
-def check_compatibility(
-    current: Json, released: dict[str, Json], accepted: list[AcceptedChange], today: date
+def check_contract_compatibility(
+    current: JsonObject,
+    released: dict[str, JsonObject],
+    accepted: list[AcceptedBreakingChange],
+    today: date,
 ) -> CompatibilityReport:
     """Compare the current AsyncAPI document with each released one.
 
@@ -57,33 +60,33 @@ def check_compatibility(
         accepted: The entries of accepted.toml. Expired and unused ones cause a warning.
         today: The date against which the entries expire.
     """
-    releases_by_finding: dict[Finding, list[str]] = {}
+    releases_by_finding: dict[ContractChangeFinding, list[str]] = {}
     for release, document in released.items():
-        for finding in compare_documents(document, current):
+        for finding in compare_asyncapi_documents(document, current):
             releases_by_finding.setdefault(finding, []).append(release)
 
     unexpired = {(entry.rule, entry.where): entry for entry in accepted if today <= entry.until}
     errors: list[str] = []
     notes: list[str] = []
-    for finding in sorted(releases_by_finding, key=_report_order):
+    for finding in sorted(releases_by_finding, key=_finding_sort_key):
         line = f"{finding.sentence()} Since {', '.join(releases_by_finding[finding])}."
         acceptance = unexpired.get((finding.rule.id, finding.where))
         if acceptance:
             notes.append(f"accepted until {acceptance.until} ({acceptance.reason}): {line}")
-        elif finding.rule.level == ERROR:
+        elif finding.rule.level == SEVERITY_ERROR:
             errors.append(line)
         else:
             notes.append(line)
-    notes += _stale_entry_warnings(accepted, releases_by_finding, today)
+    notes += _stale_accepted_change_warnings(accepted, releases_by_finding, today)
     return CompatibilityReport(errors, notes)
 
 
-def _report_order(finding: Finding) -> tuple[int, str]:
-    return LEVELS.index(finding.rule.level), finding.where
+def _finding_sort_key(finding: ContractChangeFinding) -> tuple[int, str]:
+    return SEVERITY_LEVELS.index(finding.rule.level), finding.where
 
 
-def _stale_entry_warnings(
-    accepted: list[AcceptedChange], findings: Iterable[Finding], today: date
+def _stale_accepted_change_warnings(
+    accepted: list[AcceptedBreakingChange], findings: Iterable[ContractChangeFinding], today: date
 ) -> list[str]:
     """Return a warning for each entry of accepted.toml that has expired or matches no change."""
     found = {(finding.rule.id, finding.where) for finding in findings}

@@ -3,14 +3,23 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from worker.contract.differences import Definitions, Json, reference_name, schema_differences
-from worker.contract.rules import RULES, Rule
+from worker.contract.differences import (
+    JsonObject,
+    OldAndNewSchemaDefinitions,
+    reference_name,
+    schema_differences,
+)
+from worker.contract.rules import COMPATIBILITY_RULES_BY_ID, CompatibilityRule
 
 # The JSON Schemas of a message, each with the word for one of its members in a finding.
-_MEMBER_NOUN_BY_SECTION = {"payload": "field", "headers": "header", "x-amqp-properties": "property"}
+_FIELD_LABEL_BY_MESSAGE_SECTION = {
+    "payload": "field",
+    "headers": "header",
+    "x-amqp-properties": "property",
+}
 
 
-class Finding(NamedTuple):
+class ContractChangeFinding(NamedTuple):
     """One change between a released contract and the current one.
 
     Attributes:
@@ -19,7 +28,7 @@ class Finding(NamedTuple):
         detail: The old and the new value, if they help.
     """
 
-    rule: Rule
+    rule: CompatibilityRule
     where: str
     detail: str = ""
 
@@ -32,7 +41,7 @@ class Finding(NamedTuple):
         )
 
 
-class _PossibleAnswer(NamedTuple):
+class _PossibleErrorCodeOrReply(NamedTuple):
     """An error code or a reply that a message can have; `kind` is `code` or `reply`."""
 
     message_key: str
@@ -40,55 +49,64 @@ class _PossibleAnswer(NamedTuple):
     where: str
 
 
-def compare_documents(old: Json, new: Json) -> Iterator[Finding]:
+def compare_asyncapi_documents(old: JsonObject, new: JsonObject) -> Iterator[ContractChangeFinding]:
     """Yield each change between two AsyncAPI documents to which a rule applies."""
-    definitions = Definitions(
+    definitions = OldAndNewSchemaDefinitions(
         old=old["components"].get("schemas", {}), new=new["components"].get("schemas", {})
     )
     for side in ("command", "event"):
         old_messages = _messages_by_type_and_version(old, side)
         new_messages = _messages_by_type_and_version(new, side)
-        yield from _unmatched_messages(side, "removed", old_messages, new_messages)
-        yield from _unmatched_messages(side, "added", new_messages, old_messages)
+        yield from _report_added_or_removed_messages(side, "removed", old_messages, new_messages)
+        yield from _report_added_or_removed_messages(side, "added", new_messages, old_messages)
         for key in old_messages.keys() & new_messages.keys():
-            yield from _compare_message(side, definitions, old_messages[key], new_messages[key])
-    yield from _compare_codes_and_replies(old, new)
-    yield from _compare_channels(old["channels"], new["channels"])
+            yield from _compare_message_definitions(
+                side, definitions, old_messages[key], new_messages[key]
+            )
+    yield from _compare_error_codes_and_replies(old, new)
+    yield from _compare_asyncapi_channels(old["channels"], new["channels"])
 
 
-def _messages_by_type_and_version(document: Json, side: str) -> dict[tuple[str, int], Json]:
+def _messages_by_type_and_version(
+    document: JsonObject, side: str
+) -> dict[tuple[str, int], JsonObject]:
     """Return the commands or the events of a document; `side` is `command` or `event`."""
     keys = document["channels"][f"{side}s"]["messages"]
     messages = (document["components"]["messages"][key] for key in keys)
     return {(message["name"], message["x-schema-version"]): message for message in messages}
 
 
-def _unmatched_messages(
+def _report_added_or_removed_messages(
     side: str,
     change: str,
-    messages: dict[tuple[str, int], Json],
-    other_messages: dict[tuple[str, int], Json],
-) -> Iterator[Finding]:
+    messages: dict[tuple[str, int], JsonObject],
+    other_messages: dict[tuple[str, int], JsonObject],
+) -> Iterator[ContractChangeFinding]:
     """Report each message that the other document lacks; `change` is `added` or `removed`."""
     other_types = {message_type for message_type, _ in other_messages}
     for message_type, version in sorted(messages.keys() - other_messages.keys()):
         subject = f"{side}-version" if message_type in other_types else side
-        yield Finding(RULES[f"{subject}-{change}"], _location(messages[message_type, version]))
+        yield ContractChangeFinding(
+            COMPATIBILITY_RULES_BY_ID[f"{subject}-{change}"],
+            _describe_message_field_location(messages[message_type, version]),
+        )
 
 
-def _location(message: Json, member_noun: str = "", member_path: str = "") -> str:
+def _describe_message_field_location(
+    message: JsonObject, member_noun: str = "", member_path: str = ""
+) -> str:
     """Name a message or one of its members, as in `account.Open version 1, field owner`."""
     member = f", {member_noun} {member_path}" if member_path else ""
     return f"{message['name']} version {message['x-schema-version']}{member}"
 
 
-def _compare_message(
-    side: str, definitions: Definitions, old: Json, new: Json
-) -> Iterator[Finding]:
+def _compare_message_definitions(
+    side: str, definitions: OldAndNewSchemaDefinitions, old: JsonObject, new: JsonObject
+) -> Iterator[ContractChangeFinding]:
     """Yield the changes of the body, the headers and the AMQP properties of one message."""
     is_command = side == "command"
-    harmless_rule = RULES["command-widened" if is_command else "event-narrowed"]
-    for section, member_noun in _MEMBER_NOUN_BY_SECTION.items():
+    harmless_rule = COMPATIBILITY_RULES_BY_ID["command-widened" if is_command else "event-narrowed"]
+    for section, member_noun in _FIELD_LABEL_BY_MESSAGE_SECTION.items():
         accepts_unknown_members = is_command and section != "payload"
         for kind, path, detail in schema_differences(old[section], new[section], definitions):
             if accepts_unknown_members and kind in ("field-added", "field-removed"):
@@ -96,52 +114,64 @@ def _compare_message(
             change = kind
             if kind == "required-field-added":
                 change = "field-required" if is_command else "field-added"
-            rule = RULES.get(f"{side}-{change}", harmless_rule)
-            yield Finding(rule, _location(new, member_noun, path), detail)
+            rule = COMPATIBILITY_RULES_BY_ID.get(f"{side}-{change}", harmless_rule)
+            yield ContractChangeFinding(
+                rule, _describe_message_field_location(new, member_noun, path), detail
+            )
 
 
-def _compare_codes_and_replies(old: Json, new: Json) -> Iterator[Finding]:
+def _compare_error_codes_and_replies(
+    old: JsonObject, new: JsonObject
+) -> Iterator[ContractChangeFinding]:
     """Yield the added and removed error codes and replies of the messages in both documents."""
-    old_answers = set(_possible_answers(old))
-    new_answers = set(_possible_answers(new))
+    old_answers = set(_possible_error_codes_and_replies(old))
+    new_answers = set(_possible_error_codes_and_replies(new))
     common_keys = old["components"]["messages"].keys() & new["components"]["messages"].keys()
     changes = {"added": new_answers - old_answers, "removed": old_answers - new_answers}
     for change, answers in changes.items():
         for answer in sorted(answers):
             rule_id = f"{answer.kind}-{change}"
-            if answer.message_key in common_keys and rule_id in RULES:
-                yield Finding(RULES[rule_id], answer.where)
+            if answer.message_key in common_keys and rule_id in COMPATIBILITY_RULES_BY_ID:
+                yield ContractChangeFinding(COMPATIBILITY_RULES_BY_ID[rule_id], answer.where)
 
 
-def _possible_answers(document: Json) -> Iterator[_PossibleAnswer]:
+def _possible_error_codes_and_replies(document: JsonObject) -> Iterator[_PossibleErrorCodeOrReply]:
     """Yield the error codes and the replies of every message in a document."""
     messages = document["components"]["messages"]
     for key, message in messages.items():
         if key != "CommandRejected":  # it only repeats the codes of all commands
             for code in (*message.get("x-codes", ()), *message.get("x-rejections", ())):
-                yield _PossibleAnswer(key, "code", f"{_location(message)}, code {code['code']}")
+                yield _PossibleErrorCodeOrReply(
+                    key, "code", f"{_describe_message_field_location(message)}, code {code['code']}"
+                )
         operation = document["operations"].get(key, {})
         for reply in operation.get("reply", {}).get("messages", ()):
             reply_type = messages[reference_name(reply)]["name"]
-            yield _PossibleAnswer(key, "reply", f"{key}, reply {reply_type}")
+            yield _PossibleErrorCodeOrReply(key, "reply", f"{key}, reply {reply_type}")
 
 
-def _compare_channels(old: Json, new: Json) -> Iterator[Finding]:
+def _compare_asyncapi_channels(old: JsonObject, new: JsonObject) -> Iterator[ContractChangeFinding]:
     """Yield the changes of the command queue and of the event exchange."""
     for channel, rule_id in (("commands", "queue-renamed"), ("events", "exchange-renamed")):
         old_address = old[channel]["address"]
         new_address = new[channel]["address"]
         if old_address != new_address:
-            yield Finding(RULES[rule_id], old_address, f"is now {new_address}")
+            yield ContractChangeFinding(
+                COMPATIBILITY_RULES_BY_ID[rule_id], old_address, f"is now {new_address}"
+            )
 
     old_type = old["events"]["bindings"]["amqp"]["exchange"]["type"]
     new_type = new["events"]["bindings"]["amqp"]["exchange"]["type"]
     if old_type != new_type:
         detail = f"{old_type} is now {new_type}"
-        yield Finding(RULES["exchange-kind-changed"], new["events"]["address"], detail)
+        yield ContractChangeFinding(
+            COMPATIBILITY_RULES_BY_ID["exchange-kind-changed"], new["events"]["address"], detail
+        )
 
     old_limit = old["commands"]["x-max-message-bytes"]
     new_limit = new["commands"]["x-max-message-bytes"]
     if new_limit < old_limit:
         detail = f"{old_limit} bytes are now {new_limit}"
-        yield Finding(RULES["size-lowered"], new["commands"]["address"], detail)
+        yield ContractChangeFinding(
+            COMPATIBILITY_RULES_BY_ID["size-lowered"], new["commands"]["address"], detail
+        )

@@ -7,20 +7,20 @@ from typing import Any, NamedTuple
 from schemas.fields import Date, Timestamp
 from schemas.fields.text import STORABLE_TEXT_PATTERN
 
-Json = dict[str, Any]  # a JSON object, such as a schema or a document
+JsonObject = dict[str, Any]  # a JSON object, such as a schema or a document
 
 _ALL_JSON_TYPES = frozenset({"null", "boolean", "integer", "number", "string", "array", "object"})
 
 # The last words of the rule ids for an aspect, when the schema accepts fewer values and when it
 # accepts more. All other aspects are "narrowed" and "widened".
-_RULE_VERBS_BY_ASPECT = {
+_CHANGE_VERBS_BY_SCHEMA_CONSTRAINT = {
     "null": ("refused", "added"),
     "value": ("removed", "added"),
     "repeats": ("refused", "allowed"),
     "fields": ("closed", "opened"),
 }
 # The aspect of each limit, and its value if it is not set. That is `inf` for the upper limits.
-_ASPECT_AND_DEFAULT_BY_LIMIT = {
+_KIND_AND_DEFAULT_BY_LIMIT_KEYWORD = {
     "maxLength": ("length", inf),
     "minLength": ("length", 0),
     "maximum": ("range", inf),
@@ -34,7 +34,7 @@ _ASPECT_AND_DEFAULT_BY_LIMIT = {
 }
 # These patterns refuse only values that every release has refused. Each is compared as the pattern
 # that the first release published in its place (None: it had none), so that it is not a change.
-_PATTERNS_OF_FIRST_RELEASE = {
+_EQUIVALENT_LEGACY_REGEX_PATTERNS = {
     **dict.fromkeys((STORABLE_TEXT_PATTERN, r"^[^\x00]*$"), r"^[^\u0000]*$"),
     **{field().json_schema()["pattern"]: None for field in (Date, Timestamp)},
 }
@@ -42,14 +42,14 @@ _PATTERNS_OF_FIRST_RELEASE = {
 _PATH_SEGMENT_BY_KEYWORD = {"items": "[]", "additionalProperties": "*", "propertyNames": ""}
 
 
-class Definitions(NamedTuple):
+class OldAndNewSchemaDefinitions(NamedTuple):
     """The named schemas that a `$ref` can refer to, in the old and in the new document."""
 
-    old: Json
-    new: Json
+    old: JsonObject
+    new: JsonObject
 
 
-class Difference(NamedTuple):
+class JsonSchemaDifference(NamedTuple):
     """One difference between two JSON Schemas.
 
     Attributes:
@@ -63,7 +63,7 @@ class Difference(NamedTuple):
     detail: str = ""
 
 
-class _AspectComparison(NamedTuple):
+class _SchemaConstraintChange(NamedTuple):
     """The change of one aspect of a schema, such as its type. Both flags may be set."""
 
     aspect: str
@@ -73,12 +73,12 @@ class _AspectComparison(NamedTuple):
 
 
 def schema_differences(
-    old: Json,
-    new: Json,
-    definitions: Definitions,
+    old: JsonObject,
+    new: JsonObject,
+    definitions: OldAndNewSchemaDefinitions,
     path: str = "",
     seen: frozenset[Any] = frozenset(),
-) -> Iterator[Difference]:
+) -> Iterator[JsonSchemaDifference]:
     """Yield the differences between two versions of a JSON Schema, at any depth.
 
     Args:
@@ -96,24 +96,24 @@ def schema_differences(
     old = _resolve_schema(old, definitions.old)
     new = _resolve_schema(new, definitions.new)
 
-    for aspect, accepts_fewer, accepts_more, detail in _compare_aspects(old, new):
-        narrowed, widened = _RULE_VERBS_BY_ASPECT.get(aspect, ("narrowed", "widened"))
+    for aspect, accepts_fewer, accepts_more, detail in _compare_schema_constraints(old, new):
+        narrowed, widened = _CHANGE_VERBS_BY_SCHEMA_CONSTRAINT.get(aspect, ("narrowed", "widened"))
         if accepts_fewer:
-            yield Difference(f"{aspect}-{narrowed}", path, detail)
+            yield JsonSchemaDifference(f"{aspect}-{narrowed}", path, detail)
         if accepts_more:
-            yield Difference(f"{aspect}-{widened}", path, detail)
+            yield JsonSchemaDifference(f"{aspect}-{widened}", path, detail)
     if any(old.get(keyword) != new.get(keyword) for keyword in ("anyOf", "oneOf", "allOf", "not")):
-        yield Difference("unclear", path)
+        yield JsonSchemaDifference("unclear", path)
     if old.get("default") != new.get("default"):
         detail = f"{old.get('default')!r} is now {new.get('default')!r}"
-        yield Difference("default-changed", path, detail)
+        yield JsonSchemaDifference("default-changed", path, detail)
     yield from _compare_field_names(old, new, path)
     for segment, old_inner, new_inner in _common_subschemas(old, new):
-        inner_path = _join_path(path, segment)
+        inner_path = _join_field_path(path, segment)
         yield from schema_differences(old_inner, new_inner, definitions, inner_path, seen)
 
 
-def reference_name(schema: Json) -> str:
+def reference_name(schema: JsonObject) -> str:
     """Return the last segment of a schema's `$ref`, also inside `anyOf`; "" if it has none."""
     for candidate in (schema, *schema.get("anyOf", ())):
         if "$ref" in candidate:
@@ -121,7 +121,7 @@ def reference_name(schema: Json) -> str:
     return ""
 
 
-def _resolve_schema(schema: Json, definitions: Json) -> Json:
+def _resolve_schema(schema: JsonObject, definitions: JsonObject) -> JsonObject:
     """Follow a schema's `$ref`, and turn an `anyOf` with null into a nullable type."""
     if "$ref" in schema:
         return _resolve_schema(definitions[reference_name(schema)], definitions)
@@ -129,11 +129,13 @@ def _resolve_schema(schema: Json, definitions: Json) -> Json:
     non_null = [alternative for alternative in alternatives if alternative != {"type": "null"}]
     if len(non_null) == 1 and len(alternatives) == 2:
         resolved = _resolve_schema(non_null[0], definitions)
-        return {**resolved, "type": sorted(_accepted_types(resolved) | {"null"})}
+        return {**resolved, "type": sorted(_accepted_json_types(resolved) | {"null"})}
     return schema
 
 
-def _common_subschemas(old: Json, new: Json) -> Iterator[tuple[str, Json, Json]]:
+def _common_subschemas(
+    old: JsonObject, new: JsonObject
+) -> Iterator[tuple[str, JsonObject, JsonObject]]:
     """Yield the path segment and both schemas of each field or item that both versions have."""
     new_properties = new.get("properties", {})
     for name, old_property in old.get("properties", {}).items():
@@ -144,7 +146,9 @@ def _common_subschemas(old: Json, new: Json) -> Iterator[tuple[str, Json, Json]]
             yield segment, old[keyword], new[keyword]
 
 
-def _compare_field_names(old: Json, new: Json, path: str) -> Iterator[Difference]:
+def _compare_field_names(
+    old: JsonObject, new: JsonObject, path: str
+) -> Iterator[JsonSchemaDifference]:
     """Yield the fields that were removed, were added, or became required or optional."""
     old_names = old.get("properties", {}).keys()
     new_names = new.get("properties", {}).keys()
@@ -159,84 +163,90 @@ def _compare_field_names(old: Json, new: Json, path: str) -> Iterator[Difference
     }
     for kind, names in names_by_kind.items():
         for name in sorted(names):
-            yield Difference(kind, _join_path(path, name))
+            yield JsonSchemaDifference(kind, _join_field_path(path, name))
 
 
-def _compare_aspects(old: Json, new: Json) -> Iterator[_AspectComparison]:
+def _compare_schema_constraints(
+    old: JsonObject, new: JsonObject
+) -> Iterator[_SchemaConstraintChange]:
     """Compare the constraints that two schemas put on a value itself, not on its contents."""
     yield from _compare_types(old, new)
-    yield from _compare_limits(old, new)
+    yield from _compare_schema_limits(old, new)
     yield from _compare_patterns_and_formats(old, new)
     yield _compare_allowed_values(old, new)
 
     was_unique = bool(old.get("uniqueItems"))
     is_unique = bool(new.get("uniqueItems"))
-    yield _AspectComparison("repeats", is_unique > was_unique, is_unique < was_unique)
+    yield _SchemaConstraintChange("repeats", is_unique > was_unique, is_unique < was_unique)
 
     old_openness = _openness_to_unknown_fields(old)
     new_openness = _openness_to_unknown_fields(new)
-    yield _AspectComparison("fields", new_openness < old_openness, new_openness > old_openness)
+    yield _SchemaConstraintChange(
+        "fields", new_openness < old_openness, new_openness > old_openness
+    )
 
 
-def _compare_types(old: Json, new: Json) -> Iterator[_AspectComparison]:
-    old_types = _accepted_types(old)
-    new_types = _accepted_types(new)
+def _compare_types(old: JsonObject, new: JsonObject) -> Iterator[_SchemaConstraintChange]:
+    old_types = _accepted_json_types(old)
+    new_types = _accepted_json_types(new)
     removed = old_types - new_types
     added = new_types - old_types
-    detail = f"{_format_types(old_types)} is now {_format_types(new_types)}"
-    yield _AspectComparison("type", bool(removed - {"null"}), bool(added - {"null"}), detail)
-    yield _AspectComparison("null", "null" in removed, "null" in added)
+    detail = f"{_format_json_types(old_types)} is now {_format_json_types(new_types)}"
+    yield _SchemaConstraintChange("type", bool(removed - {"null"}), bool(added - {"null"}), detail)
+    yield _SchemaConstraintChange("null", "null" in removed, "null" in added)
 
 
-def _compare_limits(old: Json, new: Json) -> Iterator[_AspectComparison]:
-    for keyword, (aspect, default) in _ASPECT_AND_DEFAULT_BY_LIMIT.items():
+def _compare_schema_limits(old: JsonObject, new: JsonObject) -> Iterator[_SchemaConstraintChange]:
+    for keyword, (aspect, default) in _KIND_AND_DEFAULT_BY_LIMIT_KEYWORD.items():
         is_lowered = new.get(keyword, default) < old.get(keyword, default)
         is_raised = new.get(keyword, default) > old.get(keyword, default)
-        detail = _format_keyword_change(keyword, old.get(keyword), new.get(keyword))
+        detail = _format_schema_keyword_change(keyword, old.get(keyword), new.get(keyword))
         if default == inf:  # an upper limit
-            yield _AspectComparison(aspect, is_lowered, is_raised, detail)
+            yield _SchemaConstraintChange(aspect, is_lowered, is_raised, detail)
         else:
-            yield _AspectComparison(aspect, is_raised, is_lowered, detail)
+            yield _SchemaConstraintChange(aspect, is_raised, is_lowered, detail)
 
 
-def _compare_patterns_and_formats(old: Json, new: Json) -> Iterator[_AspectComparison]:
+def _compare_patterns_and_formats(
+    old: JsonObject, new: JsonObject
+) -> Iterator[_SchemaConstraintChange]:
     """Compare `pattern`, `format` and `multipleOf`.
 
     It cannot be decided here whether one pattern or format includes another, so a replacement
     counts as both narrower and wider. For `multipleOf`, it can.
     """
     for keyword in ("pattern", "format", "multipleOf"):
-        old_value = _comparable_constraint(old, keyword)
-        new_value = _comparable_constraint(new, keyword)
+        old_value = _normalized_constraint_value(old, keyword)
+        new_value = _normalized_constraint_value(new, keyword)
         accepts_fewer = old_value != new_value and new_value is not None
         accepts_more = old_value != new_value and old_value is not None
         if accepts_fewer and accepts_more and keyword == "multipleOf":
             accepts_fewer = old_value % new_value != 0
             accepts_more = new_value % old_value != 0
-        detail = _format_keyword_change(keyword, old_value, new_value)
-        yield _AspectComparison("form", accepts_fewer, accepts_more, detail)
+        detail = _format_schema_keyword_change(keyword, old_value, new_value)
+        yield _SchemaConstraintChange("form", accepts_fewer, accepts_more, detail)
 
 
-def _comparable_constraint(schema: Json, keyword: str) -> Any:
+def _normalized_constraint_value(schema: JsonObject, keyword: str) -> Any:
     """Return the value of a keyword, with equivalent patterns mapped to the same value."""
     # A pattern with syntax that only Python knows is published as `x-pattern`.
     value = schema.get(keyword, schema.get(f"x-{keyword}"))
-    return _PATTERNS_OF_FIRST_RELEASE.get(value, value)
+    return _EQUIVALENT_LEGACY_REGEX_PATTERNS.get(value, value)
 
 
-def _compare_allowed_values(old: Json, new: Json) -> _AspectComparison:
+def _compare_allowed_values(old: JsonObject, new: JsonObject) -> _SchemaConstraintChange:
     """Compare `enum` and `const`. A schema that has neither accepts all values."""
     old_values = [old["const"]] if "const" in old else old.get("enum")
     new_values = [new["const"]] if "const" in new else new.get("enum")
     if old_values is None or new_values is None:
-        return _AspectComparison("value", new_values is not None, old_values is not None)
+        return _SchemaConstraintChange("value", new_values is not None, old_values is not None)
     removed = [value for value in old_values if value is not None and value not in new_values]
     added = [value for value in new_values if value is not None and value not in old_values]
     details = [f"{value!r} is gone" for value in removed] + [f"{value!r} is new" for value in added]
-    return _AspectComparison("value", bool(removed), bool(added), ", ".join(details))
+    return _SchemaConstraintChange("value", bool(removed), bool(added), ", ".join(details))
 
 
-def _openness_to_unknown_fields(schema: Json) -> int:
+def _openness_to_unknown_fields(schema: JsonObject) -> int:
     """Rank `additionalProperties`: 0 if forbidden, 1 if restricted by a schema, 2 if allowed."""
     additional = schema.get("additionalProperties", True)
     if isinstance(additional, dict):
@@ -244,7 +254,7 @@ def _openness_to_unknown_fields(schema: Json) -> int:
     return 2 if additional else 0
 
 
-def _accepted_types(schema: Json) -> frozenset[str]:
+def _accepted_json_types(schema: JsonObject) -> frozenset[str]:
     """Return the JSON types that a schema accepts. `number` includes `integer`."""
     declared = schema.get("type", _ALL_JSON_TYPES)
     types = {declared} if isinstance(declared, str) else set(declared)
@@ -253,7 +263,7 @@ def _accepted_types(schema: Json) -> frozenset[str]:
     return frozenset(types)
 
 
-def _format_types(types: frozenset[str]) -> str:
+def _format_json_types(types: frozenset[str]) -> str:
     """Format JSON types for a finding, such as `integer or string`."""
     if types == _ALL_JSON_TYPES:
         return "anything"
@@ -261,11 +271,11 @@ def _format_types(types: frozenset[str]) -> str:
     return " or ".join(sorted(types - omitted)) or "null"
 
 
-def _format_keyword_change(keyword: str, old_value: Any, new_value: Any) -> str:
+def _format_schema_keyword_change(keyword: str, old_value: Any, new_value: Any) -> str:
     old_text = "none" if old_value is None else old_value
     new_text = "none" if new_value is None else new_value
     return f"{keyword} {old_text} is now {new_text}"
 
 
-def _join_path(path: str, segment: str) -> str:
+def _join_field_path(path: str, segment: str) -> str:
     return ".".join(filter(None, (path, segment)))

@@ -10,47 +10,49 @@ from domain.messages import (
     SnapshotBegun,
     SnapshotSent,
 )
-from schemas.contract import Contract, MessageDescription, describe_messages
-from worker.amqp.declarations import DELIVERY_LIMIT, dead_letter_queue
+from schemas.contract import MessageContract, MessageDescription, build_message_contract
+from worker.amqp.declarations import QUEUE_DELIVERY_LIMIT, dead_letter_queue_name
 from worker.component import Component
-from worker.composition import catalogue
-from worker.consumer.headers import MAX_DELAY
+from worker.composition import build_message_catalogue
+from worker.consumer.headers import MAX_DELIVERY_DELAY
 from worker.contract.asyncapi import (
-    aggregate_tags,
-    amqp_binding,
-    amqp_property_location,
-    channel_references,
-    message_key,
+    asyncapi_amqp_binding,
+    asyncapi_amqp_property_pointer,
+    asyncapi_channel_references,
+    asyncapi_message_key,
+    asyncapi_tags_for_aggregate,
 )
-from worker.contract.differences import Json
-from worker.contract.messages import command_message, event_message
+from worker.contract.differences import JsonObject
+from worker.contract.messages import build_asyncapi_command_message, build_asyncapi_event_message
 from worker.settings import Settings
 
 _EVENTS_OF_BUILTIN_COMMANDS = {CancelCommand: (CommandCancelled,), SendSnapshot: (SnapshotBegun,)}
 _OUTCOMES_OF_ANY_COMMAND = ("CommandRejected", "CommandFailed")
 
 
-def build_asyncapi_document(component: Component, release: str) -> Json:
+def build_asyncapi_document(component: Component, release: str) -> JsonObject:
     """Build the AsyncAPI document that describes all messages of a component.
 
     Args:
         component: The component, with its aggregates and settings.
         release: The version of the contract, for `info.version`.
     """
-    contract = describe_messages(catalogue(component.aggregates))
-    channels = _channels(contract, component.settings)
+    contract = build_message_contract(build_message_catalogue(component.aggregates))
+    channels = _build_asyncapi_channels(contract, component.settings)
     messages = {}
     operations = {}
     for command in contract.commands:
-        messages[message_key(command)] = command_message(command, component)
-        operations[message_key(command)] = _receive_operation(command, contract, component)
+        messages[asyncapi_message_key(command)] = build_asyncapi_command_message(command, component)
+        operations[asyncapi_message_key(command)] = _build_asyncapi_receive_operation(
+            command, contract, component
+        )
     for event in contract.events:
-        messages[message_key(event)] = event_message(event, component)
+        messages[asyncapi_message_key(event)] = build_asyncapi_event_message(event, component)
     operations["publishEvents"] = {
         "action": "send",
         "title": "Publish events",
-        **channel_references("events", channels["events"]["messages"]),
-        "bindings": amqp_binding({"deliveryMode": 2}),
+        **asyncapi_channel_references("events", channels["events"]["messages"]),
+        "bindings": asyncapi_amqp_binding({"deliveryMode": 2}),
     }
     components = {"messages": messages}
     if contract.parts:
@@ -72,21 +74,21 @@ def build_asyncapi_document(component: Component, release: str) -> Json:
     }
 
 
-def _channels(contract: Contract, settings: Settings) -> Json:
+def _build_asyncapi_channels(contract: MessageContract, settings: Settings) -> JsonObject:
     """Describe the command queue, the event exchange and the reply queues."""
     return {
-        "commands": _command_channel(contract, settings),
-        "events": _event_channel(contract, settings),
+        "commands": _asyncapi_command_channel(contract, settings),
+        "events": _asyncapi_event_channel(contract, settings),
         "replies": {
             "address": None,
             "title": "Replies",
             "description": "The queue that a command names in reply_to. It receives the outcome.",
-            "messages": _message_references(contract.events),
+            "messages": _asyncapi_message_references(contract.events),
         },
     }
 
 
-def _command_channel(contract: Contract, settings: Settings) -> Json:
+def _asyncapi_command_channel(contract: MessageContract, settings: Settings) -> JsonObject:
     queue = {
         "name": settings.command_queue,
         "durable": True,
@@ -105,17 +107,17 @@ def _command_channel(contract: Contract, settings: Settings) -> Json:
         "description": "Publish to the default exchange with the queue's name as routing key,"
         " with publisher confirms and `mandatory`. The component declares the queue, so declare it"
         f" only passively. {order}",
-        "messages": _message_references(contract.commands),
-        "bindings": amqp_binding({"is": "queue", "queue": queue}),
+        "messages": _asyncapi_message_references(contract.commands),
+        "bindings": asyncapi_amqp_binding({"is": "queue", "queue": queue}),
         "x-queue-type": "quorum",
         "x-max-message-bytes": settings.max_message_bytes,
-        "x-max-delay-days": MAX_DELAY.days,
+        "x-max-delay-days": MAX_DELIVERY_DELAY.days,
         "x-command-id-days": settings.inbox_retention_days,
         "x-keeps-order": settings.keeps_order,
     }
 
 
-def _event_channel(contract: Contract, settings: Settings) -> Json:
+def _asyncapi_event_channel(contract: MessageContract, settings: Settings) -> JsonObject:
     exchange = {
         "name": settings.event_exchange,
         "durable": True,
@@ -134,18 +136,20 @@ def _event_channel(contract: Contract, settings: Settings) -> Json:
         "description": "Bind a queue of your own to the exchange. The routing key is the type."
         " Events may be repeated after a failure: apply an event only if its aggregate-version is"
         " one above the last that you applied.",
-        "messages": _message_references(broadcast_events),
-        "bindings": amqp_binding({"is": "routingKey", "exchange": exchange}),
+        "messages": _asyncapi_message_references(broadcast_events),
+        "bindings": asyncapi_amqp_binding({"is": "routingKey", "exchange": exchange}),
     }
 
 
-def _message_references(messages: Iterable[MessageDescription]) -> Json:
-    return {key: {"$ref": f"#/components/messages/{key}"} for key in map(message_key, messages)}
+def _asyncapi_message_references(messages: Iterable[MessageDescription]) -> JsonObject:
+    return {
+        key: {"$ref": f"#/components/messages/{key}"} for key in map(asyncapi_message_key, messages)
+    }
 
 
-def _receive_operation(
-    command: MessageDescription, contract: Contract, component: Component
-) -> Json:
+def _build_asyncapi_receive_operation(
+    command: MessageDescription, contract: MessageContract, component: Component
+) -> JsonObject:
     """Build the AsyncAPI operation of a command, with its outcomes, retries and dead letters."""
     settings = component.settings
     aggregate = component.aggregate_by_command.get(command.message)
@@ -158,30 +162,33 @@ def _receive_operation(
         if event.message in own_events or event.type in _OUTCOMES_OF_ANY_COMMAND
     ]
     outcomes.sort(key=lambda event: event.type in _OUTCOMES_OF_ANY_COMMAND)  # these come last
-    reply_address = amqp_property_location(
+    reply_address = asyncapi_amqp_property_pointer(
         "reply_to", "The AMQP property reply_to, if the sender sets it."
     )
     retry_delays = settings.retry_delays[: settings.max_attempts - 1]
     return {
         "action": "receive",
         "title": command.type,
-        **channel_references("commands", [message_key(command)]),
-        "tags": aggregate_tags(aggregate),
+        **asyncapi_channel_references("commands", [asyncapi_message_key(command)]),
+        "tags": asyncapi_tags_for_aggregate(aggregate),
         "reply": {
             "address": reply_address,
-            **channel_references("replies", map(message_key, outcomes)),
+            **asyncapi_channel_references("replies", map(asyncapi_message_key, outcomes)),
         },
         "x-retry": {  # the keys follow a proposed extension of AsyncAPI
-            **channel_references("commands", [message_key(command)]),
+            **asyncapi_channel_references("commands", [asyncapi_message_key(command)]),
             "maxAttempts": settings.max_attempts,
             "delays": [f"PT{delay:g}S" for delay in retry_delays],
             "description": "The last delay applies to all further attempts. A rejection by the"
             " domain is final.",
         },
         "x-dead-letter": {
-            **channel_references("events", ["CommandFailed"]),
+            **asyncapi_channel_references("events", ["CommandFailed"]),
             "description": "A command that cannot be read, or fails in every attempt, is stored in"
             " the component's database and announced as CommandFailed. An operator can replay it.",
-            "x-backstop": {"queue": dead_letter_queue(settings), "deliveryLimit": DELIVERY_LIMIT},
+            "x-backstop": {
+                "queue": dead_letter_queue_name(settings),
+                "deliveryLimit": QUEUE_DELIVERY_LIMIT,
+            },
         },
     }

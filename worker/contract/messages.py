@@ -8,73 +8,73 @@ from domain.public_events import domain_event_of
 from persistence.messages.dead_letters import DEAD_LETTER_KINDS
 from schemas.contract import MessageDescription
 from schemas.fields import Timestamp
-from worker.amqp.wire import EXPECTED_VERSION_HEADER, NEW_VERSION_HEADER
+from worker.amqp.wire import EXPECTED_VERSION_HEADER, NEW_AGGREGATE_VERSION_HEADER
 from worker.component import Aggregate, Component
 from worker.consumer.builtin import NotWaiting
 from worker.consumer.headers import DELAY_HEADER, DELIVER_AT_HEADER
 from worker.contract.asyncapi import (
-    aggregate_tags,
-    amqp_binding,
-    amqp_property_location,
+    asyncapi_amqp_binding,
+    asyncapi_amqp_property_pointer,
+    asyncapi_tags_for_aggregate,
     integer_schema,
     object_schema,
     string_schema,
 )
-from worker.contract.differences import Json
+from worker.contract.differences import JsonObject
 
-EXAMPLE_ID = "123e4567-e89b-12d3-a456-426614174000"  # for an example that needs any UUID
+EXAMPLE_UUID = "123e4567-e89b-12d3-a456-426614174000"  # for an example that needs any UUID
 
 _COMMAND_EXAMPLE_SUMMARIES = {"full": "With all fields.", "least": "With the required fields only."}
 _EVENT_CORRELATION_DESCRIPTION = "The correlation_id of the command, or else its command_id."
-_COPIED_DESCRIPTION = "Copied to every message that the command causes."
+_PROPAGATED_HEADER_DESCRIPTION = "Copied to every message that the command causes."
 
 
-def command_message(message: MessageDescription, component: Component) -> Json:
+def build_asyncapi_command_message(message: MessageDescription, component: Component) -> JsonObject:
     """Build the AsyncAPI message object of one version of a command."""
     aggregate = component.aggregate_by_command.get(message.message)  # None for a built-in command
     example_headers = {"schema-version": message.version}
     examples = zip(_COMMAND_EXAMPLE_SUMMARIES.items(), message.examples, strict=False)
     result = {
-        **_common_message_fields(message, aggregate, _COPIED_DESCRIPTION),
-        "headers": _command_headers(message, aggregate, component),
-        "x-amqp-properties": _command_properties(message),
+        **_common_message_fields(message, aggregate, _PROPAGATED_HEADER_DESCRIPTION),
+        "headers": _command_headers_schema(message, aggregate, component),
+        "x-amqp-properties": _command_amqp_properties_schema(message),
         "examples": [
             {"name": name, "summary": summary, "headers": example_headers, "payload": body}
             for (name, summary), body in examples
         ],
-        "x-rejections": _code_list(_rejection_codes(aggregate)),
+        "x-rejections": _format_rejection_code_list(_rejection_codes(aggregate)),
     }
     if message.wire_names["command_id"] != "command_id":
         result["x-command-id-field"] = message.wire_names["command_id"]
     return result
 
 
-def event_message(message: MessageDescription, component: Component) -> Json:
+def build_asyncapi_event_message(message: MessageDescription, component: Component) -> JsonObject:
     """Build the AsyncAPI message object of one version of an event."""
     aggregate = _aggregate_of_event(message, component)
     result = {
         **_common_message_fields(message, aggregate, _EVENT_CORRELATION_DESCRIPTION),
-        "headers": _event_headers(message, aggregate, component),
-        "x-amqp-properties": _event_properties(message, component),
+        "headers": _event_headers_schema(message, aggregate, component),
+        "x-amqp-properties": _event_amqp_properties_schema(message, component),
         "examples": [
             _event_example(message, body, aggregate, component) for body in message.examples[:1]
         ],
     }
-    if _is_snapshot_of_removable(message, aggregate):
+    if _is_snapshot_of_removable_aggregate(message, aggregate):
         result["payload"] = {**message.payload, "required": [*Event.__dataclass_fields__]}
     if message.type == "CommandFailed":
-        result["x-codes"] = _code_list(DEAD_LETTER_KINDS)
+        result["x-codes"] = _format_rejection_code_list(DEAD_LETTER_KINDS)
     if message.type == "CommandRejected":
         all_codes: dict[str, str] = {}
         for source in (*component.aggregates, None):
             all_codes |= _rejection_codes(source)
-        result["x-codes"] = _code_list(all_codes)
+        result["x-codes"] = _format_rejection_code_list(all_codes)
     return result
 
 
 def _common_message_fields(
     message: MessageDescription, aggregate: Aggregate | None, correlation_description: str
-) -> Json:
+) -> JsonObject:
     """Return the fields that the AsyncAPI objects of commands and events both have."""
     summary, _, description = _docstring_of(message.message).partition("\n")
     texts = {"summary": summary, "description": description.strip()}
@@ -83,10 +83,10 @@ def _common_message_fields(
         "title": message.type,
         **{name: text for name, text in texts.items() if text},
         "contentType": "application/json",
-        "correlationId": amqp_property_location("correlation_id", correlation_description),
+        "correlationId": asyncapi_amqp_property_pointer("correlation_id", correlation_description),
         "payload": message.payload,
-        "tags": aggregate_tags(aggregate),
-        "bindings": amqp_binding({"messageType": message.type}),
+        "tags": asyncapi_tags_for_aggregate(aggregate),
+        "bindings": asyncapi_amqp_binding({"messageType": message.type}),
         "x-schema-version": message.version,
     }
 
@@ -100,9 +100,9 @@ def _docstring_of(message_class: type) -> str:
     return ""
 
 
-def _command_headers(
+def _command_headers_schema(
     message: MessageDescription, aggregate: Aggregate | None, component: Component
-) -> Json:
+) -> JsonObject:
     required = ["schema-version"]
     version_description = "The version of the body's schema."
     if message.version == 1:
@@ -127,7 +127,7 @@ def _command_headers(
     return _headers_schema(message, headers, component, required)
 
 
-def _command_properties(message: MessageDescription) -> Json:
+def _command_amqp_properties_schema(message: MessageDescription) -> JsonObject:
     """Return the JSON Schema of the AMQP properties that a sender sets."""
     properties = {
         "type": string_schema("The public name of the command.", const=message.type),
@@ -139,17 +139,17 @@ def _command_properties(message: MessageDescription) -> Json:
             maxLength=255,
         ),
         "correlation_id": string_schema(
-            f"{_COPIED_DESCRIPTION} Defaults to the command_id.", maxLength=255
+            f"{_PROPAGATED_HEADER_DESCRIPTION} Defaults to the command_id.", maxLength=255
         ),
         "reply_to": string_schema("A queue that also receives the outcome.", maxLength=255),
     }
     return object_schema(properties, ["type"])
 
 
-def _event_headers(
+def _event_headers_schema(
     message: MessageDescription, aggregate: Aggregate | None, component: Component
-) -> Json:
-    headers: Json = {
+) -> JsonObject:
+    headers: JsonObject = {
         "causation-id": string_schema("The id of the command.", format="uuid"),
         "schema-version": {"type": "integer", "const": message.version},
     }
@@ -162,10 +162,10 @@ def _event_headers(
             "The number of the event within its aggregate, starting at 1.", minimum=1
         )
         required = [*headers]
-    headers[NEW_VERSION_HEADER] = integer_schema(
+    headers[NEW_AGGREGATE_VERSION_HEADER] = integer_schema(
         "Only in the outcome of a command: the version of its aggregate afterwards.", minimum=0
     )
-    if _is_snapshot_of_removable(message, aggregate):
+    if _is_snapshot_of_removable_aggregate(message, aggregate):
         headers["aggregate-removed"] = {
             "type": "boolean",
             "description": "Only in the snapshot of a removed aggregate. The body has no state.",
@@ -173,7 +173,7 @@ def _event_headers(
     return _headers_schema(message, headers, component, required)
 
 
-def _event_properties(message: MessageDescription, component: Component) -> Json:
+def _event_amqp_properties_schema(message: MessageDescription, component: Component) -> JsonObject:
     """Return the JSON Schema of the AMQP properties that the relay sets."""
     component_name = component.settings.component_name
     properties = {
@@ -189,10 +189,13 @@ def _event_properties(message: MessageDescription, component: Component) -> Json
 
 
 def _headers_schema(
-    message: MessageDescription, headers: Json, component: Component, required: list[str]
-) -> Json:
+    message: MessageDescription, headers: JsonObject, component: Component, required: list[str]
+) -> JsonObject:
     """Return the JSON Schema of these headers, and of those that events copy from a command."""
-    correlation_header = {"type": ["string", "integer"], "description": _COPIED_DESCRIPTION}
+    correlation_header = {
+        "type": ["string", "integer"],
+        "description": _PROPAGATED_HEADER_DESCRIPTION,
+    }
     copied_headers = {
         "traceparent": string_schema("W3C Trace Context; copied to the events."),
         "tracestate": string_schema("W3C Trace Context; copied to the events."),
@@ -210,7 +213,9 @@ def _aggregate_of_event(message: MessageDescription, component: Component) -> Ag
     return None
 
 
-def _is_snapshot_of_removable(message: MessageDescription, aggregate: Aggregate | None) -> bool:
+def _is_snapshot_of_removable_aggregate(
+    message: MessageDescription, aggregate: Aggregate | None
+) -> bool:
     """Tell whether a message is the snapshot of a kind of aggregate that can be removed."""
     return (
         aggregate is not None
@@ -220,14 +225,14 @@ def _is_snapshot_of_removable(message: MessageDescription, aggregate: Aggregate 
 
 
 def _event_example(
-    message: MessageDescription, body: Json, aggregate: Aggregate | None, component: Component
-) -> Json:
+    message: MessageDescription, body: JsonObject, aggregate: Aggregate | None, component: Component
+) -> JsonObject:
     """Build an AsyncAPI example from the body of an event, with headers that match it."""
     values = {name: body[key] for name, key in message.wire_names.items() if key in body}
-    causation_id = values.get("command_id", EXAMPLE_ID)
+    causation_id = values.get("command_id", EXAMPLE_UUID)
     headers = {"causation-id": causation_id, "schema-version": message.version}
     if aggregate:
-        fallback_id = values.get("event_id", EXAMPLE_ID)
+        fallback_id = values.get("event_id", EXAMPLE_UUID)
         headers["aggregate-type"] = aggregate.name
         headers["aggregate-id"] = values.get(aggregate.keys[0], fallback_id)
         headers["aggregate-version"] = 1
@@ -257,5 +262,5 @@ def _rejection_codes(aggregate: Aggregate | None) -> dict[str, str]:
     return dict(sorted(codes.items()))
 
 
-def _code_list(meanings: dict[str, str]) -> list[Json]:
+def _format_rejection_code_list(meanings: dict[str, str]) -> list[JsonObject]:
     return [{"code": code, "meaning": meaning} for code, meaning in meanings.items()]

@@ -5,13 +5,13 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
 
-ERROR = "error"
-WARNING = "warning"
-INFO = "info"
-LEVELS = (ERROR, WARNING, INFO)  # in the order of the report
+SEVERITY_ERROR = "error"
+SEVERITY_WARNING = "warning"
+SEVERITY_INFO = "info"
+SEVERITY_LEVELS = (SEVERITY_ERROR, SEVERITY_WARNING, SEVERITY_INFO)  # in the order of the report
 
 
-class Rule(NamedTuple):
+class CompatibilityRule(NamedTuple):
     """One kind of change of the contract, with its consequence and its remedy.
 
     Attributes:
@@ -29,7 +29,7 @@ class Rule(NamedTuple):
     remedy: str
 
 
-def _load_rules() -> Iterator[Rule]:
+def _load_compatibility_rules() -> Iterator[CompatibilityRule]:
     """Yield the rules of rules.toml. A rule without a remedy gets that of its group."""
     groups_by_level = tomllib.loads(Path(__file__).with_name("rules.toml").read_text())
     for level, groups in groups_by_level.items():
@@ -37,7 +37,7 @@ def _load_rules() -> Iterator[Rule]:
             group_remedy = group.pop("remedy", "")
             for rule_id, (change, impact, *own_remedy) in group.items():
                 remedy = own_remedy[0] if own_remedy else group_remedy
-                yield Rule(rule_id, level, change, impact, remedy)
+                yield CompatibilityRule(rule_id, level, change, impact, remedy)
 
 
-RULES = {rule.id: rule for rule in _load_rules()}
+COMPATIBILITY_RULES_BY_ID = {rule.id: rule for rule in _load_compatibility_rules()}

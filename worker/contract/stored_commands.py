@@ -8,11 +8,11 @@ from persistence.operations.waiting import stored_messages_to_decode
 from schemas.errors import Undecodable
 from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
-from worker.consumer.decoding import Decoder
-from worker.relay.unsendable import SENT_AS_PROPERTY
+from worker.consumer.decoding import CommandMessageDecoder
+from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
 
 # Dead letters of these kinds were unusable when they arrived, so no change of a schema broke them.
-_KINDS_REFUSED_ON_ARRIVAL = {
+_FAILURE_KINDS_REFUSED_ON_ARRIVAL = {
     "malformed",
     "unknown-type",
     "invalid",
@@ -27,14 +27,14 @@ def count_undecodable_commands(component: Component, database: Database) -> Coun
     Returns:
         The number of commands for each sentence that names their type, version and error.
     """
-    decoder = Decoder(component.codec, component.settings.max_message_bytes)
+    decoder = CommandMessageDecoder(component.codec, component.settings.max_message_bytes)
     counts: Counter[str] = Counter()
     for row in stored_messages_to_decode(database, component.settings.component_name):
         is_truncated = row.body_bytes is not None and row.body_bytes != len(row.body)
         if (
             is_truncated
-            or row.kind in _KINDS_REFUSED_ON_ARRIVAL
-            or SENT_AS_PROPERTY in row.properties
+            or row.kind in _FAILURE_KINDS_REFUSED_ON_ARRIVAL
+            or DEAD_LETTER_SENT_AS_KEY in row.properties
         ):
             continue
         message = message_from_stored_command(StoredCommand(row.body, row.properties))

@@ -10,8 +10,8 @@ from random import Random
 
 from worker.console.settings import ConsoleSettings
 from worker.dev import ports
-from worker.dev.ports import LOOPBACK, free_port, is_port_free
-from worker.dev.progress import dev_console, progress_step
+from worker.dev.ports import LOOPBACK, find_free_port, is_port_free
+from worker.dev.progress import dev_terminal_output, show_progress_spinner
 from worker.dev.servers import provide_rabbitmq
 from worker.settings import Settings
 
@@ -19,7 +19,7 @@ CONSOLE_TOKEN_FILE = Path(".run-token")
 
 
 @contextmanager
-def broker_variables() -> Iterator[dict[str, str]]:
+def start_broker_and_yield_env_vars() -> Iterator[dict[str, str]]:
     """Start a broker unless one is configured, and yield the environment variables to reach it."""
     if "AMQP_URL_FILE" in os.environ:
         yield {}
@@ -31,7 +31,7 @@ def broker_variables() -> Iterator[dict[str, str]]:
     if not os.environ.get("AMQP_URL"):
         port = _choose_port_pair("the broker", candidates)  # the second is for the management API
     with ExitStack() as cleanup:
-        with progress_step(dev_console, "Looking for a RabbitMQ") as show_status:
+        with show_progress_spinner(dev_terminal_output, "Looking for a RabbitMQ") as show_status:
             amqp_url = cleanup.enter_context(provide_rabbitmq(show_status, port))
         variables = {"AMQP_URL": amqp_url}
         if port:
@@ -47,15 +47,15 @@ def _is_stale_broker_url(amqp_url: str, usual_port: int) -> bool:
 def stable_ports(purpose: str) -> list[int]:
     """Return candidate ports, in an order that depends only on the purpose and the directory."""
     generator = Random(f"{Path.cwd()} {purpose}")  # noqa: S311 - ports are not secrets
-    return generator.sample(ports.LISTENING_PORTS, ports.CANDIDATE_PORT_COUNT)
+    return generator.sample(ports.CANDIDATE_PORT_RANGE, ports.CANDIDATE_PORT_COUNT)
 
 
 def _choose_port(server_name: str, candidates: Sequence[int]) -> int:
     """Return the first free candidate port, and print a notice if it is not the first candidate."""
     usual_port = candidates[0]
-    port = free_port(candidates)
+    port = find_free_port(candidates)
     if port != usual_port:
-        dev_console.print(
+        dev_terminal_output.print(
             f"Port {usual_port} is taken by another program, so {server_name} uses port {port}."
         )
     return port

@@ -10,19 +10,19 @@ from functools import cache
 from pathlib import Path
 
 from worker.dev.errors import ServerFailed
-from worker.dev.ports import LOOPBACK, free_port
-from worker.dev.processes import cancel_exit_guard, run_program, start_exit_guard
+from worker.dev.ports import LOOPBACK, find_free_port
+from worker.dev.processes import cancel_cleanup_on_exit, run_program, start_cleanup_on_exit
 
 # Both the name and the password of the administrator. The servers are temporary and on loopback.
 ADMIN_NAME_AND_PASSWORD = "throwaway"  # noqa: S105 - only for temporary servers on loopback
 COMPOSE_FILE = Path("docker-compose.yml")
 DOCKER_PROBE_TIMEOUT_SECONDS = 5
 # The file publishes these ports. All get free ones, because the defaults may be in use.
-_PORT_VARIABLES = ("BROKER_PORT", "MANAGEMENT_PORT", "DATABASE_PORT")
+_PORT_ENV_VARIABLE_NAMES = ("BROKER_PORT", "MANAGEMENT_PORT", "DATABASE_PORT")
 
 
 @cache
-def has_compose() -> bool:
+def is_docker_compose_available() -> bool:
     """Return whether docker-compose.yml exists, and Docker runs and has the Compose plugin."""
     if not COMPOSE_FILE.exists():
         return False
@@ -58,19 +58,19 @@ def run_compose_service(
     """
     project_name = f"ddd-component-{secrets.token_hex(4)}"
     port_variable = f"{name.upper()}_PORT"
-    ports = {variable: str(free_port()) for variable in _PORT_VARIABLES}
+    ports = {variable: str(find_free_port()) for variable in _PORT_ENV_VARIABLE_NAMES}
     if port:
         ports[port_variable] = str(port)
         ports["MANAGEMENT_PORT"] = str(port + 1)
     environment = {**os.environ, **ports, **generate_compose_passwords()}
     compose = ("docker", "compose", "--file", str(COMPOSE_FILE), "--project-name", project_name)
     remove_command = (*compose, "down", "--volumes", "--timeout", "5")
-    exit_guard = start_exit_guard(remove_command, environment)
+    exit_guard = start_cleanup_on_exit(remove_command, environment)
     try:
         run_program([*compose, "up", "--detach", "--wait", name], environment)
         run_program([*compose, "exec", "-T", name, *create_admin_command], environment)
         credentials = f"{ADMIN_NAME_AND_PASSWORD}:{ADMIN_NAME_AND_PASSWORD}"
         yield f"{credentials}@{LOOPBACK}:{ports[port_variable]}"
     finally:
-        cancel_exit_guard(exit_guard)
+        cancel_cleanup_on_exit(exit_guard)
         run_program(remove_command, environment)

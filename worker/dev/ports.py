@@ -11,7 +11,7 @@ LOOPBACK = "127.0.0.1"
 
 # These ports are below the ephemeral range. Within that range, a client that keeps reconnecting to
 # a stopped server could be given the server's port, and so block it or connect to itself.
-LISTENING_PORTS = range(15_000, 32_000)
+CANDIDATE_PORT_RANGE = range(15_000, 32_000)
 CANDIDATE_PORT_COUNT = 100
 
 
@@ -24,9 +24,9 @@ def is_port_free(port: int) -> bool:
     return False
 
 
-def free_port(preferred_ports: Iterable[int] = ()) -> int:
+def find_free_port(preferred_ports: Iterable[int] = ()) -> int:
     """Return the first preferred port that is free, or else a random free port."""
-    random_ports = random.sample(LISTENING_PORTS, CANDIDATE_PORT_COUNT)
+    random_ports = random.sample(CANDIDATE_PORT_RANGE, CANDIDATE_PORT_COUNT)
     for port in (*preferred_ports, *random_ports):
         if is_port_free(port):
             return port

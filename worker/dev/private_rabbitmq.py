@@ -8,13 +8,13 @@ from contextlib import suppress
 from pathlib import Path
 
 from worker.dev.errors import ServerFailed
-from worker.dev.ports import LOOPBACK, free_port, is_port_free
+from worker.dev.ports import LOOPBACK, find_free_port, is_port_free
 from worker.dev.processes import ServerProcess, wait_until_ready
 
 # Erlang must use the private epmd instead of starting one, and must listen on loopback only.
 ERLANG_ISOLATION_ARGUMENTS = "-start_epmd false -kernel inet_dist_use_interface {127,0,0,1}"
 
-_SCRIPT_FOLDER_PATTERNS = (
+_RABBITMQ_SBIN_GLOB_PATTERNS = (
     "usr/lib/rabbitmq/lib/rabbitmq_server-*/sbin",
     "usr/local/lib/rabbitmq_server-*/sbin",
     "opt/rabbitmq*/sbin",
@@ -26,7 +26,7 @@ vm_memory_high_watermark.absolute = 1GB
 disk_free_limit.absolute = 50MB
 """
 # Such variables were set for another RabbitMQ, and must not reach the private node.
-_EXCLUDED_VARIABLE_PATTERN = re.compile(r"(RABBITMQ|ERL|ELIXIR)_|NOTIFY_SOCKET")
+_EXCLUDED_ENV_VARIABLE_PATTERN = re.compile(r"(RABBITMQ|ERL|ELIXIR)_|NOTIFY_SOCKET")
 
 
 def find_rabbitmq_scripts() -> Path | None:
@@ -34,7 +34,7 @@ def find_rabbitmq_scripts() -> Path | None:
     if not find_epmd():
         return None
     folders = []
-    for pattern in _SCRIPT_FOLDER_PATTERNS:
+    for pattern in _RABBITMQ_SBIN_GLOB_PATTERNS:
         folders += [folder.resolve() for folder in Path("/").glob(pattern)]
     folders.sort(key=installed_rabbitmq_version, reverse=True)
     server_on_path = shutil.which("rabbitmq-server")
@@ -59,7 +59,7 @@ def find_epmd() -> str:
     return shutil.which("epmd") or next(bundled_with_erlang, "")
 
 
-class PrivateRabbitMQ:
+class IsolatedRabbitMQNode:
     """A RabbitMQ node with its own data folder, ports and epmd, listening on loopback only."""
 
     def __init__(self, folder: Path, port: int, *, has_management: bool = False) -> None:
@@ -87,8 +87,8 @@ class PrivateRabbitMQ:
             self._config += f"management.tcp.ip = {LOOPBACK}\nmanagement.tcp.port = {port + 1}\n"
             self._plugins = "rabbitmq_management"
         self.port = port
-        self._epmd_port = free_port()
-        self._distribution_port = free_port()
+        self._epmd_port = find_free_port()
+        self._distribution_port = find_free_port()
 
     @property
     def url(self) -> str:
@@ -129,7 +129,7 @@ class PrivateRabbitMQ:
         inherited = {
             name: value
             for name, value in os.environ.items()
-            if not _EXCLUDED_VARIABLE_PATTERN.match(name)
+            if not _EXCLUDED_ENV_VARIABLE_PATTERN.match(name)
         }
         folder = self._folder
         return {

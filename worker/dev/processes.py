@@ -14,12 +14,12 @@ from typing import Any, NoReturn
 
 from worker.dev.errors import ServerFailed
 
-WORKER_PROGRAM = (sys.executable, "-m", "worker")
+WORKER_COMMAND_LINE = (sys.executable, "-m", "worker")
 WORKER_COMMAND_TIMEOUT_SECONDS = 120
 READY_POLL_INTERVAL_SECONDS = 0.02
 LOG_TAIL_LINES = 20
-MAX_QUOTED_COMMAND_CHARACTERS = 200
-MAX_QUOTED_OUTPUT_CHARACTERS = 2000
+MAX_COMMAND_LINE_CHARS_IN_ERROR = 200
+MAX_OUTPUT_CHARS_IN_ERROR = 2000
 
 
 class ServerProcess(subprocess.Popen[bytes]):
@@ -56,7 +56,7 @@ class ServerProcess(subprocess.Popen[bytes]):
                 start_new_session=True,  # Ctrl-C must reach only the parent, which stops the child
                 **popen_options,
             )
-        self._exit_guard = start_exit_guard(["kill", f"-{stop_signal.value}", str(self.pid)])
+        self._exit_guard = start_cleanup_on_exit(["kill", f"-{stop_signal.value}", str(self.pid)])
 
     @property
     def running(self) -> bool:
@@ -66,7 +66,7 @@ class ServerProcess(subprocess.Popen[bytes]):
     def wait(self, timeout: float | None = None) -> int:
         """Wait for the child process to exit, and return its exit status."""
         exit_status = super().wait(timeout)
-        cancel_exit_guard(self._exit_guard)
+        cancel_cleanup_on_exit(self._exit_guard)
         return exit_status
 
     def stop(self, stop_signal: signal.Signals | None = None, timeout: float = 30) -> None:
@@ -79,13 +79,13 @@ class ServerProcess(subprocess.Popen[bytes]):
         self.wait()
 
 
-def start_exit_guard(
+def start_cleanup_on_exit(
     command: Sequence[str], environment: Mapping[str, str] | None = None
 ) -> "subprocess.Popen[bytes]":
     """Start a helper process that runs a command when this process exits, even by SIGKILL.
 
     Returns:
-        The helper process. Pass it to `cancel_exit_guard` if the command is no longer needed.
+        The helper process. Pass it to `cancel_cleanup_on_exit` if the command is no longer needed.
     """
     # The shell blocks on a pipe that only this process holds open.
     return subprocess.Popen(
@@ -98,8 +98,8 @@ def start_exit_guard(
     )
 
 
-def cancel_exit_guard(guard: "subprocess.Popen[bytes]") -> None:
-    """Kill a helper process of `start_exit_guard`, so that it does not run its command."""
+def cancel_cleanup_on_exit(guard: "subprocess.Popen[bytes]") -> None:
+    """Kill a helper process of `start_cleanup_on_exit`, so that it does not run its command."""
     with guard:  # leaving the block closes the pipe and waits for the process
         guard.kill()
 
@@ -172,8 +172,8 @@ def run_program(
     try:
         return str(subprocess.check_output(arguments, env=environment, **subprocess_options))
     except subprocess.CalledProcessError as error:
-        command = " ".join(map(str, arguments))[:MAX_QUOTED_COMMAND_CHARACTERS]
-        output = error.output.strip()[-MAX_QUOTED_OUTPUT_CHARACTERS:]
+        command = " ".join(map(str, arguments))[:MAX_COMMAND_LINE_CHARS_IN_ERROR]
+        output = error.output.strip()[-MAX_OUTPUT_CHARS_IN_ERROR:]
         raise ServerFailed(f"`{command}` failed:\n{output}") from None
 
 
@@ -186,7 +186,7 @@ def run_worker_command(environment: Mapping[str, str], *arguments: str) -> str:
     command_name = arguments[0]
     try:
         result = subprocess.run(
-            [*WORKER_PROGRAM, *arguments],
+            [*WORKER_COMMAND_LINE, *arguments],
             env=environment,
             capture_output=True,
             text=True,
@@ -209,4 +209,6 @@ def start_worker_process(
     command: str, environment: Mapping[str, str], log: Path | None = None
 ) -> ServerProcess:
     """Start a long-running command of the worker. It shuts down when this process exits."""
-    return ServerProcess([*WORKER_PROGRAM, command], log, environment, stop_signal=signal.SIGTERM)
+    return ServerProcess(
+        [*WORKER_COMMAND_LINE, command], log, environment, stop_signal=signal.SIGTERM
+    )

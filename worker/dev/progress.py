@@ -11,11 +11,11 @@ from rich.text import Text
 
 PROGRESS_LINE_INTERVAL_SECONDS = 4.0
 
-dev_console = Console(highlight=False, soft_wrap=True)
+dev_terminal_output = Console(highlight=False, soft_wrap=True)
 
 
 @contextmanager
-def progress_step(console: Console, description: str) -> Iterator[Callable[[str], None]]:
+def show_progress_spinner(console: Console, description: str) -> Iterator[Callable[[str], None]]:
     """Show a spinner while the block runs, and a check mark with the duration if it succeeds.
 
     If the console is not a terminal, a line is printed every few seconds instead of the spinner.

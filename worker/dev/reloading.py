@@ -12,19 +12,19 @@ from rich.console import RenderableType
 from rich.text import Text
 from watchfiles import PythonFilter, watch
 
-from persistence.config.project import package
+from persistence.config.project import project_package_name
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.schema.history import applied_revisions
 from worker.dev import processes
 from worker.dev.errors import ServerFailed
 from worker.dev.processes import ServerProcess
-from worker.dev.progress import dev_console, progress_step
+from worker.dev.progress import dev_terminal_output, show_progress_spinner
 from worker.settings import read_settings
 
 # In a clone of the repository, these packages are watched. In a project, only its own package is.
-CLONE_PACKAGES = ("domain", "schemas", "persistence", "worker")
-SAVE_DEBOUNCE_MILLISECONDS = 100
+PACKAGES_WATCHED_IN_REPO_CHECKOUT = ("domain", "schemas", "persistence", "worker")
+FILE_SAVE_DEBOUNCE_MILLISECONDS = 100
 WORKER_POLL_INTERVAL_MILLISECONDS = 200
 READINESS_REQUEST_TIMEOUT_SECONDS = 5
 GRACEFUL_STOP_TIMEOUT_SECONDS = 60
@@ -36,8 +36,8 @@ def watch_saved_files() -> Iterator[set[str]]:
 
     While no file is saved, an empty set is yielded at short intervals, so that the caller can poll.
     """
-    project_package = package()
-    package_names = [project_package] if project_package else CLONE_PACKAGES
+    project_package = project_package_name()
+    package_names = [project_package] if project_package else PACKAGES_WATCHED_IN_REPO_CHECKOUT
     paths: list[Any] = []
     for name in package_names:
         module = import_module(name)
@@ -45,14 +45,14 @@ def watch_saved_files() -> Iterator[set[str]]:
     for changes in watch(
         *paths,
         watch_filter=PythonFilter(),
-        step=SAVE_DEBOUNCE_MILLISECONDS,
+        step=FILE_SAVE_DEBOUNCE_MILLISECONDS,
         rust_timeout=WORKER_POLL_INTERVAL_MILLISECONDS,
         yield_on_timeout=True,
     ):
         yield {Path(path).name for _, path in changes}
 
 
-class Reloader:
+class CodeChangeReloader:
     """Runs the worker and the console as child processes, and restarts them after code changes."""
 
     def __init__(
@@ -90,7 +90,7 @@ class Reloader:
         try:
             self._restart_after_each_change()
         except KeyboardInterrupt:
-            dev_console.print(
+            dev_terminal_output.print(
                 "[dim]Finishing the delivered commands. Press Ctrl-C again to stop at once …[/]"
             )
             raise
@@ -106,10 +106,10 @@ class Reloader:
             except ServerFailed as error:
                 if not changes:
                     raise
-                dev_console.print(Text.assemble(("✗ ", "red"), str(error)))
+                dev_terminal_output.print(Text.assemble(("✗ ", "red"), str(error)))
                 saved_during_start = set()
                 # The cause may be a migration that the user has to apply by hand.
-                changes = self._wait_for_change(revisions_at_failure=_applied_revisions())
+                changes = self._wait_for_change(revisions_at_failure=_applied_migration_revisions())
             else:
                 changes = saved_during_start or self._wait_for_change(revisions_at_failure=set())
 
@@ -123,8 +123,8 @@ class Reloader:
         Returns:
             The names of the files that were saved before the new processes became ready.
         """
-        with progress_step(
-            dev_console, "Checking the code and migrating the database"
+        with show_progress_spinner(
+            dev_terminal_output, "Checking the code and migrating the database"
         ) as show_status:
             if is_starting:
                 # Processes that are still importing would load the unchecked file.
@@ -134,7 +134,7 @@ class Reloader:
             self._worker = processes.start_worker_process("run", self._worker_environment)
             self._console = processes.start_worker_process("console", self._console_environment)
             show_status("Starting the component")
-            saved_during_start = self._wait_until_ready_or_saved()
+            saved_during_start = self._wait_until_ready_or_file_saved()
             if saved_during_start:
                 show_status("A file was saved during the start")
             elif changes:
@@ -142,11 +142,11 @@ class Reloader:
             else:
                 show_status("Started")
         if self._unprinted_welcome is not None and not saved_during_start:
-            dev_console.print(self._unprinted_welcome)
+            dev_terminal_output.print(self._unprinted_welcome)
             self._unprinted_welcome = None
         return saved_during_start
 
-    def _wait_until_ready_or_saved(self) -> set[str]:
+    def _wait_until_ready_or_file_saved(self) -> set[str]:
         """Wait until the worker is ready. If files are saved first, return their names at once."""
         while True:
             saved_names = next(self._saved_files)
@@ -169,7 +169,7 @@ class Reloader:
         while not self._has_worker_exited():
             changes = next(self._saved_files)
             if not changes and revisions_at_failure:
-                changes = _applied_revisions() - revisions_at_failure
+                changes = _applied_migration_revisions() - revisions_at_failure
             if changes:
                 return changes
         return set()
@@ -197,7 +197,7 @@ def _stop_gracefully(process: ServerProcess, stop_signal: signal.Signals) -> Non
         raise
 
 
-def _applied_revisions() -> set[str]:
+def _applied_migration_revisions() -> set[str]:
     """Return the database's current migration revisions, or an empty set if it is unreachable."""
     with suppress(PersistenceError), Database(read_settings().database_url) as database:
         return applied_revisions(database)

@@ -6,16 +6,20 @@ from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 
-from persistence.config.project import program_name
+from persistence.config.project import cli_program_name
 from persistence.engine.locks import FileLock
-from worker.amqp.url import first_node
+from worker.amqp.url import parse_first_amqp_url
 from worker.console.settings import ConsoleSettings, read_console_settings
-from worker.dev.addresses import broker_variables, choose_console_url, choose_readiness_urls
+from worker.dev.addresses import (
+    choose_console_url,
+    choose_readiness_urls,
+    start_broker_and_yield_env_vars,
+)
 from worker.dev.errors import ServerFailed
 from worker.dev.processes import interrupt_on_termination_signals
-from worker.dev.progress import dev_console
-from worker.dev.reloading import Reloader, watch_saved_files
-from worker.dev.welcome import build_welcome
+from worker.dev.progress import dev_terminal_output
+from worker.dev.reloading import CodeChangeReloader, watch_saved_files
+from worker.dev.welcome import build_welcome_banner
 from worker.settings import Settings, read_settings
 
 
@@ -32,14 +36,14 @@ def main() -> None:
         with (
             interrupt_on_termination_signals(),
             lock_sqlite_database(settings.database_url),
-            broker_variables() as broker_environment,
+            start_broker_and_yield_env_vars() as broker_environment,
         ):
-            _run_component(settings, console_settings, broker_environment)
+            _run_worker_and_console_with_reload(settings, console_settings, broker_environment)
     except KeyboardInterrupt:
-        dev_console.print("[dim]Stopped[/]")
+        dev_terminal_output.print("[dim]Stopped[/]")
 
 
-def _run_component(
+def _run_worker_and_console_with_reload(
     settings: Settings, console_settings: ConsoleSettings, broker_environment: Mapping[str, str]
 ) -> None:
     """Choose the addresses of the worker and the console, and run both with automatic restarts."""
@@ -47,16 +51,16 @@ def _run_component(
     settings = replace(settings, amqp_url=amqp_url)
     readiness_urls, health_variables = choose_readiness_urls(settings)
     environment = {
-        "ALLOWED_SENDERS": f"SendSnapshot={first_node(amqp_url).user}",  # a default
+        "ALLOWED_SENDERS": f"SendSnapshot={parse_first_amqp_url(amqp_url).user}",  # a default
         **os.environ,
         **broker_environment,
         "STARTED_BY_DEV": "1",
     }
     console_url, console_variables = choose_console_url(console_settings)
-    welcome = build_welcome(settings, environment, console_url, readiness_urls[0])
+    welcome = build_welcome_banner(settings, environment, console_url, readiness_urls[0])
     saved_files = watch_saved_files()
     next(saved_files)  # starts the watcher, so that no save is missed from here on
-    reloader = Reloader(
+    reloader = CodeChangeReloader(
         saved_files,
         worker_environment={**environment, **health_variables},
         # The console does not get the health port: processes that it asked for their health would
@@ -82,7 +86,7 @@ def lock_sqlite_database(database_url: str) -> Iterator[None]:
     try:
         if not lock.acquire(wait=False):
             raise ServerFailed(
-                f"Another `{program_name()} dev` is using this database file."
+                f"Another `{cli_program_name()} dev` is using this database file."
                 " Stop it, or set DATABASE_URL to a different database."
             )
         yield

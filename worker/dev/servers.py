@@ -7,16 +7,24 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from worker.amqp.url import choose_reachable_node, pika_parameters_from_url, validate_amqp_urls
-from worker.dev.docker_compose import ADMIN_NAME_AND_PASSWORD, has_compose, run_compose_service
+from worker.amqp.url import (
+    choose_reachable_broker_url,
+    pika_parameters_from_url,
+    validate_amqp_urls,
+)
+from worker.dev.docker_compose import (
+    ADMIN_NAME_AND_PASSWORD,
+    is_docker_compose_available,
+    run_compose_service,
+)
 from worker.dev.errors import ServerFailed
-from worker.dev.ports import free_port
-from worker.dev.private_rabbitmq import PrivateRabbitMQ
+from worker.dev.ports import find_free_port
+from worker.dev.private_rabbitmq import IsolatedRabbitMQNode
 
 BROKER_CONNECT_TIMEOUT_SECONDS = 5
 
 # Tests declare arbitrary queues, which the users defined in docker-compose.yml may not do.
-_CREATE_ADMIN_COMMAND = (
+_CREATE_RABBITMQ_ADMIN_COMMAND = (
     "bash",
     "-ec",
     f"rabbitmqctl add_user {ADMIN_NAME_AND_PASSWORD} {ADMIN_NAME_AND_PASSWORD}; rabbitmqctl"
@@ -44,14 +52,16 @@ def provide_rabbitmq(
         show_status("Using the RabbitMQ at AMQP_URL")
         _require_reachable_broker(configured_url)
         yield configured_url
-    elif has_compose():
+    elif is_docker_compose_available():
         show_status("Starting RabbitMQ with Docker Compose")
-        with run_compose_service("broker", _CREATE_ADMIN_COMMAND, port) as address:
+        with run_compose_service("broker", _CREATE_RABBITMQ_ADMIN_COMMAND, port) as address:
             yield f"amqp://{address}/%2F"
     else:
         show_status("Starting a private RabbitMQ")
         with TemporaryDirectory(prefix="rabbitmq-") as folder, ExitStack() as cleanup:
-            node = PrivateRabbitMQ(Path(folder), port or free_port(), has_management=bool(port))
+            node = IsolatedRabbitMQNode(
+                Path(folder), port or find_free_port(), has_management=bool(port)
+            )
             epmd_process = node.start_epmd()
             cleanup.callback(epmd_process.stop)
             broker_process = node.start_broker()
@@ -63,7 +73,7 @@ def _require_reachable_broker(url: str) -> None:
     """Raise `ServerFailed` if the AMQP URL is malformed, or if its port accepts no connection."""
     try:
         validate_amqp_urls(url)
-        broker = pika_parameters_from_url(choose_reachable_node(url))
+        broker = pika_parameters_from_url(choose_reachable_broker_url(url))
         address = (broker.host, broker.port)
         socket.create_connection(address, timeout=BROKER_CONNECT_TIMEOUT_SECONDS).close()
     except OSError as error:

@@ -12,14 +12,14 @@ from rich.table import Table
 from rich.text import Text
 
 from persistence.config.masking import mask_secrets
-from persistence.config.project import program_name
+from persistence.config.project import cli_program_name
 from schemas.message import CommandSchema
 from worker.component import Aggregate
-from worker.composition import load_aggregates
+from worker.composition import import_aggregate_definitions
 from worker.settings import Settings
 
 # Another terminal needs the same values of these variables to reach the same component.
-_EXPORTED_VARIABLES = (
+_EXPORTED_ENV_VARIABLE_NAMES = (
     "AMQP_URL",
     "MANAGEMENT_URL",
     "DATABASE_URL",
@@ -32,17 +32,17 @@ _EXPORTED_VARIABLES = (
 )
 
 
-def build_welcome(
+def build_welcome_banner(
     settings: Settings, environment: Mapping[str, str], console_url: str, readiness_url: str
 ) -> Group:
     """Build a panel with the component's addresses, followed by shell commands to try."""
-    lines = example_shell_lines(environment, *load_aggregates())
+    lines = example_shell_lines(environment, *import_aggregate_definitions())
     indented_lines = "".join(f"    {line}\n" for line in lines)
     examples = Text.assemble(("In another terminal:\n\n", "dim"), indented_lines)
-    return Group(_address_panel(settings, console_url, readiness_url), examples)
+    return Group(_build_service_urls_panel(settings, console_url, readiness_url), examples)
 
 
-def _address_panel(settings: Settings, console_url: str, readiness_url: str) -> Panel:
+def _build_service_urls_panel(settings: Settings, console_url: str, readiness_url: str) -> Panel:
     rows = {
         "Broker": _mask_configured_password("AMQP_URL", settings.amqp_url),
         "Publish to": f"queue {settings.command_queue} (default exchange)",
@@ -60,9 +60,9 @@ def _address_panel(settings: Settings, console_url: str, readiness_url: str) -> 
 
 def example_shell_lines(environment: Mapping[str, str], *aggregates: Aggregate) -> Iterator[str]:
     """Yield shell commands that try out the first aggregate from another terminal."""
-    yield from _export_lines(environment)
+    yield from _shell_export_lines(environment)
     python = sys.executable.removeprefix(f"{Path.cwd()}/")
-    program = program_name().replace("python ", f"{python} ")
+    program = cli_program_name().replace("python ", f"{python} ")
     if not aggregates:
         yield f"{program} new aggregate order"
         return
@@ -76,9 +76,9 @@ def example_shell_lines(environment: Mapping[str, str], *aggregates: Aggregate) 
     yield f"{program} dead list"
 
 
-def _export_lines(environment: Mapping[str, str]) -> Iterator[str]:
+def _shell_export_lines(environment: Mapping[str, str]) -> Iterator[str]:
     """Yield `export` commands for another terminal, omitting values with the user's passwords."""
-    for name in _EXPORTED_VARIABLES:
+    for name in _EXPORTED_ENV_VARIABLE_NAMES:
         if name not in environment:
             continue
         value = environment[name]

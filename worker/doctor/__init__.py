@@ -10,52 +10,62 @@ from persistence.engine.errors import PersistenceError
 from persistence.operations.groups import DeadLetterGroups
 from persistence.operations.processes import STATUS_OVERDUE_SECONDS
 from persistence.operations.work_status import read_work_status
-from worker.amqp.declarations import declarations
+from worker.amqp.declarations import queue_and_exchange_declarations
 from worker.doctor import stored_aggregates
-from worker.doctor.broker import examine_broker, examine_feature_flags, explain_broker_error
+from worker.doctor.broker import (
+    check_broker_version_and_permissions,
+    check_rabbitmq_feature_flags,
+    explain_broker_error,
+)
 from worker.doctor.configuration import examine_settings
 from worker.doctor.database import (
+    check_database_version_and_settings,
+    check_database_write_access,
     check_schema_version,
-    check_write_access,
-    examine_connection,
     examine_read_database,
     explain_database_error,
 )
-from worker.doctor.findings import BROKER, DATABASE, PROCESSES, SETTINGS, Findings
-from worker.doctor.maintenance import examine_maintenance
+from worker.doctor.findings import (
+    BROKER_CHECK_SUBJECT,
+    DATABASE_CHECK_SUBJECT,
+    PROCESSES_CHECK_SUBJECT,
+    SETTINGS_CHECK_SUBJECT,
+    FindingIterator,
+)
+from worker.doctor.maintenance import check_postgres_maintenance_needs
 from worker.doctor.management import connect_to_management_api
-from worker.doctor.policies import examine_policies
-from worker.doctor.privileges import examine_privileges
+from worker.doctor.policies import check_queue_policies_and_bindings
+from worker.doctor.privileges import check_audit_and_schema_privileges
 from worker.doctor.processes import find_foreign_consumers
 from worker.doctor.queue_status import read_queue_status
-from worker.doctor.queues import examine_existence_and_usage
-from worker.doctor.readiness import examine_readiness
-from worker.doctor.report import Report
-from worker.doctor.topology import check_declaration, read_declared_state
-from worker.doctor.work import examine_work
+from worker.doctor.queues import check_queue_existence_and_usage
+from worker.doctor.readiness import check_readiness_endpoints
+from worker.doctor.report import DoctorReport
+from worker.doctor.topology import check_queue_or_exchange_arguments, read_queue_or_exchange_state
+from worker.doctor.work import check_processes_and_backlogs
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.settings import Settings
 
 
-def examine(settings: Settings) -> Report:
+def examine(settings: Settings) -> DoctorReport:
     """Run all checks and return their report.
 
     If the broker or the database is unavailable, the other checks still run.
     """
-    report = Report()
-    report.add_findings(SETTINGS, examine_settings(settings))
-    report.add_findings(BROKER, _run_broker_checks(settings, report))
+    report = DoctorReport()
+    report.add_findings(SETTINGS_CHECK_SUBJECT, examine_settings(settings))
+    report.add_findings(BROKER_CHECK_SUBJECT, _run_broker_checks(settings, report))
     with settings.open_database(read_only=True) as reader:
-        report.add_findings(DATABASE, _run_database_checks(settings, reader, report))
+        report.add_findings(DATABASE_CHECK_SUBJECT, _run_database_checks(settings, reader, report))
     if settings.read_database_url != settings.database_url:
         deadline = settings.database_deadline
         with Database(settings.read_database_url, deadline, read_only=True) as replica:
-            report.add_findings(DATABASE, examine_read_database(replica))
-    report.add_findings(PROCESSES, examine_readiness(settings))
+            report.add_findings(DATABASE_CHECK_SUBJECT, examine_read_database(replica))
+    report.add_findings(PROCESSES_CHECK_SUBJECT, check_readiness_endpoints(settings))
     return report
 
 
-def _run_broker_checks(settings: Settings, report: Report) -> Findings:
+def _run_broker_checks(settings: Settings, report: DoctorReport) -> FindingIterator:
     """Check RabbitMQ, and record the missing declarations and the queue status in the report."""
     try:
         broker = settings.open_broker("doctor")
@@ -63,52 +73,54 @@ def _run_broker_checks(settings: Settings, report: Report) -> Findings:
         yield explain_broker_error(settings, error)
         return
     with broker:
-        yield from examine_broker(broker, settings)
+        yield from check_broker_version_and_permissions(broker, settings)
         management, management_finding = connect_to_management_api(settings)
         yield management_finding
         if management:
-            yield from examine_feature_flags(management, broker.version)
-        for declaration in declarations(settings):
-            declared_state = read_declared_state(broker, declaration, management)
+            yield from check_rabbitmq_feature_flags(management, broker.version)
+        for declaration in queue_and_exchange_declarations(settings):
+            declared_state = read_queue_or_exchange_state(broker, declaration, management)
             if declared_state.exists is False:
                 report.missing_declarations.append(declaration)
             else:
-                yield check_declaration(broker, declaration, management, settings)
-            yield from examine_existence_and_usage(declared_state, settings)
+                yield check_queue_or_exchange_arguments(broker, declaration, management, settings)
+            yield from check_queue_existence_and_usage(declared_state, settings)
             if declaration.name == settings.command_queue:
                 report.queue_status = read_queue_status(declared_state, management)
         if management:
-            yield from examine_policies(management, settings)
+            yield from check_queue_policies_and_bindings(management, settings)
 
 
-def _run_database_checks(settings: Settings, reader: Database, report: Report) -> Findings:
+def _run_database_checks(
+    settings: Settings, reader: Database, report: DoctorReport
+) -> FindingIterator:
     """Check the database server, and the processes and backlog that its tables record."""
     try:
-        yield from examine_connection(reader)
+        yield from check_database_version_and_settings(reader)
         yield check_schema_version(reader)
     except PersistenceError as error:
         yield explain_database_error(reader, error, report.queue_status)
         return
     with settings.open_database() as writer:
-        yield check_write_access(writer)
+        yield check_database_write_access(writer)
     work = read_work_status(reader, settings.component_name)
     groups = DeadLetterGroups(reader, settings.component_name)
-    yield from examine_work(work, report.queue_status, groups, settings)
+    yield from check_processes_and_backlogs(work, report.queue_status, groups, settings)
     if find_foreign_consumers(report.queue_status, work.processes, settings):
-        yield from _confirm_foreign_consumers(settings, reader)
+        yield from _recheck_for_unknown_consumers(settings, reader)
     if reader.is_postgresql:
-        yield from examine_privileges(reader)
-        yield from examine_maintenance(reader)
-    yield from stored_aggregates.examine_stored_aggregates(settings, reader)
+        yield from check_audit_and_schema_privileges(reader)
+        yield from check_postgres_maintenance_needs(reader)
+    yield from stored_aggregates.check_stored_aggregates_can_load(settings, reader)
 
 
-def _confirm_foreign_consumers(settings: Settings, reader: Database) -> Findings:
+def _recheck_for_unknown_consumers(settings: Settings, reader: Database) -> FindingIterator:
     """Wait a few seconds, and check again for unknown consumers of the command queue.
 
     A process that has just started or stopped may not have recorded this in the database yet.
     """
     sleep(STATUS_OVERDUE_SECONDS)
-    second_report = Report()
-    second_report.add_findings(BROKER, _run_broker_checks(settings, second_report))
+    second_report = DoctorReport()
+    second_report.add_findings(BROKER_CHECK_SUBJECT, _run_broker_checks(settings, second_report))
     processes = read_work_status(reader, settings.component_name).processes
     yield from find_foreign_consumers(second_report.queue_status, processes, settings)

@@ -1,18 +1,21 @@
 """Checks of the RabbitMQ server: login, version and feature flags."""
 
-from persistence.config.project import program_name
+from persistence.config.project import cli_program_name
 from worker.amqp.broker import Broker
 from worker.amqp.management import ManagementClient
-from worker.amqp.url import Node, first_node, split_node_urls
-from worker.doctor.findings import BROKER, Finding, Findings
-from worker.doctor.permissions import examine_permissions, set_permissions_command
+from worker.amqp.url import ParsedAmqpUrl, parse_first_amqp_url, split_amqp_urls
+from worker.doctor.findings import BROKER_CHECK_SUBJECT, CheckFinding, FindingIterator
+from worker.doctor.permissions import (
+    check_rabbitmq_permissions,
+    rabbitmqctl_set_permissions_command,
+)
 from worker.runtime.exceptions import BrokerUnavailable, ManagementApiError
 from worker.settings import Settings
 
 MIN_RABBITMQ_VERSION = (3, 10)  # The first version with at-least-once dead-lettering.
-REQUIRED_FEATURE_FLAG = "stream_queue"
+REQUIRED_RABBITMQ_FEATURE_FLAG = "stream_queue"
 # From this version on, RabbitMQ does not start without the feature flags of earlier versions.
-FLAG_ALWAYS_ENABLED_SINCE_VERSION = (3, 12)
+FEATURE_FLAG_ALWAYS_ON_SINCE_VERSION = (3, 12)
 
 # The keys are fragments of the errors with which RabbitMQ refuses a connection.
 _REMEDY_BY_CONNECTION_ERROR = {
@@ -23,20 +26,21 @@ _REMEDY_BY_CONNECTION_ERROR = {
 }
 
 
-def explain_broker_error(settings: Settings, error: BrokerUnavailable) -> Finding:
+def explain_broker_error(settings: Settings, error: BrokerUnavailable) -> CheckFinding:
     """Create the finding for a failed connection to RabbitMQ."""
-    node = first_node(settings.amqp_url)
-    remedy = _remedy_template(error).format(
-        user=node.user, vhost=node.vhost, grant=set_permissions_command(settings)
+    node = parse_first_amqp_url(settings.amqp_url)
+    remedy = _connection_error_advice_template(error).format(
+        user=node.user, vhost=node.vhost, grant=rabbitmqctl_set_permissions_command(settings)
     )
-    return BROKER.wrong(
+    return BROKER_CHECK_SUBJECT.wrong(
         "The broker is away, so no command arrives and no event leaves."
-        f" RabbitMQ at {_node_addresses(settings)} does not take us: {str(error).rstrip('.')}.",
+        f" RabbitMQ at {_broker_node_addresses(settings)} does not take us:"
+        f" {str(error).rstrip('.')}.",
         remedy,
     )
 
 
-def _remedy_template(error: BrokerUnavailable) -> str:
+def _connection_error_advice_template(error: BrokerUnavailable) -> str:
     """Return the advice for a connection error, as a template for `str.format`."""
     for fragment, template in _REMEDY_BY_CONNECTION_ERROR.items():
         if fragment in str(error):
@@ -44,41 +48,45 @@ def _remedy_template(error: BrokerUnavailable) -> str:
     return "Start RabbitMQ, correct AMQP_URL, or open the network between."
 
 
-def examine_broker(broker: Broker, settings: Settings) -> Findings:
+def check_broker_version_and_permissions(broker: Broker, settings: Settings) -> FindingIterator:
     """Check the version of RabbitMQ and the permissions of the configured user."""
-    server = f"RabbitMQ {broker.version} at {_node_addresses(settings)}"
+    server = f"RabbitMQ {broker.version} at {_broker_node_addresses(settings)}"
     if _major_and_minor(broker.version) < MIN_RABBITMQ_VERSION:
-        yield BROKER.wrong(f"{server} is too old.", "Upgrade it: 3.10 is the oldest that we know.")
+        yield BROKER_CHECK_SUBJECT.wrong(
+            f"{server} is too old.", "Upgrade it: 3.10 is the oldest that we know."
+        )
     else:
-        user = first_node(settings.amqp_url).user
-        yield BROKER.ok(f"{server} answers; we are logged in as {user!r}.")
-    yield from examine_permissions(broker, settings)
+        user = parse_first_amqp_url(settings.amqp_url).user
+        yield BROKER_CHECK_SUBJECT.ok(f"{server} answers; we are logged in as {user!r}.")
+    yield from check_rabbitmq_permissions(broker, settings)
 
 
-def examine_feature_flags(management: ManagementClient, version: str) -> Findings:
+def check_rabbitmq_feature_flags(management: ManagementClient, version: str) -> FindingIterator:
     """Check the feature flag that RabbitMQ 3.10 and 3.11 need for at-least-once dead-lettering."""
-    if _major_and_minor(version) >= FLAG_ALWAYS_ENABLED_SINCE_VERSION:
+    if _major_and_minor(version) >= FEATURE_FLAG_ALWAYS_ON_SINCE_VERSION:
         return
-    name = REQUIRED_FEATURE_FLAG
+    name = REQUIRED_RABBITMQ_FEATURE_FLAG
     try:
         states = {flag["name"]: flag["state"] for flag in management.get("feature-flags")}
     except ManagementApiError as error:
         sentence = f"Whether the feature flag {name} is on cannot be seen: {error}."
-        yield BROKER.warning(sentence, "Look yourself: rabbitmqctl list_feature_flags")
+        yield BROKER_CHECK_SUBJECT.warning(
+            sentence, "Look yourself: rabbitmqctl list_feature_flags"
+        )
         return
     if states.get(name) == "enabled":
-        yield BROKER.ok(f"The feature flag {name} is on.")
+        yield BROKER_CHECK_SUBJECT.ok(f"The feature flag {name} is on.")
     else:
-        yield BROKER.wrong(
+        yield BROKER_CHECK_SUBJECT.wrong(
             f"The feature flag {name} is off: a command that kills its consumers may be lost.",
             f"Enable it: rabbitmqctl enable_feature_flag {name}. Then delete the command queue"
-            f" while it is empty, and run `{program_name()} declare`.",
+            f" while it is empty, and run `{cli_program_name()} declare`.",
         )
 
 
-def _node_addresses(settings: Settings) -> str:
+def _broker_node_addresses(settings: Settings) -> str:
     """Return the addresses of all broker nodes in `AMQP_URL`, without credentials."""
-    return ", ".join(Node(url).host_and_port for url in split_node_urls(settings.amqp_url))
+    return ", ".join(ParsedAmqpUrl(url).host_and_port for url in split_amqp_urls(settings.amqp_url))
 
 
 def _major_and_minor(version: str) -> tuple[int, ...]:

@@ -4,19 +4,19 @@ from datetime import UTC, datetime
 from sqlite3 import sqlite_version
 
 from persistence.config.masking import url_for_display
-from persistence.config.project import program_name
+from persistence.config.project import cli_program_name
 from persistence.engine import errors
 from persistence.engine.database import Database
-from persistence.engine.database_checks import check_database
+from persistence.engine.database_checks import check_database_is_supported
 from persistence.operations import server
 from persistence.schema.history import applied_revisions
 from persistence.schema.inspection import is_missing_sqlite_file
-from persistence.schema.migrating import check_schema
-from persistence.schema.number_check import check_number_columns
-from persistence.schema.table_check import check_tables
+from persistence.schema.migrating import check_migrations_applied
+from persistence.schema.number_check import check_columns_keep_numbers_exact
+from persistence.schema.table_check import check_tables_and_columns_exist
 from persistence.write_probe import check_database_writable
-from worker.doctor.failover import examine_failover
-from worker.doctor.findings import DATABASE, Finding, Findings
+from worker.doctor.failover import check_postgres_failover_setup
+from worker.doctor.findings import DATABASE_CHECK_SUBJECT, CheckFinding, FindingIterator
 from worker.doctor.queue_status import QueueStatus
 from worker.runtime.units import format_duration
 
@@ -25,119 +25,133 @@ MAX_CLOCK_SKEW_SECONDS = 5.0
 
 def explain_database_error(
     database: Database, error: errors.PersistenceError, queue: QueueStatus | None
-) -> Finding:
+) -> CheckFinding:
     """Create the finding for a database that is unreachable, slow or wrongly set up."""
     if isinstance(error, errors.UnsuitableDatabase):
         remedy = error.remedy or "Let DATABASE_URL name a file that we may write, in a folder too"
-        return DATABASE.wrong(f"{error.problem.rstrip(':.')}.", remedy[0].upper() + remedy[1:])
+        return DATABASE_CHECK_SUBJECT.wrong(
+            f"{error.problem.rstrip(':.')}.", remedy[0].upper() + remedy[1:]
+        )
     backlog = f", and {queue.describe_backlog()}" if queue else ""
     state = (
         "slow or locked"
         if isinstance(error, errors.StatementTimeout | errors.TransactionConflict)
         else "away"
     )
-    return DATABASE.wrong(
+    return DATABASE_CHECK_SUBJECT.wrong(
         f"The database is {state}{backlog}."
         f" {url_for_display(database.url)} does not take us: {str(error).rstrip('.')}.",
         "Start it, correct DATABASE_URL, or open the network between.",
     )
 
 
-def examine_connection(database: Database) -> Findings:
+def check_database_version_and_settings(database: Database) -> FindingIterator:
     """Connect to the database, and check its version and server settings.
 
     Raises:
         PersistenceError: The database is unreachable or cannot be used.
     """
     if database.is_postgresql:
-        server_settings = server.read_server_settings(database)
+        server_settings = server.read_postgres_server_settings(database)
         version = server_settings["server_version"]
-        yield DATABASE.ok(
+        yield DATABASE_CHECK_SUBJECT.ok(
             f"PostgreSQL {version} ({url_for_display(database.url)}) answers, in UTF8."
         )
-        yield from _examine_durability(server_settings)
+        yield from _check_postgres_durability_settings(server_settings)
         yield _check_clock_skew(database)
-        yield from examine_failover(database)
-        check_database(database)
-        yield DATABASE.ok("Each session is ours alone: no pooler gives it to others.")
+        yield from check_postgres_failover_setup(database)
+        check_database_is_supported(database)
+        yield DATABASE_CHECK_SUBJECT.ok("Each session is ours alone: no pooler gives it to others.")
     else:
         _require_sqlite_file(database)
-        check_database(database)
-        yield DATABASE.ok(f"The file {database.url.database} can be used; SQLite {sqlite_version}.")
+        check_database_is_supported(database)
+        yield DATABASE_CHECK_SUBJECT.ok(
+            f"The file {database.url.database} can be used; SQLite {sqlite_version}."
+        )
 
 
 def _require_sqlite_file(database: Database) -> None:
     """Raise `SchemaOutdated` if the SQLite file is missing, because connecting would create it."""
     path = database.url.database or ""
     if is_missing_sqlite_file(database) and not path.startswith("file:"):
-        raise errors.SchemaOutdated(f"There is no file {path}.", f"Run `{program_name()} migrate`.")
+        raise errors.SchemaOutdated(
+            f"There is no file {path}.", f"Run `{cli_program_name()} migrate`."
+        )
 
 
-def _examine_durability(server_settings: dict[str, str]) -> Findings:
+def _check_postgres_durability_settings(server_settings: dict[str, str]) -> FindingIterator:
     """Check the PostgreSQL settings that decide whether commits survive a crash."""
     for name in ("fsync", "full_page_writes"):
         if server_settings[name] == "off":
-            yield DATABASE.wrong(
+            yield DATABASE_CHECK_SUBJECT.wrong(
                 f"{name} is off: a crash of the machine may destroy the database.",
                 f"Set {name} = on in postgresql.conf, and reload.",
             )
     if server_settings["synchronous_commit"] == "off":
-        yield DATABASE.wrong(
+        yield DATABASE_CHECK_SUBJECT.wrong(
             "synchronous_commit is off: a crash loses what others than our sessions wrote last.",
             "ALTER ROLE or DATABASE … RESET synchronous_commit, or set it on in postgresql.conf.",
         )
     else:
-        yield DATABASE.ok(f"synchronous_commit is {server_settings['synchronous_commit']}.")
+        yield DATABASE_CHECK_SUBJECT.ok(
+            f"synchronous_commit is {server_settings['synchronous_commit']}."
+        )
 
 
-def _check_clock_skew(database: Database) -> Finding:
+def _check_clock_skew(database: Database) -> CheckFinding:
     """Check that the clocks of the database server and this machine agree."""
     skew_seconds = (database.now() - datetime.now(UTC)).total_seconds()
     if abs(skew_seconds) <= MAX_CLOCK_SKEW_SECONDS:
-        return DATABASE.ok("Its clock and this machine's agree.")
+        return DATABASE_CHECK_SUBJECT.ok("Its clock and this machine's agree.")
     direction = "ahead of" if skew_seconds > 0 else "behind"
-    return DATABASE.wrong(
+    return DATABASE_CHECK_SUBJECT.wrong(
         f"The database's clock is {format_duration(abs(skew_seconds))} {direction} this machine's.",
         "Let both machines keep the time by NTP: one is wrong.",
     )
 
 
-def check_schema_version(database: Database) -> Finding:
+def check_schema_version(database: Database) -> CheckFinding:
     """Check that the database schema matches this release, and warn if it is newer.
 
     Raises:
         UnsuitableDatabase: The schema is older than this release.
     """
-    is_current = check_schema(database)
-    check_number_columns(database)
+    is_current = check_migrations_applied(database)
+    check_columns_keep_numbers_exact(database)
     if is_current:
-        check_tables(database)
+        check_tables_and_columns_exist(database)
         revision_ids = ", ".join(sorted(applied_revisions(database)))
-        return DATABASE.ok(f"The schema is up to date (at {revision_ids}).")
+        return DATABASE_CHECK_SUBJECT.ok(f"The schema is up to date (at {revision_ids}).")
     sentence = "The schema is ahead of this program: a newer release has migrated it."
-    return DATABASE.warning(sentence, "Nothing while that one is rolled out; else deploy it, too.")
+    return DATABASE_CHECK_SUBJECT.warning(
+        sentence, "Nothing while that one is rolled out; else deploy it, too."
+    )
 
 
-def check_write_access(database: Database) -> Finding:
+def check_database_write_access(database: Database) -> CheckFinding:
     """Check that the database accepts writes."""
     try:
         check_database_writable(database)
     except errors.TransactionConflict:
-        return DATABASE.ok("It takes writes: somebody writes at this moment.")
+        return DATABASE_CHECK_SUBJECT.ok("It takes writes: somebody writes at this moment.")
     except errors.PersistenceError as error:
         remedy = "It may be a replica, full or read-only; or give us rights."
-        return DATABASE.wrong(f"It takes no writes: {str(error).rstrip('.')}.", remedy)
-    return DATABASE.ok("It takes writes.")
+        return DATABASE_CHECK_SUBJECT.wrong(
+            f"It takes no writes: {str(error).rstrip('.')}.", remedy
+        )
+    return DATABASE_CHECK_SUBJECT.ok("It takes writes.")
 
 
-def examine_read_database(database: Database) -> Findings:
+def examine_read_database(database: Database) -> FindingIterator:
     """Check that the database of `READ_DATABASE_URL` is reachable and migrated."""
     url = url_for_display(database.url)
     try:
         _require_sqlite_file(database)
-        check_schema(database)
+        check_migrations_applied(database)
     except errors.PersistenceError as error:
         sentence = f"READ_DATABASE_URL ({url}) cannot be read: {str(error).rstrip('.')}."
-        yield DATABASE.wrong(sentence, "Let the replica catch up, or correct READ_DATABASE_URL.")
+        yield DATABASE_CHECK_SUBJECT.wrong(
+            sentence, "Let the replica catch up, or correct READ_DATABASE_URL."
+        )
     else:
-        yield DATABASE.ok(f"The query side can read {url}.")
+        yield DATABASE_CHECK_SUBJECT.ok(f"The query side can read {url}.")

@@ -2,32 +2,33 @@
 
 from textwrap import shorten
 
-from persistence.config.project import program_name
+from persistence.config.project import cli_program_name
 from persistence.operations.groups import DeadLetterGroup, DeadLetterGroups
 from persistence.operations.work_status import WorkStatus
-from worker.doctor.findings import WORK, Finding, Findings
-from worker.runtime.units import format_count, format_duration
+from worker.doctor.findings import BACKLOG_CHECK_SUBJECT, CheckFinding, FindingIterator
+from worker.runtime.units import format_count_with_noun, format_duration
 
-MAX_REASON_CHARACTERS = 120
+MAX_FAILURE_REASON_CHARACTERS = 120
 
 
-def explain_failing_commands(work: WorkStatus) -> Finding:
+def build_failing_commands_warning(work: WorkStatus) -> CheckFinding:
     """Create the warning about commands that have failed and wait for a retry."""
     verb = "has" if work.failing == 1 else "have"
     return _warning_with_reason(
-        summary=f"{format_count(work.failing, 'command')} {verb} failed, and will be tried again;"
+        summary=f"{format_count_with_noun(work.failing, 'command')} {verb} failed,"
+        " and will be tried again;"
         f" {work.newly_failing:,} came in the last minute",
         reason=f"the most frequent error is {work.failure}",
-        remedy=f"Mend the cause before they are given up: `{program_name()} waiting groups`.",
+        remedy=f"Mend the cause before they are given up: `{cli_program_name()} waiting groups`.",
         page="/waiting",
         affected_commands=work.failing,
     )
 
 
-def check_dead_letters(work: WorkStatus) -> Finding:
+def check_dead_letters(work: WorkStatus) -> CheckFinding:
     """Count the dead letters by kind, and warn unless all are on hold or cancelled."""
     if not work.dead_letters:
-        return WORK.ok("There are no dead letters.")
+        return BACKLOG_CHECK_SUBJECT.ok("There are no dead letters.")
     counts = ", ".join(f"{count:,} {kind}" for kind, count in work.dead_letters.items())
     silenced_count = sum(work.dead_letters.values()) - work.alerting
     if work.alerting and silenced_count:
@@ -35,19 +36,21 @@ def check_dead_letters(work: WorkStatus) -> Finding:
     newest_age = format_duration(work.newest_dead_letter or 0)
     sentence = f"Dead letters: {counts}; the newest died {newest_age} ago."
     if not work.alerting:
-        return WORK.ok(f"{sentence} All are on hold or cancelled.")
-    remedy = f"See `{program_name()} dead groups`; mend the causes, then replay or purge them."
-    return WORK.warning(sentence, remedy, page="/groups")
+        return BACKLOG_CHECK_SUBJECT.ok(f"{sentence} All are on hold or cancelled.")
+    remedy = f"See `{cli_program_name()} dead groups`; mend the causes, then replay or purge them."
+    return BACKLOG_CHECK_SUBJECT.warning(sentence, remedy, page="/groups")
 
 
-def examine_causes_on_hold(groups: DeadLetterGroups, work: WorkStatus) -> Findings:
+def warn_if_held_dead_letter_groups_grew(
+    groups: DeadLetterGroups, work: WorkStatus
+) -> FindingIterator:
     """Warn about each group of dead letters that has grown since it was put on hold."""
     for group in groups.held():
         if group.has_grown:
-            yield explain_cause(group, work)
+            yield build_dead_letter_group_warning(group, work)
 
 
-def explain_cause(group: DeadLetterGroup, work: WorkStatus) -> Finding:
+def build_dead_letter_group_warning(group: DeadLetterGroup, work: WorkStatus) -> CheckFinding:
     """Create the warning about a group of dead letters that failed for the same reason."""
     oldest_age = format_duration(work.age(group.first_at))
     newest_age = format_duration(work.age(group.last_at))
@@ -58,13 +61,13 @@ def explain_cause(group: DeadLetterGroup, work: WorkStatus) -> Finding:
     if group.on_hold:
         summary += f"; {group.hold}, looked after by {group.owner or 'nobody'}"
     if group.kind in ("invalid", "malformed"):  # Replayed unchanged, these would fail again.
-        repair = f"Correct them: `{program_name()} dead replay {group.samples[0]} --edit`"
+        repair = f"Correct them: `{cli_program_name()} dead replay {group.samples[0]} --edit`"
     else:
-        repair = f"`{program_name()} dead replay --group {group.id}` once it is mended"
+        repair = f"`{cli_program_name()} dead replay --group {group.id}` once it is mended"
     return _warning_with_reason(
         summary=summary,
         reason=group.reason,
-        remedy=f"{repair}; to silence it, `{program_name()} dead group {group.id} --hold 8h`.",
+        remedy=f"{repair}; to silence it, `{cli_program_name()} dead group {group.id} --hold 8h`.",
         page=f"/groups/{group.id}",
         affected_commands=work.new_letters.get(group.id, 0),
     )
@@ -72,13 +75,13 @@ def explain_cause(group: DeadLetterGroup, work: WorkStatus) -> Finding:
 
 def _warning_with_reason(
     *, summary: str, reason: str, remedy: str, page: str, affected_commands: int
-) -> Finding:
+) -> CheckFinding:
     """Create a warning that quotes a failure reason, with a redacted form that omits it.
 
     The reason may contain text from message bodies. The summary must not.
     """
-    short_reason = shorten(reason, MAX_REASON_CHARACTERS).rstrip(".")
-    return WORK.warning(
+    short_reason = shorten(reason, MAX_FAILURE_REASON_CHARACTERS).rstrip(".")
+    return BACKLOG_CHECK_SUBJECT.warning(
         f"{summary}: {short_reason}.",
         remedy,
         redacted_sentence=f"{summary}.",

@@ -4,49 +4,49 @@ from collections.abc import Iterable
 
 from persistence.config.hosts import may_connect_to_standby
 from persistence.engine.database import Database
-from persistence.operations.replication import Replication, read_replication
-from worker.doctor.findings import DATABASE, Finding, Findings
+from persistence.operations.replication import PostgresReplicationStatus, read_replication_status
+from worker.doctor.findings import DATABASE_CHECK_SUBJECT, CheckFinding, FindingIterator
 
 
-def examine_failover(database: Database) -> Findings:
+def check_postgres_failover_setup(database: Database) -> FindingIterator:
     """Examine the URL and the standbys of a PostgreSQL server. Raises a `PersistenceError`."""
     if may_connect_to_standby(database.url):
-        yield DATABASE.warning(
+        yield DATABASE_CHECK_SUBJECT.warning(
             "DATABASE_URL names several hosts, and connects to the first that answers, even if"
             " that is a standby.",
             "Add target_session_attrs=read-write to DATABASE_URL.",
         )
-    replication = read_replication(database)
+    replication = read_replication_status(database)
     if replication is not None:
-        yield judge_replication(replication)
+        yield check_standby_has_all_commits(replication)
 
 
-def judge_replication(replication: Replication) -> Finding:
+def check_standby_has_all_commits(replication: PostgresReplicationStatus) -> CheckFinding:
     """Check that a standby has every committed transaction."""
     setting = replication.synchronous
     confirming = setting.among(replication.standbys + replication.other_receivers)
     if len(confirming) < setting.required:
-        return DATABASE.wrong(
+        return DATABASE_CHECK_SUBJECT.wrong(
             f"Commits do not finish: synchronous_standby_names requires {setting.required} of"
             f" {_join_names(setting.names)}. Connected: {_join_names(confirming) or 'none'}.",
             "Start the standby, or correct synchronous_standby_names. See docs/failover.md.",
         )
     synchronous = setting.among(replication.standbys)
     if synchronous:
-        return DATABASE.ok(
+        return DATABASE_CHECK_SUBJECT.ok(
             f"Replication is synchronous: commits wait for {setting.required} of"
             f" {_join_names(setting.names)}. Connected: {_join_names(synchronous)}."
         )
     slots = [f"slot {name}, not connected" for name in replication.idle_slots]
     standbys = [*replication.standbys, *slots]
     if standbys:
-        return DATABASE.warning(
+        return DATABASE_CHECK_SUBJECT.warning(
             f"PostgreSQL has standbys ({'; '.join(standbys)}), and none is synchronous. A failover"
             " to one of them can lose commands that were acknowledged and announced.",
             "Name each standby that may be promoted in synchronous_standby_names. See"
             " docs/failover.md.",
         )
-    return DATABASE.ok("PostgreSQL reports no standby.")
+    return DATABASE_CHECK_SUBJECT.ok("PostgreSQL reports no standby.")
 
 
 def _join_names(names: Iterable[str]) -> str:

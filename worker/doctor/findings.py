@@ -4,19 +4,19 @@ from collections.abc import Hashable, Iterator
 from typing import NamedTuple
 
 # The states of a finding.
-OK = "ok"
-WARNING = "warning"  # Operators should know, but no guarantee is at risk.
-WRONG = "wrong"  # A guarantee is broken, or will be.
-UNKNOWN = "unknown"  # The check could not be made.
-STATES_WORST_FIRST = (WRONG, UNKNOWN, WARNING, OK)
+FINDING_OK = "ok"
+FINDING_WARNING = "warning"  # Operators should know, but no guarantee is at risk.
+FINDING_WRONG = "wrong"  # A guarantee is broken, or will be.
+FINDING_UNKNOWN = "unknown"  # The check could not be made.
+FINDING_STATES_WORST_FIRST = (FINDING_WRONG, FINDING_UNKNOWN, FINDING_WARNING, FINDING_OK)
 
 
-class Finding(NamedTuple):
+class CheckFinding(NamedTuple):
     """The result of one check.
 
     Attributes:
         subject: The part of the system that was checked, such as `broker`.
-        state: `OK`, `WARNING`, `WRONG` or `UNKNOWN`.
+        state: `FINDING_OK`, `FINDING_WARNING`, `FINDING_WRONG` or `FINDING_UNKNOWN`.
         sentence: The description for the operator.
         remedy: The advice on how to fix the problem.
         redacted_sentence: The sentence without text from message bodies. Empty if the sentence
@@ -48,20 +48,20 @@ class Finding(NamedTuple):
             "page": self.page,
         }
 
-    def redacted(self) -> "Finding":
+    def redacted(self) -> "CheckFinding":
         """Return a copy with no text from message bodies in its sentence."""
         return self._replace(sentence=self.redacted_sentence or self.sentence)
 
 
-Findings = Iterator[Finding]
+FindingIterator = Iterator[CheckFinding]
 
 
-class Subject(str):
+class CheckSubject(str):
     """The name of a checked part of the system, with methods that create findings about it."""
 
-    def ok(self, sentence: str) -> Finding:
+    def ok(self, sentence: str) -> CheckFinding:
         """Create a finding for a check that passed."""
-        return Finding(self, OK, sentence)
+        return CheckFinding(self, FINDING_OK, sentence)
 
     def warning(
         self,
@@ -71,27 +71,36 @@ class Subject(str):
         redacted_sentence: str = "",
         page: str = "",
         affected_commands: int = 0,
-    ) -> Finding:
+    ) -> CheckFinding:
         """Create a finding for a problem that puts no guarantee at risk."""
-        return Finding(self, WARNING, sentence, remedy, redacted_sentence, page, affected_commands)
+        return CheckFinding(
+            self, FINDING_WARNING, sentence, remedy, redacted_sentence, page, affected_commands
+        )
 
     def wrong(
         self, sentence: str, remedy: str, *, page: str = "", affected_commands: int = 0
-    ) -> Finding:
+    ) -> CheckFinding:
         """Create a finding for a problem that breaks a guarantee, now or later."""
-        return Finding(
-            self, WRONG, sentence, remedy, page=page, affected_commands=affected_commands
+        return CheckFinding(
+            self, FINDING_WRONG, sentence, remedy, page=page, affected_commands=affected_commands
         )
 
-    def unknown(self, sentence: str, remedy: str) -> Finding:
+    def unknown(self, sentence: str, remedy: str) -> CheckFinding:
         """Create a finding for a check that could not be made."""
-        return Finding(self, UNKNOWN, sentence, remedy)
+        return CheckFinding(self, FINDING_UNKNOWN, sentence, remedy)
 
 
-SETTINGS = Subject("settings")
-BROKER = Subject("broker")
-TOPOLOGY = Subject("topology")
-DATABASE = Subject("database")
-PROCESSES = Subject("processes")
-WORK = Subject("work")
-SUBJECTS_IN_REPORT_ORDER = (SETTINGS, BROKER, TOPOLOGY, DATABASE, PROCESSES, WORK)
+SETTINGS_CHECK_SUBJECT = CheckSubject("settings")
+BROKER_CHECK_SUBJECT = CheckSubject("broker")
+TOPOLOGY_CHECK_SUBJECT = CheckSubject("topology")
+DATABASE_CHECK_SUBJECT = CheckSubject("database")
+PROCESSES_CHECK_SUBJECT = CheckSubject("processes")
+BACKLOG_CHECK_SUBJECT = CheckSubject("work")
+CHECK_SUBJECTS_IN_REPORT_ORDER = (
+    SETTINGS_CHECK_SUBJECT,
+    BROKER_CHECK_SUBJECT,
+    TOPOLOGY_CHECK_SUBJECT,
+    DATABASE_CHECK_SUBJECT,
+    PROCESSES_CHECK_SUBJECT,
+    BACKLOG_CHECK_SUBJECT,
+)

@@ -2,8 +2,8 @@
 
 from persistence.operations.lock_waits import LockHolder
 from persistence.operations.work_status import WorkStatus
-from worker.doctor.findings import WORK, Finding
-from worker.runtime.units import format_count, format_duration
+from worker.doctor.findings import BACKLOG_CHECK_SUBJECT, CheckFinding
+from worker.runtime.units import format_count_with_noun, format_duration
 
 MAX_LOCK_HOLDERS_SHOWN = 3
 
@@ -21,19 +21,19 @@ def _describe_lock_holder(holder: LockHolder, work: WorkStatus) -> str:
     return f"Session {holder.pid} ({identity}) has locks on {tables}{duration}."
 
 
-def explain_blocked_commands(work: WorkStatus) -> Finding:
+def build_lock_blocked_commands_warning(work: WorkStatus) -> CheckFinding:
     """Create the warning about commands that wait for a database lock. There must be some."""
     command_count = sum(wait_list.commands for wait_list in work.locked)
     blocked_since = min(wait_list.since for wait_list in work.locked)
     sentence = (
-        f"{format_count(command_count, 'command')} of {format_count(len(work.locked), 'aggregate')}"
-        " cannot be"
+        f"{format_count_with_noun(command_count, 'command')} of"
+        f" {format_count_with_noun(len(work.locked), 'aggregate')} cannot be"
         f" applied because of a lock, the first for {format_duration(work.age(blocked_since))}."
         f" {describe_lock_holders(work)}"
     )
     remedy = "The commands go on by themselves when the lock is free."
     if work.holders:
         remedy = f"Ask its owner, or SELECT pg_terminate_backend({work.holders[0].pid}). {remedy}"
-    return WORK.warning(
+    return BACKLOG_CHECK_SUBJECT.warning(
         sentence.rstrip(), remedy, page="/waiting#locks", affected_commands=command_count
     )

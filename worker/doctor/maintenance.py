@@ -2,19 +2,19 @@
 
 from persistence.engine.database import Database
 from persistence.operations import server
-from worker.doctor.findings import DATABASE, Finding, Findings
+from worker.doctor.findings import DATABASE_CHECK_SUBJECT, CheckFinding, FindingIterator
 from worker.runtime.units import format_duration
 
 # The fraction of a sequence's range that may be used up before it is reported.
-SEQUENCE_WARNING_FRACTION = 0.5
-SEQUENCE_ERROR_FRACTION = 0.9
+SEQUENCE_USAGE_WARNING_FRACTION = 0.5
+SEQUENCE_USAGE_ERROR_FRACTION = 0.9
 MAX_TOLERATED_DEAD_ROWS = 100_000
 # A table with fewer rows than this is bloated if it takes more space than this.
 SMALL_TABLE_ROWS = 10_000
 SMALL_TABLE_MAX_BYTES = 2**30
 
 
-def examine_maintenance(database: Database) -> Findings:
+def check_postgres_maintenance_needs(database: Database) -> FindingIterator:
     """Check sequences, table bloat and long transactions. For PostgreSQL only."""
     checks = (
         (_find_nearly_exhausted_sequences, "The sequences have numbers enough."),
@@ -26,25 +26,25 @@ def examine_maintenance(database: Database) -> Findings:
         problems = find_problems(database)
         yield from problems
         if not problems:
-            yield DATABASE.ok(success_sentence)
+            yield DATABASE_CHECK_SUBJECT.ok(success_sentence)
 
 
-def _find_nearly_exhausted_sequences(database: Database) -> list[Finding]:
+def _find_nearly_exhausted_sequences(database: Database) -> list[CheckFinding]:
     problems = []
     for sequence, used_fraction in database.read(server.SELECT_SEQUENCE_USAGE):
         sentence = f"{used_fraction:.0%} of the numbers of {sequence} have been given out."
         remedy = f"Make its column a bigint, and ALTER SEQUENCE {sequence} AS bigint."
-        if used_fraction > SEQUENCE_ERROR_FRACTION:
-            problems.append(DATABASE.wrong(sentence, remedy))
-        elif used_fraction > SEQUENCE_WARNING_FRACTION:
-            problems.append(DATABASE.warning(sentence, remedy))
+        if used_fraction > SEQUENCE_USAGE_ERROR_FRACTION:
+            problems.append(DATABASE_CHECK_SUBJECT.wrong(sentence, remedy))
+        elif used_fraction > SEQUENCE_USAGE_WARNING_FRACTION:
+            problems.append(DATABASE_CHECK_SUBJECT.warning(sentence, remedy))
     return problems
 
 
-def _find_lagging_sequences(database: Database) -> list[Finding]:
+def _find_lagging_sequences(database: Database) -> list[CheckFinding]:
     """Report each sequence that is lower than the largest number in its table."""
     return [
-        DATABASE.wrong(
+        DATABASE_CHECK_SUBJECT.wrong(
             f"{sequence} is at {last_value:,}, and its table has numbers up to {largest:,}: events"
             " may go out of order.",
             f"Stop the workers, SELECT setval('{sequence}', {largest}), and start them.",
@@ -53,7 +53,7 @@ def _find_lagging_sequences(database: Database) -> list[Finding]:
     ]
 
 
-def _find_bloated_tables(database: Database) -> list[Finding]:
+def _find_bloated_tables(database: Database) -> list[CheckFinding]:
     problems = []
     for stats in server.estimate_table_sizes(database):
         is_mostly_dead = stats.dead > max(MAX_TOLERATED_DEAD_ROWS, stats.live)
@@ -67,14 +67,14 @@ def _find_bloated_tables(database: Database) -> list[Finding]:
                 f"See what holds vacuum back, then VACUUM {stats.table};"
                 " FULL frees disk, and locks it."
             )
-            problems.append(DATABASE.warning(sentence, remedy))
+            problems.append(DATABASE_CHECK_SUBJECT.warning(sentence, remedy))
     return problems
 
 
-def _find_long_transactions(database: Database) -> list[Finding]:
+def _find_long_transactions(database: Database) -> list[CheckFinding]:
     """Report each transaction that has been open long enough to hold back vacuum."""
     return [
-        DATABASE.warning(
+        DATABASE_CHECK_SUBJECT.warning(
             f"{session} has had a transaction open for {format_duration(seconds)}, which keeps dead"
             " rows.",
             "End it: SELECT pg_terminate_backend(its number), or ROLLBACK PREPARED.",

@@ -4,13 +4,13 @@ from http import HTTPStatus
 from typing import Any
 
 from worker.amqp.management import ManagementClient
-from worker.amqp.reply_codes import NOT_FOUND
-from worker.doctor.findings import BROKER, Finding
+from worker.amqp.reply_codes import AMQP_NOT_FOUND
+from worker.doctor.findings import BROKER_CHECK_SUBJECT, CheckFinding
 from worker.runtime.exceptions import ManagementApiError
 from worker.settings import Settings
 
 
-def connect_to_management_api(settings: Settings) -> tuple[ManagementClient | None, Finding]:
+def connect_to_management_api(settings: Settings) -> tuple[ManagementClient | None, CheckFinding]:
     """Try the management API, and return its client with a finding about the attempt.
 
     The client is None if the API does not answer or refuses the login.
@@ -27,16 +27,16 @@ def connect_to_management_api(settings: Settings) -> tuple[ManagementClient | No
         sentence = f"Policies and bindings cannot be seen: the {api} does not answer us: {error}."
         # The API is optional. Its absence affects the exit code only if it was configured.
         if settings.management_url:
-            return None, BROKER.unknown(sentence, remedy)
-        return None, BROKER.warning(sentence, remedy)
-    return management, BROKER.ok(f"The {api} answers.")
+            return None, BROKER_CHECK_SUBJECT.unknown(sentence, remedy)
+        return None, BROKER_CHECK_SUBJECT.warning(sentence, remedy)
+    return management, BROKER_CHECK_SUBJECT.ok(f"The {api} answers.")
 
 
-def get_resource_or_none(management: ManagementClient, *path: str) -> Any:
+def get_queue_or_exchange_json_or_none(management: ManagementClient, *path: str) -> Any:
     """Return the management API's JSON for a queue or an exchange, or None if it does not exist."""
     try:
         return management.get_in_vhost(*path)
     except ManagementApiError as error:
-        if error.code != NOT_FOUND:
+        if error.code != AMQP_NOT_FOUND:
             raise
         return None

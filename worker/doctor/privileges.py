@@ -2,24 +2,30 @@
 
 from collections import defaultdict
 
-from persistence.config.project import program_name
+from persistence.config.project import cli_program_name
 from persistence.engine.database import Database
 from persistence.schema.privileges import Grant, find_wrong_privileges
-from worker.doctor.findings import DATABASE, Findings
+from worker.doctor.findings import DATABASE_CHECK_SUBJECT, FindingIterator
 
 
-def examine_privileges(database: Database) -> Findings:
+def check_audit_and_schema_privileges(database: Database) -> FindingIterator:
     """Check which roles can change the audit and the schema version; PostgreSQL only."""
     deviations = find_wrong_privileges(database)
-    remedy = f"Run `{program_name()} migrate` as the owner of the tables."
+    remedy = f"Run `{cli_program_name()} migrate` as the owner of the tables."
     if deviations.excess:
         problem = "Too many privileges on the audit or the schema version"
-        yield DATABASE.wrong(f"{problem}: {_describe_grants(deviations.excess, 'has')}.", remedy)
+        yield DATABASE_CHECK_SUBJECT.wrong(
+            f"{problem}: {_describe_grants(deviations.excess, 'has')}.", remedy
+        )
     if deviations.missing:
         problem = "Missing privileges to redact and delete audit entries"
-        yield DATABASE.wrong(f"{problem}: {_describe_grants(deviations.missing, 'lacks')}.", remedy)
+        yield DATABASE_CHECK_SUBJECT.wrong(
+            f"{problem}: {_describe_grants(deviations.missing, 'lacks')}.", remedy
+        )
     if not deviations.excess and not deviations.missing:
-        yield DATABASE.ok("No role has been granted too many privileges on the audit.")
+        yield DATABASE_CHECK_SUBJECT.ok(
+            "No role has been granted too many privileges on the audit."
+        )
 
 
 def _describe_grants(grants: list[Grant], verb: str) -> str:

@@ -3,32 +3,32 @@
 from collections import Counter
 from collections.abc import Sequence
 
-from persistence.config.project import program_name
+from persistence.config.project import cli_program_name
 from persistence.operations.processes import (
-    ACTIVE,
-    CONSUMER,
-    GONE,
-    NO_BROKER,
-    NOT_REPORTING,
-    RELAY,
-    STANDBY,
+    PROCESS_CONDITION_NO_BROKER,
+    PROCESS_CONDITION_NOT_REPORTING,
+    PROCESS_STATE_ACTIVE,
+    PROCESS_STATE_GONE,
+    PROCESS_STATE_STANDBY,
+    ROLE_CONSUMER,
+    ROLE_RELAY,
     STATUS_OVERDUE_SECONDS,
-    WAITING_TO_TAKE_OVER,
+    WAITING_FOR_QUEUE_TAKEOVER,
     ProcessStatus,
 )
 from persistence.operations.work_status import WorkStatus
-from worker.doctor.findings import PROCESSES, Finding, Findings
+from worker.doctor.findings import PROCESSES_CHECK_SUBJECT, CheckFinding, FindingIterator
 from worker.doctor.locks import describe_lock_holders
 from worker.doctor.queue_status import QueueStatus
-from worker.runtime.units import format_count, format_duration
+from worker.runtime.units import format_count_with_noun, format_duration
 from worker.runtime.watchdog import hang_timeout_seconds
 from worker.settings import Settings
 
 UNRESPONSIVE_PROCESS_REMEDY = "ask its /readyz, read its log, or start it again"
 # RabbitMQ may count a dead consumer for this many heartbeat intervals.
-DEAD_CONSUMER_COUNTED_HEARTBEATS = 3
+HEARTBEATS_UNTIL_BROKER_DROPS_CONSUMER = 3
 # After this many heartbeat intervals without a report, a consumer is dead rather than stalled.
-MAX_STALLED_HEARTBEATS = 4
+SILENT_HEARTBEATS_UNTIL_DEAD = 4
 # Above both fractions of its time, a consumer is saturated by handlers that wait for I/O.
 SATURATED_BUSY_FRACTION = 0.9
 IO_BOUND_WAITING_FRACTION = 0.5
@@ -36,17 +36,21 @@ IO_BOUND_WAITING_FRACTION = 0.5
 
 def find_foreign_consumers(
     queue: QueueStatus | None, processes: Sequence[ProcessStatus], settings: Settings
-) -> list[Finding]:
+) -> list[CheckFinding]:
     """Report if the command queue has more consumers than this component's processes explain."""
     if not queue or queue.consumers <= _count_possible_own_consumers(processes, settings):
         return []
-    if _waiting_to_take_over(processes):
-        return []  # The extra consumer may be the previous one. `examine_processes` reports this.
+    if _consumers_waiting_to_take_over(processes):
+        return []  # The extra consumer may be the previous one, which another check reports.
     name = settings.command_queue
     if queue.nodes_down:
         nodes = ", ".join(queue.nodes_down)
         sentence = f"RabbitMQ still counts a consumer of {name!r} while nodes are down: {nodes}."
-        return [PROCESSES.warning(sentence, "Start these nodes, or remove them from the cluster.")]
+        return [
+            PROCESSES_CHECK_SUBJECT.warning(
+                sentence, "Start these nodes, or remove them from the cluster."
+            )
+        ]
     remedy = (
         "Give each component a COMPONENT_NAME or COMMAND_QUEUE of its own."
         " Stop workers of earlier releases."
@@ -56,16 +60,22 @@ def find_foreign_consumers(
             "Either a broker node is down and its consumer is still counted, or a foreign consumer"
             f" takes commands from the queue {name!r}."
         )
-        return [PROCESSES.wrong(sentence, f"Run `rabbitmqctl cluster_status`. {remedy}")]
-    return [PROCESSES.wrong(f"Another program takes commands from the queue {name!r}.", remedy)]
+        return [
+            PROCESSES_CHECK_SUBJECT.wrong(sentence, f"Run `rabbitmqctl cluster_status`. {remedy}")
+        ]
+    return [
+        PROCESSES_CHECK_SUBJECT.wrong(
+            f"Another program takes commands from the queue {name!r}.", remedy
+        )
+    ]
 
 
 def _count_possible_own_consumers(processes: Sequence[ProcessStatus], settings: Settings) -> int:
     """Count this component's processes that RabbitMQ may list as consumers of the queue."""
-    max_silence_seconds = DEAD_CONSUMER_COUNTED_HEARTBEATS * settings.heartbeat
+    max_silence_seconds = HEARTBEATS_UNTIL_BROKER_DROPS_CONSUMER * settings.heartbeat
     count = 0
     for process in processes:
-        if process.role != CONSUMER or process.silent >= max_silence_seconds:
+        if process.role != ROLE_CONSUMER or process.silent >= max_silence_seconds:
             continue
         # A standby consumer with an overdue report may have become active in the meantime.
         if process.is_active or process.silent > STATUS_OVERDUE_SECONDS:
@@ -73,22 +83,22 @@ def _count_possible_own_consumers(processes: Sequence[ProcessStatus], settings: 
     return count
 
 
-def _waiting_to_take_over(processes: Sequence[ProcessStatus]) -> list[ProcessStatus]:
+def _consumers_waiting_to_take_over(processes: Sequence[ProcessStatus]) -> list[ProcessStatus]:
     """Return the consumers that hold the lock and wait for the previous one to leave the queue."""
     return [
         process
         for process in processes
-        if process.trouble and process.trouble.what == WAITING_TO_TAKE_OVER
+        if process.trouble and process.trouble.what == WAITING_FOR_QUEUE_TAKEOVER
     ]
 
 
 def find_stalled_consumer(
     work: WorkStatus, queue: QueueStatus | None, settings: Settings
-) -> Findings:
+) -> FindingIterator:
     """Report a consumer that receives commands from the broker but does not apply them."""
-    active = [p for p in work.processes if p.role == CONSUMER and p.is_active]
+    active = [p for p in work.processes if p.role == ROLE_CONSUMER and p.is_active]
     healthy_count = sum(process.trouble is None for process in active)
-    max_silence_seconds = MAX_STALLED_HEARTBEATS * settings.heartbeat
+    max_silence_seconds = SILENT_HEARTBEATS_UNTIL_DEAD * settings.heartbeat
     stalled = [p for p in active if p.trouble and p.silent < max_silence_seconds]
     if not stalled or not queue or queue.consumers <= healthy_count:
         return
@@ -107,12 +117,12 @@ def find_stalled_consumer(
     if consumer.command:
         timeout = format_duration(hang_timeout_seconds(settings.heartbeat))
         remedy = f"After {timeout} it ends itself, and the next consumer sets the command aside."
-    elif consumer.trouble.what == NOT_REPORTING:
+    elif consumer.trouble.what == PROCESS_CONDITION_NOT_REPORTING:
         remedy = "It is frozen, or its host is gone. Kill it, and the next one works at once."
     else:
         sentence = f"{sentence} {describe_lock_holders(work)}".rstrip()
         remedy = "Its log says more."
-    yield PROCESSES.wrong(
+    yield PROCESSES_CHECK_SUBJECT.wrong(
         sentence, remedy, page="/processes#consumers", affected_commands=1 + queue.ready
     )
 
@@ -123,9 +133,9 @@ def _describe_process_problem(process: ProcessStatus) -> str:
     return f"{process} has been {process.trouble.what} for {format_duration(process.trouble.began)}"
 
 
-def check_relay(work: WorkStatus) -> Finding:
+def check_outbox_relay(work: WorkStatus) -> CheckFinding:
     """Check that a relay is running and able to publish the messages of the outbox."""
-    relays = [process for process in work.processes if process.role == RELAY]
+    relays = [process for process in work.processes if process.role == ROLE_RELAY]
     backlog = f"; messages that wait in the outbox: {work.outbox:,}" if work.outbox else ""
     has_healthy_relay = any(relay.is_active and not relay.trouble for relay in relays)
     is_outbox_overdue = (work.oldest_event or 0) > STATUS_OVERDUE_SECONDS
@@ -133,32 +143,34 @@ def check_relay(work: WorkStatus) -> Finding:
         if has_healthy_relay or not relay.trouble:
             continue
         blocks_outbox = relay.is_active and work.relay_works and is_outbox_overdue
-        if relay.trouble.what == NO_BROKER or blocks_outbox:
+        if relay.trouble.what == PROCESS_CONDITION_NO_BROKER or blocks_outbox:
             sentence = f"No event is published: {_describe_process_problem(relay)}{backlog}."
-            return PROCESSES.wrong(sentence, "Its log says more.", page="/processes")
+            return PROCESSES_CHECK_SUBJECT.wrong(sentence, "Its log says more.", page="/processes")
     if work.relay_works:
-        return PROCESSES.ok("A relay works.")
-    return PROCESSES.wrong(
+        return PROCESSES_CHECK_SUBJECT.ok("A relay works.")
+    return PROCESSES_CHECK_SUBJECT.wrong(
         f"No relay works{backlog}.",
-        f"Start `{program_name()} relay`, or `run`; if its process lives,"
+        f"Start `{cli_program_name()} relay`, or `run`; if its process lives,"
         f" {UNRESPONSIVE_PROCESS_REMEDY}.",
     )
 
 
-def examine_processes(
+def check_consumer_processes(
     processes: Sequence[ProcessStatus], queued_commands: int | None, settings: Settings
-) -> Findings:
+) -> FindingIterator:
     """Report the running consumers, crashed processes, and problems of the active consumer."""
-    consumers = [process for process in processes if process.role == CONSUMER]
-    running = [consumer for consumer in consumers if consumer.state != GONE]
+    consumers = [process for process in processes if process.role == ROLE_CONSUMER]
+    running = [consumer for consumer in consumers if consumer.state != PROCESS_STATE_GONE]
     if running:
         states = describe_consumer_states(running)
-        yield PROCESSES.ok(f"{format_count(len(running), 'consumer')}: {states}.")
-    crashed = [process for process in processes if process.state == GONE]
+        yield PROCESSES_CHECK_SUBJECT.ok(
+            f"{format_count_with_noun(len(running), 'consumer')}: {states}."
+        )
+    crashed = [process for process in processes if process.state == PROCESS_STATE_GONE]
     if crashed:
         yield _explain_crashed_processes(crashed)
-    for consumer in _waiting_to_take_over(consumers):
-        yield PROCESSES.wrong(
+    for consumer in _consumers_waiting_to_take_over(consumers):
+        yield PROCESSES_CHECK_SUBJECT.wrong(
             f"No command is applied: {_describe_process_problem(consumer)}.",
             "It waits until RabbitMQ has requeued the messages of the previous consumer. Kill that"
             " process if it is frozen, and run `rabbitmqctl cluster_status`.",
@@ -168,13 +180,13 @@ def examine_processes(
         yield from _examine_single_active_consumer(consumers, queued_commands)
 
 
-def _explain_crashed_processes(crashed: Sequence[ProcessStatus]) -> Finding:
+def _explain_crashed_processes(crashed: Sequence[ProcessStatus]) -> CheckFinding:
     """Create the warning about processes that disappeared without a clean shutdown."""
     latest = min(crashed, key=lambda process: process.silent)
-    return PROCESSES.warning(
+    return PROCESSES_CHECK_SUBJECT.warning(
         f"Processes that have gone without a good end in the last hour: {len(crashed)}. The"
         f" latest, {latest}, gave its last sign {format_duration(latest.silent)} ago and held"
-        f" {format_count(latest.held, 'message')}.",
+        f" {format_count_with_noun(latest.held, 'message')}.",
         "Its log may say why. The broker gives to others what it held.",
         page="/processes",
     )
@@ -182,7 +194,7 @@ def _explain_crashed_processes(crashed: Sequence[ProcessStatus]) -> Finding:
 
 def _examine_single_active_consumer(
     consumers: Sequence[ProcessStatus], queued_commands: int | None
-) -> Findings:
+) -> FindingIterator:
     """Check that at most one consumer is active, and that it keeps up with the queue."""
     active = [
         consumer
@@ -191,12 +203,12 @@ def _examine_single_active_consumer(
     ]
     if len(active) > 1:
         names = ", ".join(map(str, active))
-        yield PROCESSES.wrong(
+        yield PROCESSES_CHECK_SUBJECT.wrong(
             f"More than one consumer is active, so commands may overtake others: {names}.",
             "Give all of them the same SINGLE_ACTIVE_CONSUMER and DATABASE_URL.",
         )
     elif queued_commands and any(map(_is_saturated_by_io, active)):
-        yield PROCESSES.warning(
+        yield PROCESSES_CHECK_SUBJECT.warning(
             f"The active consumer is always busy, commands wait in the queue ({queued_commands:,}),"
             " and its handlers wait more than they compute.",
             "`SINGLE_ACTIVE_CONSUMER=false` lets several work, without order.",
@@ -211,5 +223,5 @@ def _is_saturated_by_io(consumer: ProcessStatus) -> bool:
 def describe_consumer_states(consumers: Sequence[ProcessStatus]) -> str:
     """Return the numbers of active and standby consumers, such as `1 active, 2 stand by`."""
     counts = Counter(consumer.state for consumer in consumers)
-    verb = "stands" if counts[STANDBY] == 1 else "stand"
-    return f"{counts[ACTIVE]} active, {counts[STANDBY]} {verb} by"
+    verb = "stands" if counts[PROCESS_STATE_STANDBY] == 1 else "stand"
+    return f"{counts[PROCESS_STATE_ACTIVE]} active, {counts[PROCESS_STATE_STANDBY]} {verb} by"

@@ -3,9 +3,9 @@
 from typing import NamedTuple
 
 from worker.amqp.management import ManagementClient
-from worker.amqp.topology import DeclarationStatus
-from worker.doctor.management import get_resource_or_none
-from worker.runtime.units import format_count
+from worker.amqp.topology import QueueOrExchangeStatus
+from worker.doctor.management import get_queue_or_exchange_json_or_none
+from worker.runtime.units import format_count_with_noun
 
 
 class QueueStatus(NamedTuple):
@@ -36,11 +36,11 @@ class QueueStatus(NamedTuple):
             return "how many commands wait with consumers is not known"
         qualifier = "at least " if self.consumers else ""
         verb = "waits" if count == 1 else "wait"
-        return f"{qualifier}{format_count(count, 'command')} {verb}"
+        return f"{qualifier}{format_count_with_noun(count, 'command')} {verb}"
 
 
 def read_queue_status(
-    queue: DeclarationStatus, management: ManagementClient | None
+    queue: QueueOrExchangeStatus, management: ManagementClient | None
 ) -> QueueStatus | None:
     """Return the counts of a queue, or None if the queue is missing or may not be inspected.
 
@@ -53,7 +53,7 @@ def read_queue_status(
     # The management API lags by some seconds. For a queue without consumers, it may still count
     # requeued messages as unacknowledged.
     if management and queue.consumers:
-        details = get_resource_or_none(management, "queue", queue.declaration.name)
+        details = get_queue_or_exchange_json_or_none(management, "queue", queue.declaration.name)
     if not details:
         return QueueStatus(queue.messages, queue.consumers)
     members = details.get("members") or []

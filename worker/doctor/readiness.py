@@ -3,16 +3,16 @@
 from http import HTTPStatus
 from http.client import HTTPConnection, HTTPException
 
-from worker.doctor.findings import PROCESSES, Findings
+from worker.doctor.findings import PROCESSES_CHECK_SUBJECT, FindingIterator
 from worker.settings import Settings
 
-MAX_CONSECUTIVE_PORTS = 65  # The processes of `worker run` use at most this many.
+MAX_READINESS_PORTS_TO_PROBE = 65  # The processes of `worker run` use at most this many.
 READINESS_TIMEOUT_SECONDS = 5.0
 MAX_RESPONSE_BYTES = 4096
 _LOOPBACK_BY_WILDCARD_ADDRESS = {"0.0.0.0": "127.0.0.1", "::": "::1"}  # noqa: S104 - not bound
 
 
-def examine_readiness(settings: Settings) -> Findings:
+def check_readiness_endpoints(settings: Settings) -> FindingIterator:
     """Request `/readyz` on consecutive ports from `HTTP_PORT`, up to the first closed port.
 
     Processes on other machines are not checked.
@@ -20,7 +20,7 @@ def examine_readiness(settings: Settings) -> Findings:
     if settings.http_port is None:
         return
     host = _LOOPBACK_BY_WILDCARD_ADDRESS.get(settings.http_host, settings.http_host).strip("[]")
-    end_port = min(settings.http_port + MAX_CONSECUTIVE_PORTS, 2**16)
+    end_port = min(settings.http_port + MAX_READINESS_PORTS_TO_PROBE, 2**16)
     for port in range(settings.http_port, end_port):
         connection = HTTPConnection(host, port, timeout=READINESS_TIMEOUT_SECONDS)
         try:
@@ -29,9 +29,9 @@ def examine_readiness(settings: Settings) -> Findings:
             return
         if problems:
             sentence = f"The process at port {port} is not ready: {'; '.join(problems)}."
-            yield PROCESSES.wrong(sentence, "Its log says more: docs/operations.md.")
+            yield PROCESSES_CHECK_SUBJECT.wrong(sentence, "Its log says more: docs/operations.md.")
         else:
-            yield PROCESSES.ok(f"The process at port {port} is ready.")
+            yield PROCESSES_CHECK_SUBJECT.ok(f"The process at port {port} is ready.")
 
 
 def _fetch_readiness_problems(connection: HTTPConnection) -> list[str]:

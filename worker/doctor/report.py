@@ -4,24 +4,24 @@ from collections import Counter
 from collections.abc import Iterable
 
 from persistence.engine.errors import PersistenceError
-from worker.amqp.declarations import Declaration
+from worker.amqp.declarations import QueueOrExchangeDeclaration
 from worker.doctor.findings import (
-    OK,
-    STATES_WORST_FIRST,
-    SUBJECTS_IN_REPORT_ORDER,
-    UNKNOWN,
-    WARNING,
-    WRONG,
-    Finding,
-    Subject,
+    CHECK_SUBJECTS_IN_REPORT_ORDER,
+    FINDING_OK,
+    FINDING_STATES_WORST_FIRST,
+    FINDING_UNKNOWN,
+    FINDING_WARNING,
+    FINDING_WRONG,
+    CheckFinding,
+    CheckSubject,
 )
 from worker.doctor.queue_status import QueueStatus
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.runtime.logger import log
-from worker.runtime.units import format_count
+from worker.runtime.units import format_count_with_noun
 
 
-class Report:
+class DoctorReport:
     """Collects the findings of one run of the doctor's checks.
 
     Attributes:
@@ -30,27 +30,27 @@ class Report:
     """
 
     def __init__(self) -> None:
-        self._findings: list[Finding] = []
-        self.missing_declarations: list[Declaration] = []
+        self._findings: list[CheckFinding] = []
+        self.missing_declarations: list[QueueOrExchangeDeclaration] = []
         self.queue_status: QueueStatus | None = None
 
     @property
-    def findings(self) -> list[Finding]:
+    def findings(self) -> list[CheckFinding]:
         """The findings, worst first: sorted by state, then affected commands, then subject."""
-        return sorted(self._findings, key=_severity_order)
+        return sorted(self._findings, key=_severity_sort_key)
 
     @property
     def summary(self) -> str:
         """A sentence that gives the number of findings in each state."""
         counts = Counter(finding.state for finding in self._findings)
-        if set(counts) <= {OK}:
-            return f"All is well: {counts[OK]} things were examined."
+        if set(counts) <= {FINDING_OK}:
+            return f"All is well: {counts[FINDING_OK]} things were examined."
         parts = []
-        for state in STATES_WORST_FIRST:
+        for state in FINDING_STATES_WORST_FIRST:
             if not counts[state]:
                 continue
-            if state == WARNING:  # The only state that is a noun, and so has a plural.
-                parts.append(format_count(counts[state], state))
+            if state == FINDING_WARNING:  # The only state that is a noun, and so has a plural.
+                parts.append(format_count_with_noun(counts[state], state))
             else:
                 parts.append(f"{counts[state]} {state}")
         return f"{', '.join(parts)}."
@@ -59,13 +59,13 @@ class Report:
     def exit_code(self) -> int:
         """The process exit code: 1 if a check failed, 2 if one could not be made, otherwise 0."""
         states = {finding.state for finding in self._findings}
-        if WRONG in states:
+        if FINDING_WRONG in states:
             return 1
-        if UNKNOWN in states:
+        if FINDING_UNKNOWN in states:
             return 2
         return 0
 
-    def add_findings(self, subject: Subject, findings: Iterable[Finding]) -> None:
+    def add_findings(self, subject: CheckSubject, findings: Iterable[CheckFinding]) -> None:
         """Add the findings of a check, and turn an exception in the check into a finding.
 
         The findings that the check yielded before the exception are kept.
@@ -77,16 +77,16 @@ class Report:
             self._findings.append(_explain_aborted_check(subject, error))
 
 
-def _severity_order(finding: Finding) -> tuple[int, int, int]:
+def _severity_sort_key(finding: CheckFinding) -> tuple[int, int, int]:
     """Return the sort key that puts the most severe finding first."""
     return (
-        STATES_WORST_FIRST.index(finding.state),
+        FINDING_STATES_WORST_FIRST.index(finding.state),
         -finding.affected_commands,
-        SUBJECTS_IN_REPORT_ORDER.index(finding.subject),
+        CHECK_SUBJECTS_IN_REPORT_ORDER.index(finding.subject),
     )
 
 
-def _explain_aborted_check(subject: Subject, error: Exception) -> Finding:
+def _explain_aborted_check(subject: CheckSubject, error: Exception) -> CheckFinding:
     """Create the finding for a check that raised an exception."""
     if isinstance(error, BrokerUnavailable | PersistenceError):
         reason = str(error)

@@ -4,13 +4,13 @@ from persistence.engine.database import Database
 from persistence.engine.errors import MappingError
 from schemas.errors import CatalogueError
 from worker.composition import compose
-from worker.doctor.findings import DATABASE, Findings
+from worker.doctor.findings import DATABASE_CHECK_SUBJECT, FindingIterator
 from worker.runtime.exceptions import SettingsError
 from worker.settings import Settings
-from worker.verification import check_sample
+from worker.verification import spot_check_stored_aggregates
 
 
-def examine_stored_aggregates(settings: Settings, database: Database) -> Findings:
+def check_stored_aggregates_can_load(settings: Settings, database: Database) -> FindingIterator:
     """Load stored aggregates for a few seconds, and warn about those that do not fit their class.
 
     Raises:
@@ -20,8 +20,8 @@ def examine_stored_aggregates(settings: Settings, database: Database) -> Finding
         aggregates = compose(settings).aggregates
     except (SettingsError, CatalogueError, MappingError):
         return  # `examine_settings` reports this error.
-    warnings = check_sample(aggregates, database)
+    warnings = spot_check_stored_aggregates(aggregates, database)
     for warning in warnings:
-        yield DATABASE.warning(warning.sentence, warning.remedy)
+        yield DATABASE_CHECK_SUBJECT.warning(warning.sentence, warning.remedy)
     if not warnings:
-        yield DATABASE.ok("A sample of the stored aggregates fits their classes.")
+        yield DATABASE_CHECK_SUBJECT.ok("A sample of the stored aggregates fits their classes.")

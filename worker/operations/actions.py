@@ -15,13 +15,13 @@ from persistence.engine.database import Database
 from persistence.engine.errors import ConcurrentWrite, PersistenceError, TransactionConflict
 from persistence.messages.dead_letters import DeadLetterView
 from persistence.operations.audit import add_audit_entry, os_user_name
-from persistence.operations.erasure import PENDING_MESSAGE_TABLES, PersonalData
+from persistence.operations.erasure import PENDING_MESSAGE_TABLES, PersonalDataEraser
 from persistence.operations.groups import DeadLetterGroups
 from persistence.operations.importing import import_dead_letters
 from persistence.operations.letters import DeadLetterReader
 from persistence.operations.purging import purge_in_batches
-from persistence.operations.replays import SnapshotRequest, insert_operation
-from persistence.operations.selection import MAX_AUDITED_IDS, DeadLetterSelection
+from persistence.operations.replays import SnapshotRequest, insert_replay_or_snapshot_row
+from persistence.operations.selection import MAX_IDS_IN_AUDIT_ENTRY, DeadLetterSelection
 from persistence.operations.waiting import WaitingCommands
 from persistence.schema.inspection import is_missing_sqlite_file
 from schemas.errors import Undecodable
@@ -30,17 +30,17 @@ from worker.amqp.wire import CAUSATION_HEADER
 from worker.component import Component
 from worker.operations.correcting import with_corrected_body
 from worker.operations.json_lines import to_json_line
-from worker.operations.replaying import ProgressCallback, Replay, replay_dead_letter
-from worker.operations.waiting import cancel_in_one_transaction, cancel_waiting_command
+from worker.operations.replaying import Replay, ReplayProgressCallback, replay_dead_letter
+from worker.operations.waiting import cancel_commands_in_one_transaction, cancel_waiting_command
 from worker.runtime.exceptions import InvalidInput, ItemNotFound
 from worker.runtime.logger import log
 from worker.runtime.showing import json_text
 from worker.runtime.time_options import resolve_past_time
 from worker.settings import Settings
 
-MAX_NOTE_LENGTH = 2000  # characters in the note or the owner of a dead-letter group
+MAX_OPERATOR_NOTE_LENGTH = 2000  # characters in the note or the owner of a dead-letter group
 RELAY_POLL_INTERVAL_SECONDS = 0.5  # seconds between two checks of the relay's progress
-OPTIONAL_AUDIT_TIMEOUT_SECONDS = 2.0  # for the audit entry of an action that needs no database
+BEST_EFFORT_AUDIT_TIMEOUT_SECONDS = 2.0  # for the audit entry of an action that needs no database
 
 
 class OperatorActions:
@@ -88,8 +88,10 @@ class OperatorActions:
             raise InvalidInput("Nothing to change: give a note, an owner, or on_hold.")
         texts = {name: changes[name].strip() for name in ("note", "owner") if name in changes}
         for name, text in texts.items():
-            if len(text) > MAX_NOTE_LENGTH:
-                raise InvalidInput(f"The {name} has more than {MAX_NOTE_LENGTH} characters.")
+            if len(text) > MAX_OPERATOR_NOTE_LENGTH:
+                raise InvalidInput(
+                    f"The {name} has more than {MAX_OPERATOR_NOTE_LENGTH} characters."
+                )
         hold = {name: value for name, value in changes.items() if name not in texts}
         if isinstance(hold.get("held_until"), timedelta):
             hold["held_until"] += self.component.database.now()
@@ -144,7 +146,7 @@ class OperatorActions:
         self,
         selection: DeadLetterSelection,
         ids: Sequence[int],
-        watch: ProgressCallback,
+        watch: ReplayProgressCallback,
         rate: float | None = None,
     ) -> tuple[int, Replay]:
         """Record the start of a replay. Return its operation id, and the replay to `finish`.
@@ -194,7 +196,7 @@ class OperatorActions:
         request = SnapshotRequest(queue, str(command_id), {CAUSATION_HEADER: str(command_id)})
         row = request.to_operation_row(self._component_name, self.actor, command_id, kinds)
         with self.component.unit_of_work() as unit:
-            operation_id = insert_operation(unit.session, unit.now(), row)
+            operation_id = insert_replay_or_snapshot_row(unit.session, unit.now(), row)
             unit.commit()
         return operation_id
 
@@ -225,7 +227,7 @@ class OperatorActions:
             cancelled_ids: set[UUID] = set()
             # If a consumer is working on one of the commands, they are cancelled one by one below.
             with suppress(ConcurrentWrite, TransactionConflict):
-                cancelled_ids = cancel_in_one_transaction(self.component, batch)
+                cancelled_ids = cancel_commands_in_one_transaction(self.component, batch)
             for command_id in batch:
                 if command_id not in cancelled_ids and not cancel_waiting_command(
                     self.component, command_id
@@ -236,7 +238,7 @@ class OperatorActions:
     # Personal data
 
     def forget(
-        self, personal_data: PersonalData, row_counts: Mapping[str, int], seconds: float
+        self, personal_data: PersonalDataEraser, row_counts: Mapping[str, int], seconds: float
     ) -> int:
         """Erase the data of one person from the component's own tables.
 
@@ -267,11 +269,11 @@ class OperatorActions:
         """Add an audit entry. Parameters that are None are omitted, and `ids` is shortened."""
         given = {name: value for name, value in parameters.items() if value is not None}
         if "ids" in given:
-            given["ids"] = given["ids"][:MAX_AUDITED_IDS]
+            given["ids"] = given["ids"][:MAX_IDS_IN_AUDIT_ENTRY]
         add_audit_entry(*self.scope, self.actor, action, _as_json_values(given))
 
 
-def selection_from_options(
+def dead_letter_selection_from_options(
     database: Database, ids: tuple[int, ...] = (), **options: Any
 ) -> DeadLetterSelection:
     """Build a dead-letter selection from options. Durations count back from the database's time."""
@@ -288,7 +290,7 @@ def audit_if_database_reachable(
     settings: Settings, action: str, parameters: dict[str, Any], actor: str
 ) -> None:
     """Audit an action that needs no database. If the database fails or is slow, only log that."""
-    with Database(settings.database_url, OPTIONAL_AUDIT_TIMEOUT_SECONDS) as database:
+    with Database(settings.database_url, BEST_EFFORT_AUDIT_TIMEOUT_SECONDS) as database:
         if is_missing_sqlite_file(database):
             return
         given = {name: value for name, value in parameters.items() if value not in (None, ())}

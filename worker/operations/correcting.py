@@ -10,9 +10,9 @@ from schemas.json_body import parse_json_body
 from worker.amqp.wire import UNREADABLE_HEADER_MARKER
 from worker.component import Component
 from worker.consumer.decoding import DecodedMessage
-from worker.consumer.headers import schema_version
+from worker.consumer.headers import schema_version_from_headers
 from worker.operations.decoding import decode_for_replay
-from worker.relay.unsendable import SENT_AS_PROPERTY
+from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
 from worker.runtime.exceptions import NotReplayable
 from worker.runtime.showing import json_text
 
@@ -36,21 +36,21 @@ def with_corrected_body(
         NotReplayable: The dead letter is no command, the body is invalid, or the original sender
             may not send the command.
     """
-    if SENT_AS_PROPERTY in letter.properties:
+    if DEAD_LETTER_SENT_AS_KEY in letter.properties:
         raise NotReplayable("It was an event or a reply; only a command can be corrected.")
     try:
         fields = parse_json_body(body)
     except Undecodable as error:
         raise NotReplayable(str(error)) from error
     command_id = str(uuid4())
-    version = schema_version(letter.properties.get("headers", {}))
+    version = schema_version_from_headers(letter.properties.get("headers", {}))
     command_id_field = component.codec.command_id_name(letter.type or "", version)
     new_body = json_text({**fields, command_id_field: command_id}).encode()
     new_letter = replace(
         letter,
         body=new_body,
         body_bytes=len(new_body),
-        properties=_properties_of_correction(letter, command_id),
+        properties=_corrected_command_properties(letter, command_id),
     )
     decoded = decode_for_replay(component, new_letter)
     assert decoded is not None
@@ -59,7 +59,7 @@ def with_corrected_body(
     return new_letter, decoded
 
 
-def _properties_of_correction(letter: DeadLetterView, new_command_id: str) -> dict[str, Any]:
+def _corrected_command_properties(letter: DeadLetterView, new_command_id: str) -> dict[str, Any]:
     """Return the AMQP properties for the command that replaces a dead letter."""
     # The content type and encoding, and the mark for undecodable headers, describe the old message.
     properties = {

@@ -3,21 +3,21 @@
 from collections.abc import Hashable
 
 from domain.messages import CancelCommand
-from persistence.config.project import program_name
+from persistence.config.project import cli_program_name
 from persistence.messages.dead_letters import DeadLetterView
 from persistence.messages.models import StoredCommand
 from schemas.errors import Undecodable
 from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
-from worker.consumer.decoding import DecodedMessage, Decoder
-from worker.permissions import NOT_ALLOWED_CODE
-from worker.relay.unsendable import SENT_AS_PROPERTY
+from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
+from worker.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
+from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
 from worker.runtime.exceptions import NotReplayable
 
 
 def decode_stored_command(component: Component, command: StoredCommand) -> DecodedMessage:
     """Decode a stored command as a consumer of this release would."""
-    decoder = Decoder(component.codec, component.settings.max_message_bytes)
+    decoder = CommandMessageDecoder(component.codec, component.settings.max_message_bytes)
     return decoder.decode(message_from_stored_command(command))
 
 
@@ -32,19 +32,19 @@ def decode_for_replay(component: Component, letter: DeadLetterView) -> DecodedMe
             "Only the beginning of its body was kept; its sender must send it anew,"
             " under another command_id."
         )
-    if SENT_AS_PROPERTY in letter.properties:
+    if DEAD_LETTER_SENT_AS_KEY in letter.properties:
         return None
     decoded = decode_stored_command(component, StoredCommand(letter.body, letter.properties))
     if decoded.is_event:  # An earlier release has mistaken the event for a command.
         raise NotReplayable("It is an event of some component, not a command.")
-    _check_sender(component, letter, decoded)
+    _check_sender_is_allowed(component, letter, decoded)
     fault = decoded.error
     if isinstance(fault, Undecodable):
         raise NotReplayable(f"It still cannot be read ({fault.kind}): {fault.reason}")
     return decoded
 
 
-def aggregate_key_of(component: Component, letter: DeadLetterView) -> Hashable:
+def aggregate_key_of_dead_letter(component: Component, letter: DeadLetterView) -> Hashable:
     """Return a key that the dead letters of one aggregate share, so a replay keeps their order.
 
     The key is the aggregate's name and id for a command, and the aggregate's id for an event. If
@@ -62,12 +62,14 @@ def aggregate_key_of(component: Component, letter: DeadLetterView) -> Hashable:
     return aggregate.name, component.aggregate_id(decoded.command)
 
 
-def _check_sender(component: Component, letter: DeadLetterView, decoded: DecodedMessage) -> None:
+def _check_sender_is_allowed(
+    component: Component, letter: DeadLetterView, decoded: DecodedMessage
+) -> None:
     """Raise `NotReplayable` if the original sender is not allowed to send this command."""
     message_type = decoded.message.type or ""
     user = decoded.message.user_id
-    if letter.kind == NOT_ALLOWED_CODE and message_type == CancelCommand.__name__:
-        remedy = f"Use `{program_name()} waiting cancel` yourself."
+    if letter.kind == SENDER_NOT_ALLOWED_ERROR_CODE and message_type == CancelCommand.__name__:
+        remedy = f"Use `{cli_program_name()} waiting cancel` yourself."
         raise NotReplayable(f"Its sender may not cancel that command. {remedy}")
     refusal = component.why_not_allowed(message_type, user)
     # Earlier releases did not keep the user of a command that they had retried.

@@ -5,7 +5,7 @@ from collections.abc import Collection
 from typing import Any, NamedTuple
 from uuid import uuid4
 
-from schemas.codec import Codec
+from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
 from schemas.fields.json_numbers import parse_json_float
 
@@ -28,8 +28,8 @@ class CommandDraft(NamedTuple):
     line: int = 1
 
 
-def draft_command(
-    codec: Codec,
+def build_validated_command_draft(
+    codec: MessageCodec,
     message_type: str,
     content: dict[str, Any],
     version: int = 1,
@@ -57,7 +57,7 @@ def draft_command(
         if not fields_to_parse:
             raise
         parsed = {name: parse_json_or_keep_text(content[name]) for name in fields_to_parse}
-        return draft_command(
+        return build_validated_command_draft(
             codec, message_type, content | parsed, version, set(typed) - invalid_fields
         )
     except Exception as error:  # the command's own class can raise anything

@@ -6,11 +6,11 @@ from uuid import UUID
 
 from persistence.messages.models import OutgoingMessage
 from worker.amqp.storable import to_storable_text
-from worker.amqp.wire import Message
+from worker.amqp.wire import ReceivedMessage
 from worker.operations.drafts import parse_json_or_keep_text
 
 # An event that was received from the broker or read from a table.
-ReceivedOrStoredEvent = Message | OutgoingMessage
+ReceivedOrStoredEvent = ReceivedMessage | OutgoingMessage
 
 
 def event_matches_filters(

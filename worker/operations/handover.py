@@ -5,29 +5,31 @@ from datetime import datetime, timedelta
 from typing import NamedTuple
 
 from persistence.engine.database import Database
-from persistence.operations.audit import READ_ACTION, AuditEntry, AuditLogReader
+from persistence.operations.audit import AUDIT_ACTION_READ, AuditEntry, AuditLogReader
 from persistence.operations.groups import DeadLetterGroup, DeadLetterGroups
 from persistence.operations.processes import (
-    ACTIVE,
-    FROZEN,
-    GONE,
-    NO_DATABASE,
+    PROCESS_CONDITION_FROZEN,
+    PROCESS_CONDITION_NO_DATABASE,
+    PROCESS_STATE_ACTIVE,
+    PROCESS_STATE_GONE,
     STATUS_OVERDUE_SECONDS,
     ProcessStatus,
     list_processes,
 )
 from persistence.operations.selection import DeadLetterSelection
-from worker.runtime.units import format_count, format_duration
+from worker.runtime.units import format_count_with_noun, format_duration
 
-DEFAULT_HANDOVER_PERIOD = timedelta(hours=12)  # how far back a handover report looks by default
+DEFAULT_HANDOVER_REPORT_PERIOD = timedelta(
+    hours=12
+)  # how far back a handover report looks by default
 MAX_INCIDENTS_PER_SOURCE = 200  # the limit for dead-letter groups, and for audit entries
 
 # These audit parameters contain no text from senders, so every user may see them.
-_SHOWN_AUDIT_PARAMETERS = ("group", "letters", "commands", "type", "queue")
-_PROCESSES_PAGE = "/processes"
+_AUDIT_PARAMETERS_IN_HANDOVER = ("group", "letters", "commands", "type", "queue")
+_PROCESSES_PAGE_URL_PATH = "/processes"
 
 
-class Incident(NamedTuple):
+class HandoverIncident(NamedTuple):
     """One line of a handover report.
 
     Attributes:
@@ -54,12 +56,16 @@ class _ProcessOutage(NamedTuple):
     process_name: str
 
 
-def list_incidents(database: Database, component: str, since: datetime) -> list[Incident]:
+def list_incidents(database: Database, component: str, since: datetime) -> list[HandoverIncident]:
     """Return the dead-letter groups on hold, then the incidents since a time, the newest first."""
     recent_processes = list_processes(database, component, (database.now() - since).total_seconds())
     incidents = list(_outage_incidents(recent_processes, since))
     for process in recent_processes:
-        incidents += [incident for incident in _start_and_end(process) if incident.at >= since]
+        incidents += [
+            incident
+            for incident in _process_start_and_end_incidents(process)
+            if incident.at >= since
+        ]
 
     groups = DeadLetterGroups(database, component)
     for recent in groups.largest(MAX_INCIDENTS_PER_SOURCE, DeadLetterSelection(since=since)):
@@ -67,50 +73,60 @@ def list_incidents(database: Database, component: str, since: datetime) -> list[
         is_new = whole_group is not None and whole_group.first_at >= since
         kind = "new cause" if is_new else "known cause"
         details = f", {recent.kind} {recent.type or ''}".rstrip()
-        incidents.append(_group_incident(recent, kind, details))
+        incidents.append(_dead_letter_group_to_incident(recent, kind, details))
 
     audit_log = AuditLogReader(database, component, since=since)
-    for entry in audit_log.newest(MAX_INCIDENTS_PER_SOURCE, excluded_action=READ_ACTION):
-        incidents.append(_audit_incident(entry))
+    for entry in audit_log.newest(MAX_INCIDENTS_PER_SOURCE, excluded_action=AUDIT_ACTION_READ):
+        incidents.append(_audit_entry_to_incident(entry))
 
     holds = [
-        _group_incident(group, "hold", f" {group.hold}, owner {group.owner or 'nobody'}")
+        _dead_letter_group_to_incident(
+            group, "hold", f" {group.hold}, owner {group.owner or 'nobody'}"
+        )
         for group in groups.held()
     ]
     return holds + sorted(incidents, key=lambda incident: incident.at, reverse=True)
 
 
-def _group_incident(group: DeadLetterGroup, kind: str, details: str) -> Incident:
+def _dead_letter_group_to_incident(
+    group: DeadLetterGroup, kind: str, details: str
+) -> HandoverIncident:
     """Describe a group of dead letters as an incident."""
-    description = format_count(group.count, "dead letter") + details
-    return Incident(group.first_at, kind, description, f"/groups/{group.id}", group.reason)
+    description = format_count_with_noun(group.count, "dead letter") + details
+    return HandoverIncident(group.first_at, kind, description, f"/groups/{group.id}", group.reason)
 
 
-def _audit_incident(entry: AuditEntry) -> Incident:
+def _audit_entry_to_incident(entry: AuditEntry) -> HandoverIncident:
     """Describe an operator's action as an incident."""
     parts = [f"{entry.actor} ran `{entry.action}`"]
-    for name in _SHOWN_AUDIT_PARAMETERS:
+    for name in _AUDIT_PARAMETERS_IN_HANDOVER:
         if name in entry.parameters:
             parts.append(f"{name} {entry.parameters[name]}")
-    return Incident(entry.at, "action", ", ".join(parts), f"/audit?before={entry.id + 1}")
+    return HandoverIncident(entry.at, "action", ", ".join(parts), f"/audit?before={entry.id + 1}")
 
 
-def _start_and_end(process: ProcessStatus) -> Iterator[Incident]:
+def _process_start_and_end_incidents(process: ProcessStatus) -> Iterator[HandoverIncident]:
     """Yield the start of a process and, if it has ended, its shutdown or crash."""
     description = f"{process} started, release {process.release}"
-    yield Incident(process.began_at, "process", description, _PROCESSES_PAGE)
+    yield HandoverIncident(process.began_at, "process", description, _PROCESSES_PAGE_URL_PATH)
     if process.has_stopped:
-        yield Incident(process.seen_at, "process", f"{process} stopped", _PROCESSES_PAGE)
-    elif process.state == GONE:
-        description = f"{process} died or froze, holding {format_count(process.held, 'message')}"
-        yield Incident(process.seen_at, "death", description, _PROCESSES_PAGE)
+        yield HandoverIncident(
+            process.seen_at, "process", f"{process} stopped", _PROCESSES_PAGE_URL_PATH
+        )
+    elif process.state == PROCESS_STATE_GONE:
+        description = (
+            f"{process} died or froze, holding {format_count_with_noun(process.held, 'message')}"
+        )
+        yield HandoverIncident(process.seen_at, "death", description, _PROCESSES_PAGE_URL_PATH)
 
 
 def _outage_incidents(
     recent_processes: Sequence[ProcessStatus], since: datetime
-) -> Iterator[Incident]:
+) -> Iterator[HandoverIncident]:
     """Yield the outages of the processes. Overlapping ones with the same condition are merged."""
-    outages = sorted(outage for process in recent_processes for outage in _outages_of(process))
+    outages = sorted(
+        outage for process in recent_processes for outage in _outages_of_process(process)
+    )
     while outages:
         first = outages.pop(0)
         ended_at = first.ended_at
@@ -124,23 +140,27 @@ def _outage_incidents(
         if ended_at >= since:
             duration = format_duration((ended_at - first.began_at).total_seconds())
             description = f"{', '.join(sorted(names))}: {first.condition} for {duration}"
-            yield Incident(first.began_at, "outage", description, _PROCESSES_PAGE)
+            yield HandoverIncident(first.began_at, "outage", description, _PROCESSES_PAGE_URL_PATH)
 
 
-def _outages_of(process: ProcessStatus) -> Iterator[_ProcessOutage]:
+def _outages_of_process(process: ProcessStatus) -> Iterator[_ProcessOutage]:
     """Yield the periods in which a process could not work.
 
     A condition that began together with a freeze or a database outage is only a consequence of
     that, and is left out.
     """
-    root_causes = [span for span in process.spans if span.what in (FROZEN, NO_DATABASE)]
+    root_causes = [
+        span
+        for span in process.spans
+        if span.what in (PROCESS_CONDITION_FROZEN, PROCESS_CONDITION_NO_DATABASE)
+    ]
     independent = [
         span
         for span in process.spans
         if all(abs(span.began - cause.began) > STATUS_OVERDUE_SECONDS for cause in root_causes)
     ]
     for span in root_causes + independent:
-        if span.what != ACTIVE:
+        if span.what != PROCESS_STATE_ACTIVE:
             began_at = process.seen_at - timedelta(seconds=span.began)
             ended_at = process.seen_at - timedelta(seconds=span.ended or 0)
             yield _ProcessOutage(span.what, began_at, ended_at, process.name)

@@ -16,15 +16,17 @@ from persistence.operations.commands import (
 )
 from persistence.operations.letters import DeadLetterReader
 from persistence.operations.selection import DeadLetterSelection
-from persistence.operations.texts import PersonSearch
+from persistence.operations.texts import PersonalDataSearch
 from persistence.operations.waiting import WaitingCommands
 from worker.component import Component
 from worker.operations.events import describe_message
 from worker.operations.waiting import describe_waiting_command
-from worker.permissions import NOT_ALLOWED_CODE
+from worker.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 from worker.settings import Settings
 
-MAX_LISTED_ITEMS = 50  # the maximum length of each list in a report: dead letters, events, commands
+MAX_ITEMS_PER_REPORT_LIST = (
+    50  # the maximum length of each list in a report: dead letters, events, commands
+)
 # The fields of a listed dead letter.
 LISTED_DEAD_LETTER_FIELDS = (
     "id",
@@ -37,7 +39,7 @@ LISTED_DEAD_LETTER_FIELDS = (
 _UUID_PATTERN = re.compile(rb"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}", re.IGNORECASE)
 
 
-def command_report(
+def build_command_status_report(
     component: Component, read_database: Database, id_or_text: str
 ) -> dict[str, Any]:
     """Report the `state` of the command with this id, with its outcome, events and dead letters.
@@ -57,12 +59,14 @@ def command_report(
     unsent_events = []
     letters = []
     if uuid:
-        letters = letter_reader.newest(DeadLetterSelection(command=uuid), MAX_LISTED_ITEMS)
+        letters = letter_reader.newest(DeadLetterSelection(command=uuid), MAX_ITEMS_PER_REPORT_LIST)
         command = commands.find(uuid)
         if command:
             waiting_command = waiting_commands.find(uuid)
-            unsent_events = commands.unsent_events(CAUSATION_ID_HEADER, uuid, MAX_LISTED_ITEMS)
-        elif letters and letters[0].kind == NOT_ALLOWED_CODE:
+            unsent_events = commands.unsent_events(
+                CAUSATION_ID_HEADER, uuid, MAX_ITEMS_PER_REPORT_LIST
+            )
+        elif letters and letters[0].kind == SENDER_NOT_ALLOWED_ERROR_CODE:
             # The inbox does not record a command that its sender was not allowed to send.
             command = CommandStatus(uuid, FAILED, letters[0].died_at, attempt=1)
 
@@ -86,7 +90,7 @@ def command_report(
     }
 
 
-def unknown_command_message(settings: Settings) -> str:
+def explain_unknown_command_id(settings: Settings) -> str:
     """Return the explanation that is shown when no command has the given id."""
     return (
         f"No command with this id waits, or has ended in the last {settings.inbox_retention_days}"
@@ -103,9 +107,9 @@ def _parse_uuid(text: str) -> UUID | None:
         return None
 
 
-def _contains_outside_uuids(text: str, *values: str | bytes) -> bool:
+def _contains_text_ignoring_uuids(text: str, *values: str | bytes) -> bool:
     """Return whether a value contains the text, ignoring accidental matches inside UUIDs."""
-    search = PersonSearch(text)
+    search = PersonalDataSearch(text)
     for value in values:
         data = value if isinstance(value, bytes) else value.encode(errors="surrogatepass")
         if search.is_in(_UUID_PATTERN.sub(b" ", data)):
@@ -118,12 +122,15 @@ def _search_dead_letters(
 ) -> list[DeadLetterView]:
     """Return the recent dead letters that contain the text. `uuid` is the text, if it is a UUID."""
     letters = reader.newest(
-        DeadLetterSelection(text=text, after=reader.last_id() - MAX_SEARCHED_ROWS), MAX_LISTED_ITEMS
+        DeadLetterSelection(text=text, after=reader.last_id() - MAX_SEARCHED_ROWS),
+        MAX_ITEMS_PER_REPORT_LIST,
     )
     if uuid:
         return letters
     return [
-        letter for letter in letters if _contains_outside_uuids(text, letter.reason, letter.body)
+        letter
+        for letter in letters
+        if _contains_text_ignoring_uuids(text, letter.reason, letter.body)
     ]
 
 
@@ -131,7 +138,7 @@ def _search_waiting_commands(
     component: Component, waiting_commands: WaitingCommands, text: str, uuid: UUID | None
 ) -> Iterator[CommandStatus]:
     """Yield the waiting commands that have this correlation id, aggregate id or text."""
-    for candidate in waiting_commands.due_next(MAX_LISTED_ITEMS, containing=text):
+    for candidate in waiting_commands.due_next(MAX_ITEMS_PER_REPORT_LIST, containing=text):
         match = CommandStatus(candidate.id, "waiting", candidate.since, candidate.attempt)
         if text == candidate.command.properties.get("correlation_id"):
             yield match
@@ -144,7 +151,7 @@ def _search_waiting_commands(
             # A body can also contain the ids of other aggregates.
             if uuid == describe_waiting_command(component, with_body)["aggregate_id"]:
                 yield match
-        elif _contains_outside_uuids(text, with_body.command.body):
+        elif _contains_text_ignoring_uuids(text, with_body.command.body):
             yield match
 
 
@@ -153,8 +160,8 @@ def _search_ended_commands(
 ) -> list[CommandStatus]:
     """Return the commands with the text in their outcome, and those of the given dead letters."""
     matches = {}
-    for command in commands.search_outcomes(MAX_LISTED_ITEMS, text, is_id=bool(uuid)):
-        if uuid or _outcome_mentions(command, text):
+    for command in commands.search_outcomes(MAX_ITEMS_PER_REPORT_LIST, text, is_id=bool(uuid)):
+        if uuid or _outcome_contains_text(command, text):
             matches[command.id] = command
     for command_id in {letter.command_id for letter in letters} - matches.keys():
         failed = commands.find(command_id) if command_id else None
@@ -163,12 +170,12 @@ def _search_ended_commands(
     return sorted(matches.values(), key=lambda command: command.at or 0, reverse=True)
 
 
-def _outcome_mentions(command: CommandStatus, text: str) -> bool:
+def _outcome_contains_text(command: CommandStatus, text: str) -> bool:
     """Return whether the command's outcome has the text as correlation id or in its body."""
     outcome = command.outcome
     if outcome is None:
         return False
-    return text == outcome.correlation_id or _contains_outside_uuids(text, outcome.body)
+    return text == outcome.correlation_id or _contains_text_ignoring_uuids(text, outcome.body)
 
 
 def _describe_command(command: CommandStatus) -> dict[str, Any]:

@@ -13,7 +13,7 @@ from worker.runtime.exceptions import InvalidInput
 from worker.runtime.showing import json_text
 
 # The database refuses NUL and lone surrogates, which would fail the whole batch of an import.
-_UNSTORABLE_CHARACTER = re.compile("[\0\ud800-\udfff]")
+_NUL_OR_SURROGATE_PATTERN = re.compile("[\0\ud800-\udfff]")
 # The type of each field of a dead letter that needs no conversion from JSON.
 _PLAIN_FIELD_TYPES: dict[str, Any] = {
     name: getattr(annotation, "__origin__", annotation)
@@ -54,11 +54,11 @@ def from_json_line(line: str) -> DeadLetterView:
     """
     try:
         fields = json.loads(line)
-        plain_fields = _validate_plain_fields(fields)
+        plain_fields = _validate_plain_dead_letter_fields(fields)
         return DeadLetterView(
             died_at=_parse_died_at(fields["died_at"]),
             command_id=UUID(fields["command_id"]) if fields["command_id"] else None,
-            body=_parse_body(fields),
+            body=_parse_exported_body(fields),
             **plain_fields,
         )
     except KeyError as error:
@@ -67,7 +67,7 @@ def from_json_line(line: str) -> DeadLetterView:
         raise InvalidInput(str(error)) from error
 
 
-def _validate_plain_fields(fields: dict[str, Any]) -> dict[str, Any]:
+def _validate_plain_dead_letter_fields(fields: dict[str, Any]) -> dict[str, Any]:
     """Check and return those fields of an exported dead letter that need no conversion."""
     plain_fields = {}
     for name, expected_type in _PLAIN_FIELD_TYPES.items():
@@ -77,7 +77,7 @@ def _validate_plain_fields(fields: dict[str, Any]) -> dict[str, Any]:
         value = fields[name]
         if not isinstance(value, expected_type):
             raise TypeError(f"its {name} is a {type(value).__name__}")
-        if isinstance(value, str) and _UNSTORABLE_CHARACTER.search(value):
+        if isinstance(value, str) and _NUL_OR_SURROGATE_PATTERN.search(value):
             raise ValueError(f"its {name} has a character that no text column can store")
         plain_fields[name] = value
     if not 0 <= fields["body_bytes"] < 2**31:
@@ -93,7 +93,7 @@ def _parse_died_at(text: str) -> datetime:
     return died_at
 
 
-def _parse_body(fields: dict[str, Any]) -> bytes:
+def _parse_exported_body(fields: dict[str, Any]) -> bytes:
     body_base64 = fields.get("body_base64")
     if body_base64 is not None:
         return b64decode(body_base64, validate=True)

@@ -9,7 +9,7 @@ from uuid import UUID
 from persistence.messages.dead_letters import DeadLetterView
 from persistence.operations.letters import DeadLetterReader
 from worker.component import Component
-from worker.operations.decoding import aggregate_key_of, decode_for_replay
+from worker.operations.decoding import aggregate_key_of_dead_letter, decode_for_replay
 from worker.runtime.exceptions import ItemNotFound, NotReplayable
 
 MAX_LISTED_AGGREGATES = 3
@@ -53,12 +53,14 @@ def find_letter(reader: DeadLetterReader, letter_id: int) -> DeadLetterView:
     return letter
 
 
-def measure_impact(component: Component, letters: Iterable[DeadLetterView]) -> DeadLetterImpact:
+def measure_dead_letter_impact(
+    component: Component, letters: Iterable[DeadLetterView]
+) -> DeadLetterImpact:
     """Count the aggregates and the senders that these dead letters affect."""
     aggregate_counts = Counter[Any]()
     sender_counts = Counter[str]()
     for letter in letters:
-        aggregate_key = aggregate_key_of(component, letter)
+        aggregate_key = aggregate_key_of_dead_letter(component, letter)
         if isinstance(aggregate_key, tuple):
             aggregate_counts[aggregate_key] += 1
         sender = letter.properties.get("user_id") or letter.properties.get("app_id")

@@ -10,7 +10,7 @@ MAX_POSTPONED_PER_BATCH = 1000
 AggregateKeyLookup = Callable[[Sequence[int]], Mapping[int, Hashable]]
 
 
-def plan_batches(
+def plan_replay_batches(
     letter_ids: Sequence[int], look_up_keys: AggregateKeyLookup, batch_sizes: Iterable[int]
 ) -> Iterator[list[int]]:
     """Yield the ids in order, in batches that have at most one dead letter of each aggregate.

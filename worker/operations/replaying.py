@@ -11,22 +11,26 @@ from persistence.engine.errors import PersistenceError
 from persistence.messages.results import FAILED
 from persistence.operations import states
 from persistence.operations.letters import DeadLetterReader
-from persistence.operations.replays import Operation, OperationStore, count_new_results
+from persistence.operations.replays import (
+    Operation,
+    OperationStore,
+    tally_finished_replayed_commands,
+)
 from persistence.operations.selection import DeadLetterSelection
 from worker.component import Component
-from worker.operations.decoding import aggregate_key_of
-from worker.operations.replay_batches import plan_batches
+from worker.operations.decoding import aggregate_key_of_dead_letter
+from worker.operations.replay_batches import plan_replay_batches
 from worker.operations.resending import DeadLetterResender
 from worker.runtime.exceptions import NotReplayable, StopRequested
 
 REPLAY_BATCH_SIZES = (1, 2, 5, 20, 50, 200, 500)  # the last size is used for all further batches
 # The interval at which a replay polls for the results of a batch grows between these limits.
-MIN_POLL_INTERVAL_SECONDS = 0.01
-MAX_POLL_INTERVAL_SECONDS = 0.25
-KEEPALIVE_INTERVAL_SECONDS = 20.0  # a waiting replay updates its row, or it would seem abandoned
+MIN_REPLAY_RESULT_POLL_SECONDS = 0.01
+MAX_REPLAY_RESULT_POLL_SECONDS = 0.25
+REPLAY_ROW_KEEPALIVE_SECONDS = 20.0  # a waiting replay updates its row, or it would seem abandoned
 
 # Called with a replay's progress and the seconds since its last change. May raise `StopRequested`.
-ProgressCallback = Callable[[Operation, float], None]
+ReplayProgressCallback = Callable[[Operation, float], None]
 
 
 class Replay:
@@ -57,7 +61,7 @@ class Replay:
         self,
         component: Component,
         ids: Sequence[int],
-        watch: ProgressCallback,
+        watch: ReplayProgressCallback,
         *,
         rate: float | None = None,
     ) -> None:
@@ -155,7 +159,9 @@ class Replay:
             used_attempts=self._component.settings.max_attempts - 1,
             skip_reasons=self.left,
         )
-        for batch in plan_batches(self._letter_ids, self._aggregate_keys, self._batch_sizes()):
+        for batch in plan_replay_batches(
+            self._letter_ids, self._aggregate_keys_by_letter_id, self._batch_sizes()
+        ):
             if self._max_per_second:
                 send_at = started_at + letter_count / self._max_per_second
                 sleep(max(0, send_at - monotonic()))
@@ -164,7 +170,7 @@ class Replay:
                 commands = resender.send(ids_of_transaction)
                 self._known_causes.update(command.fingerprint for command in commands)
             self._operations.update(self._operation_id, skipped=len(self.left))
-            recurring_cause = self._wait_for_batch()
+            recurring_cause = self._wait_for_batch_results()
             if recurring_cause:
                 return recurring_cause
         return None
@@ -177,15 +183,17 @@ class Replay:
         for size in chain(REPLAY_BATCH_SIZES, repeat(REPLAY_BATCH_SIZES[-1])):
             yield min(size, max_size)
 
-    def _aggregate_keys(self, letter_ids: Sequence[int]) -> Mapping[int, Hashable]:
+    def _aggregate_keys_by_letter_id(self, letter_ids: Sequence[int]) -> Mapping[int, Hashable]:
         """Return a key that identifies the aggregate of each of these dead letters."""
         letters = self._letters.find_many(letter_ids)
-        return {letter.id: aggregate_key_of(self._component, letter) for letter in letters}
+        return {
+            letter.id: aggregate_key_of_dead_letter(self._component, letter) for letter in letters
+        }
 
-    def _wait_for_batch(self) -> str | None:
+    def _wait_for_batch_results(self) -> str | None:
         """Wait until all sent commands have ended. Return the cause if a known failure recurred."""
         recurring_cause = None
-        poll_interval = MIN_POLL_INTERVAL_SECONDS
+        poll_interval = MIN_REPLAY_RESULT_POLL_SECONDS
         last_change_at = monotonic()
         last_keepalive_at = last_change_at
         while True:
@@ -193,21 +201,21 @@ class Replay:
             self._report_progress(operation, monotonic() - last_change_at)
             if not operation.waiting:
                 return recurring_cause
-            results = count_new_results(
+            results = tally_finished_replayed_commands(
                 self._component.database, self._component_name, self._operation_id
             )
             if results:
-                recurring_cause = self._remember_failures(results) or recurring_cause
+                recurring_cause = self._record_causes_and_find_repeat(results) or recurring_cause
                 last_change_at = monotonic()
-                poll_interval = MIN_POLL_INTERVAL_SECONDS
+                poll_interval = MIN_REPLAY_RESULT_POLL_SECONDS
                 continue
             sleep(poll_interval)
-            poll_interval = min(poll_interval * 1.5, MAX_POLL_INTERVAL_SECONDS)
-            if monotonic() - last_keepalive_at > KEEPALIVE_INTERVAL_SECONDS:
+            poll_interval = min(poll_interval * 1.5, MAX_REPLAY_RESULT_POLL_SECONDS)
+            if monotonic() - last_keepalive_at > REPLAY_ROW_KEEPALIVE_SECONDS:
                 self._operations.update(self._operation_id)
                 last_keepalive_at = monotonic()
 
-    def _remember_failures(self, results: Sequence[Any]) -> str | None:
+    def _record_causes_and_find_repeat(self, results: Sequence[Any]) -> str | None:
         """Add the causes of failed commands to the known ones. Return one that was known before."""
         recurring_cause = None
         for result in results:

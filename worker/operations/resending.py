@@ -4,22 +4,22 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 
 from persistence.engine.errors import ConcurrentWrite
-from persistence.messages.causes import fingerprint
+from persistence.messages.causes import hash_dead_letter_cause
 from persistence.messages.dead_letters import DeadLetterView
 from persistence.messages.inbox import InboxEntry
-from persistence.messages.outbox import ORIGIN_HEADER
+from persistence.messages.outbox import REPLAY_ORIGIN_HEADER
 from persistence.messages.results import FAILED, RETRYING
-from persistence.operations.letters import origin_header_for
+from persistence.operations.letters import replay_origin_header_for
 from persistence.operations.replays import ReplayedCommand, record_replayed_messages
 from persistence.unit_of_work import UnitOfWork
 from worker.amqp import wire
 from worker.component import Component
 from worker.consumer.decoding import DecodedMessage
-from worker.consumer.older_releases import has_digest
+from worker.consumer.older_releases import message_matches_stored_digest
 from worker.consumer.wait_lists import wait_list_key
 from worker.operations.correcting import with_corrected_body
 from worker.operations.decoding import decode_for_replay
-from worker.relay.unsendable import return_to_outbox
+from worker.relay.unsendable import return_dead_letter_to_outbox
 from worker.runtime.exceptions import NotReplayable
 
 
@@ -69,7 +69,7 @@ class DeadLetterResender:
             unit.inbox.read([command.command_id for command in commands if command.command_id])
             for letter_id, (letter, decoded) in prepared.items():
                 try:
-                    sent[letter_id] = self._enqueue(unit, letter, decoded)
+                    sent[letter_id] = self._store_as_waiting_or_in_outbox(unit, letter, decoded)
                 except NotReplayable as error:
                     skip_reasons[letter_id] = str(error)
             if sent:
@@ -87,21 +87,21 @@ class DeadLetterResender:
             return letter, decode_for_replay(self.component, letter)
         return with_corrected_body(self.component, letter, self.corrected_body)
 
-    def _enqueue(
+    def _store_as_waiting_or_in_outbox(
         self, unit: UnitOfWork, letter: DeadLetterView, decoded: DecodedMessage | None
     ) -> ReplayedCommand | None:
         """Store a command as waiting and due now, or put an event or a reply into the outbox."""
         if decoded is None:
-            return_to_outbox(unit, letter.type or "", letter.body, letter.properties)
+            return_dead_letter_to_outbox(unit, letter.type or "", letter.body, letter.properties)
             return None
         # The attempt numbers continue. If they began again at 1, an old copy of the command that
         # is still in a queue would be mistaken for the new attempt.
         entry = _inbox_entry_for_next_attempt(unit, decoded)
         headers = {
-            wire.ATTEMPT_HEADER: entry.attempt,
-            wire.FIRST_ATTEMPT_HEADER: entry.attempt - self.used_attempts,
+            wire.ATTEMPT_NUMBER_HEADER: entry.attempt,
+            wire.FIRST_COUNTED_ATTEMPT_HEADER: entry.attempt - self.used_attempts,
             wire.RETRY_HISTORY_HEADER: "",
-            ORIGIN_HEADER: origin_header_for(letter),
+            REPLAY_ORIGIN_HEADER: replay_origin_header_for(letter),
         }
         unit.inbox.record(entry)
         command = decoded.message.to_stored_command(**headers)
@@ -109,7 +109,9 @@ class DeadLetterResender:
         unit.retries.add(command, unit.now(), entry.command_id, entry.attempt, joins=wait_list)
         cause = letter.fingerprint
         if not cause:  # An older release has stored the dead letter.
-            cause = fingerprint(letter.kind, letter.type, letter.reason, letter.traceback)
+            cause = hash_dead_letter_cause(
+                letter.kind, letter.type, letter.reason, letter.traceback
+            )
         return ReplayedCommand(entry.command_id, cause)
 
 
@@ -127,7 +129,7 @@ def _inbox_entry_for_next_attempt(unit: UnitOfWork, decoded: DecodedMessage) -> 
         raise NotReplayable(
             f"The command {entry.command_id} is {entry.status}; only a failed one can be replayed."
         )
-    if not has_digest(decoded, entry.digest):
+    if not message_matches_stored_digest(decoded, entry.digest):
         raise NotReplayable(
             f"Another content came first as the command {entry.command_id};"
             " this one must be sent under a command_id of its own."

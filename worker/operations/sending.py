@@ -4,11 +4,11 @@ from collections import deque
 from collections.abc import Callable
 
 from domain.messages import CommandFailed, CommandRejected
-from persistence.config.project import program_name
+from persistence.config.project import cli_program_name
 from worker.amqp.broker import Broker
 from worker.amqp.publisher import Publisher, PublishStatus
-from worker.amqp.reply_codes import PRECONDITION_FAILED
-from worker.amqp.wire import DIRECT_REPLY_QUEUE, Message, properties_of_new_command
+from worker.amqp.reply_codes import AMQP_PRECONDITION_FAILED
+from worker.amqp.wire import DIRECT_REPLY_QUEUE, ReceivedMessage, amqp_properties_for_new_command
 from worker.operations.drafts import CommandDraft
 from worker.runtime.exceptions import BrokerUnavailable, QueueMissing
 from worker.runtime.showing import json_text
@@ -17,7 +17,7 @@ MAX_UNCONFIRMED_COMMANDS = 1000  # sending pauses while this many await the brok
 QUEUE_FULL_MESSAGE = "the broker refused it; the queue may be full"
 
 
-def is_rejection_or_failure(outcome: Message) -> bool:
+def is_rejection_or_failure(outcome: ReceivedMessage) -> bool:
     """Return whether an outcome says that its command was rejected or has failed."""
     return outcome.type in {CommandRejected.__name__, CommandFailed.__name__}
 
@@ -40,7 +40,7 @@ class CommandSender:
         broker: Broker,
         queue: str,
         on_confirm: Callable[[CommandDraft, bool], None],
-        on_outcome: Callable[[CommandDraft, Message], None] | None = None,
+        on_outcome: Callable[[CommandDraft, ReceivedMessage], None] | None = None,
     ) -> None:
         self._broker = broker
         self._queue = queue
@@ -62,19 +62,19 @@ class CommandSender:
         else:
             publication = self._publish_and_check_user_id(command)
         self._unconfirmed.append((command, publication))
-        self._report_confirms()
+        self._call_confirm_callbacks()
 
     def finish(self) -> None:
         """Wait until the broker has confirmed or refused every command."""
         self._publisher.wait(lambda: not self._publisher.pending)
-        self._report_confirms()
+        self._call_confirm_callbacks()
 
     def step(self, seconds: float) -> None:
         """Process confirms and outcomes from the broker, waiting at most this long for any."""
         self._broker.step(seconds)
         if self._publisher.error:
             raise self._publisher.error
-        self._report_confirms()
+        self._call_confirm_callbacks()
 
     def _open_publisher(self) -> Publisher:
         publisher = Publisher(self._broker)
@@ -83,14 +83,14 @@ class CommandSender:
             publisher.consume_direct_replies(self._receive_outcome)
         return publisher
 
-    def _receive_outcome(self, outcome: Message) -> None:
+    def _receive_outcome(self, outcome: ReceivedMessage) -> None:
         command = self.pending_commands.pop(str(outcome.headers.get("causation-id")), None)
         if command and self._on_outcome:
             self._on_outcome(command, outcome)
 
     def _publish(self, command: CommandDraft) -> PublishStatus:
         reply_to = DIRECT_REPLY_QUEUE if self._on_outcome else None
-        properties = properties_of_new_command(
+        properties = amqp_properties_for_new_command(
             command.type, command.command_id, command.version, reply_to, self._user_id
         )
         body = json_text(command.content).encode()
@@ -105,7 +105,7 @@ class CommandSender:
         try:
             self._publisher.wait(lambda: not self._publisher.pending)
         except BrokerUnavailable as error:
-            if error.code != PRECONDITION_FAILED or "user_id" not in str(error):
+            if error.code != AMQP_PRECONDITION_FAILED or "user_id" not in str(error):
                 raise
             self._publisher = self._open_publisher()
             self._user_id = None
@@ -113,7 +113,7 @@ class CommandSender:
         self._is_user_id_checked = True
         return publication
 
-    def _report_confirms(self) -> None:
+    def _call_confirm_callbacks(self) -> None:
         """Call `on_confirm` for the oldest commands, up to the first without a broker's answer."""
         while self._unconfirmed:
             command, publication = self._unconfirmed[0]
@@ -123,7 +123,7 @@ class CommandSender:
             if publication.returned:
                 raise QueueMissing(
                     f"There is no queue {self._queue} on this broker. Check COMPONENT_NAME, and"
-                    f" start the worker or run `{program_name()} declare` to create the queue."
+                    f" start the worker or run `{cli_program_name()} declare` to create the queue."
                 )
             if publication.nacked or not self._on_outcome:
                 self.pending_commands.pop(command.command_id, None)

@@ -10,8 +10,8 @@ from persistence.engine.errors import ConcurrentWrite
 from persistence.messages.retries import WAITS_FOR_TURN
 from persistence.operations.waiting import WaitingCommand
 from worker.component import Component
-from worker.consumer.builtin import BuiltinHandlers
-from worker.consumer.recorder import ResultRecorder
+from worker.consumer.builtin import BuiltinCommandHandlers
+from worker.consumer.recorder import CommandResultRecorder
 from worker.operations.decoding import decode_stored_command
 
 MAX_CANCEL_ATTEMPTS = 5  # a cancellation is repeated if it collides with a consumer's attempt
@@ -26,7 +26,7 @@ def describe_waiting_command(component: Component, row: WaitingCommand) -> dict[
     return {"id": row.id, "type": decoded.message.type, "aggregate_id": aggregate_id, **values}
 
 
-def explain_unchanged_command(row: WaitingCommand | None) -> str:
+def explain_failed_cancel_or_reschedule(row: WaitingCommand | None) -> str:
     """Explain why a command was not rescheduled or cancelled, in words that follow its id."""
     if row is None:
         return "does not wait (any more)"
@@ -44,18 +44,20 @@ def cancel_waiting_command(component: Component, command_id: UUID) -> bool:
     for _ in range(MAX_CANCEL_ATTEMPTS):
         with suppress(ConcurrentWrite):
             # A consumer's attempt has just failed, or has ended the command.
-            return bool(cancel_in_one_transaction(component, [command_id]))
+            return bool(cancel_commands_in_one_transaction(component, [command_id]))
     raise ConcurrentWrite(
         f"The command {command_id} was not cancelled, because a consumer keeps retrying it."
         " Try again."
     )
 
 
-def cancel_in_one_transaction(component: Component, command_ids: Sequence[UUID]) -> set[UUID]:
+def cancel_commands_in_one_transaction(
+    component: Component, command_ids: Sequence[UUID]
+) -> set[UUID]:
     """Cancel commands in one transaction. Return the ids of those that were waiting."""
     cancelled_ids = set()
     with component.unit_of_work() as unit:
-        handlers = BuiltinHandlers(unit, component, ResultRecorder(unit, component))
+        handlers = BuiltinCommandHandlers(unit, component, CommandResultRecorder(unit, component))
         unit.inbox.read(command_ids)
         for command_id in command_ids:
             with suppress(DomainError):

@@ -4,24 +4,28 @@ from collections.abc import Callable, Sequence
 from math import inf
 from uuid import UUID
 
-from persistence.engine.queries import MAX_PAGE_BYTES
-from persistence.messages.outbox import EVENT_KIND, REPLY_KIND
+from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
+from persistence.messages.outbox import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY
 from persistence.outbox_rows import OutboxRow
-from persistence.relay import RelaySession
+from persistence.relay import RelayDatabaseSession
 from worker.component import Component
 from worker.consumer.log_lines import IS_STARTED_BY_DEV
-from worker.relay.source import BrokerAnswers, Sent
+from worker.relay.source import BatchPublishResult, SentMessagesWithStatus
 from worker.relay.unsendable import give_up_message
 from worker.runtime.metrics import Metrics
 
 # Returns the ids of the rows to delete, and the counts of the batch.
-SettleRule = Callable[[Sent[OutboxRow]], tuple[list[int], BrokerAnswers]]
+DeletableOutboxRowsSelector = Callable[
+    [SentMessagesWithStatus[OutboxRow]], tuple[list[int], BatchPublishResult]
+]
 
 
 class OutboxSource:
     """The outbox rows of one kind, in the order of their ids. Implements `Source`."""
 
-    def __init__(self, kind: str, rule: SettleRule, component: Component, metrics: Metrics) -> None:
+    def __init__(
+        self, kind: str, rule: DeletableOutboxRowsSelector, component: Component, metrics: Metrics
+    ) -> None:
         self._kind = kind
         self._rule = rule
         self._component = component
@@ -34,13 +38,15 @@ class OutboxSource:
     def request_read(self) -> None:
         self.next_read_at = 0.0
 
-    def read(self, session: RelaySession, limit: int) -> Sequence[OutboxRow]:
+    def read(self, session: RelayDatabaseSession, limit: int) -> Sequence[OutboxRow]:
         rows = session.read_oldest(limit, self._kind)
-        may_have_more = len(rows) == limit or _body_size(rows) >= MAX_PAGE_BYTES
+        may_have_more = len(rows) == limit or _body_size(rows) >= MAX_QUERY_PAGE_BYTES
         self.next_read_at = 0.0 if may_have_more else inf
         return rows
 
-    def settle(self, session: RelaySession, sent: Sent[OutboxRow], seconds: float) -> BrokerAnswers:
+    def settle(
+        self, session: RelayDatabaseSession, sent: SentMessagesWithStatus[OutboxRow], seconds: float
+    ) -> BatchPublishResult:
         row_ids, settled = self._rule(sent)
         session.delete_outbox(row_ids)
         return settled
@@ -54,13 +60,15 @@ class OutboxSource:
         """Do nothing: the outbox is read on the relay's session."""
 
 
-def event_source(component: Component, metrics: Metrics) -> OutboxSource:
+def create_event_outbox_source(component: Component, metrics: Metrics) -> OutboxSource:
     """Return the source of events. An event that the broker refuses is published again."""
 
-    def settle_events(sent: Sent[OutboxRow]) -> tuple[list[int], BrokerAnswers]:
+    def settle_events(
+        sent: SentMessagesWithStatus[OutboxRow],
+    ) -> tuple[list[int], BatchPublishResult]:
         confirmed = [sending for _, sending in sent if sending.confirmed]
         returned = sum(sending.returned for sending in confirmed)
-        return deletable_event_ids(sent), BrokerAnswers(
+        return deletable_outbox_event_ids(sent), BatchPublishResult(
             confirmed=len(confirmed),
             undelivered=0
             if IS_STARTED_BY_DEV
@@ -69,26 +77,28 @@ def event_source(component: Component, metrics: Metrics) -> OutboxSource:
             target=component.settings.event_exchange,
         )
 
-    return OutboxSource(EVENT_KIND, settle_events, component, metrics)
+    return OutboxSource(MESSAGE_KIND_EVENT, settle_events, component, metrics)
 
 
-def reply_source(component: Component, metrics: Metrics) -> OutboxSource:
+def create_reply_outbox_source(component: Component, metrics: Metrics) -> OutboxSource:
     """Return the source of replies. A reply is dropped if its queue is missing or full."""
 
-    def settle_replies(sent: Sent[OutboxRow]) -> tuple[list[int], BrokerAnswers]:
+    def settle_replies(
+        sent: SentMessagesWithStatus[OutboxRow],
+    ) -> tuple[list[int], BatchPublishResult]:
         answered = [(row, sending) for row, sending in sent if sending.confirmed or sending.nacked]
         row_ids = [row.id for row, _ in answered]
-        return row_ids, BrokerAnswers(
+        return row_ids, BatchPublishResult(
             confirmed=sum(sending.confirmed for _, sending in answered),
             undelivered=sum(sending.nacked or sending.returned for _, sending in answered),
             refused=0,
             target="reply_to of a command",
         )
 
-    return OutboxSource(REPLY_KIND, settle_replies, component, metrics)
+    return OutboxSource(MESSAGE_KIND_REPLY, settle_replies, component, metrics)
 
 
-def deletable_event_ids(sent: Sent[OutboxRow]) -> list[int]:
+def deletable_outbox_event_ids(sent: SentMessagesWithStatus[OutboxRow]) -> list[int]:
     """Return the ids of the confirmed events that follow no unconfirmed event of their aggregate.
 
     A confirmed event after a lost one is published again, so that subscribers get all versions of

@@ -4,13 +4,13 @@ from dataclasses import dataclass
 from logging import ERROR, WARNING
 from math import inf
 
-from persistence.messages.outbox import EVENT_KIND, REPLY_KIND
+from persistence.messages.outbox import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY
 
-MAX_INTERNAL_ERRORS_IN_A_ROW = 20
+MAX_BROKER_INTERNAL_ERRORS_IN_A_ROW = 20
 
 
 @dataclass(frozen=True, kw_only=True)
-class Policy:
+class PublishingPolicy:
     """The rules by which a publisher treats one kind of message.
 
     Attributes:
@@ -26,10 +26,12 @@ class Policy:
     kind: str
     uses_event_exchange: bool = False
     undelivered_log_level: int = WARNING
-    max_internal_errors: float = MAX_INTERNAL_ERRORS_IN_A_ROW
+    max_internal_errors: float = MAX_BROKER_INTERNAL_ERRORS_IN_A_ROW
 
 
-EVENT_POLICY = Policy(kind=EVENT_KIND, uses_event_exchange=True, undelivered_log_level=ERROR)
+EVENT_PUBLISHING_POLICY = PublishingPolicy(
+    kind=MESSAGE_KIND_EVENT, uses_event_exchange=True, undelivered_log_level=ERROR
+)
 # A single sender can cause any number of errors, which must not slow down the replies to others.
-REPLY_POLICY = Policy(kind=REPLY_KIND, max_internal_errors=inf)
-SNAPSHOT_POLICY = Policy(kind="snapshot")
+REPLY_PUBLISHING_POLICY = PublishingPolicy(kind=MESSAGE_KIND_REPLY, max_internal_errors=inf)
+SNAPSHOT_PUBLISHING_POLICY = PublishingPolicy(kind="snapshot")

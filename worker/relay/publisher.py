@@ -6,24 +6,24 @@ from random import uniform
 from time import monotonic
 from typing import Generic
 
-from persistence.relay import RelaySession
+from persistence.relay import RelayDatabaseSession
 from worker.amqp.broker import Broker
 from worker.amqp.publisher import Publisher, PublishStatus
-from worker.amqp.reply_codes import ACCESS_REFUSED, INTERNAL_ERROR, OUTAGE_REPLY_CODES
-from worker.amqp.wire import properties_of_message
-from worker.relay.policy import Policy
-from worker.relay.source import BrokerAnswers, Item, Sent, Source
+from worker.amqp.reply_codes import AMQP_ACCESS_REFUSED, AMQP_INTERNAL_ERROR, OUTAGE_REPLY_CODES
+from worker.amqp.wire import amqp_properties_for_outbox_message
+from worker.relay.policy import PublishingPolicy
+from worker.relay.source import BatchPublishResult, Item, RelayMessageSource, SentMessagesWithStatus
 from worker.runtime.backoff import Backoff
 from worker.runtime.exceptions import BrokerUnavailable, Unsendable
 from worker.runtime.logger import log
 from worker.runtime.metrics import Metrics
-from worker.runtime.outage import LoggedErrors
-from worker.runtime.tracing import DEFAULT_EXCHANGE, Tracing
+from worker.runtime.outage import AlreadyLoggedErrors
+from worker.runtime.tracing import DEFAULT_EXCHANGE_NAME_IN_SPANS, Tracing
 from worker.settings import Settings
 
-MAX_BATCH_SIZE = 1000
-MIN_PAUSE_SECONDS = 0.1
-MAX_PAUSE_SECONDS = 5.0
+MAX_PUBLISH_BATCH_SIZE = 1000
+MIN_PUBLISH_BACKOFF_SECONDS = 0.1
+MAX_PUBLISH_BACKOFF_SECONDS = 5.0
 UNDELIVERED_LOG_INTERVAL_SECONDS = 60.0
 
 
@@ -49,8 +49,8 @@ class BatchPublisher(Generic[Item]):
 
     def __init__(
         self,
-        source: Source[Item],
-        policy: Policy,
+        source: RelayMessageSource[Item],
+        policy: PublishingPolicy,
         settings: Settings,
         tracing: Tracing,
         metrics: Metrics,
@@ -64,13 +64,13 @@ class BatchPublisher(Generic[Item]):
 
         self._broker: Broker | None = None
         self._channel: Publisher | None = None
-        self._sent: Sent[Item] = []
+        self._sent: SentMessagesWithStatus[Item] = []
         self._sent_at = 0.0
-        self._batch_size = MAX_BATCH_SIZE
+        self._batch_size = MAX_PUBLISH_BATCH_SIZE
 
-        self._backoff = Backoff(MIN_PAUSE_SECONDS, MAX_PAUSE_SECONDS)
+        self._backoff = Backoff(MIN_PUBLISH_BACKOFF_SECONDS, MAX_PUBLISH_BACKOFF_SECONDS)
         self._resume_at = 0.0
-        self._logged_reasons = LoggedErrors()
+        self._logged_reasons = AlreadyLoggedErrors()
         self._suspect_id: Hashable = None  # The message for which the channel was closed once.
         self._internal_errors_in_a_row = 0
         self._idle_losses_in_a_row = 0  # Losses of the channel before anything was sent on it.
@@ -86,7 +86,7 @@ class BatchPublisher(Generic[Item]):
     @property
     def next_turn_at(self) -> float:
         """The `monotonic` time of the next turn, unless the broker sends something before."""
-        if self._sent or self._is_opening:
+        if self._sent or self._is_channel_opening:
             return inf
         return max(self._source.next_read_at, self._resume_at)
 
@@ -101,7 +101,7 @@ class BatchPublisher(Generic[Item]):
         """Note that the outbox may have new rows of this kind."""
         self._source.wake_up()
 
-    def take_turn(self, session: RelaySession) -> bool:
+    def take_turn(self, session: RelayDatabaseSession) -> bool:
         """Settle the last batch and publish the next; return whether the session may be used."""
         has_settled = self.settle_if_answered(session)
         if monotonic() < self.next_turn_at:
@@ -109,14 +109,14 @@ class BatchPublisher(Generic[Item]):
         self._publish_next_batch(session)
         return True
 
-    def settle_if_answered(self, session: RelaySession) -> bool:
+    def settle_if_answered(self, session: RelayDatabaseSession) -> bool:
         """Settle the batch if the broker has answered it or closed the channel; tell if so."""
-        if error := self._error:
-            self._recover(session, error)
+        if error := self._channel_or_connection_error:
+            self._recover_from_lost_channel(session, error)
             return True
         if self._broker and self._broker.is_open and self._channel is None:
             self._channel = Publisher(self._broker)
-        if self._is_opening or (self._channel and self._channel.pending):
+        if self._is_channel_opening or (self._channel and self._channel.pending):
             if self._broker and self._channel and self._channel.is_overdue():
                 self._broker.mark_failed(
                     BrokerUnavailable("the broker owes an answer for too long")
@@ -124,16 +124,16 @@ class BatchPublisher(Generic[Item]):
             return False
         if not self._sent:
             return False
-        self._settle_answered_batch(session)
+        self._finish_batch_and_adjust_size(session)
         return True
 
-    def end_term(self, session: RelaySession) -> None:
+    def end_term(self, session: RelayDatabaseSession) -> None:
         """Settle the confirmed messages, and close the connections."""
         try:
-            if error := self._error:
-                self._recover(session, error)
+            if error := self._channel_or_connection_error:
+                self._recover_from_lost_channel(session, error)
             elif self._channel:
-                self._settle(session, self._sent)
+                self._record_broker_answers(session, self._sent)
         finally:
             self._sent = []
             self._channel = None
@@ -143,11 +143,11 @@ class BatchPublisher(Generic[Item]):
     # The connection
 
     @property
-    def _is_opening(self) -> bool:
+    def _is_channel_opening(self) -> bool:
         return self._broker is not None and not (self._channel and self._channel.ready)
 
     @property
-    def _error(self) -> BrokerUnavailable | None:
+    def _channel_or_connection_error(self) -> BrokerUnavailable | None:
         if self._channel and self._channel.error:
             return self._channel.error
         return self._broker.lost if self._broker else None
@@ -165,7 +165,7 @@ class BatchPublisher(Generic[Item]):
 
     # Publishing
 
-    def _publish_next_batch(self, session: RelaySession) -> None:
+    def _publish_next_batch(self, session: RelayDatabaseSession) -> None:
         items = self._source.read(session, self._batch_size)
         if not items:
             return
@@ -175,12 +175,14 @@ class BatchPublisher(Generic[Item]):
             return
         self._sent_at = monotonic()
         is_for_exchange = self._policy.uses_event_exchange
-        destination = self._settings.event_exchange if is_for_exchange else DEFAULT_EXCHANGE
+        destination = (
+            self._settings.event_exchange if is_for_exchange else DEFAULT_EXCHANGE_NAME_IN_SPANS
+        )
         with self._tracing.publish_span(destination, (item.headers for item in items)):
-            self._publish_all(self._channel, items)
+            self._publish_until_unsendable(self._channel, items)
         self._broker.flush()
 
-    def _publish_all(self, channel: Publisher, items: Sequence[Item]) -> None:
+    def _publish_until_unsendable(self, channel: Publisher, items: Sequence[Item]) -> None:
         """Publish messages up to the first that cannot be sent; the rest go with the next batch."""
         for item in items:
             try:
@@ -196,7 +198,7 @@ class BatchPublisher(Generic[Item]):
 
     def _publish(self, channel: Publisher, item: Item) -> PublishStatus:
         message = item.message
-        properties = properties_of_message(message, self._settings.component_name)
+        properties = amqp_properties_for_outbox_message(message, self._settings.component_name)
         body = message.body.encode()
         if item.reply_to is None:
             return channel.publish(self._settings.event_exchange, message.type, body, properties)
@@ -204,8 +206,8 @@ class BatchPublisher(Generic[Item]):
 
     # The broker's answers
 
-    def _settle_answered_batch(self, session: RelaySession) -> None:
-        settled = self._settle(session, self._sent)
+    def _finish_batch_and_adjust_size(self, session: RelayDatabaseSession) -> None:
+        settled = self._record_broker_answers(session, self._sent)
         size = len(self._sent)
         self._sent = []
         self._suspect_id = None
@@ -215,17 +217,19 @@ class BatchPublisher(Generic[Item]):
         if settled.refused:
             self._batch_size = 1  # Queues that accept a refused message get it again each time.
             reason = f"{settled.refused} of {size}; is a queue full?"
-            self._pause("the broker refuses messages", reason)
+            self._log_and_back_off("the broker refuses messages", reason)
             return
         self._internal_errors_in_a_row = 0
-        self._batch_size = min(MAX_BATCH_SIZE, 2 * self._batch_size)
+        self._batch_size = min(MAX_PUBLISH_BATCH_SIZE, 2 * self._batch_size)
         self._resume_at = 0.0
         if self._logged_reasons:
             log.info("the broker takes messages again", kind=self.kind)
             self._logged_reasons.clear()
             self._backoff.reset()
 
-    def _settle(self, session: RelaySession, sent: Sent[Item]) -> BrokerAnswers:
+    def _record_broker_answers(
+        self, session: RelayDatabaseSession, sent: SentMessagesWithStatus[Item]
+    ) -> BatchPublishResult:
         """Hand the answers to the source, and count them."""
         settled = self._source.settle(session, sent, monotonic() - self._sent_at)
         self._metrics.published.labels(self.kind).inc(settled.confirmed)
@@ -233,7 +237,7 @@ class BatchPublisher(Generic[Item]):
             self._report_undelivered(settled)
         return settled
 
-    def _report_undelivered(self, settled: BrokerAnswers) -> None:
+    def _report_undelivered(self, settled: BatchPublishResult) -> None:
         self._metrics.returned.labels(self.kind).inc(settled.undelivered)
         self._undelivered_since_log += settled.undelivered
         if monotonic() < self._log_undelivered_at:
@@ -249,42 +253,44 @@ class BatchPublisher(Generic[Item]):
 
     # A lost channel
 
-    def _recover(self, session: RelaySession, error: BrokerUnavailable) -> None:
+    def _recover_from_lost_channel(
+        self, session: RelayDatabaseSession, error: BrokerUnavailable
+    ) -> None:
         """Settle the confirmed messages, and find out whether a message has caused the loss."""
         sent = self._sent
         had_channel = self._channel is not None
         self._sent = []
         self._channel = None
         if had_channel:
-            self._settle(session, sent)
+            self._record_broker_answers(session, sent)
         if self._broker and self._broker.lost:
             self._disconnect()
         self._source.request_read()
         self._idle_losses_in_a_row = 0 if sent else self._idle_losses_in_a_row + 1
         if error.code in OUTAGE_REPLY_CODES or self._idle_losses_in_a_row > 1:
-            self._wait_for_broker(error)
+            self._handle_broker_outage(error)
             return
         self._batch_size = 1
         if len(sent) == 1:
             item, sending = sent[0]
             if not sending.confirmed:
-                self._blame(item, error)
+                self._suspect_or_give_up_message(item, error)
 
-    def _blame(self, item: Item, error: BrokerUnavailable) -> None:
+    def _suspect_or_give_up_message(self, item: Item, error: BrokerUnavailable) -> None:
         """Note that the channel was closed for this message alone; give it up the second time."""
         if self._suspect_id != item.id:
             self._suspect_id = item.id
             return
         self._source.give_up(item, f"The broker ends the channel for it: {error}")
         # With any other code the message is at fault, however many such messages there are.
-        if error.code == INTERNAL_ERROR:
+        if error.code == AMQP_INTERNAL_ERROR:
             self._internal_errors_in_a_row += 1
             if self._internal_errors_in_a_row >= self._policy.max_internal_errors:
-                self._pause("the broker takes nothing of what it is sent", str(error))
+                self._log_and_back_off("the broker takes nothing of what it is sent", str(error))
 
-    def _wait_for_broker(self, error: BrokerUnavailable) -> None:
-        if error.code == ACCESS_REFUSED:
-            self._pause("messages may not be published", str(error))
+    def _handle_broker_outage(self, error: BrokerUnavailable) -> None:
+        if error.code == AMQP_ACCESS_REFUSED:
+            self._log_and_back_off("messages may not be published", str(error))
         elif self._policy.uses_event_exchange:
             # End the term, because the next one declares the exchange again. Only after an outage
             # does the next term begin with a pause, so any other code is dropped.
@@ -292,9 +298,9 @@ class BatchPublisher(Generic[Item]):
                 error if error.code in OUTAGE_REPLY_CODES else BrokerUnavailable(str(error))
             )
         else:
-            self._pause("messages wait for the broker", str(error))
+            self._log_and_back_off("messages wait for the broker", str(error))
 
-    def _pause(self, log_event: str, reason: str) -> None:
+    def _log_and_back_off(self, log_event: str, reason: str) -> None:
         """Try again after a backoff, and log each new reason once."""
         if self._logged_reasons.add_if_new(f"{log_event}: {reason}"):
             log.warning(log_event, kind=self.kind, error=reason)

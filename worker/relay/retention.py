@@ -5,13 +5,13 @@ from contextlib import suppress
 from time import monotonic
 
 from persistence.engine.errors import PersistenceError
-from persistence.operations.audit import AUDIT_RETENTION
-from persistence.operations.processes import PROCESS_RETENTION, PROCESS_RETENTION_DAYS
-from persistence.operations.retention import DEAD_LETTER_RETENTION, OPERATION_RETENTION
-from persistence.operations.senders import SENDER_RETENTION
-from persistence.relay import RelaySession
-from persistence.retention import INBOX_PURGE_RULE, ClockSuspicion, PurgeRule
-from worker.consumer.error_texts import error_reason
+from persistence.operations.audit import AUDIT_PURGE_RULE
+from persistence.operations.processes import PROCESS_RETENTION_DAYS, PROCESS_STATUS_PURGE_RULE
+from persistence.operations.retention import DEAD_LETTER_PURGE_RULE, OPERATION_PURGE_RULE
+from persistence.operations.senders import SENDER_COUNTS_PURGE_RULE
+from persistence.relay import RelayDatabaseSession
+from persistence.retention import INBOX_PURGE_RULE, PurgeRule, WrongClockSuspicion
+from worker.consumer.error_texts import masked_error_class_and_message
 from worker.runtime.logger import log
 from worker.settings import Settings
 
@@ -19,19 +19,19 @@ PURGE_INTERVAL_SECONDS = 60.0
 PURGE_RETRY_SECONDS = 3600.0  # after an error, or after a doubt about the clock
 
 
-def retention_days(settings: Settings) -> dict[PurgeRule, float]:
+def retention_days_by_table(settings: Settings) -> dict[PurgeRule, float]:
     """Return the retention of each table that has one, apart from the inbox."""
     days = {
-        DEAD_LETTER_RETENTION: settings.dead_letter_retention_days,
-        AUDIT_RETENTION: settings.audit_retention_days,
-        OPERATION_RETENTION: settings.audit_retention_days,
-        SENDER_RETENTION: settings.audit_retention_days,
-        PROCESS_RETENTION: PROCESS_RETENTION_DAYS,
+        DEAD_LETTER_PURGE_RULE: settings.dead_letter_retention_days,
+        AUDIT_PURGE_RULE: settings.audit_retention_days,
+        OPERATION_PURGE_RULE: settings.audit_retention_days,
+        SENDER_COUNTS_PURGE_RULE: settings.audit_retention_days,
+        PROCESS_STATUS_PURGE_RULE: PROCESS_RETENTION_DAYS,
     }
     return {old_rows: limit for old_rows, limit in days.items() if limit is not None}
 
 
-class Purger:
+class ExpiredRowPurger:
     """Deletes the old rows of one component, from the inbox and from other tables.
 
     The other tables have a session of their own, so that an error there does not end the relay's
@@ -46,27 +46,29 @@ class Purger:
 
     def __init__(
         self,
-        open_session: Callable[[], RelaySession],
+        open_session: Callable[[], RelayDatabaseSession],
         inbox_days: float,
         other_days: Mapping[PurgeRule, float],
     ) -> None:
         self._open_session = open_session
         self._inbox_days = inbox_days
         self._other_days = other_days
-        self._session: RelaySession | None = None  # Open only while there is more to delete.
+        self._session: RelayDatabaseSession | None = (
+            None  # Open only while there is more to delete.
+        )
         self._due_at = dict.fromkeys(other_days, 0.0)
         self._doubt_logged_at: float | None = None
 
-    def purge(self, session: RelaySession) -> float:
+    def purge(self, session: RelayDatabaseSession) -> float:
         """Delete a batch of each table, of the inbox on `session`; return the seconds to wait."""
         doubt = session.check_clock_before_purge(self._inbox_days)
         if doubt is None:
             self._doubt_logged_at = None
-        elif not self._has_expired(doubt):
-            self._log_hourly(doubt)
+        elif not self._has_clock_suspicion_expired(doubt):
+            self._log_clock_suspicion_hourly(doubt)
             return PURGE_INTERVAL_SECONDS
         inbox_has_more = session.purge(INBOX_PURGE_RULE, self._inbox_days) == INBOX_PURGE_RULE.limit
-        others_have_more = self._purge_other_tables()
+        others_have_more = self._purge_tables_except_inbox()
         return 0 if inbox_has_more or others_have_more else PURGE_INTERVAL_SECONDS
 
     def close(self) -> None:
@@ -77,18 +79,18 @@ class Purger:
             with suppress(PersistenceError), session:
                 pass
 
-    def _has_expired(self, doubt: ClockSuspicion) -> bool:
+    def _has_clock_suspicion_expired(self, doubt: WrongClockSuspicion) -> bool:
         if not doubt.is_temporary or self._doubt_logged_at is None:
             return False
         return monotonic() - self._doubt_logged_at > PURGE_RETRY_SECONDS
 
-    def _log_hourly(self, doubt: ClockSuspicion) -> None:
+    def _log_clock_suspicion_hourly(self, doubt: WrongClockSuspicion) -> None:
         logged_at = self._doubt_logged_at
         if logged_at is None or monotonic() - logged_at > PURGE_RETRY_SECONDS:
             self._doubt_logged_at = monotonic()
             log.error("old commands are not forgotten for now", reason=doubt.reason)
 
-    def _purge_other_tables(self) -> bool:
+    def _purge_tables_except_inbox(self) -> bool:
         """Delete a batch of each table that is due; tell whether there may be more."""
         any_has_more = False
         due = [old_rows for old_rows, due_at in self._due_at.items() if monotonic() >= due_at]
@@ -100,7 +102,9 @@ class Purger:
                 self._due_at[old_rows] = monotonic() + PURGE_RETRY_SECONDS
                 table = old_rows.statements[-1].table.name
                 log.error(
-                    "old rows are not deleted for now", table=table, reason=error_reason(error)
+                    "old rows are not deleted for now",
+                    table=table,
+                    reason=masked_error_class_and_message(error),
                 )
                 self.close()
                 return any_has_more

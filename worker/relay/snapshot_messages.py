@@ -8,13 +8,13 @@ from domain.messages import CommandID, Event, EventID, Snapshot, SnapshotSent
 from persistence.messages.models import OutgoingMessage
 from persistence.operations.replays import SnapshotRequest
 from persistence.operations.snapshot_progress import SnapshotProgress
-from schemas.codec import Codec, EncodedEvent
+from schemas.codec import EncodedEvent, MessageCodec
 from schemas.json_body import to_compact_json
 from schemas.message import EventSchema
 from worker.aggregate_entry import Aggregate
 from worker.amqp.wire import SCHEMA_VERSION_HEADER
 
-_SCHEMA_OF_REMOVED = EventSchema()
+_REMOVED_AGGREGATE_EVENT_SCHEMA = EventSchema()
 
 
 class SnapshotMessage(NamedTuple):
@@ -32,10 +32,10 @@ class SnapshotMessage(NamedTuple):
         return self.message.headers
 
 
-class SnapshotMessages:
+class SnapshotMessageBuilder:
     """Builds the messages of one snapshot. A message that is built again has the same id."""
 
-    def __init__(self, codec: Codec, request: SnapshotRequest, command_id: UUID) -> None:
+    def __init__(self, codec: MessageCodec, request: SnapshotRequest, command_id: UUID) -> None:
         self._codec = codec
         self._request = request
         self._command_id = command_id
@@ -48,17 +48,21 @@ class SnapshotMessages:
         version = state["version"]
         values = {name: state[name] for name in aggregate.view.__dataclass_fields__}
         event = aggregate.snapshot_class(
-            **self._ids((aggregate.name, aggregate_id, version)), **values
+            **self._command_and_event_ids((aggregate.name, aggregate_id, version)), **values
         )
         headers = _aggregate_headers(aggregate.name, aggregate_id, version)
-        return self._message(event, self._codec.encode(event), headers)
+        return self._build_message(event, self._codec.encode(event), headers)
 
     def of_removed(self, kind: str, aggregate_id: UUID, version: int) -> SnapshotMessage:
         """Build the message that tells the last version of a removed aggregate."""
-        event = Snapshot(**self._ids((kind, aggregate_id, version)))
-        encoded = f"{kind}.Snapshot", 1, to_compact_json(_SCHEMA_OF_REMOVED.write(event))
+        event = Snapshot(**self._command_and_event_ids((kind, aggregate_id, version)))
+        encoded = (
+            f"{kind}.Snapshot",
+            1,
+            to_compact_json(_REMOVED_AGGREGATE_EVENT_SCHEMA.write(event)),
+        )
         headers = _aggregate_headers(kind, aggregate_id, version) | {"aggregate-removed": True}
-        return self._message(event, encoded, headers)
+        return self._build_message(event, encoded, headers)
 
     def last(self, progress: SnapshotProgress) -> SnapshotMessage:
         """Build the message that ends the snapshot."""
@@ -66,15 +70,15 @@ class SnapshotMessages:
             aggregates=progress.counts,
             skipped=progress.skipped,
             skipped_ids={kind: tuple(ids) for kind, ids in progress.skipped_ids.items()},
-            **self._ids("the end"),
+            **self._command_and_event_ids("the end"),
         )
-        return self._message(event, self._codec.encode(event), {})
+        return self._build_message(event, self._codec.encode(event), {})
 
-    def _ids(self, subject: tuple[str, UUID, int] | str) -> dict[str, Any]:
+    def _command_and_event_ids(self, subject: tuple[str, UUID, int] | str) -> dict[str, Any]:
         event_id = uuid5(self._command_id, str(subject))
         return {"command_id": CommandID(self._command_id), "event_id": EventID(event_id)}
 
-    def _message(
+    def _build_message(
         self, event: Event, encoded: EncodedEvent, headers: dict[str, Any]
     ) -> SnapshotMessage:
         type_, schema_version, body = encoded

@@ -4,38 +4,40 @@ from time import monotonic
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from persistence.aggregates.load_errors import LoadFailure
+from persistence.aggregates.load_errors import AggregateLoadFailure
 from persistence.aggregates.snapshot_pages import SnapshotPageReader
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, StatementRefused
 from persistence.operations.replays import OperationStore, SnapshotRequest
 from persistence.operations.snapshot_progress import SnapshotProgress
 from persistence.operations.states import DONE, STOPPED
-from persistence.relay import RelaySession
+from persistence.relay import RelayDatabaseSession
 from worker.amqp.storable import to_storable_text
 from worker.component import Component
-from worker.relay.snapshot_messages import SnapshotMessage, SnapshotMessages
-from worker.relay.source import BrokerAnswers, Sent
+from worker.relay.snapshot_messages import SnapshotMessage, SnapshotMessageBuilder
+from worker.relay.source import BatchPublishResult, SentMessagesWithStatus
 from worker.runtime.logger import log
-from worker.runtime.outage import LoggedErrors
+from worker.runtime.outage import AlreadyLoggedErrors
 
-PAGE_SIZE = 200  # Events wait while a page is read and published.
-REST_FACTOR = 3  # The pause after a page, in multiples of its time: commands need the CPU, too.
-POLL_INTERVAL_SECONDS = 1.0
-RETRY_SECONDS = 5.0
-DATABASE_DEADLINE_SECONDS = 3.0
-LOCK_TIMEOUT_SECONDS = 0.02  # Events wait meanwhile.
-SKIPPED_PAGE_PAUSE_SECONDS = 0.05  # after a page of which nothing could be sent
+AGGREGATES_PER_SNAPSHOT_PAGE = 200  # Events wait while a page is read and published.
+SNAPSHOT_PAUSE_TO_WORK_RATIO = (
+    3  # The pause after a page, in multiples of its time: commands need the CPU, too.
+)
+SNAPSHOT_REQUEST_POLL_SECONDS = 1.0
+SNAPSHOT_RETRY_DELAY_SECONDS = 5.0
+SNAPSHOT_QUERY_TIMEOUT_SECONDS = 3.0
+SNAPSHOT_DB_LOCK_TIMEOUT_SECONDS = 0.02  # Events wait meanwhile.
+SKIPPED_SNAPSHOT_PAGE_PAUSE_SECONDS = 0.05  # after a page of which nothing could be sent
 
 
-class _Page(NamedTuple):
+class _SnapshotPage(NamedTuple):
     """The messages for some aggregates of one kind, and the ids of those that have none."""
 
     messages: dict[UUID, SnapshotMessage]
     skipped: list[UUID]
 
 
-class SnapshotSource:
+class SnapshotMessageSource:
     """Supplies a page of each running snapshot in turn, with pauses. Implements `Source`.
 
     The progress is stored when the broker has confirmed a page, so a restart repeats one page at
@@ -47,13 +49,13 @@ class SnapshotSource:
         self._component = component
         self._database = Database(
             settings.database_url,
-            DATABASE_DEADLINE_SECONDS,
+            SNAPSHOT_QUERY_TIMEOUT_SECONDS,
             connections=1,
-            lock_timeout=LOCK_TIMEOUT_SECONDS,
+            lock_timeout=SNAPSHOT_DB_LOCK_TIMEOUT_SECONDS,
         )
         self._operations = OperationStore(self._database, settings.component_name)
         self._aggregates = {aggregate.name: aggregate for aggregate in component.aggregates}
-        self._logged_errors = LoggedErrors()
+        self._logged_errors = AlreadyLoggedErrors()
         self._postponed_until: dict[int, float] = {}  # by the id of the operation
         self.next_read_at = 0.0
         # The snapshot of the last page, and the columns to store after the page is confirmed.
@@ -67,10 +69,10 @@ class SnapshotSource:
     def request_read(self) -> None:
         self.next_read_at = 0.0
 
-    def read(self, session: RelaySession, limit: int) -> list[SnapshotMessage]:
-        self.next_read_at = monotonic() + POLL_INTERVAL_SECONDS
+    def read(self, session: RelayDatabaseSession, limit: int) -> list[SnapshotMessage]:
+        self.next_read_at = monotonic() + SNAPSHOT_REQUEST_POLL_SECONDS
         try:
-            running = self._operations.next_snapshot(excluded_ids=self._postponed_ids())
+            running = self._operations.next_snapshot(excluded_ids=self._postponed_snapshot_ids())
         except Exception as error:  # A malformed row can raise anything.
             self._retry_later(error)
             return []
@@ -79,30 +81,33 @@ class SnapshotSource:
         self._operation_id, request, progress = running
         self._queue = request.queue
         try:
-            return self._next_messages(request, progress, min(limit, PAGE_SIZE))
+            return self._next_messages(request, progress, min(limit, AGGREGATES_PER_SNAPSHOT_PAGE))
         except Exception as error:  # This release may lack a kind of aggregate, for example.
             if isinstance(error, PersistenceError) and not isinstance(error, StatementRefused):
                 self._postpone_snapshot(error)
             else:
-                self._stop(f"{type(error).__name__}: {error}")
+                self._mark_snapshot_stopped(f"{type(error).__name__}: {error}")
             return []
 
     def settle(
-        self, session: RelaySession, sent: Sent[SnapshotMessage], seconds: float
-    ) -> BrokerAnswers:
-        self.next_read_at = monotonic() + REST_FACTOR * seconds
+        self,
+        session: RelayDatabaseSession,
+        sent: SentMessagesWithStatus[SnapshotMessage],
+        seconds: float,
+    ) -> BatchPublishResult:
+        self.next_read_at = monotonic() + SNAPSHOT_PAUSE_TO_WORK_RATIO * seconds
         confirmed = sum(sending.confirmed for _, sending in sent)
         returned = sum(sending.returned for _, sending in sent)
         if returned:
-            self._stop(f"There is no queue {self._queue}.")
+            self._mark_snapshot_stopped(f"There is no queue {self._queue}.")
         elif any(sending.nacked for _, sending in sent):
-            self._stop(f"The queue {self._queue} is full.")
+            self._mark_snapshot_stopped(f"The queue {self._queue} is full.")
         elif sent and confirmed == len(sent):
-            self._store(self._columns_after_page)
-        return BrokerAnswers(confirmed, undelivered=returned, refused=0, target=self._queue)
+            self._update_snapshot_row(self._columns_after_page)
+        return BatchPublishResult(confirmed, undelivered=returned, refused=0, target=self._queue)
 
     def give_up(self, item: SnapshotMessage, reason: str) -> None:
-        self._stop(reason)
+        self._mark_snapshot_stopped(reason)
 
     def close(self) -> None:
         self._database.dispose()
@@ -111,24 +116,24 @@ class SnapshotSource:
         self, request: SnapshotRequest, progress: SnapshotProgress, limit: int
     ) -> list[SnapshotMessage]:
         """Return the messages of the next page, or the last message of the snapshot."""
-        builder = SnapshotMessages(self._component.codec, request, progress.command_id)
-        page = _Page({}, [])
+        builder = SnapshotMessageBuilder(self._component.codec, request, progress.command_id)
+        page = _SnapshotPage({}, [])
         while progress.remaining_kinds and not (page.messages or page.skipped):
             page = self._read_page(builder, progress, limit)
             progress = progress.after_page(list(page.messages), page.skipped)
-        self._columns_after_page = _columns(progress)
+        self._columns_after_page = _snapshot_progress_to_columns(progress)
         if page.messages:
             return list(page.messages.values())
         if page.skipped:  # There is nothing for the broker to confirm.
-            self.next_read_at = monotonic() + SKIPPED_PAGE_PAUSE_SECONDS
-            self._store(self._columns_after_page)
+            self.next_read_at = monotonic() + SKIPPED_SNAPSHOT_PAGE_PAUSE_SECONDS
+            self._update_snapshot_row(self._columns_after_page)
             return []
         self._columns_after_page["state"] = DONE
         return [builder.last(progress)]
 
     def _read_page(
-        self, builder: SnapshotMessages, progress: SnapshotProgress, limit: int
-    ) -> _Page:
+        self, builder: SnapshotMessageBuilder, progress: SnapshotProgress, limit: int
+    ) -> _SnapshotPage:
         """Read the next aggregates, and skip those that cannot be loaded or encoded."""
         kind = progress.remaining_kinds[0]
         aggregate = self._aggregates[kind]
@@ -144,12 +149,12 @@ class SnapshotSource:
                 messages[aggregate_id] = builder.of_stored(aggregate, aggregate_id, state)
             except Exception as error:  # A project's own field can raise anything.
                 table = aggregate.mapping.table.name
-                failures[aggregate_id] = LoadFailure(table, aggregate_id, None, error)
+                failures[aggregate_id] = AggregateLoadFailure(table, aggregate_id, None, error)
         for failure in failures.values():
-            self._log_skipped(failure)
-        return _Page(dict(sorted(messages.items())), sorted(failures))
+            self._log_skipped_aggregate(failure)
+        return _SnapshotPage(dict(sorted(messages.items())), sorted(failures))
 
-    def _log_skipped(self, failure: LoadFailure) -> None:
+    def _log_skipped_aggregate(self, failure: AggregateLoadFailure) -> None:
         log.warning(
             "a snapshot skips an aggregate that cannot be loaded",
             operation=self._operation_id,
@@ -159,12 +164,12 @@ class SnapshotSource:
             error=type(failure.error).__name__,  # Its message may quote stored data.
         )
 
-    def _stop(self, reason: str) -> None:
+    def _mark_snapshot_stopped(self, reason: str) -> None:
         log_event = "a snapshot was stopped; `dead operations` has the reason"
         log.warning(log_event, operation=self._operation_id)
-        self._store({"state": STOPPED, "reason": to_storable_text(reason)})
+        self._update_snapshot_row({"state": STOPPED, "reason": to_storable_text(reason)})
 
-    def _store(self, columns: dict[str, Any]) -> None:
+    def _update_snapshot_row(self, columns: dict[str, Any]) -> None:
         """Update the row of the snapshot. If that fails, the page is published again."""
         try:
             self._operations.note(self._operation_id, **columns)
@@ -175,24 +180,24 @@ class SnapshotSource:
 
     def _postpone_snapshot(self, error: Exception) -> None:
         """Leave the current snapshot out for a while; the others may not need its table."""
-        self._postponed_until[self._operation_id] = monotonic() + RETRY_SECONDS
-        self._log_once(error)
+        self._postponed_until[self._operation_id] = monotonic() + SNAPSHOT_RETRY_DELAY_SECONDS
+        self._log_database_error_once(error)
 
-    def _postponed_ids(self) -> list[int]:
+    def _postponed_snapshot_ids(self) -> list[int]:
         now = monotonic()
         self._postponed_until = {id: at for id, at in self._postponed_until.items() if at > now}
         return list(self._postponed_until)
 
     def _retry_later(self, error: Exception) -> None:
-        self.next_read_at = monotonic() + RETRY_SECONDS
-        self._log_once(error)
+        self.next_read_at = monotonic() + SNAPSHOT_RETRY_DELAY_SECONDS
+        self._log_database_error_once(error)
 
-    def _log_once(self, error: Exception) -> None:
+    def _log_database_error_once(self, error: Exception) -> None:
         if self._logged_errors.add_if_new(str(error)):
             log.warning("snapshots wait for the database", error=str(error))
 
 
-def _columns(progress: SnapshotProgress) -> dict[str, Any]:
+def _snapshot_progress_to_columns(progress: SnapshotProgress) -> dict[str, Any]:
     """Return the columns of the table `operations` that record this progress."""
     sent = sum(progress.counts.values())
     skipped = sum(progress.skipped.values())

@@ -4,11 +4,11 @@ from collections.abc import Hashable, Sequence
 from typing import Any, NamedTuple, Protocol, TypeVar
 
 from persistence.messages.models import OutgoingMessage
-from persistence.relay import RelaySession
+from persistence.relay import RelayDatabaseSession
 from worker.amqp.publisher import PublishStatus
 
 
-class Publishable(Protocol):
+class PublishableMessage(Protocol):
     """A message with its destination, such as a row of the outbox."""
 
     @property
@@ -26,13 +26,13 @@ class Publishable(Protocol):
     def headers(self) -> dict[str, Any]: ...
 
 
-Item = TypeVar("Item", bound=Publishable)
-Sent = list[
+Item = TypeVar("Item", bound=PublishableMessage)
+SentMessagesWithStatus = list[
     tuple[Item, PublishStatus]
 ]  # Messages with the broker's answers, in the order of publishing.
 
 
-class BrokerAnswers(NamedTuple):
+class BatchPublishResult(NamedTuple):
     """The result of a published batch.
 
     Attributes:
@@ -48,7 +48,7 @@ class BrokerAnswers(NamedTuple):
     target: str
 
 
-class Source(Protocol[Item]):
+class RelayMessageSource(Protocol[Item]):
     """Supplies the messages of one kind, and records which of them have been published."""
 
     @property
@@ -61,10 +61,12 @@ class Source(Protocol[Item]):
     def request_read(self) -> None:
         """Make `read` due at once, because the last batch was not published completely."""
 
-    def read(self, session: RelaySession, limit: int) -> Sequence[Item]:
+    def read(self, session: RelayDatabaseSession, limit: int) -> Sequence[Item]:
         """Return the next messages. They are returned again until `settle` has recorded them."""
 
-    def settle(self, session: RelaySession, sent: Sent[Item], seconds: float) -> BrokerAnswers:
+    def settle(
+        self, session: RelayDatabaseSession, sent: SentMessagesWithStatus[Item], seconds: float
+    ) -> BatchPublishResult:
         """Record the broker's answers to a batch that was published `seconds` ago."""
 
     def give_up(self, item: Item, reason: str) -> None:

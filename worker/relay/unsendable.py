@@ -4,27 +4,27 @@ import json
 from typing import Any
 
 from persistence.messages import models
-from persistence.messages.dead_letters import UNSENDABLE
+from persistence.messages.dead_letters import DEAD_LETTER_KIND_UNSENDABLE
 from persistence.outbox_rows import OutboxRow
 from persistence.unit_of_work import UnitOfWork
 from schemas.codec import uuid_or_none
 from worker.amqp.storable import to_storable_text
 from worker.amqp.wire import CAUSATION_HEADER
 from worker.component import Component
-from worker.consumer.log_lines import outgoing_log_line
+from worker.consumer.log_lines import outgoing_message_log_line
 from worker.runtime.logger import log
 
 # A property of the dead letter: `event` or `reply`. A command has none.
-SENT_AS_PROPERTY = "sent-as"
+DEAD_LETTER_SENT_AS_KEY = "sent-as"
 
 
 def give_up_message(component: Component, row: OutboxRow, kind: str, reason: str) -> bool:
     """Replace an event or a reply by a dead letter; return False if the row was already gone."""
     body = row.message.body.encode(errors="surrogatepass")
     dead_letter = models.DeadLetter(
-        kind=UNSENDABLE,
+        kind=DEAD_LETTER_KIND_UNSENDABLE,
         reason=to_storable_text(reason),
-        command=models.StoredCommand(body, _stored_properties(row, kind)),
+        command=models.StoredCommand(body, _dead_letter_properties_of_row(row, kind)),
         command_id=uuid_or_none(row.headers.get(CAUSATION_HEADER)),
         type=row.message.type,
     )
@@ -35,11 +35,13 @@ def give_up_message(component: Component, row: OutboxRow, kind: str, reason: str
         unit.commit()
     log_event = f"this {kind} cannot be sent and is set aside"
     short_reason = reason.partition(":")[0]  # The rest may contain a sender's data.
-    log.error(**outgoing_log_line(component, row, log_event, reason=short_reason))
+    log.error(**outgoing_message_log_line(component, row, log_event, reason=short_reason))
     return True
 
 
-def return_to_outbox(unit: UnitOfWork, type: str, body: bytes, properties: dict[str, Any]) -> None:
+def return_dead_letter_to_outbox(
+    unit: UnitOfWork, type: str, body: bytes, properties: dict[str, Any]
+) -> None:
     """Add the message of such a dead letter to the outbox again."""
     message = models.OutgoingMessage.from_stored(
         {**properties, "type": type, "body": body.decode()}
@@ -48,9 +50,9 @@ def return_to_outbox(unit: UnitOfWork, type: str, body: bytes, properties: dict[
     unit.outbox.add(message, reply_to=properties["reply_to"], aggregate_id=aggregate_id)
 
 
-def _stored_properties(row: OutboxRow, kind: str) -> dict[str, Any]:
+def _dead_letter_properties_of_row(row: OutboxRow, kind: str) -> dict[str, Any]:
     message = row.message
-    properties = {SENT_AS_PROPERTY: kind, **message._asdict(), "reply_to": row.reply_to}
+    properties = {DEAD_LETTER_SENT_AS_KEY: kind, **message._asdict(), "reply_to": row.reply_to}
     properties["aggregate_id"] = row.aggregate_id and str(row.aggregate_id)
     del properties["type"], properties["body"]  # A dead letter has columns for them.
     try:

@@ -7,10 +7,10 @@ from time import monotonic
 from typing import Any, Protocol
 from uuid import UUID, uuid4
 
-from persistence.messages.crash_counts import CrashCounts
+from persistence.messages.crash_counts import CommandCrashCounts
 
 
-class HeldDeliveries(Protocol):
+class UnackedDeliveriesView(Protocol):
     """A view of a queue subscription's unacknowledged deliveries that other threads may read."""
 
     @property
@@ -23,22 +23,22 @@ class HeldDeliveries(Protocol):
 
 
 @dataclass
-class Activity:
+class MainThreadActivity:
     """The current work of the main thread, which writes these fields. Other threads read them."""
 
     process_id: UUID = field(default_factory=uuid4)  # the key in the table `processes`
     uses_token: bool = False  # whether it holds the broker's token while it is subscribed
-    intake: HeldDeliveries | None = None  # the subscription to the command queue
+    intake: UnackedDeliveriesView | None = None  # the subscription to the command queue
     last_batch_at: float = 0.0  # monotonic time
     busy_seconds: float = 0.0  # wall-clock time spent on batches since the start
     cpu_seconds: float = 0.0  # the main thread's CPU time in those batches
     command: UUID | None = None  # the command whose handler is running
     # Commands whose handlers hung before.
     previously_hung_commands: set[UUID] = field(default_factory=set)
-    crash_counts: CrashCounts = field(default_factory=CrashCounts)
+    crash_counts: CommandCrashCounts = field(default_factory=CommandCrashCounts)
 
     @contextmanager
-    def subscribed(self, intake: HeldDeliveries) -> Iterator[None]:
+    def subscribed(self, intake: UnackedDeliveriesView) -> Iterator[None]:
         """Expose this subscription's deliveries to other threads for the duration of the block."""
         self.intake = intake
         try:

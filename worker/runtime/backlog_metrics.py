@@ -11,7 +11,7 @@ from prometheus_client.registry import Collector
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, StatementTimeout
 from persistence.operations.backlog import Backlog, read_backlog
-from persistence.operations.processes import ROLES, STATES
+from persistence.operations.processes import PROCESS_ROLES, PROCESS_STATES
 from worker.runtime.metric_family import build_metric_family
 
 # For each query; Prometheus allows ten seconds for the whole scrape.
@@ -80,7 +80,7 @@ class BacklogMetrics(Collector):
             totals.alerting,
             "kind",
         )
-        process_counts = dict.fromkeys(product(ROLES, STATES), 0)
+        process_counts = dict.fromkeys(product(PROCESS_ROLES, PROCESS_STATES), 0)
         process_counts |= Counter((process.role, process.state) for process in totals.processes)
         yield build_metric_family(
             "processes",

@@ -7,7 +7,7 @@ from typing import TypeVar
 from worker.runtime.outage import OutageTracker
 
 T = TypeVar("T")
-ExceptionTypes = type[Exception] | tuple[type[Exception], ...]
+ExceptionClassOrTuple = type[Exception] | tuple[type[Exception], ...]
 
 
 class Backoff:
@@ -37,7 +37,7 @@ class OutageRetrier(Backoff):
     """Retries an operation, with backoff and without limit, until an outage is over."""
 
     def __init__(
-        self, outage: OutageTracker, retry_on: ExceptionTypes, sleep: Callable[[float], None]
+        self, outage: OutageTracker, retry_on: ExceptionClassOrTuple, sleep: Callable[[float], None]
     ) -> None:
         """Create the retry loop.
 

@@ -5,21 +5,25 @@ from threading import Lock
 from time import monotonic
 from typing import Protocol
 
-from persistence.config.project import program_name
+from persistence.config.project import cli_program_name
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, SchemaOutdated, TransactionConflict
-from persistence.operations.processes import ACTIVE, NO_BROKER, WAITING_TO_TAKE_OVER
-from persistence.schema.migrating import check_schema
+from persistence.operations.processes import (
+    PROCESS_CONDITION_NO_BROKER,
+    PROCESS_STATE_ACTIVE,
+    WAITING_FOR_QUEUE_TAKEOVER,
+)
+from persistence.schema.migrating import check_migrations_applied
 from persistence.write_probe import check_database_writable
-from worker.runtime.activity import Activity
+from worker.runtime.activity import MainThreadActivity
 from worker.runtime.metrics import Metrics
 from worker.runtime.outage import OutageTracker
 
 # RabbitMQ checks twice in each heartbeat interval, and sends a heartbeat if it has sent nothing
 # since the last check. So a healthy connection is silent for one interval at most.
 MAX_BROKER_SILENCE_IN_HEARTBEATS = 1.1
-STUCK_AFTER_SECONDS = 4.0  # A main loop that is blocked for longer is reported as stuck.
-NO_PROGRESS_AFTER_SECONDS = 2 * STUCK_AFTER_SECONDS
+MAIN_LOOP_STUCK_AFTER_SECONDS = 4.0  # A main loop that is blocked for longer is reported as stuck.
+NO_BATCH_PROGRESS_AFTER_SECONDS = 2 * MAIN_LOOP_STUCK_AFTER_SECONDS
 DATABASE_CHECK_LOCK_TIMEOUT_SECONDS = 1.0
 
 
@@ -39,7 +43,7 @@ class BrokerConnectionState(Protocol):
         """The monotonic time at which data last arrived from the broker."""
 
 
-class Health:
+class ProcessHealth:
     """The liveness and readiness of a process. The main thread updates it; other threads read it.
 
     Attributes:
@@ -63,7 +67,7 @@ class Health:
         self.metrics.add_callback_gauge(
             "broker_connected",
             "1 while there is a connection to the broker.",
-            self._read_connected_gauge,
+            self._broker_connected_gauge_value,
         )
         self.metrics.add_callback_gauge(
             "broker_blocked",
@@ -73,7 +77,7 @@ class Health:
         self.not_ready_reason: str | None = None
         self.is_serving = False
         self.last_tick_at = monotonic()
-        self.activity = Activity()
+        self.activity = MainThreadActivity()
         self.broker_outage = OutageTracker("the broker")
         self._is_standby = False
         self._broker: BrokerConnectionState | None = None
@@ -118,21 +122,23 @@ class Health:
         """Return the process's current states, each with the seconds it is known to have lasted."""
         states = {}
         if self.is_serving and not self._is_standby:
-            states[ACTIVE] = 0.0
+            states[PROCESS_STATE_ACTIVE] = 0.0
         blocked_seconds = monotonic() - self.last_tick_at
-        if self.is_serving and blocked_seconds > STUCK_AFTER_SECONDS:
+        if self.is_serving and blocked_seconds > MAIN_LOOP_STUCK_AFTER_SECONDS:
             command_id = self.activity.command
             where = f"in command {command_id}" if command_id else "(probably at a lock)"
             states[f"stuck {where}"] = blocked_seconds
-        elif self.not_ready_reason and self.not_ready_reason.startswith(WAITING_TO_TAKE_OVER):
-            states[WAITING_TO_TAKE_OVER] = 0.0
+        elif self.not_ready_reason and self.not_ready_reason.startswith(WAITING_FOR_QUEUE_TAKEOVER):
+            states[WAITING_FOR_QUEUE_TAKEOVER] = 0.0
         elif self.not_ready_reason:
             without_server_message = self.not_ready_reason.partition(": ")[0]
             states[f"held up ({without_server_message})"] = 0.0
-        elif (idle_seconds := self.activity.seconds_without_progress()) > NO_PROGRESS_AFTER_SECONDS:
+        elif (
+            idle_seconds := self.activity.seconds_without_progress()
+        ) > NO_BATCH_PROGRESS_AFTER_SECONDS:
             states["holding messages without settling any"] = idle_seconds
         elif not self.is_serving and (outage_seconds := self.broker_outage.seconds):
-            states[NO_BROKER] = outage_seconds
+            states[PROCESS_CONDITION_NO_BROKER] = outage_seconds
         return states
 
     def why_not_live(self) -> str | None:
@@ -169,7 +175,7 @@ class Health:
             return "the broker blocks our connection: it is short of memory or disk"
         return None
 
-    def _read_connected_gauge(self) -> float | None:
+    def _broker_connected_gauge_value(self) -> float | None:
         """Return 1 if connected to the broker, else 0; None for a standby that needs no broker."""
         if self._is_standby and self._broker is None:
             return None
@@ -181,7 +187,7 @@ class Health:
         if not self._database_check_lock.acquire(timeout=DATABASE_CHECK_LOCK_TIMEOUT_SECONDS):
             return "the database has not answered for more than a second"
         try:
-            check_schema(self._database)
+            check_migrations_applied(self._database)
             with suppress(TransactionConflict):
                 # Others are writing. The main loop reports locks that matter.
                 check_database_writable(self._database)
@@ -189,9 +195,8 @@ class Health:
             self._database.dispose()  # The problem may be limited to this session.
             self._database_outage.record_failure(error)
             if isinstance(error, SchemaOutdated):
-                return (
-                    f"the database is not usable until `{program_name()} migrate` has run: {error}"
-                )
+                command = f"{cli_program_name()} migrate"
+                return f"the database is not usable until `{command}` has run: {error}"
             return f"the database is not usable: {error}"
         else:
             self._database_outage.record_recovery()

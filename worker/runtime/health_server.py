@@ -15,21 +15,21 @@ from prometheus_client import CONTENT_TYPE_LATEST, REGISTRY, generate_latest
 from worker.runtime.logger import log
 
 if TYPE_CHECKING:
-    from worker.runtime.health import Health
+    from worker.runtime.health import ProcessHealth
 
-MAX_OPEN_CONNECTIONS = 32
-ACCEPT_RETRY_SECONDS = 0.1
+MAX_HEALTH_SERVER_CONNECTIONS = 32
+SOCKET_ACCEPT_RETRY_SECONDS = 0.1
 
 
 class HealthServer(ThreadingHTTPServer):
     """Serves health checks and metrics. Closes the oldest connections, so probes always get in."""
 
-    def __init__(self, health: "Health", host: str, port: int) -> None:
+    def __init__(self, health: "ProcessHealth", host: str, port: int) -> None:
         self.socket = open_listening_socket(host, port)
         BaseServer.__init__(self, self.socket.getsockname(), _HealthRequestHandler)
         self.health = health
         # Limits the requests that may wait for the database. `/livez` needs no slot.
-        self.database_request_slots = BoundedSemaphore(MAX_OPEN_CONNECTIONS // 2)
+        self.database_request_slots = BoundedSemaphore(MAX_HEALTH_SERVER_CONNECTIONS // 2)
         self._recent_connections: deque[socket.socket] = deque()  # oldest first
 
     def get_request(self) -> tuple[socket.socket, Any]:
@@ -37,10 +37,12 @@ class HealthServer(ThreadingHTTPServer):
         try:
             connection, address = super().get_request()
         except OSError:
-            sleep(ACCEPT_RETRY_SECONDS)  # Avoid a busy loop, as when no file descriptor is left.
+            sleep(
+                SOCKET_ACCEPT_RETRY_SECONDS
+            )  # Avoid a busy loop, as when no file descriptor is left.
             raise
         self._recent_connections.append(connection)
-        if len(self._recent_connections) > MAX_OPEN_CONNECTIONS:
+        if len(self._recent_connections) > MAX_HEALTH_SERVER_CONNECTIONS:
             oldest = self._recent_connections.popleft()
             with suppress(OSError):  # It may be closed already.
                 # This ends a thread that waits for the request, but not one that is responding.
@@ -72,7 +74,7 @@ class _HealthRequestHandler(BaseHTTPRequestHandler):
             return
         try:
             if path == "/readyz":
-                self._send_check_result(strip_server_messages(health.why_not_ready()))
+                self._send_check_result(strip_error_details_after_colon(health.why_not_ready()))
             elif path == "/metrics":
                 # A project's own metrics are in Prometheus's default registry.
                 body = generate_latest(health.metrics.registry) + generate_latest(REGISTRY)
@@ -103,7 +105,7 @@ class _HealthRequestHandler(BaseHTTPRequestHandler):
         """Suppress the access log, because probes arrive every few seconds."""
 
 
-def strip_server_messages(reasons: str | None) -> str | None:
+def strip_error_details_after_colon(reasons: str | None) -> str | None:
     """Cut each line at its colon. The server's message after it may reveal hosts and users."""
     if not reasons:
         return reasons
@@ -118,7 +120,7 @@ def open_listening_socket(host: str, port: int) -> socket.socket:
     return socket.create_server(address, family=family, dualstack_ipv6=is_dual_stack)
 
 
-def start_health_server(health: "Health", host: str, port: int) -> HealthServer:
+def start_health_server(health: "ProcessHealth", host: str, port: int) -> HealthServer:
     """Start the health server in a daemon thread. Raises `OSError` if the port is in use."""
     server = HealthServer(health, host, port)
     Thread(target=server.serve_forever, name="health", daemon=True).start()

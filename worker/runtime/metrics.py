@@ -10,7 +10,7 @@ from prometheus_client import CollectorRegistry, Counter, Histogram, Metric
 from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, HistogramMetricFamily
 from prometheus_client.registry import Collector
 
-from persistence.messages.dead_letters import UNSENDABLE
+from persistence.messages.dead_letters import DEAD_LETTER_KIND_UNSENDABLE
 from persistence.messages.results import COMMAND_RESULTS
 from worker.runtime.metric_family import (
     METRIC_PREFIX,
@@ -18,18 +18,18 @@ from worker.runtime.metric_family import (
     MetricValue,
     build_metric_family,
 )
-from worker.runtime.output import count_dropped_lines
+from worker.runtime.output import count_dropped_output_lines
 from worker.runtime.summary import ThroughputSummary
 
-MetricReader = Callable[[], MetricValue | None]
+MetricValueCallback = Callable[[], MetricValue | None]
 
 # Senders can write any type, so all unknown ones share a label. That bounds the number of series.
-UNKNOWN_COMMAND_TYPE = "unknown"
+UNKNOWN_COMMAND_TYPE_LABEL = "unknown"
 OUTGOING_MESSAGE_KINDS = ("event", "reply", "retry", "snapshot")
 
 _BATCH_SIZE_BUCKETS = (1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000)
 # None is below one second, which is the resolution of AMQP timestamps.
-_AGE_BUCKETS_SECONDS = (1, 2, 5, 10, 20, 30, 60, 120, 300, 900, 3600, 14_400, 86_400)
+_COMMAND_AGE_BUCKETS_SECONDS = (1, 2, 5, 10, 20, 30, 60, 120, 300, 900, 3600, 14_400, 86_400)
 
 
 class _CallbackMetric(NamedTuple):
@@ -38,7 +38,7 @@ class _CallbackMetric(NamedTuple):
     family_type: MetricFamilyType
     name: str
     description: str
-    read_value: MetricReader
+    read_value: MetricValueCallback
     label_names: str
 
 
@@ -63,7 +63,7 @@ class Metrics(Collector):
         self._commands_counter = counter(
             "commands",
             "Commands settled, by type and ending.",
-            type=[*types, UNKNOWN_COMMAND_TYPE],
+            type=[*types, UNKNOWN_COMMAND_TYPE_LABEL],
             ending=COMMAND_RESULTS,
         )
         self.commands_by_sender = counter(
@@ -79,7 +79,7 @@ class Metrics(Collector):
         self.batch_commands = histogram(
             "batch_commands", "Commands settled by a batch.", buckets=_BATCH_SIZE_BUCKETS
         )
-        self.command_ages = CommandAgeHistogram()
+        self.command_ages = CommandLatencyHistogram()
         self.add_collector(self.command_ages)
         self.published = counter(
             "published", "Messages confirmed by the broker.", kind=OUTGOING_MESSAGE_KINDS
@@ -88,11 +88,13 @@ class Metrics(Collector):
             "returned", "Messages that were routed to no queue.", kind=OUTGOING_MESSAGE_KINDS
         )
         self.unsendable = counter(
-            "unsendable", f"Messages set aside as {UNSENDABLE}.", kind=OUTGOING_MESSAGE_KINDS
+            "unsendable",
+            f"Messages set aside as {DEAD_LETTER_KIND_UNSENDABLE}.",
+            kind=OUTGOING_MESSAGE_KINDS,
         )
         self.reconnects = counter("broker_reconnects", "Connections to the broker after the first.")
         self.add_callback_counter(
-            "log_lines_dropped", "Lines that could not be written.", count_dropped_lines
+            "log_lines_dropped", "Lines that could not be written.", count_dropped_output_lines
         )
 
     def _create_counter(self, name: str, description: str, **labels: Iterable[str]) -> Counter:
@@ -108,18 +110,18 @@ class Metrics(Collector):
     def count_commands(self, command_type: str | None, result: str, count: int) -> None:
         """Count commands of one type that ended with one result."""
         if command_type not in self._command_types:
-            command_type = UNKNOWN_COMMAND_TYPE
+            command_type = UNKNOWN_COMMAND_TYPE_LABEL
         self._commands_counter.labels(command_type, result).inc(count)
 
     def add_callback_gauge(
-        self, name: str, description: str, read_value: MetricReader, label: str = ""
+        self, name: str, description: str, read_value: MetricValueCallback, label: str = ""
     ) -> None:
         """Add a gauge that calls `read_value` at each scrape. It is omitted if that gives None."""
         metric = _CallbackMetric(GaugeMetricFamily, name, description, read_value, label)
         self._callback_metrics.append(metric)
 
     def add_callback_counter(
-        self, name: str, description: str, read_value: MetricReader, label: str = ""
+        self, name: str, description: str, read_value: MetricValueCallback, label: str = ""
     ) -> None:
         """Add a counter that calls `read_value` at each scrape, for a count kept elsewhere."""
         metric = _CallbackMetric(CounterMetricFamily, name, description, read_value, label)
@@ -146,23 +148,23 @@ class Metrics(Collector):
             yield metric
 
 
-class CommandAgeHistogram(Collector):
+class CommandLatencyHistogram(Collector):
     """A histogram of the time from publishing a command to committing it.
 
     Unlike Prometheus's own, it records many equal values in one call. Only one thread may record.
     """
 
     def __init__(self) -> None:
-        self._bucket_counts = [0] * (len(_AGE_BUCKETS_SECONDS) + 1)
+        self._bucket_counts = [0] * (len(_COMMAND_AGE_BUCKETS_SECONDS) + 1)
         self._total_seconds = 0.0
 
     def observe(self, age_seconds: float, count: int) -> None:
         """Record `count` commands of the same age."""
-        self._bucket_counts[bisect_left(_AGE_BUCKETS_SECONDS, age_seconds)] += count
+        self._bucket_counts[bisect_left(_COMMAND_AGE_BUCKETS_SECONDS, age_seconds)] += count
         self._total_seconds += age_seconds * count
 
     def collect(self) -> Iterator[Metric]:
-        upper_bounds = [str(float(bound)) for bound in _AGE_BUCKETS_SECONDS] + ["+Inf"]
+        upper_bounds = [str(float(bound)) for bound in _COMMAND_AGE_BUCKETS_SECONDS] + ["+Inf"]
         cumulative_counts = map(float, accumulate(self._bucket_counts))
         yield HistogramMetricFamily(
             f"{METRIC_PREFIX}_command_age_seconds",

@@ -6,7 +6,7 @@ from time import monotonic
 from worker.runtime.logger import log
 
 
-class LoggedErrors(set[str]):
+class AlreadyLoggedErrors(set[str]):
     """The error messages that were already logged, kept so that each is logged only once."""
 
     def add_if_new(self, reason: str) -> bool:
@@ -29,7 +29,7 @@ class OutageTracker:
         self._service = service
         self._down_text = down_text
         self._recovered_text = recovered_text
-        self._logged_errors = LoggedErrors()
+        self._logged_errors = AlreadyLoggedErrors()
         self._started_at = 0.0
 
     @property

@@ -19,18 +19,18 @@ from typing import Any, NoReturn, TextIO
 
 from worker.runtime.logger import log
 
-MAX_BUFFERED_BYTES = 4 * 2**20  # for each stream
-FLUSH_TIMEOUT_SECONDS = 1.0
-FLUSH_POLL_SECONDS = 0.005
+MAX_BUFFERED_OUTPUT_BYTES = 4 * 2**20  # for each stream
+OUTPUT_FLUSH_TIMEOUT_SECONDS = 1.0
+OUTPUT_FLUSH_POLL_SECONDS = 0.005
 STDIN_FD = 0
 STDOUT_FD = 1
 STDERR_FD = 2
 
 # Kept here, because a command handler may replace `sys.stdout` and `sys.stderr`.
-_background_writers: list["BackgroundWriter"] = []
+_background_writers: list["NonBlockingOutputWriter"] = []
 
 
-class BackgroundWriter(io.FileIO):
+class NonBlockingOutputWriter(io.FileIO):
     """A file that never blocks its writer: it buffers the data for a background thread.
 
     Data is dropped if the buffer is full, or if the operating system reports an error.
@@ -49,7 +49,7 @@ class BackgroundWriter(io.FileIO):
         """Buffer the data, or drop it if the buffer is full. Always reports success."""
         chunk = bytes(data)
         with self._lock:
-            if self.buffered_bytes + len(chunk) > MAX_BUFFERED_BYTES:
+            if self.buffered_bytes + len(chunk) > MAX_BUFFERED_OUTPUT_BYTES:
                 self.dropped_lines += chunk.count(b"\n")
             else:
                 self.buffered_bytes += len(chunk)
@@ -69,7 +69,7 @@ class BackgroundWriter(io.FileIO):
             with self._lock:
                 self.buffered_bytes -= len(chunk)
                 self.dropped_lines += lost_lines
-            has_caught_up = not lost_lines and self.buffered_bytes < MAX_BUFFERED_BYTES // 2
+            has_caught_up = not lost_lines and self.buffered_bytes < MAX_BUFFERED_OUTPUT_BYTES // 2
             new_drops = self.dropped_lines - reported_drops
             if has_caught_up and new_drops:
                 reported_drops += new_drops
@@ -93,14 +93,14 @@ def make_output_nonblocking(*, include_stdout: bool) -> None:
     Replace standard output only if it serves as a log. A result that the user asked for must not
     be dropped.
     """
-    _fill_closed_standard_descriptors()
-    sys.stderr = _open_background_stream(STDERR_FD, sys.stderr)
+    _open_devnull_on_closed_stdio()
+    sys.stderr = _open_nonblocking_text_stream(STDERR_FD, sys.stderr)
     if include_stdout:
-        sys.stdout = _open_background_stream(STDOUT_FD, sys.stdout)
+        sys.stdout = _open_nonblocking_text_stream(STDOUT_FD, sys.stdout)
     atexit.register(flush_output)
 
 
-def _fill_closed_standard_descriptors() -> None:
+def _open_devnull_on_closed_stdio() -> None:
     """Open the null device on closed standard descriptors, so that no socket gets their numbers."""
     for fd in (STDIN_FD, STDOUT_FD, STDERR_FD):
         try:
@@ -109,9 +109,9 @@ def _fill_closed_standard_descriptors() -> None:
             os.open(os.devnull, os.O_RDONLY)  # Read-only: writes fail, and count as dropped.
 
 
-def _open_background_stream(fd: int, original: TextIO | None) -> io.TextIOWrapper:
+def _open_nonblocking_text_stream(fd: int, original: TextIO | None) -> io.TextIOWrapper:
     """Return a non-blocking text stream on the descriptor, with the original stream's encoding."""
-    writer = BackgroundWriter(fd)
+    writer = NonBlockingOutputWriter(fd)
     _background_writers.append(writer)
     encoding = getattr(original, "encoding", None) or "utf-8"
     return io.TextIOWrapper(writer, encoding, errors="backslashreplace", write_through=True)
@@ -119,9 +119,9 @@ def _open_background_stream(fd: int, original: TextIO | None) -> io.TextIOWrappe
 
 def flush_output() -> None:
     """Wait until the buffered output is written, for one second at most."""
-    deadline = monotonic() + FLUSH_TIMEOUT_SECONDS
+    deadline = monotonic() + OUTPUT_FLUSH_TIMEOUT_SECONDS
     while any(writer.buffered_bytes for writer in _background_writers) and monotonic() < deadline:
-        sleep(FLUSH_POLL_SECONDS)
+        sleep(OUTPUT_FLUSH_POLL_SECONDS)
 
 
 def exit_immediately(code: int) -> NoReturn:
@@ -130,7 +130,7 @@ def exit_immediately(code: int) -> NoReturn:
     os._exit(code)
 
 
-def count_dropped_lines() -> int:
+def count_dropped_output_lines() -> int:
     """Return the number of output lines that this process could not write."""
     return sum(writer.dropped_lines for writer in _background_writers)
 

@@ -5,12 +5,14 @@ from contextlib import contextmanager, nullcontext
 from time import monotonic, sleep
 from typing import TYPE_CHECKING
 
-from worker.runtime.health import Health
+from worker.runtime.health import ProcessHealth
 
 if TYPE_CHECKING:
     from worker.runtime.stop import StopFlag
 
-MAX_WAIT_SECONDS = 1.0  # the longest wait without a liveness report and a check of the stop flag
+MAX_MAIN_LOOP_WAIT_SECONDS = (
+    1.0  # the longest wait without a liveness report and a check of the stop flag
+)
 
 
 class MainLoopWaiter:
@@ -20,7 +22,7 @@ class MainLoopWaiter:
     a stop is requested, otherwise when the time to drain is over.
     """
 
-    def __init__(self, stop: "StopFlag", health: Health) -> None:
+    def __init__(self, stop: "StopFlag", health: ProcessHealth) -> None:
         self._stop = stop
         self._health = health
         self._poll_connection: Callable[[float], None] | None = None
@@ -52,11 +54,11 @@ class MainLoopWaiter:
         """Wait until data arrives or the timeout expires, but for one second at most."""
         self.report_alive_and_check_stop()
         wait = self._poll_connection or sleep
-        wait(max(0.0, min(timeout_seconds, MAX_WAIT_SECONDS)))
+        wait(max(0.0, min(timeout_seconds, MAX_MAIN_LOOP_WAIT_SECONDS)))
 
     def keep_alive_if_due(self) -> None:
         """Poll the connection if a second has passed. Call this between slow steps of work."""
-        if monotonic() - self._health.last_tick_at > MAX_WAIT_SECONDS:
+        if monotonic() - self._health.last_tick_at > MAX_MAIN_LOOP_WAIT_SECONDS:
             self.wait_for_data(0)
 
     def report_alive_and_check_stop(self) -> None:

@@ -14,27 +14,27 @@ from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable, PersistenceError
 from persistence.operations import processes
 from persistence.operations.processes import (
-    ACTIVE,
+    PROCESS_STATE_ACTIVE,
     STATUS_INTERVAL_SECONDS,
     STATUS_OVERDUE_SECONDS,
-    ConditionPeriod,
-    StatusReport,
+    ProcessConditionPeriod,
+    ProcessStatusReport,
     record_hung_command,
     store_status_report,
 )
-from worker.runtime.activity import Activity
+from worker.runtime.activity import MainThreadActivity
 from worker.runtime.logger import log
-from worker.runtime.outage import LoggedErrors
+from worker.runtime.outage import AlreadyLoggedErrors
 from worker.runtime.release import release
 
-STATE_POLL_SECONDS = 0.5
-MIN_RECORDED_STATE_SECONDS = 2.0  # Shorter states are left out of the history.
-MAX_PAST_STATES = 100
+PROCESS_STATE_POLL_SECONDS = 0.5
+MIN_STATE_SECONDS_FOR_HISTORY = 2.0  # Shorter states are left out of the history.
+MAX_PROCESS_STATE_HISTORY = 100
 STATUS_WRITE_TIMEOUT_SECONDS = 1.0  # for writing one status report
 FINAL_WRITE_WAIT_SECONDS = 2.0  # how long an exiting process waits for the database
 
 
-class _PastState(NamedTuple):
+class _PastProcessState(NamedTuple):
     """A state that the process was in, with its start and end in monotonic time."""
 
     name: str
@@ -42,7 +42,7 @@ class _PastState(NamedTuple):
     ended_at: float
 
 
-class _LoadSample(NamedTuple):
+class _BusyTimeSample(NamedTuple):
     """The total time spent on batches up to one moment. Two samples give the load between them."""
 
     taken_at: float
@@ -50,7 +50,7 @@ class _LoadSample(NamedTuple):
     cpu_seconds: float
 
 
-class StatusReporter(Thread):
+class ProcessStatusReporter(Thread):
     """A thread that writes the process's status to the database every few seconds.
 
     The main loop never waits for it.
@@ -62,7 +62,7 @@ class StatusReporter(Thread):
         component: str,
         role: str,
         name: str,
-        activity: Activity,
+        activity: MainThreadActivity,
         read_states: Callable[[], Mapping[str, float]],
     ) -> None:
         """Create the thread, without starting it.
@@ -82,10 +82,10 @@ class StatusReporter(Thread):
         self._read_states = read_states
         self._process_identity = activity.process_id, role, name, socket.gethostname(), os.getpid()
         self._state_start_times: dict[str, float] = {}  # of the current states, in monotonic time
-        self._past_states: deque[_PastState] = deque(maxlen=MAX_PAST_STATES)
+        self._past_states: deque[_PastProcessState] = deque(maxlen=MAX_PROCESS_STATE_HISTORY)
         self._last_write_error: PersistenceError | None = None
-        self._last_load_sample = _LoadSample(monotonic(), 0.0, 0.0)
-        self._logged_errors = LoggedErrors()
+        self._last_load_sample = _BusyTimeSample(monotonic(), 0.0, 0.0)
+        self._logged_errors = AlreadyLoggedErrors()
         self._stop_requested = Event()
 
     def run(self) -> None:
@@ -98,11 +98,13 @@ class StatusReporter(Thread):
             has_changed = states.keys() != self._state_start_times.keys()
             self._update_state_history(states)
             if has_changed or monotonic() >= next_report_at:
-                next_report_at = monotonic() + STATUS_INTERVAL_SECONDS - STATE_POLL_SECONDS / 2
-                self._try_write(lambda: self._write_status(version))
-            self._stop_requested.wait(min(STATE_POLL_SECONDS, STATUS_INTERVAL_SECONDS))
+                next_report_at = (
+                    monotonic() + STATUS_INTERVAL_SECONDS - PROCESS_STATE_POLL_SECONDS / 2
+                )
+                self._write_to_database_or_log(lambda: self._write_status(version))
+            self._stop_requested.wait(min(PROCESS_STATE_POLL_SECONDS, STATUS_INTERVAL_SECONDS))
         self._update_state_history({})
-        self._try_write(lambda: self._write_status(version))
+        self._write_to_database_or_log(lambda: self._write_status(version))
 
     def stop(self) -> None:
         """Stop the thread, and wait briefly for its final status report."""
@@ -122,7 +124,7 @@ class StatusReporter(Thread):
 
     def _write_before_exit(self, write: Callable[[], None]) -> None:
         """Run a write in a new thread, so that an unresponsive database cannot prevent the exit."""
-        thread = Thread(target=self._try_write, args=[write], daemon=True)
+        thread = Thread(target=self._write_to_database_or_log, args=[write], daemon=True)
         with suppress(RuntimeError):  # The system cannot start another thread.
             thread.start()
             thread.join(FINAL_WRITE_WAIT_SECONDS)
@@ -135,31 +137,32 @@ class StatusReporter(Thread):
             state: previous.get(state, now - seconds) for state, seconds in states.items()
         }
         for state, started_at in previous.items():
-            if state not in states and now - started_at > MIN_RECORDED_STATE_SECONDS:
-                self._past_states.append(_PastState(state, started_at, now))
+            if state not in states and now - started_at > MIN_STATE_SECONDS_FOR_HISTORY:
+                self._past_states.append(_PastProcessState(state, started_at, now))
 
     def _write_status(self, version: str) -> None:
         """Write the process's states and its load since the previous report to the database."""
         now = monotonic()
         previous = self._last_load_sample
-        sample = _LoadSample(now, self._activity.busy_seconds, self._activity.cpu_seconds)
+        sample = _BusyTimeSample(now, self._activity.busy_seconds, self._activity.cpu_seconds)
         self._last_load_sample = sample
         busy_seconds = sample.busy_seconds - previous.busy_seconds
         cpu_seconds = sample.cpu_seconds - previous.cpu_seconds
 
         gaps = self._find_reporting_gaps(now)
         spans = [
-            ConditionPeriod(state.name, now - state.started_at, now - state.ended_at)
+            ProcessConditionPeriod(state.name, now - state.started_at, now - state.ended_at)
             for state in (*self._past_states, *gaps)
         ]
         spans += [
-            ConditionPeriod(state, now - start) for state, start in self._state_start_times.items()
+            ProcessConditionPeriod(state, now - start)
+            for state, start in self._state_start_times.items()
         ]
-        has_problem = bool(self._state_start_times.keys() - {ACTIVE})
-        status = StatusReport(
+        has_problem = bool(self._state_start_times.keys() - {PROCESS_STATE_ACTIVE})
+        status = ProcessStatusReport(
             *self._process_identity,
             version,
-            is_active=ACTIVE in self._state_start_times,
+            is_active=PROCESS_STATE_ACTIVE in self._state_start_times,
             held=self._activity.count_unacknowledged(),
             busy=min(1.0, busy_seconds / (now - previous.taken_at)),
             waiting=max(0.0, 1 - cpu_seconds / busy_seconds) if busy_seconds else 0.0,
@@ -172,7 +175,7 @@ class StatusReporter(Thread):
         self._past_states += gaps
         self._last_report_at = now
 
-    def _find_reporting_gaps(self, now: float) -> list[_PastState]:
+    def _find_reporting_gaps(self, now: float) -> list[_PastProcessState]:
         """Return the time since the last report as a past state, if this report is late.
 
         A database outage or a frozen process can only be reported afterwards.
@@ -180,12 +183,18 @@ class StatusReporter(Thread):
         if now - self._last_report_at <= STATUS_OVERDUE_SECONDS:
             return []
         if isinstance(self._last_write_error, DatabaseUnavailable):
-            return [_PastState(processes.NO_DATABASE, self._last_report_at, now)]
+            return [
+                _PastProcessState(
+                    processes.PROCESS_CONDITION_NO_DATABASE, self._last_report_at, now
+                )
+            ]
         if self._last_write_error is None:
-            return [_PastState(processes.FROZEN, self._last_report_at, now)]
+            return [
+                _PastProcessState(processes.PROCESS_CONDITION_FROZEN, self._last_report_at, now)
+            ]
         return []  # Other errors, such as a locked table, say nothing about this process.
 
-    def _try_write(self, write: Callable[[], None]) -> None:
+    def _write_to_database_or_log(self, write: Callable[[], None]) -> None:
         """Run a database write, and log its error instead of raising it."""
         try:
             write()

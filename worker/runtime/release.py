@@ -4,7 +4,7 @@ import subprocess
 from importlib.util import find_spec
 from pathlib import Path
 
-COMMIT_HEX_DIGITS = 9  # as in the versions that setuptools-scm makes
+SHORT_COMMIT_HASH_LENGTH = 9  # as in the versions that setuptools-scm makes
 
 
 def release(name: str = "ddd-component") -> str:
@@ -12,10 +12,10 @@ def release(name: str = "ddd-component") -> str:
     spec = find_spec(name)
     folder = Path(spec.origin).parents[1] if spec and spec.origin else Path(__file__).parents[2]
     # A checkout may have moved to another commit since it was installed.
-    return _version_of_checkout(folder) or _installed_version(name)
+    return _version_of_git_checkout(folder) or _installed_version(name)
 
 
-def _version_of_checkout(folder: Path) -> str | None:
+def _version_of_git_checkout(folder: Path) -> str | None:
     """Return the version of the commit that is checked out; None if there is no usable checkout."""
     import tomllib  # noqa: PLC0415 - slow to import, and few processes need it
 
@@ -28,7 +28,7 @@ def _version_of_checkout(folder: Path) -> str | None:
         commit = subprocess.run(command, capture_output=True, text=True, check=True).stdout
     except (OSError, subprocess.CalledProcessError, KeyError):
         return None
-    return f"{base_version}+g{commit[:COMMIT_HEX_DIGITS]}"
+    return f"{base_version}+g{commit[:SHORT_COMMIT_HASH_LENGTH]}"
 
 
 def _installed_version(name: str) -> str:

@@ -1,10 +1,10 @@
 """Checks at startup that the database and its schema are fit for this release."""
 
 from persistence.engine.database import Database
-from persistence.engine.database_checks import check_database
-from persistence.schema.migrating import check_schema
-from persistence.schema.number_check import check_number_columns
-from persistence.schema.table_check import check_tables
+from persistence.engine.database_checks import check_database_is_supported
+from persistence.schema.migrating import check_migrations_applied
+from persistence.schema.number_check import check_columns_keep_numbers_exact
+from persistence.schema.table_check import check_tables_and_columns_exist
 from worker.runtime.logger import log
 
 
@@ -13,9 +13,9 @@ def require_schema(database: Database) -> None:
 
     Call this only at startup, because it needs a second database session.
     """
-    check_database(database)
-    if check_schema(database):
-        check_tables(database)
+    check_database_is_supported(database)
+    if check_migrations_applied(database):
+        check_tables_and_columns_exist(database)
     else:
         log.warning("the database schema is newer than this program")
-    check_number_columns(database)
+    check_columns_keep_numbers_exact(database)

@@ -14,25 +14,25 @@ from persistence.config.masking import mask_secrets
 # Characters that control a terminal, or hide or reorder text: DEL and C1 controls, line and
 # paragraph separators, bidirectional and invisible marks, tags, surrogates and noncharacters.
 # The patterns below add the C0 controls.
-_UNSAFE_CHARACTER_RANGES = (
+_INVISIBLE_CHARACTER_RANGES = (
     "\x7f-\x9f\xad\u061c\u180e\u200b\u200e\u200f\u2028-\u202e\u2060-\u206f\ud800-\udfff\ufeff"
     "\ufff9-\ufffb\ufffe\uffff\U000e0000-\U000e007f"
 )
-_UNSAFE_IN_SINGLE_LINE = re.compile(f"[\0-\x1f{_UNSAFE_CHARACTER_RANGES}]")
-_UNSAFE_IN_MULTILINE = re.compile(f"[\0-\x08\x0b-\x1f{_UNSAFE_CHARACTER_RANGES}]")
+_CHARS_TO_ESCAPE_IN_SINGLE_LINE = re.compile(f"[\0-\x1f{_INVISIBLE_CHARACTER_RANGES}]")
+_CHARS_TO_ESCAPE_IN_MULTILINE = re.compile(f"[\0-\x08\x0b-\x1f{_INVISIBLE_CHARACTER_RANGES}]")
 # `json.dumps` has escaped the C0 controls already, except for the newlines of its indentation.
-_UNSAFE_IN_JSON = re.compile(f"[{_UNSAFE_CHARACTER_RANGES}]")
+_CHARS_TO_ESCAPE_IN_JSON = re.compile(f"[{_INVISIBLE_CHARACTER_RANGES}]")
 _MULTILINE_LOG_FIELDS = ("exception", "stacks", "traceback")
 
 
 def escape_line(text: str) -> str:
     """Escape all control and invisible characters, so that the text is one printable line."""
-    return _UNSAFE_IN_SINGLE_LINE.sub(_escape_character, text)
+    return _CHARS_TO_ESCAPE_IN_SINGLE_LINE.sub(_escape_character, text)
 
 
 def escape_multiline(text: str) -> str:
     """Escape control and invisible characters, but keep newlines and tabs."""
-    return _UNSAFE_IN_MULTILINE.sub(_escape_character, text)
+    return _CHARS_TO_ESCAPE_IN_MULTILINE.sub(_escape_character, text)
 
 
 def _escape_character(match: re.Match[str]) -> str:
@@ -40,7 +40,7 @@ def _escape_character(match: re.Match[str]) -> str:
     return f"\\x{code_point:02x}" if code_point < 0x100 else f"\\u{code_point:04x}"
 
 
-def format_masked(value: Any) -> str:
+def format_with_secrets_masked(value: Any) -> str:
     """Format a value as one printable line with secrets masked. None becomes `-`."""
     return "-" if value is None else escape_line(mask_secrets(str(value)))
 
@@ -71,7 +71,7 @@ def json_text(content: Any, indent: int | None = None) -> str:
         '{"due": "2030-01-31", "total": "9.90"}'
     """
     text = json.dumps(content, ensure_ascii=False, indent=indent, default=to_json_value)
-    return _UNSAFE_IN_JSON.sub(lambda match: json.dumps(match.group())[1:-1], text)
+    return _CHARS_TO_ESCAPE_IN_JSON.sub(lambda match: json.dumps(match.group())[1:-1], text)
 
 
 def to_json_value(value: Any) -> Any:
@@ -112,18 +112,18 @@ def sanitize_log_event(event: MutableMapping[str, Any]) -> MutableMapping[str, A
     """Mask secrets and escape control characters in all fields of a log event, in place."""
     for name, value in event.items():
         escape = escape_multiline if name in _MULTILINE_LOG_FIELDS else escape_line
-        event[name] = _sanitize_recursively(value, escape)
+        event[name] = _mask_and_escape_recursively(value, escape)
     return event
 
 
-def _sanitize_recursively(value: Any, escape: Callable[[str], str]) -> Any:
+def _mask_and_escape_recursively(value: Any, escape: Callable[[str], str]) -> Any:
     if value is None or isinstance(value, int | float):
         return value
     if isinstance(value, dict):
         return {
-            _sanitize_recursively(key, escape): _sanitize_recursively(item, escape)
+            _mask_and_escape_recursively(key, escape): _mask_and_escape_recursively(item, escape)
             for key, item in value.items()
         }
     if isinstance(value, list | tuple | set):
-        return [_sanitize_recursively(item, escape) for item in value]
+        return [_mask_and_escape_recursively(item, escape) for item in value]
     return escape(mask_secrets(str(value)))

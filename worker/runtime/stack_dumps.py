@@ -21,7 +21,7 @@ def format_thread_stacks() -> str:
     )
 
 
-def show_stacks_on_signals() -> None:
+def install_stack_dump_signal_handlers() -> None:
     """Write all stack traces to standard error on a crash, SIGQUIT (which exits) and SIGUSR1."""
     stderr_fd = open_nonblocking_stderr()
     faulthandler.enable(file=stderr_fd)

@@ -6,7 +6,7 @@ from time import monotonic
 
 from worker.runtime.logger import log
 
-SUMMARY_INTERVAL_SECONDS = 60
+THROUGHPUT_LOG_INTERVAL_SECONDS = 60
 
 
 class ThroughputSummary(Counter[str]):
@@ -24,7 +24,7 @@ class ThroughputSummary(Counter[str]):
 
     def log_if_due(self) -> None:
         """Log the summary if its period has lasted a minute."""
-        if self and monotonic() - self._period_started_at >= SUMMARY_INTERVAL_SECONDS:
+        if self and monotonic() - self._period_started_at >= THROUGHPUT_LOG_INTERVAL_SECONDS:
             self.log_and_reset()
 
     def log_and_reset(self) -> None:

@@ -14,14 +14,16 @@ from worker.runtime.backoff import Backoff
 from worker.runtime.logger import log
 from worker.runtime.stop import StopFlag
 
-POLL_INTERVAL_SECONDS = 0.2
+CHILD_PROCESS_POLL_SECONDS = 0.2
 # A longer gap between two polls means that the supervisor or the machine was suspended.
-SUSPENSION_THRESHOLD_SECONDS = 3.0
-STABLE_UPTIME_SECONDS = 10.0  # A child that dies sooner is restarted with a growing delay.
+SYSTEM_SUSPEND_GAP_SECONDS = 3.0
+UPTIME_TO_RESET_BACKOFF_SECONDS = (
+    10.0  # A child that dies sooner is restarted with a growing delay.
+)
 MIN_RESTART_DELAY_SECONDS = 0.5
 # Kept short: a poison message crashes its consumer repeatedly, and other commands wait behind it.
 MAX_RESTART_DELAY_SECONDS = 5.0
-EXIT_GRACE_SECONDS = 5.0  # between the end of the drain timeout and SIGKILL
+GRACE_BEFORE_SIGKILL_SECONDS = 5.0  # between the end of the drain timeout and SIGKILL
 PIPE_CAPACITY_BYTES = 65536
 
 
@@ -53,7 +55,7 @@ class ChildProcess:
         elif process.poll() is None:
             self._kill_if_frozen(process)
         else:
-            if monotonic() - self._started_at >= STABLE_UPTIME_SECONDS:
+            if monotonic() - self._started_at >= UPTIME_TO_RESET_BACKOFF_SECONDS:
                 self._restart_backoff.reset()
             self._schedule_restart()
             self._process = None
@@ -85,7 +87,7 @@ class ChildProcess:
         with suppress(BlockingIOError):
             os.read(self._liveness_read_fd, PIPE_CAPACITY_BYTES)
             self._last_seen_alive_at = now
-        if now - self._last_check_at > SUSPENSION_THRESHOLD_SECONDS:
+        if now - self._last_check_at > SYSTEM_SUSPEND_GAP_SECONDS:
             # The child may have been suspended together with the supervisor.
             self._last_seen_alive_at = max(self._last_seen_alive_at, now)
         self._last_check_at = now
@@ -96,7 +98,7 @@ class ChildProcess:
             "child is frozen", child=self.name, pid=process.pid, silent=round(silent_seconds, 1)
         )
         process.send_signal(signal.SIGUSR1)  # It writes its stack traces, if it still can.
-        sleep(POLL_INTERVAL_SECONDS)
+        sleep(CHILD_PROCESS_POLL_SECONDS)
         process.kill()
         self._last_seen_alive_at = inf
 
@@ -116,21 +118,23 @@ class ChildProcess:
             return self._process.wait()
 
 
-def supervise(children: Sequence[ChildProcess], stop: StopFlag, drain_timeout: float) -> int:
+def supervise_child_processes(
+    children: Sequence[ChildProcess], stop: StopFlag, drain_timeout: float
+) -> int:
     """Keep the child processes running until a stop is requested. Return the highest exit code."""
     while not stop:
         for child in children:
             child.keep_running()
-        sleep(POLL_INTERVAL_SECONDS)
+        sleep(CHILD_PROCESS_POLL_SECONDS)
     for child in children:
         child.send_signal(signal.SIGTERM)
-    deadline = monotonic() + drain_timeout + EXIT_GRACE_SECONDS
+    deadline = monotonic() + drain_timeout + GRACE_BEFORE_SIGKILL_SECONDS
     codes = [child.wait(max(0.0, deadline - monotonic())) for child in children]
     # A child that had no signal handlers yet dies of the SIGTERM, which is not a failure.
     return max((abs(code) for code in codes if code not in (None, -signal.SIGTERM)), default=0)
 
 
-def kill_all(children: Sequence[ChildProcess]) -> None:
+def kill_child_processes(children: Sequence[ChildProcess]) -> None:
     """Send SIGKILL to every child process."""
     for child in children:
         child.send_signal(signal.SIGKILL)

@@ -10,7 +10,7 @@ _DURATION_UNITS = {"s": "seconds", "m": "minutes", "h": "hours", "d": "days"}
 _MAX_DURATION_DIGITS = 5
 
 
-class _DurationType(click.ParamType[Any]):
+class _DurationParamType(click.ParamType[Any]):
     """A Click parameter type for a duration, such as `30m`."""
 
     name = "AGO"
@@ -35,7 +35,7 @@ class _DurationType(click.ParamType[Any]):
         raise ValueError(text)
 
 
-class _DurationOrTimeType(_DurationType):
+class _DurationOrTimeParamType(_DurationParamType):
     """A Click parameter type for a duration or an ISO 8601 time, which is in UTC by default."""
 
     name = "TIME"
@@ -48,7 +48,7 @@ class _DurationOrTimeType(_DurationType):
         return parsed.astimezone(UTC)
 
 
-class _PastTimeType(_DurationOrTimeType):
+class _PastTimeParamType(_DurationOrTimeParamType):
     """A Click parameter type that also takes a time of day, meaning its latest past occurrence."""
 
     examples = "90s, 30m, 1h, 7d, or 18:00 or 2026-12-24T18:00 in UTC"
@@ -62,9 +62,9 @@ class _PastTimeType(_DurationOrTimeType):
         return today - timedelta(days=1) if today > now else today
 
 
-DURATION_TYPE = _DurationType()
-DURATION_OR_TIME_TYPE = _DurationOrTimeType()
-PAST_TIME_TYPE = _PastTimeType()
+DURATION_CLICK_TYPE = _DurationParamType()
+DURATION_OR_TIME_CLICK_TYPE = _DurationOrTimeParamType()
+PAST_TIME_CLICK_TYPE = _PastTimeParamType()
 
 
 def resolve_past_time(now: datetime, when: timedelta | datetime) -> datetime:

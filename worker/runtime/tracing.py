@@ -21,24 +21,24 @@ from worker.runtime.exceptions import SettingsError
 if TYPE_CHECKING:
     from opentelemetry.sdk.trace import TracerProvider
 
-SEMANTIC_CONVENTIONS_URL = "https://opentelemetry.io/schemas/1.45.0"
-DEFAULT_EXCHANGE = "amq.default"
+OTEL_SEMANTIC_CONVENTIONS_URL = "https://opentelemetry.io/schemas/1.45.0"
+DEFAULT_EXCHANGE_NAME_IN_SPANS = "amq.default"
 MAX_SPAN_LINKS = 128  # The SDK drops any further links of a span.
-FINAL_EXPORT_TIMEOUT_SECONDS = 1.0  # An unreachable collector must not delay the exit.
+SPAN_EXPORT_AT_EXIT_TIMEOUT_SECONDS = 1.0  # An unreachable collector must not delay the exit.
 
 _SPAN_KIND_BY_OPERATION = {
     "process": SpanKind.CONSUMER,
     "create": SpanKind.PRODUCER,
     "send": SpanKind.CLIENT,
 }
-_MESSAGE_COUNT_ATTRIBUTE = "messaging.batch.message_count"
-_MESSAGE_ID_ATTRIBUTE = "messaging.message.id"
-_DESTINATION_ATTRIBUTE = "messaging.destination.name"
-_ODD_HEX_DIGITS = frozenset("13579bdf")
+_MESSAGE_COUNT_SPAN_ATTRIBUTE = "messaging.batch.message_count"
+_MESSAGE_ID_SPAN_ATTRIBUTE = "messaging.message.id"
+_DESTINATION_SPAN_ATTRIBUTE = "messaging.destination.name"
+_HEX_DIGITS_WITH_SAMPLED_BIT = frozenset("13579bdf")
 _W3C_PROPAGATOR = TraceContextTextMapPropagator()
-_EXPORTER_VARIABLE = "OTEL_TRACES_EXPORTER"
-_PROTOCOL_VARIABLE = "OTEL_EXPORTER_OTLP_PROTOCOL"
-_TRACES_PROTOCOL_VARIABLE = "OTEL_EXPORTER_OTLP_TRACES_PROTOCOL"
+_TRACES_EXPORTER_ENV_VAR = "OTEL_TRACES_EXPORTER"
+_OTLP_PROTOCOL_ENV_VAR = "OTEL_EXPORTER_OTLP_PROTOCOL"
+_OTLP_TRACES_PROTOCOL_ENV_VAR = "OTEL_EXPORTER_OTLP_TRACES_PROTOCOL"
 _OTLP_EXPORTER_BY_PROTOCOL = {"http/protobuf": "otlp_proto_http", "grpc": "otlp_proto_grpc"}
 
 Headers = Mapping[str, Any]
@@ -54,31 +54,33 @@ class Tracing:
         self._is_in_command_span = False
         self._provider = provider
         tracer_provider = provider or NoOpTracerProvider()
-        self._tracer = tracer_provider.get_tracer("ddd-component", None, SEMANTIC_CONVENTIONS_URL)
+        self._tracer = tracer_provider.get_tracer(
+            "ddd-component", None, OTEL_SEMANTIC_CONVENTIONS_URL
+        )
 
     def finish(self) -> None:
         """Export the remaining spans, waiting for one second at most."""
         if self._provider:
             thread = Thread(target=self._provider.force_flush, name="last spans", daemon=True)
             thread.start()
-            thread.join(FINAL_EXPORT_TIMEOUT_SECONDS)
+            thread.join(SPAN_EXPORT_AT_EXIT_TIMEOUT_SECONDS)
 
     def batch_span(self, queue: str, headers: Iterable[Headers]) -> AbstractContextManager[None]:
         """Open a span for a batch of commands, linked to the traces of their senders."""
         if not self.is_enabled:
             return nullcontext()
         headers = list(headers)
-        attributes = {_MESSAGE_COUNT_ATTRIBUTE: len(headers)}
+        attributes = {_MESSAGE_COUNT_SPAN_ATTRIBUTE: len(headers)}
         links = _build_span_links(headers)
         return self._open_span("process", queue, attributes, Context(), links)
 
     @contextmanager
     def command_span(self, queue: str, headers: Headers, message_id: str | None) -> Iterator[None]:
         """Open a span for one command of a batch, if its sender's trace is sampled."""
-        if not self.is_enabled or not _is_sampled(headers):
+        if not self.is_enabled or not _is_trace_sampled(headers):
             yield
             return
-        attributes = {_MESSAGE_ID_ATTRIBUTE: message_id} if message_id else {}
+        attributes = {_MESSAGE_ID_SPAN_ATTRIBUTE: message_id} if message_id else {}
         batch_link = Link(trace.get_current_span().get_span_context())
         parent = _extract_trace_context(headers)
         with self._open_span("process", queue, attributes, parent, [batch_link]):
@@ -98,8 +100,8 @@ class Tracing:
         headers: dict[str, str] = {}
         if self._is_in_command_span:
             attributes = {
-                _DESTINATION_ATTRIBUTE: f"{exchange}:{routing_key}",
-                _MESSAGE_ID_ATTRIBUTE: message_id,
+                _DESTINATION_SPAN_ATTRIBUTE: f"{exchange}:{routing_key}",
+                _MESSAGE_ID_SPAN_ATTRIBUTE: message_id,
             }
             with self._open_span("create", exchange, attributes):
                 _W3C_PROPAGATOR.inject(headers)
@@ -111,10 +113,10 @@ class Tracing:
         """Open a span for publishing a group of messages, if any of them is sampled."""
         if not self.is_enabled:
             return nullcontext()
-        sampled = list(filter(_is_sampled, headers))
+        sampled = list(filter(_is_trace_sampled, headers))
         if not sampled:
             return nullcontext()
-        attributes = {_MESSAGE_COUNT_ATTRIBUTE: len(sampled)}
+        attributes = {_MESSAGE_COUNT_SPAN_ATTRIBUTE: len(sampled)}
         parent = _extract_trace_context(sampled[0])
         return self._open_span("send", destination, attributes, parent, _build_span_links(sampled))
 
@@ -130,7 +132,7 @@ class Tracing:
         """Run the block in a new messaging span, by default a child of the current span."""
         attributes = {
             "messaging.system": "rabbitmq",
-            _DESTINATION_ATTRIBUTE: destination,
+            _DESTINATION_SPAN_ATTRIBUTE: destination,
             "messaging.operation.name": operation,
             "messaging.operation.type": operation,
             **extra_attributes,
@@ -164,12 +166,12 @@ def _extract_span_context(headers: Headers) -> SpanContext:
     return trace.get_current_span(_extract_trace_context(headers)).get_span_context()
 
 
-def _is_sampled(headers: Headers) -> bool:
+def _is_trace_sampled(headers: Headers) -> bool:
     """Return whether the `traceparent` header is valid and has the sampled flag, its last bit."""
     traceparent = headers.get("traceparent")
     return (
         isinstance(traceparent, str)
-        and traceparent[-1:] in _ODD_HEX_DIGITS
+        and traceparent[-1:] in _HEX_DIGITS_WITH_SAMPLED_BIT
         and _extract_span_context(headers).is_valid
     )
 
@@ -177,14 +179,16 @@ def _is_sampled(headers: Headers) -> bool:
 def _build_span_links(message_headers: Iterable[Headers]) -> list[Link]:
     """Return links to the messages' traces, sampled ones first, up to the limit for one span."""
     traced = [headers for headers in message_headers if "traceparent" in headers]
-    traced.sort(key=_is_sampled, reverse=True)
+    traced.sort(key=_is_trace_sampled, reverse=True)
     contexts = map(_extract_span_context, traced[:MAX_SPAN_LINKS])
     return [Link(context) for context in contexts if context.is_valid]
 
 
 def configure_tracing(component: str) -> Tracing:
     """Set up tracing from the `OTEL_*` variables. Raises `SettingsError` if they cannot be used."""
-    listed_names = [name.strip() for name in os.environ.get(_EXPORTER_VARIABLE, "").split(",")]
+    listed_names = [
+        name.strip() for name in os.environ.get(_TRACES_EXPORTER_ENV_VAR, "").split(",")
+    ]
     exporter_names = [name for name in listed_names if name.lower() not in ("", "none")]
     if not exporter_names:
         return Tracing()
@@ -194,10 +198,10 @@ def configure_tracing(component: str) -> Tracing:
         from opentelemetry.sdk.trace.export import BatchSpanProcessor  # noqa: PLC0415
     except ModuleNotFoundError as error:
         problem = "the SDK is missing; install the extra tracing"
-        raise SettingsError(f"{_EXPORTER_VARIABLE}: {problem}.") from error
+        raise SettingsError(f"{_TRACES_EXPORTER_ENV_VAR}: {problem}.") from error
     # The SDK prefers arguments to environment variables. Merge those again, so that they win.
     resource = Resource.create({"service.name": component}).merge(OTELResourceDetector().detect())
-    exporter_classes = [_load_exporter_class(name) for name in exporter_names]
+    exporter_classes = [_load_span_exporter_class(name) for name in exporter_names]
     try:
         provider = TracerProvider(resource=resource, shutdown_on_exit=False)
         for exporter_class in exporter_classes:
@@ -207,7 +211,7 @@ def configure_tracing(component: str) -> Tracing:
     return Tracing(provider)
 
 
-def _load_exporter_class(name: str) -> Any:
+def _load_span_exporter_class(name: str) -> Any:
     """Load a span exporter class from the entry points of installed packages, as the SDK does."""
     problem = f"no installed package provides {name}"
     if name == "otlp":
@@ -215,17 +219,17 @@ def _load_exporter_class(name: str) -> Any:
         problem = f"otlp needs a package; install opentelemetry-exporter-{name.replace('_', '-')}"
     for entry_point in entry_points(group="opentelemetry_traces_exporter", name=name):
         return entry_point.load()
-    raise SettingsError(f"{_EXPORTER_VARIABLE}: {problem}.")
+    raise SettingsError(f"{_TRACES_EXPORTER_ENV_VAR}: {problem}.")
 
 
 def _select_otlp_exporter() -> str:
     """Return the name of the OTLP exporter for the protocol that the environment specifies."""
     protocol = (
-        os.environ.get(_TRACES_PROTOCOL_VARIABLE)
-        or os.environ.get(_PROTOCOL_VARIABLE)
+        os.environ.get(_OTLP_TRACES_PROTOCOL_ENV_VAR)
+        or os.environ.get(_OTLP_PROTOCOL_ENV_VAR)
         or "http/protobuf"
     )
     if protocol not in _OTLP_EXPORTER_BY_PROTOCOL:
         choices = " or ".join(_OTLP_EXPORTER_BY_PROTOCOL)
-        raise SettingsError(f"{_PROTOCOL_VARIABLE}: must be {choices}.")
+        raise SettingsError(f"{_OTLP_PROTOCOL_ENV_VAR}: must be {choices}.")
     return _OTLP_EXPORTER_BY_PROTOCOL[protocol]

@@ -3,7 +3,7 @@
 _SECONDS_PER_UNIT = {"days": 86400, "h": 3600, "min": 60}
 
 
-def format_count(number: int, noun: str) -> str:
+def format_count_with_noun(number: int, noun: str) -> str:
     """Format a number with a singular or plural noun: `1 dead letter`, `2,000 dead letters`."""
     return f"{number:,} {noun}" if number == 1 else f"{number:,} {noun}s"
 

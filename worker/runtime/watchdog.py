@@ -9,23 +9,23 @@ from contextlib import suppress
 from dataclasses import dataclass
 from time import monotonic, sleep
 
-from worker.runtime.health import Health
+from worker.runtime.health import ProcessHealth
 from worker.runtime.logger import log
 from worker.runtime.output import exit_immediately, open_nonblocking_stderr
-from worker.runtime.presence import StatusReporter
+from worker.runtime.presence import ProcessStatusReporter
 from worker.runtime.stack_dumps import format_thread_stacks
 from worker.runtime.stop import StopFlag
 
 HUNG_EXIT_CODE = 70  # EX_SOFTWARE in sysexits.h
-CHECK_INTERVAL_SECONDS = 1.0
+WATCHDOG_CHECK_INTERVAL_SECONDS = 1.0
 # A longer gap between two checks means that the process or the machine was suspended.
-SUSPENSION_THRESHOLD_SECONDS = 3.0
+SYSTEM_SUSPEND_GAP_SECONDS = 3.0
 DISCONNECTED_HANG_TIMEOUT_SECONDS = 300.0  # Connecting may be slow.
 REPEATED_HANG_TIMEOUT_SECONDS = 10.0  # for a command whose handler has hung before
 # The fallbacks, a CPU timer and the supervisor, wait this much longer than the watchdog thread.
 FALLBACK_KILL_DELAY_SECONDS = 5.0
 # The CPU time that all cores together can use in two seconds.
-MULTICORE_MARGIN_CPU_SECONDS = 2 * (os.cpu_count() or 1)
+CPU_TIMER_MULTICORE_MARGIN_SECONDS = 2 * (os.cpu_count() or 1)
 
 
 def hang_timeout_seconds(heartbeat: int) -> float:
@@ -42,9 +42,9 @@ def hang_timeout_seconds(heartbeat: int) -> float:
 class Watchdog:
     """A thread that terminates the process if its main loop hangs or its drain takes too long."""
 
-    health: Health
+    health: ProcessHealth
     stop: StopFlag
-    presence: StatusReporter
+    presence: ProcessStatusReporter
     hang_timeout_seconds: float  # how long the main loop may be blocked
     # A pipe to the supervisor, which kills this process if the thread stops writing to it.
     liveness_pipe_fd: int | None = None
@@ -70,17 +70,17 @@ class Watchdog:
             cpu_seconds = (
                 self.hang_timeout_seconds
                 + FALLBACK_KILL_DELAY_SECONDS
-                + MULTICORE_MARGIN_CPU_SECONDS
+                + CPU_TIMER_MULTICORE_MARGIN_SECONDS
             )
             signal.setitimer(signal.ITIMER_PROF, cpu_seconds)
             self.check_process()
-            sleep(CHECK_INTERVAL_SECONDS)
+            sleep(WATCHDOG_CHECK_INTERVAL_SECONDS)
 
     def check_process(self) -> None:
         """Signal liveness to the supervisor, and exit if the process hangs or is late to stop."""
-        self._notify_supervisor()
+        self._send_heartbeat_to_supervisor()
         now = monotonic()
-        if now - self._last_check_at > SUSPENSION_THRESHOLD_SECONDS:
+        if now - self._last_check_at > SYSTEM_SUSPEND_GAP_SECONDS:
             self._resumed_at = now  # The main thread was suspended too, which is not a hang.
         self._last_check_at = now
         if self.stop:
@@ -88,7 +88,7 @@ class Watchdog:
         else:
             self._exit_if_main_loop_hangs(now)
 
-    def _notify_supervisor(self) -> None:
+    def _send_heartbeat_to_supervisor(self) -> None:
         if self.liveness_pipe_fd is not None:
             with suppress(OSError):  # The pipe is full or closed if the supervisor does not read.
                 os.write(self.liveness_pipe_fd, b".")

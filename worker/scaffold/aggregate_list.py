@@ -5,11 +5,11 @@ import re
 
 from persistence.config import project
 from worker.runtime.exceptions import InvalidInput
-from worker.scaffold.imports import imported_aggregates, read_source
-from worker.scaffold.layout import aggregates_file
+from worker.scaffold.imports import imported_aggregate_modules, read_python_source_file
+from worker.scaffold.layout import aggregates_module_path
 
 
-class AggregatesSource:
+class AggregatesModuleSourceCode:
     """The parsed source code of the module that defines `AGGREGATES`.
 
     Attributes:
@@ -34,10 +34,10 @@ class AggregatesSource:
             self.entries_by_name[domain_module[1] if domain_module else entry] = entry
 
     @classmethod
-    def read_from_project(cls) -> "AggregatesSource":
+    def read_from_project(cls) -> "AggregatesModuleSourceCode":
         """Parse the file that defines `AGGREGATES` in the current project or clone."""
-        file = project.root_folder() / aggregates_file()
-        return cls(read_source(file), str(file))
+        file = project.project_root_folder() / aggregates_module_path()
+        return cls(read_python_source_file(file), str(file))
 
     def with_entry(self, entry: str, imports: str) -> str:
         """Return the module's source code, unformatted, with an entry and its imports appended."""
@@ -57,7 +57,7 @@ class AggregatesSource:
         assignment = before + re.sub(r"^\s*,", "", after)
         lines = self._source.split("\n")
         for statement in reversed(self._imports):
-            if aggregate_name in imported_aggregates(statement):
+            if aggregate_name in imported_aggregate_modules(statement):
                 del lines[statement.lineno - 1 : statement.end_lineno]
         return "\n".join(lines).replace(self._assignment_source, assignment)
 

@@ -13,7 +13,7 @@ import click
 FileChanges = Mapping[str, str | None]
 
 
-def print_changes(root: Path, changes: FileChanges) -> None:
+def print_planned_file_changes(root: Path, changes: FileChanges) -> None:
     """Print a line for each file, which says whether it will be created, edited or deleted."""
     for path, text in changes.items():
         if text is None:
@@ -25,7 +25,7 @@ def print_changes(root: Path, changes: FileChanges) -> None:
         click.echo(f"{action:>12}  {path}")
 
 
-def apply_changes(root: Path, changes: FileChanges) -> None:
+def apply_file_changes(root: Path, changes: FileChanges) -> None:
     """Write and delete the files. If one change fails, the earlier ones are undone."""
     with ExitStack() as undo:
         for path, text in changes.items():
@@ -39,11 +39,11 @@ def apply_changes(root: Path, changes: FileChanges) -> None:
             if text is None:
                 _delete_with_empty_folders(file)
             else:
-                _write_atomically(file, _encode_like(text, old_content or b""))
+                _write_atomically(file, _encode_like_existing_file(text, old_content or b""))
         undo.pop_all()
 
 
-def _encode_like(text: str, old_content: bytes) -> bytes:
+def _encode_like_existing_file(text: str, old_content: bytes) -> bytes:
     """Encode a text with the encoding, byte order mark and line endings of the old content."""
     if BytesIO(old_content).readline().endswith(b"\r\n"):
         text = text.replace("\n", "\r\n")

@@ -6,61 +6,61 @@ from importlib import import_module
 from persistence.columns import metadata
 from persistence.mapping import Mapping, table
 from persistence.schema import history, writing
-from worker.project import aggregates_module
+from worker.project import load_aggregates_module
 from worker.runtime.exceptions import InvalidInput
 from worker.scaffold import sample
-from worker.scaffold.aggregate_list import AggregatesSource
-from worker.scaffold.layout import aggregates_file, existing_files
-from worker.scaffold.names import Name, clashing_identifiers
+from worker.scaffold.aggregate_list import AggregatesModuleSourceCode
+from worker.scaffold.layout import aggregates_module_path, list_project_files_at
+from worker.scaffold.names import NameSpellings, identifiers_clashing_after_rename
 
 
-def generate_aggregate(name: Name) -> dict[str, str]:
+def generate_aggregate_files(name: NameSpellings) -> dict[str, str]:
     """Return the unformatted text of each file that a new aggregate creates or edits, by path.
 
     Raises:
         InvalidInput: The name is in use, or the sample is missing.
     """
-    entries = AggregatesSource.read_from_project()
+    entries = AggregatesModuleSourceCode.read_from_project()
     if name.package in entries.entries_by_name:
         raise InvalidInput(f"The aggregate {name.package} already exists. Nothing was changed.")
-    conflict = next(name_conflicts(name), None)
+    conflict = next(find_aggregate_name_conflicts(name), None)
     if conflict:
         raise InvalidInput(
             f"The name {name.package} cannot be used, because {conflict}. Choose another name,"
             f" such as my-{name.package.replace('_', '-')}. Nothing was changed."
         )
 
-    texts = sample.render_templates(name)
+    texts = sample.render_aggregate_templates(name)
     migration = writing.NextMigration(name.package)
     # Imported only here, because a clone may have removed the sample.
     sample_dto = import_module("domain.entity").EntityDTO
     mapping = Mapping(sample_dto, table(name.table))
     texts[migration.path] = migration.source_creating([mapping.table])
 
-    module = sample.render_text("domain.entity", name)
+    module = sample.adapt_sample_text_to_aggregate("domain.entity", name)
     handler = f"{module}.{name.class_name}Handler"
     entry = f'Aggregate(name="{name.package}", handler={handler}, snapshot=True)'
     # This file is written last, so that the modules that it imports exist by then.
-    texts[aggregates_file()] = entries.with_entry(entry, f"import {module}")
+    texts[aggregates_module_path()] = entries.with_entry(entry, f"import {module}")
     return texts
 
 
-def name_conflicts(name: Name) -> Iterator[str]:
+def find_aggregate_name_conflicts(name: NameSpellings) -> Iterator[str]:
     """Describe each file, table or identifier that prevents a new aggregate with this name."""
-    for path in sample.aggregate_paths(name):
+    for path in sample.possible_aggregate_file_paths(name):
         # A module and a package of the same name would hide each other.
         alternative = path.removesuffix(".py") if path.endswith(".py") else f"{path}.py"
         for candidate in (path, alternative):
-            if existing_files(candidate):
+            if list_project_files_at(candidate):
                 yield f"{candidate} already exists"
 
-    aggregates_module()
-    history.load_all_tables()
+    load_aggregates_module()
+    history.import_all_table_modules()
     if name.table in metadata.tables:
         yield f"the table {name.table} already exists"
 
-    for path, text in sample.read_templates().items():
+    for path, text in sample.read_aggregate_templates().items():
         if path.endswith(".py"):
-            clashes = clashing_identifiers(text, name)
+            clashes = identifiers_clashing_after_rename(text, name)
             if clashes:
                 yield f"`{min(clashes)}` has another meaning in the template {path}"

@@ -7,21 +7,21 @@ from worker.project import aggregates_module_name
 from worker.runtime.exceptions import InvalidInput
 
 # The packages in which an aggregate has modules. In a project, they are inside its own package.
-AGGREGATE_LAYERS = ("domain", "schemas", "persistence")
+AGGREGATE_LAYER_PACKAGES = ("domain", "schemas", "persistence")
 # The folder that contains the component's packages: a clone, or site-packages.
 INSTALL_FOLDER = Path(__file__).resolve().parents[2]
 
 
-def editable_root() -> Path:
+def project_root_folder() -> Path:
     """Return the root folder of the project or clone.
 
     Raises:
         InvalidInput: The code runs from an installed package, and not from its source folder.
     """
-    folder = project.root_folder()
+    folder = project.project_root_folder()
     if (folder / "pyproject.toml").is_file():
         return folder
-    package = project.package()
+    package = project.project_package_name()
     if package:
         remedy = f"Install {package} from its folder with `pip install -e`"
     else:
@@ -29,14 +29,14 @@ def editable_root() -> Path:
     raise InvalidInput(f"There is no pyproject.toml in {folder}. {remedy}.")
 
 
-def aggregates_file() -> str:
+def aggregates_module_path() -> str:
     """Return the path of the file that defines `AGGREGATES`, relative to the project's root."""
     return f"{aggregates_module_name().replace('.', '/')}.py"
 
 
-def existing_files(path: str) -> list[str]:
+def list_project_files_at(path: str) -> list[str]:
     """List the project's file at a path, or all files in the folder at that path."""
-    root = project.root_folder()
+    root = project.project_root_folder()
     candidates = [root / path, *(root / path).rglob("*")]
     return [
         str(file.relative_to(root))

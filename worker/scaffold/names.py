@@ -11,14 +11,14 @@ from persistence.mapping import plural
 from worker.runtime.exceptions import InvalidInput
 
 # PostgreSQL allows 63 characters. Constraint names add a prefix, the plural and a suffix.
-MAX_NAME_LENGTH = 30
+MAX_AGGREGATE_OR_PROJECT_NAME_LENGTH = 30
 
 _VALID_NAME_PATTERN = re.compile(r"[A-Za-z][A-Za-z0-9]*([-_][A-Za-z0-9]+)*", re.ASCII)
-_WORD_BOUNDARY_PATTERN = re.compile(r"(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])|-")
-_SAMPLE_NAME_PATTERN = re.compile(r"(?<![A-Za-z])(Entity|entity|entities)(?![a-z])")
+_CAMEL_OR_KEBAB_SPLIT_PATTERN = re.compile(r"(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])|-")
+_SAMPLE_AGGREGATE_NAME_PATTERN = re.compile(r"(?<![A-Za-z])(Entity|entity|entities)(?![a-z])")
 
 
-class Name:
+class NameSpellings:
     """The spellings of an aggregate's or project's name.
 
     Attributes:
@@ -33,7 +33,7 @@ class Name:
         self.table = plural(package)
 
 
-def parse_name(text: str) -> Name:
+def parse_name_spellings(text: str) -> NameSpellings:
     """Parse a name. `ShoppingCart`, `shopping-cart` and `shopping_cart` give the same result.
 
     Raises:
@@ -44,13 +44,16 @@ def parse_name(text: str) -> Name:
             f"{text!r} is not a valid name. Use words of ASCII letters and digits, such as account,"
             " shopping-cart or ShoppingCart."
         )
-    name = Name(_WORD_BOUNDARY_PATTERN.sub("_", text).lower())
-    if len(name.package) > MAX_NAME_LENGTH:
-        raise InvalidInput(f"{name.package} is too long. Use at most {MAX_NAME_LENGTH} characters.")
+    name = NameSpellings(_CAMEL_OR_KEBAB_SPLIT_PATTERN.sub("_", text).lower())
+    if len(name.package) > MAX_AGGREGATE_OR_PROJECT_NAME_LENGTH:
+        raise InvalidInput(
+            f"{name.package} is too long. Use at most {MAX_AGGREGATE_OR_PROJECT_NAME_LENGTH}"
+            " characters."
+        )
     return name
 
 
-def check_not_reserved(name: Name) -> None:
+def check_not_python_keyword_or_builtin(name: NameSpellings) -> None:
     """Raise `InvalidInput` if a spelling of the name is a Python keyword or built-in."""
     for spelling in (name.package, name.class_name, name.table):
         builtin = getattr(builtins, spelling, None)
@@ -63,21 +66,25 @@ def check_not_reserved(name: Name) -> None:
             )
 
 
-def contains_sample_name(text: str) -> bool:
+def contains_sample_aggregate_name(text: str) -> bool:
     """Return whether a text contains the word `entity`, `Entity` or `entities`."""
-    return _SAMPLE_NAME_PATTERN.search(text) is not None
+    return _SAMPLE_AGGREGATE_NAME_PATTERN.search(text) is not None
 
 
-def replace_sample_name(text: str, name: Name) -> str:
+def replace_sample_aggregate_name(text: str, name: NameSpellings) -> str:
     """Replace `entity`, `Entity` and `entities` by the matching spellings of another name."""
     spellings = {"Entity": name.class_name, "entity": name.package, "entities": name.table}
-    return _SAMPLE_NAME_PATTERN.sub(lambda match: spellings[match[0]], text)
+    return _SAMPLE_AGGREGATE_NAME_PATTERN.sub(lambda match: spellings[match[0]], text)
 
 
-def clashing_identifiers(source: str, name: Name) -> set[str]:
+def identifiers_clashing_after_rename(source: str, name: NameSpellings) -> set[str]:
     """Return the identifiers that would have two meanings after renaming the sample's code."""
     tokens = generate_tokens(StringIO(source).readline)
     identifiers = {item.string for item in tokens if item.type == token.NAME}
-    unchanged = {identifier for identifier in identifiers if not contains_sample_name(identifier)}
-    renamed = {replace_sample_name(identifier, name) for identifier in identifiers - unchanged}
+    unchanged = {
+        identifier for identifier in identifiers if not contains_sample_aggregate_name(identifier)
+    }
+    renamed = {
+        replace_sample_aggregate_name(identifier, name) for identifier in identifiers - unchanged
+    }
     return unchanged & renamed

@@ -7,13 +7,17 @@ from secrets import token_hex
 
 from worker.runtime.exceptions import InvalidInput
 from worker.scaffold.layout import INSTALL_FOLDER
-from worker.scaffold.names import Name, check_not_reserved, contains_sample_name
+from worker.scaffold.names import (
+    NameSpellings,
+    check_not_python_keyword_or_builtin,
+    contains_sample_aggregate_name,
+)
 from worker.scaffold.requirement import DISTRIBUTION_NAME
 
-TEMPLATE_FOLDER = INSTALL_FOLDER / "worker/scaffold/project"
+PROJECT_TEMPLATE_FOLDER = INSTALL_FOLDER / "worker/scaffold/project"
 # The template stores these files and folders without their leading dot.
 _DOTFILE_NAMES = ("env", "gitignore", "dockerignore", "github")
-_CACHE_FOLDERS = {"__pycache__", ".ruff_cache"}
+_IGNORED_CACHE_FOLDERS = {"__pycache__", ".ruff_cache"}
 # The built-in commands of bash, and some of zsh, except those that are also reserved in Python.
 _SHELL_BUILTINS = (
     "alias bg bind builtin caller case cd command compgen complete compopt coproc declare dirs"
@@ -24,25 +28,27 @@ _SHELL_BUILTINS = (
 )
 
 
-def check_project_name(name: Name, parent_folder: Path) -> None:
+def check_project_name(name: NameSpellings, parent_folder: Path) -> None:
     """Raise `InvalidInput` if a project with this name cannot be created, imported or run."""
-    check_not_reserved(name)
+    check_not_python_keyword_or_builtin(name)
     package = name.package
     if (parent_folder / package).exists():
         raise InvalidInput(f"{parent_folder / package} already exists. Choose another name.")
-    existing_use = _describe_existing_use(package)
+    existing_use = _describe_project_name_conflict(package)
     if existing_use:
         raise InvalidInput(
             f"{package} is already the name of {existing_use}."
             f" Choose another name, such as {package}_component."
         )
-    if contains_sample_name(package):  # `new aggregate` would replace that word in import paths
+    if contains_sample_aggregate_name(
+        package
+    ):  # `new aggregate` would replace that word in import paths
         raise InvalidInput(
             f"{package} contains the name of the sample aggregate, entity. Choose another name."
         )
 
 
-def _describe_existing_use(package: str) -> str | None:
+def _describe_project_name_conflict(package: str) -> str | None:
     """Describe the folder, package or command that would hide a project of this name, if any."""
     if package in ("build", "dist"):
         return "a folder that build tools create"
@@ -55,7 +61,7 @@ def _describe_existing_use(package: str) -> str | None:
     return None
 
 
-def generate_project(name: Name, requirement: str) -> dict[str, str]:
+def generate_project(name: NameSpellings, requirement: str) -> dict[str, str]:
     """Return the text of each file of a new project, by a path that begins with its folder.
 
     Args:
@@ -63,10 +69,10 @@ def generate_project(name: Name, requirement: str) -> dict[str, str]:
         requirement: The pip requirement by which the project depends on ddd-component.
     """
     texts = {}
-    for file in sorted(TEMPLATE_FOLDER.rglob("*")):
-        if not file.is_file() or _CACHE_FOLDERS.intersection(file.parts):
+    for file in sorted(PROJECT_TEMPLATE_FOLDER.rglob("*")):
+        if not file.is_file() or _IGNORED_CACHE_FOLDERS.intersection(file.parts):
             continue
-        path = str(file.relative_to(TEMPLATE_FOLDER))
+        path = str(file.relative_to(PROJECT_TEMPLATE_FOLDER))
         if path.startswith(_DOTFILE_NAMES):
             path = f".{path}"
         path = path.replace("shop", name.package)
@@ -74,7 +80,7 @@ def generate_project(name: Name, requirement: str) -> dict[str, str]:
     return texts
 
 
-def _render_template(text: str, name: Name, requirement: str) -> str:
+def _render_template(text: str, name: NameSpellings, requirement: str) -> str:
     """Fill in the project's name, its requirement of ddd-component, and random passwords."""
     text = text.replace("make lock", "sh lock.sh")  # in the header of the lock files
     text = text.replace("shop", name.package).replace("SHOP", name.package.upper())

@@ -50,7 +50,7 @@ def format_with_ruff(root: Path, texts: Mapping[str, str]) -> dict[str, str]:
         return {path: (folder / path).read_text() for path in texts}
 
 
-def restorable_from_git(root: Path, paths: Sequence[str]) -> set[str] | None:
+def files_restorable_from_git(root: Path, paths: Sequence[str]) -> set[str] | None:
     """Return the files at these paths that git tracks, and that have no unstaged changes.
 
     Returns None if git is not installed, or if `root` is not in a repository.

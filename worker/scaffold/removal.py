@@ -9,19 +9,23 @@ from persistence.config import project
 from persistence.engine.database import Database
 from persistence.schema import history, remaining_data, writing
 from worker.aggregate_entry import Aggregate
-from worker.project import aggregates_module
+from worker.project import load_aggregates_module
 from worker.runtime.exceptions import InvalidInput
 from worker.scaffold import sample
-from worker.scaffold.aggregate_list import AggregatesSource
+from worker.scaffold.aggregate_list import AggregatesModuleSourceCode
 from worker.scaffold.changes import FileChanges
-from worker.scaffold.imports import find_importing_files, read_source
-from worker.scaffold.layout import AGGREGATE_LAYERS, aggregates_file, existing_files
-from worker.scaffold.names import Name
-from worker.scaffold.programs import format_with_ruff, restorable_from_git
+from worker.scaffold.imports import find_files_importing_aggregate, read_python_source_file
+from worker.scaffold.layout import (
+    AGGREGATE_LAYER_PACKAGES,
+    aggregates_module_path,
+    list_project_files_at,
+)
+from worker.scaffold.names import NameSpellings
+from worker.scaffold.programs import files_restorable_from_git, format_with_ruff
 
 
 @dataclass(frozen=True)
-class RemovalPlan:
+class AggregateRemovalPlan:
     """The changes that remove an aggregate from a project.
 
     Attributes:
@@ -37,38 +41,48 @@ class RemovalPlan:
     migration_advice: str
 
 
-def plan_removal(name: Name, database: Database) -> RemovalPlan:
+def plan_aggregate_removal(name: NameSpellings, database: Database) -> AggregateRemovalPlan:
     """Work out the changes that remove an aggregate, without making them.
 
     Raises:
         InvalidInput: The aggregate does not exist, other code needs it, the database still has its
             data, or one of its files has uncommitted changes.
     """
-    root = project.root_folder()
-    entries = AggregatesSource.read_from_project()
+    root = project.project_root_folder()
+    entries = AggregatesModuleSourceCode.read_from_project()
     if name.package not in entries.entries_by_name:
         existing = ", ".join(entries.entries_by_name) or "none"
-        _refuse(f"There is no aggregate {name.package}. The aggregates are: {existing}.")
+        _raise_removal_refused(
+            f"There is no aggregate {name.package}. The aggregates are: {existing}."
+        )
 
-    files = [file for path in sample.aggregate_paths(name) for file in existing_files(path)]
-    aggregate = _find_entry(name)
-    tables = writing.tables_of(aggregate.mapping, map(root.joinpath, files))
-    handled_files = {aggregates_file(), *files}
-    other_importers = [
-        path for path in find_importing_files(root, name.package) if path not in handled_files
+    files = [
+        file
+        for path in sample.possible_aggregate_file_paths(name)
+        for file in list_project_files_at(path)
     ]
-    _check_no_dependents(name, aggregate, tables, other_importers)
-    _check_no_data(name, aggregate, tables, database)
-    edits = {aggregates_file(): entries.without_entry(name.package)}
+    aggregate = _find_registered_aggregate(name)
+    tables = writing.tables_of(aggregate.mapping, map(root.joinpath, files))
+    handled_files = {aggregates_module_path(), *files}
+    other_importers = [
+        path
+        for path in find_files_importing_aggregate(root, name.package)
+        if path not in handled_files
+    ]
+    _check_aggregate_has_no_dependents(name, aggregate, tables, other_importers)
+    _check_aggregate_has_no_stored_data(name, aggregate, tables, database)
+    edits = {aggregates_module_path(): entries.without_entry(name.package)}
     applied_revisions = history.applied_revisions(database)
 
     # If the newest migration created this aggregate's tables, it has this name and path.
     newest = writing.NextMigration(name.package, instead_of_newest=True)
-    restorable = restorable_from_git(root, [*sample.aggregate_paths(name), newest.path])
+    restorable = files_restorable_from_git(
+        root, [*sample.possible_aggregate_file_paths(name), newest.path]
+    )
     unedited = _unedited_generated_files(name, {newest.path: newest.source_creating(tables)})
     can_delete_migration = False
     if restorable is not None:
-        _check_recoverable(files, restorable | unedited)
+        _check_deleted_files_recoverable(files, restorable | unedited)
         is_only_local = newest.path in unedited and newest.path not in restorable
         can_delete_migration = is_only_local and newest.name not in applied_revisions
 
@@ -78,9 +92,9 @@ def plan_removal(name: Name, database: Database) -> RemovalPlan:
     else:
         migration = writing.NextMigration(f"{name.package}_removed")
         edits[migration.path] = migration.source_dropping(tables)
-        advice = f"Review {migration.path} before you run `{project.program_name()} migrate`."
+        advice = f"Review {migration.path} before you run `{project.cli_program_name()} migrate`."
 
-    return RemovalPlan(
+    return AggregateRemovalPlan(
         changes={**format_with_ruff(root, edits), **dict.fromkeys(files)},
         remaining_importers=other_importers,
         is_under_git=restorable is not None,
@@ -88,63 +102,67 @@ def plan_removal(name: Name, database: Database) -> RemovalPlan:
     )
 
 
-def _find_entry(name: Name) -> Aggregate:
+def _find_registered_aggregate(name: NameSpellings) -> Aggregate:
     """Return the entry of `AGGREGATES` whose commands are in the domain module of this name."""
-    entries: Sequence[Aggregate] = aggregates_module().AGGREGATES
+    entries: Sequence[Aggregate] = load_aggregates_module().AGGREGATES
     module = f".domain.{name.package}."
     return next(entry for entry in entries if module in f".{entry.commands.__name__}.")
 
 
-def _check_no_dependents(
-    name: Name, aggregate: Aggregate, tables: Sequence[Any], importing_files: Sequence[str]
+def _check_aggregate_has_no_dependents(
+    name: NameSpellings, aggregate: Aggregate, tables: Sequence[Any], importing_files: Sequence[str]
 ) -> None:
     """Refuse the removal if production code, another table or another aggregate depends on it."""
     # Imports in tests and examples do not prevent the removal. The user is told to update them.
-    package = project.package()
-    production_folders = {package} if package else {*AGGREGATE_LAYERS, "worker"}
+    package = project.project_package_name()
+    production_folders = {package} if package else {*AGGREGATE_LAYER_PACKAGES, "worker"}
     dependents = [path for path in importing_files if path.partition("/")[0] in production_folders]
     dependents += writing.tables_referring_to(tables)
-    for entry in aggregates_module().AGGREGATES:
+    for entry in load_aggregates_module().AGGREGATES:
         if aggregate.name in entry.others.values():
             dependents.append(entry.name)
     if dependents:
-        _refuse(f"{name.package} is needed by {', '.join(dependents)}. Remove those uses first.")
+        _raise_removal_refused(
+            f"{name.package} is needed by {', '.join(dependents)}. Remove those uses first."
+        )
 
 
-def _check_no_data(
-    name: Name, aggregate: Aggregate, tables: Sequence[Any], database: Database
+def _check_aggregate_has_no_stored_data(
+    name: NameSpellings, aggregate: Aggregate, tables: Sequence[Any], database: Database
 ) -> None:
     """Refuse the removal if the database still has rows or messages of the aggregate."""
     message_types = [schema.type for schema in aggregate.schemas]
-    leftovers = remaining_data.describe_remaining_data(database, tables, message_types)
+    leftovers = remaining_data.describe_remaining_aggregate_data(database, tables, message_types)
     if leftovers:
-        _refuse(
+        _raise_removal_refused(
             f"{database.url.render_as_string()} still has data of {name.package}:"
             f" {', '.join(leftovers)}. Let the worker finish, delete the rows and dead letters"
             " (`dead purge`), or set DATABASE_URL to another database."
         )
 
 
-def _unedited_generated_files(name: Name, migration_texts: dict[str, str]) -> set[str]:
+def _unedited_generated_files(name: NameSpellings, migration_texts: dict[str, str]) -> set[str]:
     """Return the paths of an aggregate's files that `new aggregate` would generate identically."""
-    root = project.root_folder()
+    root = project.project_root_folder()
     generated = dict(migration_texts)
-    if name.package != sample.SAMPLE_NAME:
+    if name.package != sample.SAMPLE_AGGREGATE_NAME:
         with suppress(InvalidInput):  # raised if the sample was removed
-            generated |= sample.render_templates(name)
+            generated |= sample.render_aggregate_templates(name)
     return {
         path
         for path, text in format_with_ruff(root, generated).items()
-        if (root / path).is_file() and read_source(root / path) == text
+        if (root / path).is_file() and read_python_source_file(root / path) == text
     }
 
 
-def _check_recoverable(files: Sequence[str], recoverable_files: set[str]) -> None:
+def _check_deleted_files_recoverable(files: Sequence[str], recoverable_files: set[str]) -> None:
     """Refuse to delete a file that could be neither restored from git nor generated again."""
     for path in files:
         if path not in recoverable_files:
-            _refuse(f"{path} has uncommitted changes. Commit it first, so that git can restore it.")
+            _raise_removal_refused(
+                f"{path} has uncommitted changes. Commit it first, so that git can restore it."
+            )
 
 
-def _refuse(reason: str) -> NoReturn:
+def _raise_removal_refused(reason: str) -> NoReturn:
     raise InvalidInput(f"{reason} Nothing was changed.")

@@ -14,7 +14,7 @@ from worker.scaffold.programs import run_program
 DISTRIBUTION_NAME = "ddd-component"
 
 
-def pinned_requirement() -> str:
+def pinned_pip_requirement() -> str:
     """Return a requirement that only the installed version of ddd-component satisfies."""
     try:
         version = distribution(DISTRIBUTION_NAME).version
@@ -23,7 +23,7 @@ def pinned_requirement() -> str:
     return f"{DISTRIBUTION_NAME}=={version}"
 
 
-def find_download_url() -> str | None:
+def find_pip_install_url() -> str | None:
     """Return a URL from which others can install this version of ddd-component, or None."""
     with suppress(PackageNotFoundError, OSError):
         # pip records in this file from where it installed a distribution.
@@ -45,13 +45,13 @@ def _pushed_commit_url(clone: Path) -> str | None:
         return run_program(clone, "git", *arguments).stdout.strip()
 
     remote = git("remote", "get-url", "origin")
-    commit = git("rev-parse", f"{_installed_commit()}^{{commit}}")
+    commit = git("rev-parse", f"{_commit_hash_from_version()}^{{commit}}")
     if remote and git("branch", "--remotes", "--contains", commit):
         return to_pip_url(remote, commit)
     return None
 
 
-def _installed_commit() -> str:
+def _commit_hash_from_version() -> str:
     """Return the commit in a version such as `0.1.0+gabc123.d20270131`, or an empty string."""
     _, _, local_version = release().partition("+g")
     commit, _, _ = local_version.partition(".")
@@ -76,7 +76,7 @@ def to_pip_url(remote: str, commit: str | None = None) -> str:
     url = re.sub(r"^(https?://)[^/]*@", r"\1", url)
     # pip 23.0 requires a host in the URL. `.` satisfies it without naming one.
     url = url.replace("file:///", "file://./")
-    commit = commit or _installed_commit()
+    commit = commit or _commit_hash_from_version()
     if commit and "@" not in urlsplit(url).path:
         url = f"{url}@{commit}"
     return f"git+{url}"

@@ -4,76 +4,82 @@ import re
 from pathlib import Path
 
 from persistence.config import project
-from worker.project import aggregates_module
+from worker.project import load_aggregates_module
 from worker.runtime.exceptions import InvalidInput
 from worker.scaffold import names
-from worker.scaffold.imports import read_source
-from worker.scaffold.layout import AGGREGATE_LAYERS, INSTALL_FOLDER
+from worker.scaffold.imports import read_python_source_file
+from worker.scaffold.layout import AGGREGATE_LAYER_PACKAGES, INSTALL_FOLDER
 
-SAMPLE_NAME = "entity"
-TEMPLATE_PATHS = (
+SAMPLE_AGGREGATE_NAME = "entity"
+AGGREGATE_TEMPLATE_PATHS = (
     "domain/entity.py",
     "tests/features/entity.feature",
     "tests/features/test_entity.py",
     "examples/entity.py",
 )
 # An aggregate may also have these files and folders. They are not generated, but are removed.
-OPTIONAL_PATHS = (
+OPTIONAL_AGGREGATE_FILE_PATHS = (
     "domain/entity",
     "schemas/entity.py",
     "persistence/entity.py",
     "persistence/entity",
 )
 # Removing the sample also deletes these paths, and each test file that begins with the marker.
-SAMPLE_ONLY_PATHS = ("worker/scaffold/sample_files", "contract/0.1.0.json", "contract/samples")
-SAMPLE_TEST_MARKER = "# This goes with the sample aggregate.\n"
+PATHS_DELETED_WITH_SAMPLE_AGGREGATE = (
+    "worker/scaffold/sample_files",
+    "contract/0.1.0.json",
+    "contract/samples",
+)
+SAMPLE_TEST_FILE_HEADER_COMMENT = "# This goes with the sample aggregate.\n"
 # A template ends before this comment.
 END_OF_TEMPLATE_MARKER = "\n\n# `new aggregate` does not copy the rest of this file.\n"
 # Symbolic links to the templates outside our packages, so that a wheel includes them.
-TEMPLATE_LINKS_FOLDER = Path(__file__).parent / "sample_files"
+TEMPLATE_SYMLINKS_FOLDER = Path(__file__).parent / "sample_files"
 # Appended to the generated tests: a scenario that fails until the user writes a business rule.
-PLACEHOLDER_SCENARIO_FILES = {
+PLACEHOLDER_GHERKIN_FILES = {
     "tests/features/entity.feature": Path(__file__).parent / "rule.feature.txt",
     "tests/features/test_entity.py": Path(__file__).parent / "rule.py.txt",
 }
 
 # Captures `domain` and the separator in `domain.entity` and in `domain/entity`.
-_SAMPLE_MODULE_PATTERN = re.compile(rf"(?<![\w./])({'|'.join(AGGREGATE_LAYERS)})(?=([./])entity\b)")
+_SAMPLE_MODULE_PATTERN = re.compile(
+    rf"(?<![\w./])({'|'.join(AGGREGATE_LAYER_PACKAGES)})(?=([./])entity\b)"
+)
 
 
-def render_path(sample_path: str, name: names.Name) -> str:
+def sample_path_for_aggregate(sample_path: str, name: names.NameSpellings) -> str:
     """Convert the path of a sample file to the path of that file for another aggregate."""
     path = sample_path
-    package = project.package()
+    package = project.project_package_name()
     if package:
-        if path.partition("/")[0] in AGGREGATE_LAYERS:
+        if path.partition("/")[0] in AGGREGATE_LAYER_PACKAGES:
             path = f"{package}/{path}"
         else:
             path = path.replace("tests/features/", "tests/")
-    return names.replace_sample_name(path, name)
+    return names.replace_sample_aggregate_name(path, name)
 
 
-def render_text(text: str, name: names.Name) -> str:
+def adapt_sample_text_to_aggregate(text: str, name: names.NameSpellings) -> str:
     """Adapt a text of the sample to another aggregate, and to the project's package and name."""
-    package = project.package()
+    package = project.project_package_name()
     if package:
-        component_name = getattr(aggregates_module(), "NAME", "component")
+        component_name = getattr(load_aggregates_module(), "NAME", "component")
         text = text.replace(
             '"COMPONENT_NAME", "component"', f'"COMPONENT_NAME", "{component_name}"'
         )
         text = _SAMPLE_MODULE_PATTERN.sub(rf"{package}\2\1", text)
-    return names.replace_sample_name(text, name)
+    return names.replace_sample_aggregate_name(text, name)
 
 
-def read_templates() -> dict[str, str]:
+def read_aggregate_templates() -> dict[str, str]:
     """Return the text of each template by its path, with the placeholder scenario appended.
 
     Raises:
         InvalidInput: A file of the sample is missing.
     """
     templates = {}
-    for path in TEMPLATE_PATHS:
-        link = TEMPLATE_LINKS_FOLDER / f"{path.replace('/', '.')}.txt"
+    for path in AGGREGATE_TEMPLATE_PATHS:
+        link = TEMPLATE_SYMLINKS_FOLDER / f"{path.replace('/', '.')}.txt"
         file = link if link.is_file() else INSTALL_FOLDER / path
         if not file.is_file():
             raise InvalidInput(
@@ -81,26 +87,30 @@ def read_templates() -> dict[str, str]:
                 " Restore it from git, or use a complete clone."
             )
         text, _, _ = file.read_text().partition(END_OF_TEMPLATE_MARKER)
-        if path in PLACEHOLDER_SCENARIO_FILES:
-            text += PLACEHOLDER_SCENARIO_FILES[path].read_text()
+        if path in PLACEHOLDER_GHERKIN_FILES:
+            text += PLACEHOLDER_GHERKIN_FILES[path].read_text()
         templates[path] = text
     return templates
 
 
-def render_templates(name: names.Name) -> dict[str, str]:
+def render_aggregate_templates(name: names.NameSpellings) -> dict[str, str]:
     """Return the unformatted source files of a new aggregate, by their paths."""
     return {
-        render_path(path, name): render_text(text, name) for path, text in read_templates().items()
+        sample_path_for_aggregate(path, name): adapt_sample_text_to_aggregate(text, name)
+        for path, text in read_aggregate_templates().items()
     }
 
 
-def aggregate_paths(name: names.Name) -> list[str]:
+def possible_aggregate_file_paths(name: names.NameSpellings) -> list[str]:
     """Return the paths of all files and folders that may belong to an aggregate."""
-    result = [render_path(path, name) for path in TEMPLATE_PATHS + OPTIONAL_PATHS]
-    if name.package == SAMPLE_NAME:
-        result += SAMPLE_ONLY_PATHS
-        root = project.root_folder()
+    result = [
+        sample_path_for_aggregate(path, name)
+        for path in AGGREGATE_TEMPLATE_PATHS + OPTIONAL_AGGREGATE_FILE_PATHS
+    ]
+    if name.package == SAMPLE_AGGREGATE_NAME:
+        result += PATHS_DELETED_WITH_SAMPLE_AGGREGATE
+        root = project.project_root_folder()
         for file in sorted((root / "tests").rglob("test_*.py")):
-            if read_source(file).startswith(SAMPLE_TEST_MARKER):
+            if read_python_source_file(file).startswith(SAMPLE_TEST_FILE_HEADER_COMMENT):
                 result.append(str(file.relative_to(root)))
     return result

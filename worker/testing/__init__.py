@@ -10,11 +10,11 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from worker.__main__ import find_package_conflict
+from worker.__main__ import import_packages_or_report_conflict
 
 __all__ = ["MemoryRepository", "Published", "Saved", "Wire", "World", "aggregate_named", "wait_for"]
 
-_DEFINING_MODULES = {
+_MODULE_BY_LAZY_EXPORT = {
     "MemoryRepository": "worker.testing.memory",
     "Published": "worker.testing.wire",
     "Saved": "worker.testing.memory",
@@ -31,9 +31,9 @@ else:
 
     def __getattr__(name: str) -> object:
         """Import a public name on its first use, after the plugin has located our packages."""
-        if name not in _DEFINING_MODULES:
+        if name not in _MODULE_BY_LAZY_EXPORT:
             raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-        return getattr(import_module(_DEFINING_MODULES[name]), name)
+        return getattr(import_module(_MODULE_BY_LAZY_EXPORT[name]), name)
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -43,7 +43,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
     """Select the project's aggregates and register the fixtures, before any conftest.py loads."""
-    conflict = find_package_conflict()
+    conflict = import_packages_or_report_conflict()
     if conflict:
         raise pytest.UsageError(conflict)
     module_name = early_config.getini("component")

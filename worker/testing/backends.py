@@ -15,7 +15,7 @@ from persistence.engine.database import Database
 from persistence.unit_of_work import UnitOfWork
 from worker.aggregate_entry import Aggregate
 from worker.settings import Settings, read_settings
-from worker.testing.memory import DTOsByKind, MemoryRepository, MemoryViews
+from worker.testing.memory import DTOsByAggregateType, InMemoryViewReader, MemoryRepository
 
 TEST_COMPONENT_NAME = "tests"  # the name of the component in tests
 
@@ -25,7 +25,7 @@ def read_test_settings() -> Settings:
     return replace(read_settings(), component_name=TEST_COMPONENT_NAME)
 
 
-class _SkippingUnitOfWork:
+class _TestSkippingUnitOfWork:
     """Replaces the unit of work in memory, and skips any test that uses it."""
 
     def __getattr__(self, name: str) -> NoReturn:
@@ -36,12 +36,12 @@ class MemoryBackend:
     """Stores the aggregates of a scenario in memory."""
 
     def __init__(self) -> None:
-        self.unit_of_work: Any = _SkippingUnitOfWork()
-        self._committed: DTOsByKind = defaultdict(dict)
+        self.unit_of_work: Any = _TestSkippingUnitOfWork()
+        self._committed: DTOsByAggregateType = defaultdict(dict)
 
     def views(self, kind: Aggregate) -> Views[Any]:
         """Return a reader for the committed aggregates of one kind."""
-        return MemoryViews(kind.view, kind.name, self._committed)
+        return InMemoryViewReader(kind.view, kind.name, self._committed)
 
     @contextmanager
     def transaction(self, kind: Aggregate) -> Iterator[Repository[Any]]:

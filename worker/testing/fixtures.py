@@ -11,7 +11,7 @@ import pytest
 from persistence.engine.database import Database
 from persistence.schema.migrating import migrate
 from worker.aggregate_entry import Aggregate
-from worker.project import aggregates_module, aggregates_module_name
+from worker.project import aggregates_module_name, load_aggregates_module
 from worker.settings import read_settings
 from worker.testing.backends import Backend, MemoryBackend, SQLBackend
 from worker.testing.scenarios import Facade, World
@@ -59,7 +59,7 @@ def wire(request: pytest.FixtureRequest, aggregates: str) -> Wire:
 @pytest.fixture(scope="session")
 def sqlite_template(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """The path of a migrated SQLite file, which is copied for each test."""
-    aggregates_module()  # A migration may need the classes.
+    load_aggregates_module()  # A migration may need the classes.
     path = tmp_path_factory.mktemp("template") / "migrated.db"
     with Database(f"sqlite:///{path}") as database:
         migrate(database)
@@ -77,7 +77,7 @@ def sqlite(sqlite_template: Path, tmp_path: Path) -> Iterator[Database]:
 @pytest.fixture(scope="session")
 def postgresql_template() -> Iterator[str]:
     """The name of a migrated PostgreSQL database, which is copied for each test."""
-    aggregates_module()  # A migration may need the classes.
+    load_aggregates_module()  # A migration may need the classes.
     with _temporary_postgresql_database("template0") as database:
         migrate(database)
         database.dispose()  # PostgreSQL cannot copy a database that has open connections.

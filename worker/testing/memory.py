@@ -9,7 +9,7 @@ from uuid import UUID
 from domain.handling import Repository, Views
 from domain.messages import Event
 
-DTOsByKind = dict[str, dict[UUID, Any]]  # aggregate name -> aggregate id -> DTO
+DTOsByAggregateType = dict[str, dict[UUID, Any]]  # aggregate name -> aggregate id -> DTO
 
 
 class Saved(NamedTuple):
@@ -91,12 +91,12 @@ class MemoryRepository(Repository[Any]):
 
 
 @dataclass(eq=False)
-class MemoryViews(Views[Any]):
+class InMemoryViewReader(Views[Any]):
     """Builds views from the DTOs that a test has committed in memory."""
 
     view: type[Any]
     name: str
-    committed: DTOsByKind
+    committed: DTOsByAggregateType
 
     def list(self, *, after: UUID | None = None, limit: int = 100, **equal: Any) -> Sequence[Any]:
         dtos = sorted(self.committed[self.name].values(), key=lambda dto: str(dto.id))

@@ -9,7 +9,7 @@ from domain.handling import CommandHandler, QueryHandler, Repository
 from domain.messages import Command, Event
 from schemas.errors import Undecodable
 from worker.aggregate_entry import Aggregate
-from worker.composition import load_aggregates
+from worker.composition import import_aggregate_definitions
 from worker.testing.backends import Backend, read_test_settings
 from worker.testing.memory import MemoryRepository
 
@@ -33,7 +33,7 @@ def aggregate_named(name: str) -> Aggregate:
             return aggregate_named("account")
         ```
     """
-    return {aggregate.name: aggregate for aggregate in load_aggregates()}[name]
+    return {aggregate.name: aggregate for aggregate in import_aggregate_definitions()}[name]
 
 
 class Facade:
@@ -57,7 +57,7 @@ class Facade:
     def handle(self, command: Command) -> list[Event]:
         """Handle a command of any aggregate in its own transaction, and return its events."""
         own_commands = self.kind.handler.commands()
-        for other_kind in load_aggregates():
+        for other_kind in import_aggregate_definitions():
             if type(command) in other_kind.handler.commands() - own_commands:
                 return Facade(other_kind, self.backend).handle(command)
 

@@ -69,9 +69,13 @@ class Wire:
             The events, in order. For a refused command, its `CommandRejected` or `CommandFailed`.
         """
         body_text = json.dumps({"command_id": uuid4(), **fields}, default=str)
-        return self._deliver(type, json.loads(body_text), {"schema-version": version})
+        return self._process_and_return_outbox_rows(
+            type, json.loads(body_text), {"schema-version": version}
+        )
 
-    def _deliver(self, type: str, body: dict[str, Any], headers: dict[str, Any]) -> list[Published]:
+    def _process_and_return_outbox_rows(
+        self, type: str, body: dict[str, Any], headers: dict[str, Any]
+    ) -> list[Published]:
         """Apply the message as a batch of one command, and return the new rows of the outbox."""
         command = StoredCommand(json.dumps(body).encode(), {"type": type, "headers": headers})
         database = self.component.database

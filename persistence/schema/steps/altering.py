@@ -8,13 +8,13 @@ import sqlalchemy as sa
 from alembic import op
 
 from persistence.schema.column_types import ColumnType
-from persistence.schema.steps.rows import MigrationStopped, is_sqlite, quote, run_sql
+from persistence.schema.steps.rows import MigrationStopped, is_sqlite, quote_sql_identifier, run_sql
 
 # A comment, a quoted name or string, a word, or any other character.
-_SQL_TOKEN = re.compile(
+_SQL_TOKEN_PATTERN = re.compile(
     r"""--[^\n]*|/\*.*?\*/|'(?:[^']|'')*'|"(?:[^"]|"")*"|`[^`]*`|\[[^\]]*\]|\w+|\S""", re.DOTALL
 )
-_OLD_TABLE = "_table_before_rebuild"
+_TABLE_NAME_DURING_REBUILD = "_table_before_rebuild"
 
 
 class SqlDefault(Enum):
@@ -30,27 +30,27 @@ class SqlDefault(Enum):
 
 
 @dataclass(frozen=True)
-class Definition:
+class ColumnDefinition:
     """The parts of a column's definition that a step can change. `type` and `default` are SQL."""
 
     type: str
     nullable: bool
     default: str | None
 
-    def with_type(self, column_type: ColumnType) -> "Definition":
+    def with_type(self, column_type: ColumnType) -> "ColumnDefinition":
         compiler = op.get_bind().dialect.type_compiler_instance
         sql = compiler.process(column_type, type_expression=sa.Column("any", column_type))
         return replace(self, type=sql)
 
 
-def read_definition(table: str, column: str) -> Definition:
+def read_column_definition(table: str, column: str) -> ColumnDefinition:
     """Return a column's definition; raise `MigrationStopped` if there is no such column."""
     if is_sqlite():
         name = table
         query = """SELECT type, NOT "notnull", dflt_value FROM pragma_table_xinfo(:table)
             WHERE name = :column"""
     else:
-        name = quote(table)
+        name = quote_sql_identifier(table)
         query = """SELECT format_type(atttypid, atttypmod), NOT attnotnull,
                 pg_get_expr(adbin, adrelid)
             FROM pg_attribute LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
@@ -58,15 +58,17 @@ def read_definition(table: str, column: str) -> Definition:
     row = op.get_bind().execute(sa.text(query), {"table": name, "column": column}).one_or_none()
     if row is None:
         raise MigrationStopped(f"There is no column {table}.{column}")
-    return Definition(row[0], bool(row[1]), row[2])
+    return ColumnDefinition(row[0], bool(row[1]), row[2])
 
 
-def redefine(table: str, column: str, new: Definition, values: str | None = None) -> None:
+def redefine_column(
+    table: str, column: str, new: ColumnDefinition, values: str | None = None
+) -> None:
     """Give a column a new definition. `values` is SQL that computes its values from the old row."""
     if is_sqlite():
-        _rebuild_sqlite_table(table, column, new, values or quote(column))
+        _rebuild_sqlite_table(table, column, new, values or quote_sql_identifier(column))
         return
-    old = read_definition(table, column)
+    old = read_column_definition(table, column)
     actions = ["DROP DEFAULT"]
     if values or new.type != old.type:
         actions.append(f"TYPE {new.type}" + (f" USING {values}" if values else ""))
@@ -74,10 +76,13 @@ def redefine(table: str, column: str, new: Definition, values: str | None = None
         actions.append(f"SET DEFAULT {new.default}")
     actions.append("DROP NOT NULL" if new.nullable else "SET NOT NULL")
     for action in actions:
-        run_sql(f"ALTER TABLE {quote(table)} ALTER COLUMN {quote(column)} {action}")
+        run_sql(
+            f"ALTER TABLE {quote_sql_identifier(table)} ALTER COLUMN {quote_sql_identifier(column)}"
+            f" {action}"
+        )
 
 
-def _rebuild_sqlite_table(table: str, column: str, new: Definition, values: str) -> None:
+def _rebuild_sqlite_table(table: str, column: str, new: ColumnDefinition, values: str) -> None:
     """Create the table again from its own SQL, and copy the rows.
 
     Alembic's batch mode rebuilds a table from its reflection instead. That loses triggers and
@@ -93,29 +98,34 @@ def _rebuild_sqlite_table(table: str, column: str, new: Definition, values: str)
     create_table, *indexes_and_triggers = connection.scalars(statements, {"table": table})
     stored_columns = sa.text("SELECT name FROM pragma_table_xinfo(:table) WHERE NOT hidden")
     names = connection.scalars(stored_columns, {"table": table}).all()
-    create_table = _edit_create_table(create_table, column, read_definition(table, column), new)
+    create_table = _replace_column_in_create_sql(
+        create_table, column, read_column_definition(table, column), new
+    )
 
     # In legacy mode, foreign keys, views and triggers elsewhere keep the table's original name.
     run_sql("PRAGMA legacy_alter_table = ON")
-    run_sql(f"ALTER TABLE {quote(table)} RENAME TO {_OLD_TABLE}")
+    run_sql(f"ALTER TABLE {quote_sql_identifier(table)} RENAME TO {_TABLE_NAME_DURING_REBUILD}")
     run_sql("PRAGMA legacy_alter_table = OFF")
     run_sql(create_table)
-    if read_definition(table, column) != new:
+    if read_column_definition(table, column) != new:
         raise MigrationStopped(f"The SQL that defines {table}.{column} is not understood")
     if re.search(r"\bAUTOINCREMENT\b", create_table, re.IGNORECASE):
         keep_counter = sa.text("UPDATE sqlite_sequence SET name = :table WHERE name = :old")
-        connection.execute(keep_counter, {"table": table, "old": _OLD_TABLE})
-    targets = ", ".join(map(quote, names))
-    sources = ", ".join(values if name == column else quote(name) for name in names)
-    run_sql(f"INSERT INTO {quote(table)} ({targets}) SELECT {sources} FROM {_OLD_TABLE}")  # noqa: S608 - names are quoted
-    run_sql(f"DROP TABLE {_OLD_TABLE}")
+        connection.execute(keep_counter, {"table": table, "old": _TABLE_NAME_DURING_REBUILD})
+    targets = ", ".join(map(quote_sql_identifier, names))
+    sources = ", ".join(values if name == column else quote_sql_identifier(name) for name in names)
+    old_rows = f"SELECT {sources} FROM {_TABLE_NAME_DURING_REBUILD}"  # noqa: S608 - names are quoted
+    run_sql(f"INSERT INTO {quote_sql_identifier(table)} ({targets}) {old_rows}")
+    run_sql(f"DROP TABLE {_TABLE_NAME_DURING_REBUILD}")
     for statement in indexes_and_triggers:
         run_sql(statement)
 
 
-def _edit_create_table(sql: str, column: str, old: Definition, new: Definition) -> str:
+def _replace_column_in_create_sql(
+    sql: str, column: str, old: ColumnDefinition, new: ColumnDefinition
+) -> str:
     """Replace the type, `DEFAULT` and `NOT NULL` of a column, and keep its other constraints."""
-    start, end = _find_column(sql, column)
+    start, end = _find_column_span_in_sql(sql, column)
     rest = sql[start:end].strip()[len(old.type) :]
     if old.default is not None:
         default = re.escape(old.default)
@@ -132,10 +142,10 @@ def _edit_create_table(sql: str, column: str, old: Definition, new: Definition) 
     return f"{sql[:start]} {definition}{sql[end:]}"
 
 
-def _find_column(create_table: str, column: str) -> tuple[int, int]:
+def _find_column_span_in_sql(create_table: str, column: str) -> tuple[int, int]:
     """Return where a column's definition starts, after its name, and where it ends."""
     depth, start, end, previous = 0, None, 0, ""
-    for match in _SQL_TOKEN.finditer(create_table):
+    for match in _SQL_TOKEN_PATTERN.finditer(create_table):
         token = match[0]
         if token.startswith(("--", "/*")):
             continue

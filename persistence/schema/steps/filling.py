@@ -7,16 +7,16 @@ from typing import Any
 import sqlalchemy as sa
 
 from persistence.columns import metadata
-from persistence.schema.column_types import ColumnType, types_differ
-from persistence.schema.defaults import default_factory, with_time_zone
-from persistence.schema.steps.altering import SqlDefault, read_definition, redefine
-from persistence.schema.steps.retyping import as_class_sees_it
+from persistence.schema.column_types import ColumnType, column_types_differ
+from persistence.schema.defaults import assume_local_time_zone, default_factory_of_column
+from persistence.schema.steps.altering import SqlDefault, read_column_definition, redefine_column
+from persistence.schema.steps.retyping import with_timezone_aware_type
 from persistence.schema.steps.rows import (
     MigrationStopped,
     count_rows,
-    lock_against_writes,
-    quote,
-    rewrite_rows,
+    lock_table_against_writes,
+    quote_sql_identifier,
+    recompute_column_values,
 )
 
 
@@ -33,8 +33,8 @@ def fill_column(table: str, column: str, column_type: ColumnType, value: Callabl
         MigrationStopped: A value cannot be stored exactly.
     """
     source = sa.column(column, sa.types.NULLTYPE)
-    written_as = as_class_sees_it(column_type)
-    rewrite_rows(table, source, column, written_as, lambda _: value(), source.is_(None))
+    written_as = with_timezone_aware_type(column_type)
+    recompute_column_values(table, source, column, written_as, lambda _: value(), source.is_(None))
 
 
 def fill_with_class_default(
@@ -45,7 +45,7 @@ def fill_with_class_default(
     nullable: bool,
     sql_default: SqlDefault | None = None,
 ) -> None:
-    """Fill a new column by calling its field's `default_factory` for each row.
+    """Fill a new column by calling its field's `default_factory_of_column` for each row.
 
     This is for factories whose results differ, such as `uuid4`. The class is looked up when the
     migration runs, and only if the table has rows.
@@ -60,20 +60,22 @@ def fill_with_class_default(
     Raises:
         MigrationStopped: The table has rows, and the class no longer has this field and default.
     """
-    lock_against_writes(table)
-    if count_rows(table, f"{quote(column)} IS NULL"):
+    lock_table_against_writes(table)
+    if count_rows(table, f"{quote_sql_identifier(column)} IS NULL"):
         present = metadata.tables[table].c.get(column) if table in metadata.tables else None
-        factory = None if present is None else default_factory(present)
-        if present is None or factory is None or types_differ(column_type, present.type):
+        factory = None if present is None else default_factory_of_column(present)
+        if present is None or factory is None or column_types_differ(column_type, present.type):
             raise MigrationStopped(
                 f"{table}.{column} needs the default of its field, but the class has changed since"
                 " this migration was written. Before this step, add"
                 f' `steps.fill_column("{table}", "{column}", TYPE, lambda: VALUE)`'
             )
-        fill_column(table, column, present.type, lambda: with_time_zone(present.type, factory()))
+        fill_column(
+            table, column, present.type, lambda: assume_local_time_zone(present.type, factory())
+        )
     default = sql_default.sql() if sql_default else None
-    definition = read_definition(table, column)
-    redefine(table, column, replace(definition, nullable=nullable, default=default))
+    definition = read_column_definition(table, column)
+    redefine_column(table, column, replace(definition, nullable=nullable, default=default))
 
 
 def set_nullable(table: str, column: str, nullable: bool) -> None:
@@ -87,12 +89,12 @@ def set_nullable(table: str, column: str, nullable: bool) -> None:
     Raises:
         MigrationStopped: NULL is to be forbidden, and a row has no value.
     """
-    lock_against_writes(table)
-    definition = read_definition(table, column)
-    if not nullable and (count := count_rows(table, f"{quote(column)} IS NULL")):
+    lock_table_against_writes(table)
+    definition = read_column_definition(table, column)
+    if not nullable and (count := count_rows(table, f"{quote_sql_identifier(column)} IS NULL")):
         raise MigrationStopped(
             f"{table}.{column} is required, but {count} row(s) have no value for it. Before this"
             f' step, add `steps.fill_column("{table}", "{column}", TYPE, lambda: VALUE)`'
         )
     if definition.nullable != nullable:
-        redefine(table, column, replace(definition, nullable=nullable))
+        redefine_column(table, column, replace(definition, nullable=nullable))

@@ -8,8 +8,8 @@ import sqlalchemy as sa
 from alembic import op
 
 from persistence.columns import ValueObject, metadata
-from persistence.columns.json_forms import encode
-from persistence.schema.steps.rows import rewrite_rows
+from persistence.columns.json_forms import encode_compact_json
+from persistence.schema.steps.rows import recompute_column_values
 
 
 def rewrite_json(table: str, column: str, change: Callable[[Any], Any]) -> None:
@@ -40,14 +40,14 @@ def rewrite_json(table: str, column: str, change: Callable[[Any], Any]) -> None:
         if changed is None:
             raise ValueError("the function must return the value to store, but returned None")
         if present is not None and isinstance(present.type, ValueObject):
-            return _in_order_of_class(encode(changed), present.type)
-        return encode(changed)
+            return _json_text_in_class_field_order(encode_compact_json(changed), present.type)
+        return encode_compact_json(changed)
 
     source = sa.column(column, sa.Text())
-    rewrite_rows(table, source, column, sa.Text(), rewrite, source.is_not(None))
+    recompute_column_values(table, source, column, sa.Text(), rewrite, source.is_not(None))
 
 
-def _in_order_of_class(text: str, column_type: ValueObject[Any]) -> str:
+def _json_text_in_class_field_order(text: str, column_type: ValueObject[Any]) -> str:
     """Return the text that the class writes for this JSON, if it has exactly the same parts.
 
     SQL compares value objects as text, and a renamed part has moved to the end of its object.

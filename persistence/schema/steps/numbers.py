@@ -8,20 +8,20 @@ from math import ceil, floor
 
 import sqlalchemy as sa
 
-from persistence.columns.decimals import DecimalInt
-from persistence.engine.row_encoding import underlying_type
+from persistence.columns.decimals import ScaledIntegerDecimalType
+from persistence.engine.row_encoding import unwrap_type_decorators
 from persistence.schema.column_types import ColumnType, NumberFormat, exact_format, number_format
-from persistence.schema.steps.altering import read_definition, redefine
+from persistence.schema.steps.altering import read_column_definition, redefine_column
 from persistence.schema.steps.rows import (
     MigrationStopped,
     count_rows,
     is_sqlite,
-    lock_against_writes,
-    quote,
+    lock_table_against_writes,
+    quote_sql_identifier,
 )
 
-_INTEGER_DIGITS = 19  # of a 64-bit integer
-_CONSTANT = re.compile(r"\(?'?(-?\d+(?:\.\d+)?)'?\)?(?:::[\w ]+)?")
+_INT64_DIGITS = 19  # of a 64-bit integer
+_SQL_NUMBER_LITERAL_PATTERN = re.compile(r"\(?'?(-?\d+(?:\.\d+)?)'?\)?(?:::[\w ]+)?")
 
 
 def change_number(table: str, column: str, *, old: ColumnType, new: ColumnType) -> None:
@@ -45,32 +45,32 @@ def change_number(table: str, column: str, *, old: ColumnType, new: ColumnType) 
         raise MigrationStopped(
             f"{table}.{column}: change_number takes integers and ExactDecimal; use convert_column"
         )
-    lock_against_writes(table)
-    definition = read_definition(table, column)
-    name = quote(column)
+    lock_table_against_writes(table)
+    definition = read_column_definition(table, column)
+    name = quote_sql_identifier(column)
     if is_sqlite():
         recorded = re.fullmatch(r"DECIMAL_INT\(\d+, ?(\d+)\)", definition.type)
         stored_places = int(recorded[1]) if recorded else old_format.places
         factor = Fraction(10) ** (new_format.places - stored_places)
-        misfit = _misfit_on_sqlite(name, factor, new_format)
+        misfit = _sqlite_value_does_not_fit_sql(name, factor, new_format)
         values = f"{name} * {factor.numerator} / {factor.denominator}"
-        if isinstance(underlying_type(new), sa.Integer) and (stored_places or recorded):
+        if isinstance(unwrap_type_decorators(new), sa.Integer) and (stored_places or recorded):
             # A release that still has the decimal would take a BIGINT for its own column.
-            new = new.with_variant(DecimalInt(_INTEGER_DIGITS, 0), "sqlite")
+            new = new.with_variant(ScaledIntegerDecimalType(_INT64_DIGITS, 0), "sqlite")
     else:
         factor = Fraction(10) ** new_format.places
-        misfit = _misfit_on_postgresql(name, new_format)
+        misfit = _postgresql_value_does_not_fit_sql(name, new_format)
         values = None
     if count := count_rows(table, misfit):
         raise MigrationStopped(
             f"{table}.{column} cannot be converted: {count} stored value(s) would be rounded or are"
             " too large for the new type. Choose a wider type, or correct these values first"
         )
-    default = _convert_default(definition.default, factor, new_format, f"{table}.{column}")
-    redefine(table, column, replace(definition.with_type(new), default=default), values)
+    default = _rescale_column_default(definition.default, factor, new_format, f"{table}.{column}")
+    redefine_column(table, column, replace(definition.with_type(new), default=default), values)
 
 
-def _misfit_on_sqlite(name: str, factor: Fraction, new: NumberFormat) -> str:
+def _sqlite_value_does_not_fit_sql(name: str, factor: Fraction, new: NumberFormat) -> str:
     """Return the condition for values that do not fit, without a product that could overflow."""
     limits = NumberFormat.of_integer(64)
     lowest = max(ceil(new.lowest / factor), limits.lowest)
@@ -81,18 +81,18 @@ def _misfit_on_sqlite(name: str, factor: Fraction, new: NumberFormat) -> str:
     )
 
 
-def _misfit_on_postgresql(name: str, new: NumberFormat) -> str:
+def _postgresql_value_does_not_fit_sql(name: str, new: NumberFormat) -> str:
     units = f"{name}::numeric * {10**new.places}"
     return f"{units} <> trunc({units}) OR {units} NOT BETWEEN {new.lowest} AND {new.highest}"
 
 
-def _convert_default(
+def _rescale_column_default(
     default: str | None, factor: Fraction, new: NumberFormat, place: str
 ) -> str | None:
     """Return the SQL of the new default. `factor` turns the old one into units of the new type."""
     if default is None:
         return None
-    constant = _CONSTANT.fullmatch(default)
+    constant = _SQL_NUMBER_LITERAL_PATTERN.fullmatch(default)
     if constant is None:
         if is_sqlite() and factor != 1:
             raise MigrationStopped(f"The default of {place} is not a number: drop it first")

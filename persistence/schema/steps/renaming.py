@@ -4,9 +4,14 @@ import sqlalchemy as sa
 from alembic import op
 
 from persistence.mapping import plural
-from persistence.schema.steps.rows import MigrationStopped, count_rows, lock_against_writes, quote
+from persistence.schema.steps.rows import (
+    MigrationStopped,
+    count_rows,
+    lock_table_against_writes,
+    quote_sql_identifier,
+)
 
-_removed = sa.table("removed", sa.column("aggregate_type", sa.Text()))
+_removed_aggregates_table = sa.table("removed", sa.column("aggregate_type", sa.Text()))
 
 
 def stop_if_values(table: str, column: str) -> None:
@@ -19,9 +24,9 @@ def stop_if_values(table: str, column: str) -> None:
     Raises:
         MigrationStopped: The column is not NULL in some row.
     """
-    lock_against_writes(table)
+    lock_table_against_writes(table)
     exists = any(one["name"] == column for one in sa.inspect(op.get_bind()).get_columns(table))
-    if exists and (count := count_rows(table, f"{quote(column)} IS NOT NULL")):
+    if exists and (count := count_rows(table, f"{quote_sql_identifier(column)} IS NOT NULL")):
         raise MigrationStopped(
             f"{table}.{column} would be dropped with {count} value(s), while another column is"
             " added. If the field was renamed, use `op.alter_column(..., new_column_name=...)` as"
@@ -40,9 +45,9 @@ def stop_if_rows(table: str) -> None:
     """
     has_rows = False
     if sa.inspect(op.get_bind()).has_table(table):
-        lock_against_writes(table)
+        lock_table_against_writes(table)
         has_rows = count_rows(table, "1 = 1") > 0
-    if has_rows or _names_in_removed(table):
+    if has_rows or _removed_aggregate_types_for_table(table):
         raise MigrationStopped(
             f"The data of {table} would be left behind: no aggregate uses that table any more, and"
             " a new one is created. If the aggregate was renamed, use `op.rename_table` and"
@@ -61,12 +66,14 @@ def rename_aggregate(old: str, new: str) -> None:
         old: The former `name` of the entry, or the table name that followed from it.
         new: The new `name` of the entry.
     """
-    name = _removed.c.aggregate_type
-    old_names = [old, *_names_in_removed(old)]
-    op.get_bind().execute(sa.update(_removed).where(name.in_(old_names)).values({name: new}))
+    name = _removed_aggregates_table.c.aggregate_type
+    old_names = [old, *_removed_aggregate_types_for_table(old)]
+    op.get_bind().execute(
+        sa.update(_removed_aggregates_table).where(name.in_(old_names)).values({name: new})
+    )
 
 
-def _names_in_removed(table: str) -> list[str]:
+def _removed_aggregate_types_for_table(table: str) -> list[str]:
     """Return the names in `removed` from which this table name follows."""
-    names = op.get_bind().scalars(sa.select(_removed.c.aggregate_type).distinct())
+    names = op.get_bind().scalars(sa.select(_removed_aggregates_table.c.aggregate_type).distinct())
     return [name for name in names if plural(name) == table]

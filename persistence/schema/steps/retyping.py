@@ -9,10 +9,15 @@ from alembic import op
 
 from persistence.columns import Timestamp
 from persistence.schema.column_types import ColumnType
-from persistence.schema.steps.altering import read_definition, redefine
-from persistence.schema.steps.rows import MigrationStopped, quote, rewrite_rows, run_sql
+from persistence.schema.steps.altering import read_column_definition, redefine_column
+from persistence.schema.steps.rows import (
+    MigrationStopped,
+    quote_sql_identifier,
+    recompute_column_values,
+    run_sql,
+)
 
-_CONVERTED = "_converted_value"
+_CONVERSION_TEMP_COLUMN = "_converted_value"
 
 
 def convert_column(
@@ -50,15 +55,22 @@ def convert_column(
             " migration, replace `convert=None` by a function that returns the new value for an old"
             " one, such as `convert=date.fromisoformat`, or `convert=str` to keep the text"
         )
-    definition = replace(read_definition(table, column), default=None)
-    op.add_column(table, sa.Column(_CONVERTED, new))
-    source = sa.column(column, as_class_sees_it(old))
-    rewrite_rows(table, source, _CONVERTED, as_class_sees_it(new), convert, source.is_not(None))
-    redefine(table, column, definition.with_type(new), _CONVERTED)
-    run_sql(f"ALTER TABLE {quote(table)} DROP COLUMN {_CONVERTED}")
+    definition = replace(read_column_definition(table, column), default=None)
+    op.add_column(table, sa.Column(_CONVERSION_TEMP_COLUMN, new))
+    source = sa.column(column, with_timezone_aware_type(old))
+    recompute_column_values(
+        table,
+        source,
+        _CONVERSION_TEMP_COLUMN,
+        with_timezone_aware_type(new),
+        convert,
+        source.is_not(None),
+    )
+    redefine_column(table, column, definition.with_type(new), _CONVERSION_TEMP_COLUMN)
+    run_sql(f"ALTER TABLE {quote_sql_identifier(table)} DROP COLUMN {_CONVERSION_TEMP_COLUMN}")
 
 
-def as_class_sees_it(column_type: ColumnType) -> ColumnType:
+def with_timezone_aware_type(column_type: ColumnType) -> ColumnType:
     """Return the type by which to read and write values: SQLite alone would drop a time zone."""
     is_timestamp = isinstance(column_type, sa.DateTime) and column_type.timezone
     return Timestamp() if is_timestamp else column_type

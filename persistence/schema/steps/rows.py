@@ -6,11 +6,15 @@ from typing import Any
 import sqlalchemy as sa
 from alembic import op
 
-from persistence.schema.column_types import ColumnType, is_same_value, require_python_type
+from persistence.schema.column_types import (
+    ColumnType,
+    is_value_loaded_unchanged,
+    require_python_type,
+)
 
 PAGE_ROWS = 1000
 
-Key = tuple[Any, ...]  # The primary key of a row.
+PrimaryKeyValues = tuple[Any, ...]  # The primary key of a row.
 
 
 class MigrationStopped(Exception):
@@ -21,7 +25,7 @@ def is_sqlite() -> bool:
     return op.get_bind().dialect.name == "sqlite"
 
 
-def quote(name: str) -> str:
+def quote_sql_identifier(name: str) -> str:
     return op.get_bind().dialect.identifier_preparer.quote_identifier(name)
 
 
@@ -30,19 +34,19 @@ def run_sql(statement: str) -> sa.CursorResult[Any]:
     return op.get_bind().exec_driver_sql(statement, execution_options={"no_parameters": True})
 
 
-def lock_against_writes(table: str) -> None:
+def lock_table_against_writes(table: str) -> None:
     """Keep workers from writing until the migration ends. On SQLite, the transaction does that."""
     if not is_sqlite():
-        run_sql(f"LOCK TABLE {quote(table)} IN EXCLUSIVE MODE")
+        run_sql(f"LOCK TABLE {quote_sql_identifier(table)} IN EXCLUSIVE MODE")
 
 
 def count_rows(table: str, condition: str) -> int:
-    query = f"SELECT count(*) FROM {quote(table)} WHERE {condition}"  # noqa: S608 - our own SQL
+    query = f"SELECT count(*) FROM {quote_sql_identifier(table)} WHERE {condition}"  # noqa: S608 - our own SQL
     count: int = run_sql(query).scalar_one()
     return count
 
 
-def rewrite_rows(
+def recompute_column_values(
     table: str,
     source: sa.ColumnClause[Any],
     target: str,
@@ -56,7 +60,7 @@ def rewrite_rows(
         MigrationStopped: `compute` has raised, or its result is not read back as the same value.
     """
     connection = op.get_bind()
-    lock_against_writes(table)
+    lock_table_against_writes(table)
     key_names = sa.inspect(connection).get_pk_constraint(table)["constrained_columns"]
     if not key_names:
         raise MigrationStopped(f"{table} has no primary key to read it by: use SQL instead")
@@ -70,43 +74,54 @@ def rewrite_rows(
     read_old = sa.select(*keys, source).select_from(sa.table(table)).where(where)
     read_new = sa.select(*keys, sa.column(target, target_type)).select_from(sa.table(table))
 
-    def place(key: Key) -> str:
+    def place(key: PrimaryKeyValues) -> str:
         return f"{table}.{source.name} of the row {', '.join(map(str, key))}"
 
-    for page in _pages(read_old, keys):
-        values = {key: _compute(compute, old, target_type, place(key)) for key, old in page.items()}
+    for page in _read_rows_in_pages(read_old, keys):
+        values = {
+            key: _compute_and_validate_new_value(compute, old, target_type, place(key))
+            for key, old in page.items()
+        }
         rows = [(value, *key) for key, value in values.items()]
         connection.execute(update, [dict(zip(parameter_names, row, strict=True)) for row in rows])
-        for key, stored in _read(read_new.where(_has_key(keys, list(values)))).items():
-            if not is_same_value(target_type, values[key], stored):
+        for key, stored in _read_values_by_primary_key(
+            read_new.where(_primary_key_in_condition(keys, list(values)))
+        ).items():
+            if not is_value_loaded_unchanged(target_type, values[key], stored):
                 raise MigrationStopped(
                     f"{place(key)} would not be stored exactly: return a value of the column's"
                     " type, and give a time its zone"
                 )
 
 
-def _has_key(keys: Sequence[sa.ColumnClause[Any]], ordered: list[Key]) -> sa.ColumnElement[bool]:
+def _primary_key_in_condition(
+    keys: Sequence[sa.ColumnClause[Any]], ordered: list[PrimaryKeyValues]
+) -> sa.ColumnElement[bool]:
     """Match these keys. Without the range, SQLite scans the table for a key of several columns."""
     key = sa.tuple_(*keys)
     in_range = (key >= sa.tuple_(*ordered[0])) & (key <= sa.tuple_(*ordered[-1]))
     return in_range & key.in_(ordered)
 
 
-def _read(query: sa.Executable) -> dict[Key, Any]:
+def _read_values_by_primary_key(query: sa.Executable) -> dict[PrimaryKeyValues, Any]:
     """Return the last column of each row, by the columns before it."""
     return {tuple(row[:-1]): row[-1] for row in op.get_bind().execute(query)}
 
 
-def _pages(query: Any, keys: Sequence[sa.ColumnClause[Any]]) -> Iterator[dict[Key, Any]]:
+def _read_rows_in_pages(
+    query: Any, keys: Sequence[sa.ColumnClause[Any]]
+) -> Iterator[dict[PrimaryKeyValues, Any]]:
     first_page = query.order_by(*keys).limit(PAGE_ROWS)
     next_page = first_page
-    while page := _read(next_page):
+    while page := _read_values_by_primary_key(next_page):
         yield page
         last_key = next(reversed(page))
         next_page = first_page.where(sa.tuple_(*keys) > sa.tuple_(*last_key))
 
 
-def _compute(compute: Callable[[Any], Any], old: Any, target_type: ColumnType, place: str) -> Any:
+def _compute_and_validate_new_value(
+    compute: Callable[[Any], Any], old: Any, target_type: ColumnType, place: str
+) -> Any:
     dialect = op.get_bind().dialect
     try:
         value = compute(old)

@@ -5,7 +5,7 @@ from tests.chaos.scene import CONSUMERS, RELAYS, Scene
 from tests.support.waiting import hold, wait_for
 from tools.postgresql import PostgreSQLCluster
 from tools.rabbitmq import RabbitMQNode
-from worker.consumer.takeover import NODE_TIMEOUT_SECONDS
+from worker.consumer.takeover import LOST_BROKER_NODE_TIMEOUT_SECONDS
 
 
 def kill_the_leader_of_the_queue(scene: Scene) -> None:
@@ -27,7 +27,7 @@ def leave_a_node_down_across_a_deployment(scene: Scene) -> None:
     _kill_node(scene, node)
     wait_for(lambda: _members_online(scene) == len(scene.nodes) - 1, "a missing member", 60)
     # RabbitMQ 4.3 keeps a lost node's deliveries for a minute, and the consumer waits for them.
-    scene.wait_until_flowing(2 * NODE_TIMEOUT_SECONDS)
+    scene.wait_until_flowing(2 * LOST_BROKER_NODE_TIMEOUT_SECONDS)
     old_pids = {process.pid for process in scene.processes.values()}
     deploy(scene, (*CONSUMERS, *RELAYS))
     assert old_pids.isdisjoint(process.pid for process in scene.processes.values())

@@ -11,7 +11,7 @@ from tests.chaos.worker import SLOW_MARK
 from tests.support.health import get
 from tests.support.kill_points import CONSUMER_POINTS, RELAY_POINTS
 from tests.support.waiting import hold, wait_for
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 from worker.runtime.watchdog import HUNG_EXIT_CODE
 
 DROPPED = "log_lines_dropped"  # the metric's name, without prefix and suffix
@@ -50,7 +50,7 @@ def deploy(scene: Scene, roles: Sequence[str]) -> None:
     for role in roles:
         old = scene.processes[role]
         _wait_until_alive(scene, role)  # before it has its signal handler, a signal just ends it
-        scene.ports[role] = free_port()
+        scene.ports[role] = find_free_port()
         scene.start(role)
         _wait_until_alive(scene, role)
         assert old.stop() == 0, old.log()

@@ -11,7 +11,7 @@ import pytest
 from persistence.columns import metadata
 from persistence.engine.database import Database
 from tests.support.component import settings
-from worker.cli.errors import expected_error_message
+from worker.cli.errors import message_for_user_fixable_error
 from worker.composition import compose
 from worker.testing import Wire
 
@@ -114,9 +114,9 @@ class Project:
 
     def refusal(self, **parts: str) -> str:
         """Return the line that the command line prints after `Error:`."""
-        with pytest.raises(Exception) as raised:  # noqa: PT011 - `expected_error_message` checks the class
+        with pytest.raises(Exception) as raised:  # noqa: PT011 - `message_for_user_fixable_error` checks the class
             compose(settings(), self.load(**parts).AGGREGATES).database.dispose()
-        line = expected_error_message(raised.value)
+        line = message_for_user_fixable_error(raised.value)
         assert line is not None, f"no sentence for {raised.value!r}"
         assert "\n" not in line
         return line

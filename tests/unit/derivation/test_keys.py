@@ -77,7 +77,9 @@ def test_events_and_expected_version_use_the_key(project, parts):
 
     def touch(expected):
         command = {"command_id": str(uuid4()), **body}
-        (outcome,) = wire._deliver(f"{name}.Touch", command, {"expected-version": expected})
+        (outcome,) = wire._process_and_return_outbox_rows(
+            f"{name}.Touch", command, {"expected-version": expected}
+        )
         return outcome
 
     assert touch(0).body.get("code") == "version-conflict"

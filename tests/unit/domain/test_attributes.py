@@ -12,10 +12,10 @@ from typing_extensions import TypeAliasType
 from domain.attributes import (
     Meta,
     ParsedAnnotation,
-    field_type,
-    field_types,
     parse_annotation,
     parse_field_annotations,
+    resolve_dataclass_field_types,
+    resolve_field_annotation,
 )
 from domain.definition_error import DefinitionError
 
@@ -90,7 +90,7 @@ def test_an_unresolvable_annotation_is_reported_with_class_and_field(hint, cause
     with pytest.raises(DefinitionError, match=r"^The type of .*\.Line\.share cannot be") as raised:
         parse_field_annotations(Line)
     assert cause in str(raised.value)
-    assert field_type(Line, "number") is int
+    assert resolve_field_annotation(Line, "number") is int
 
 
 def test_only_the_annotations_of_fields_are_resolved():
@@ -99,4 +99,4 @@ def test_only_the_annotations_of_fields_are_resolved():
         rate: ClassVar["Fraction"]
         date: "date | None" = None
 
-    assert field_types(Line) == {"date": date | None}
+    assert resolve_dataclass_field_types(Line) == {"date": date | None}

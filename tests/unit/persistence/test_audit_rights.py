@@ -10,15 +10,15 @@ from sqlalchemy.exc import DBAPIError
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.operations.audit import (
-    AUDIT_RETENTION,
+    AUDIT_PURGE_RULE,
     AuditLogReader,
     add_audit_entry,
     store_audit_retention_days,
 )
-from persistence.operations.erasure import PersonalData
-from persistence.relay import RelaySession
+from persistence.operations.erasure import PersonalDataEraser
+from persistence.relay import RelayDatabaseSession
 from persistence.schema.migrating import migrate
-from worker.consumer.error_texts import error_reason
+from worker.consumer.error_texts import masked_error_class_and_message
 
 WORKER = "audit_worker"
 
@@ -78,7 +78,7 @@ def test_an_entry_gets_the_time_of_the_server_and_the_last_number(worker, hidden
 
 def test_what_is_masked_for_a_person_is_an_entry_and_who_acted_stays(worker):
     add_audit_entry(worker, "tests", "max", "dead purge", {"text": "max"})
-    PersonalData(worker, "tests", worker, "max").erase()
+    PersonalDataEraser(worker, "tests", worker, "max").erase()
     masking, masked = AuditLogReader(worker, "tests").newest(10)
     assert (masked.actor, masked.action) == ("max", "dead purge")
     assert masked.parameters == {"text": "[forgotten]"}
@@ -92,13 +92,15 @@ def test_only_entries_as_old_as_the_owner_says_are_deleted(worker, postgresql):
             columns = "component, at, actor, action, parameters"
             values = f"'tests', now() - interval '{days} days', 'ann', '{days}', '{{}}'"
             connection.execute(text(f"INSERT INTO audit ({columns}) VALUES ({values})"))
-    with pytest.raises(PersistenceError) as kept, RelaySession(worker, "tests") as session:
-        session.purge(AUDIT_RETENTION, 0)
-    assert "migrate was run without AUDIT_RETENTION_DAYS" in error_reason(kept.value)
+    with pytest.raises(PersistenceError) as kept, RelayDatabaseSession(worker, "tests") as session:
+        session.purge(AUDIT_PURGE_RULE, 0)
+    assert "migrate was run without AUDIT_RETENTION_DAYS" in masked_error_class_and_message(
+        kept.value
+    )
     store_audit_retention_days(postgresql, 30)
     try:
-        with RelaySession(worker, "tests") as session:
-            assert session.purge(AUDIT_RETENTION, 0) == 1
+        with RelayDatabaseSession(worker, "tests") as session:
+            assert session.purge(AUDIT_PURGE_RULE, 0) == 1
     finally:
         store_audit_retention_days(postgresql, None)
     assert [entry.action for entry in AuditLogReader(worker, "tests").newest(10)] == ["20"]

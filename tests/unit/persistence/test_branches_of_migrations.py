@@ -12,15 +12,15 @@ from persistence.columns import metadata
 from persistence.engine.database import Database
 from persistence.engine.errors import SchemaOutdated
 from persistence.schema import migrating
-from persistence.schema.history import History, load_all_tables
-from persistence.schema.migrating import check_schema, migrate
+from persistence.schema.history import MigrationHistory, import_all_table_modules
+from persistence.schema.migrating import check_migrations_applied, migrate
 from tests.support.project import ROOT
-from worker.project import aggregates_module
+from worker.project import load_aggregates_module
 
-aggregates_module()
-load_all_tables()
+load_aggregates_module()
+import_all_table_modules()
 VERSIONS = ROOT / "persistence" / "migrations" / "versions"
-KNOWN = History()
+KNOWN = MigrationHistory()
 (TEAM,), (COMPONENT,) = KNOWN.parents_of(), KNOWN.parents_of("c999")
 # Whatever migrations there are, these come later. 9003 joins the branches, as `alembic merge` does.
 AFTER = {
@@ -68,7 +68,7 @@ def database(sqlite_database: str) -> Iterator[Database]:
 def run_as(config: Config, monkeypatch: pytest.MonkeyPatch) -> None:
     """Let this program have the migrations of a release."""
     folders = tuple(map(Path, config.get_version_locations_list()))
-    monkeypatch.setattr(migrating, "histories", lambda: [History(folders)])
+    monkeypatch.setattr(migrating, "histories", lambda: [MigrationHistory(folders)])
 
 
 def is_at(database: Database) -> set[str]:
@@ -93,7 +93,7 @@ def test_a_release_works_on_what_a_later_one_has_migrated(
     command.upgrade(release(there), "heads")
     before = is_at(database)
     run_as(release(ours), monkeypatch)
-    assert check_schema(database) is False
+    assert check_migrations_applied(database) is False
     assert migrate(database) is False
     assert is_at(database) == before
 
@@ -114,9 +114,9 @@ def test_a_database_that_is_newer_on_one_branch_is_migrated_on_the_other(
     command.upgrade(release(there), "heads")
     run_as(release(ours), monkeypatch)
     with pytest.raises(SchemaOutdated):
-        check_schema(database)
+        check_migrations_applied(database)
     assert migrate(database) is False
-    assert check_schema(database) is False
+    assert check_migrations_applied(database) is False
     assert is_at(database) == then
     with database.engine.connect() as connection:
         made = set(inspect(connection).get_table_names())
@@ -132,9 +132,9 @@ def test_a_later_migration_of_a_team_does_not_hide_that_one_of_the_component_is_
     needed = Table("made_by_c901", metadata, Column("id", Integer))
     try:
         with pytest.raises(SchemaOutdated):
-            check_schema(database)
+            check_migrations_applied(database)
         migrate(database)
-        assert check_schema(database) is False
+        assert check_migrations_applied(database) is False
     finally:
         metadata.remove(needed)
     assert "c901" in is_at(database)

@@ -43,7 +43,7 @@ from persistence.engine.errors import (
     StatementRefused,
     translate_driver_errors,
 )
-from persistence.engine.queries import OneOf
+from persistence.engine.queries import ColumnInListCondition
 from persistence.tables import inbox, outbox
 
 goods = Table(
@@ -360,7 +360,7 @@ def test_a_batch_is_one_statement_on_postgresql(postgresql, number, verb):
 def test_one_of_finds_what_is_there(transaction, wanted):
     rows = [{"shelf": "a", "id": UUID(int=n), **EMPTY} for n in range(3)]
     insert_rows(transaction, goods, rows)
-    query = select(goods.c.id).where(OneOf(goods.c.id))
+    query = select(goods.c.id).where(ColumnInListCondition(goods.c.id))
     found = transaction.connection.scalars(query, {"ids": [UUID(int=n) for n in wanted]}).all()
     assert {id.int for id in found} == set(wanted) & {0, 1, 2}
 

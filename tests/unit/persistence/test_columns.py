@@ -15,7 +15,7 @@ from persistence.columns import Choice, ExactDecimal, ValueObject
 from persistence.engine.bulk import MIN_ROWS_FOR_COPY, insert_rows, update_rows
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import StatementRefused, translate_driver_errors
-from persistence.engine.row_encoding import can_send_as_json
+from persistence.engine.row_encoding import can_send_rows_as_json
 
 
 class Status(Enum):
@@ -100,7 +100,7 @@ def test_a_single_statement_stores_as_a_batch_does(transaction):
 
 
 def test_they_all_go_the_fast_way(postgresql):
-    assert can_send_as_json(goods)
+    assert can_send_rows_as_json(goods)
 
 
 def put(transaction: Transaction, *prices: str) -> None:

@@ -19,7 +19,7 @@ from sqlalchemy import text
 from persistence.engine.database import Database
 from persistence.messages.models import OutgoingMessage
 from persistence.schema.migrating import migrate
-from persistence.tables import NEVER_DUE, inbox, outbox, retries
+from persistence.tables import NEVER_DUE_TIMESTAMP, inbox, outbox, retries
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, create
 from tests.support.project import ROOT
@@ -141,7 +141,7 @@ def test_a_row_that_a_relay_has_published_is_due_at_once(database):
 
 
 def test_a_published_row_keeps_a_time_that_is_not_that_of_a_resend(database):
-    times = [LONG_AGO, database.now() + timedelta(days=1), NEVER_DUE]
+    times = [LONG_AGO, database.now() + timedelta(days=1), NEVER_DUE_TIMESTAMP]
     for due_at in times:
         store(database, known_command(database), sends=1, due_at=due_at)
     assert [row["due_at"] for row in migrated_rows(database)] == times
@@ -183,7 +183,7 @@ def test_rows_of_the_previous_release_stay_as_they_are(database):
     key, soon = uuid4(), database.now() + timedelta(minutes=5)
     for columns in (
         {"reason": "attempt", "line": key, "due_at": soon, "starts": 3, "askers": [["q", None]]},
-        {"reason": "turn", "line": key, "due_at": NEVER_DUE},
+        {"reason": "turn", "line": key, "due_at": NEVER_DUE_TIMESTAMP},
         {"reason": "date", "joins": key, "due_at": soon},
         {"reason": "attempt"},
     ):

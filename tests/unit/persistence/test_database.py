@@ -9,11 +9,11 @@ from persistence.config.environment import check_database_url
 from persistence.config.reloadable_url import ReloadableUrl
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import (
-    COUNTED_ERROR_CLASSES,
+    ERROR_CLASSES_COUNTED_IN_METRICS,
     DatabaseUnavailable,
     PersistenceError,
     StatementRefused,
-    metric_label,
+    metric_label_for_error_class,
     translate_driver_errors,
 )
 from tests.support.component import ping
@@ -142,7 +142,7 @@ def test_errors_are_counted_by_what_they_mean(database):
             it.execute(text("SELECT no_such_column FROM inbox"))
     told = {name: count for name, count in database.errors.items() if count}
     assert sum(told.values()) == 2
-    assert set(told) < set(map(metric_label, COUNTED_ERROR_CLASSES))
+    assert set(told) < set(map(metric_label_for_error_class, ERROR_CLASSES_COUNTED_IN_METRICS))
 
 
 def test_a_database_that_cannot_be_reached_is_counted_as_away():

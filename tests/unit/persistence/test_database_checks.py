@@ -8,7 +8,7 @@ from sqlalchemy import Column, Integer, Table, event, text
 
 from persistence.columns import metadata
 from persistence.engine.database import Database
-from persistence.engine.database_checks import check_database
+from persistence.engine.database_checks import check_database_is_supported
 from persistence.engine.errors import (
     DatabaseUnavailable,
     MigrationMissing,
@@ -16,14 +16,14 @@ from persistence.engine.errors import (
     UnsuitableDatabase,
 )
 from persistence.messages.inbox import inbox
-from persistence.schema.migrating import check_schema, migrate
-from persistence.schema.table_check import check_tables
+from persistence.schema.migrating import check_migrations_applied, migrate
+from persistence.schema.table_check import check_tables_and_columns_exist
 from tests.support.component import component, ping
 from tests.support.postgresql import connect
 from tools.pgbouncer import pgbouncer
 from worker.consumer.consumer import Consumer
-from worker.relay.relay import Relay
-from worker.runtime.health import Health
+from worker.relay.relay import OutboxRelay
+from worker.runtime.health import ProcessHealth
 from worker.runtime.schema_check import require_schema
 from worker.runtime.stop import StopFlag
 
@@ -50,7 +50,7 @@ WRITE_ONE = ' Write one: `python -m worker new migration "what it does"`.'
 
 def test_a_table_that_no_migration_makes_is_named(database, forgotten):
     with pytest.raises(MigrationMissing) as error:
-        check_tables(database)
+        check_tables_and_columns_exist(database)
     assert str(error.value) == (
         f"The program has tables or columns that no migration makes: forgotten.{WRITE_ONE}"
     )
@@ -58,27 +58,27 @@ def test_a_table_that_no_migration_makes_is_named(database, forgotten):
 
 def test_a_column_that_no_migration_makes_is_named(database, colour):
     with pytest.raises(MigrationMissing, match=r"no migration makes: inbox\.Colour\. Write"):
-        check_tables(database)
+        check_tables_and_columns_exist(database)
 
 
 def test_who_migrates_hears_of_it_after_everything_else_is_done(empty_database_url, forgotten):
     with Database(empty_database_url) as database:
         with pytest.raises(MigrationMissing):
             migrate(database)
-        assert check_schema(database) is True
+        assert check_migrations_applied(database) is True
 
 
-@pytest.mark.parametrize("program", [Consumer, Relay])
+@pytest.mark.parametrize("program", [Consumer, OutboxRelay])
 def test_each_process_hears_of_it_when_it_starts(program, database, forgotten):
     with pytest.raises(MigrationMissing):
-        program(component(database), StopFlag(1), Health(database, 30)).run()
+        program(component(database), StopFlag(1), ProcessHealth(database, 30)).run()
 
 
 def test_what_a_newer_release_has_added_is_nobody_s_fault(database):
     with database.engine.begin() as connection:
         connection.execute(text("ALTER TABLE inbox ADD COLUMN theirs INTEGER"))
         connection.execute(text("CREATE TABLE theirs (id INTEGER PRIMARY KEY)"))
-    check_tables(database)
+    check_tables_and_columns_exist(database)
 
 
 def test_a_newer_release_answers_for_its_own_tables(database, forgotten):
@@ -94,7 +94,7 @@ def test_a_table_whose_name_needs_quotes_is_found(database):
     try:
         with database.engine.begin() as connection:
             quoted.create(connection)
-        check_tables(database)
+        check_tables_and_columns_exist(database)
     finally:
         metadata.remove(quoted)
 
@@ -105,12 +105,12 @@ def test_tables_are_found_where_statements_find_them(postgresql):
     path = {"options": "-c search_path=first,public"}
     url = postgresql.url.update_query_dict(path).render_as_string(hide_password=False)
     with Database(url) as elsewhere:
-        check_tables(elsewhere)
+        check_tables_and_columns_exist(elsewhere)
 
 
 def refusal(url: str, deadline: float = 15) -> str:
     with Database(url, deadline) as database, pytest.raises(UnsuitableDatabase) as error:
-        check_database(database)
+        check_database_is_supported(database)
     return str(error.value)
 
 
@@ -134,7 +134,7 @@ def test_nothing_is_migrated_through_a_pooler_that_shares_sessions(postgresql_da
 def test_through_a_pooler_of_whole_sessions_we_migrate_and_work(postgresql_database):
     with pgbouncer(postgresql_database, "session") as url, Database(url) as database:
         assert migrate(database)
-        assert check_database(database) is None
+        assert check_database_is_supported(database) is None
 
 
 def test_what_the_url_asks_for_holds_behind_a_pooler_that_leaves_it_out(postgresql_database):
@@ -153,7 +153,7 @@ def test_what_the_url_asks_for_holds_behind_a_pooler_that_leaves_it_out(postgres
 
 
 def test_a_server_of_our_own_is_taken(postgresql):
-    assert check_database(postgresql) is None
+    assert check_database_is_supported(postgresql) is None
 
 
 @pytest.mark.parametrize("encoding", ["SQL_ASCII", "LATIN1"])
@@ -167,7 +167,7 @@ def test_a_database_that_cannot_hold_every_text_is_refused(postgresql_server, en
 def test_a_server_that_is_away_is_waited_for():
     database = Database("postgresql+psycopg://nobody:s3cret@127.0.0.1:1/nowhere")
     with pytest.raises(DatabaseUnavailable) as error:
-        check_database(database)
+        check_database_is_supported(database)
     assert "s3cret" not in str(error.value)
 
 
@@ -201,7 +201,7 @@ def test_an_sqlite_file_that_somebody_writes_is_taken(sqlite):
         writer.exec_driver_sql("BEGIN EXCLUSIVE")
         with pytest.raises(TransactionConflict):
             ping(other)
-        assert check_database(other) is None
+        assert check_database_is_supported(other) is None
 
 
 @pytest.mark.parametrize("statement", [1, 2, 3])
@@ -218,4 +218,4 @@ def test_a_session_that_ends_during_the_check_is_an_outage_and_no_pooler(
                 assert other.scalar(text(f"SELECT pg_terminate_backend({sessions[-1]}, 5000)"))
 
     with pytest.raises(DatabaseUnavailable):
-        check_database(postgresql)
+        check_database_is_supported(postgresql)

@@ -7,7 +7,11 @@ from uuid import UUID
 
 import pytest
 
-from persistence.messages.causes import FINGERPRINT_HEX_DIGITS, fingerprint, normalize_reason
+from persistence.messages.causes import (
+    CAUSE_HASH_HEX_LENGTH,
+    hash_dead_letter_cause,
+    mask_variable_parts_of_reason,
+)
 
 
 @pytest.mark.parametrize(
@@ -32,8 +36,10 @@ from persistence.messages.causes import FINGERPRINT_HEX_DIGITS, fingerprint, nor
     ],
 )
 def test_ids_numbers_and_quoted_parts_make_no_difference(one, another):
-    assert normalize_reason(one) == normalize_reason(another) != one
-    assert fingerprint("failed", "t", one, None) == fingerprint("failed", "t", another, None)
+    assert mask_variable_parts_of_reason(one) == mask_variable_parts_of_reason(another) != one
+    assert hash_dead_letter_cause("failed", "t", one, None) == hash_dead_letter_cause(
+        "failed", "t", another, None
+    )
 
 
 @pytest.mark.parametrize(
@@ -41,18 +47,18 @@ def test_ids_numbers_and_quoted_parts_make_no_difference(one, another):
     ["It doesn't work, and can't.", "deadbeef is no food", "lines.price: Not a number."],
 )
 def test_words_are_left_as_they_are(reason):
-    assert normalize_reason(reason) == reason
+    assert mask_variable_parts_of_reason(reason) == reason
 
 
 def test_kind_type_and_words_of_the_reason_make_a_difference():
     every = {
-        fingerprint(kind, type, reason, None)
+        hash_dead_letter_cause(kind, type, reason, None)
         for kind in ("failed", "crash")
         for type in ("a", "b", None)
         for reason in ("It failed.", "It died.")
     }
     assert len(every) == 12
-    assert {len(one) for one in every} == {FINGERPRINT_HEX_DIGITS}
+    assert {len(one) for one in every} == {CAUSE_HASH_HEX_LENGTH}
 
 
 def caught(work: Callable[[], object]) -> str:
@@ -76,7 +82,7 @@ def other_class() -> None:
 
 
 def of(trace: str) -> str:
-    return fingerprint("failed", "t", "Wrong.", trace)
+    return hash_dead_letter_cause("failed", "t", "Wrong.", trace)
 
 
 def test_the_place_and_the_class_make_a_difference():
@@ -111,4 +117,4 @@ def test_of_several_exceptions_the_last_counts():
 
 @pytest.mark.parametrize("hostile", ["'" * 50_000, '"x' * 50_000, "a1" * 50_000, 'File "' * 20_000])
 def test_a_hostile_text_costs_no_time(hostile):
-    assert len(fingerprint("failed", hostile, hostile, hostile)) == FINGERPRINT_HEX_DIGITS
+    assert len(hash_dead_letter_cause("failed", hostile, hostile, hostile)) == CAUSE_HASH_HEX_LENGTH

@@ -16,14 +16,14 @@ from sqlalchemy import event, select
 
 from persistence.engine.database import Database
 from persistence.messages import dead_letters as filling
-from persistence.messages.causes import fingerprint
+from persistence.messages.causes import hash_dead_letter_cause
 from persistence.messages.dead_letters import (
     DeadLetterView,
+    backfill_dead_letter_cause_hashes,
     dead_letters,
-    fill_missing_fingerprints,
 )
 from persistence.messages.models import DeadLetter, StoredCommand
-from persistence.messages.outbox import ORIGIN_HEADER
+from persistence.messages.outbox import REPLAY_ORIGIN_HEADER
 from persistence.operations import paging
 from persistence.operations.groups import DeadLetterGroups
 from persistence.operations.importing import import_dead_letters
@@ -249,9 +249,9 @@ def test_letters_are_in_the_order_in_which_their_commands_were_first_tried(datab
     last = store(database, died_at=NOW + timedelta(minutes=9))
     third = store(database, attempts=[at(3), at(8)])
     second = store(database, attempts=[at(2), at(8)])
-    replayed = {"properties": {"headers": {ORIGIN_HEADER: f"{at(1)} 7"}}}
+    replayed = {"properties": {"headers": {REPLAY_ORIGIN_HEADER: f"{at(1)} 7"}}}
     first = store(database, attempts=[at(7)], **replayed)
-    odd = {"properties": {"headers": {ORIGIN_HEADER: f"{at(0)} first"}}}
+    odd = {"properties": {"headers": {REPLAY_ORIGIN_HEADER: f"{at(0)} first"}}}
     fourth = store(database, died_at=NOW + timedelta(minutes=4), **odd)
     assert views(database).in_order(ALL_DEAD_LETTERS) == [first, second, third, fourth, last]
 
@@ -261,17 +261,17 @@ def test_a_letter_is_written_with_its_fingerprint(database):
         unit.dead_letters.add(DeadLetter("crash", "No. 7", StoredCommand(b""), type="a.B"))
         unit.commit()
     (row,) = rows(database, dead_letters)
-    assert row["fingerprint"] == fingerprint("crash", "a.B", "No. 8", None)
+    assert row["fingerprint"] == hash_dead_letter_cause("crash", "a.B", "No. 8", None)
 
 
 def test_what_an_older_release_wrote_gets_its_fingerprint(database, monkeypatch):
     monkeypatch.setattr(filling, "_WITHOUT_FINGERPRINT", filling._WITHOUT_FINGERPRINT.limit(2))
     ids = [store(database, reason=f"No. {number}") for number in range(5)]
     other = store(database, component="shipping")
-    fill_missing_fingerprints(database, "tests")
+    backfill_dead_letter_cause_hashes(database, "tests")
     found = {row["id"]: row["fingerprint"] for row in rows(database, dead_letters)}
     assert found.pop(other) is None
-    assert found == dict.fromkeys(ids, fingerprint("failed", None, "No. 1", None))
+    assert found == dict.fromkeys(ids, hash_dead_letter_cause("failed", None, "No. 1", None))
 
 
 def grouped(database: Database) -> DeadLetterGroups:
@@ -332,7 +332,7 @@ def test_what_is_imported_is_there_once(database):
     came = list(views(database).walk(ALL_DEAD_LETTERS))
     key = attrgetter("body")
     for was, now in zip(sorted(letters, key=key), sorted(came, key=key), strict=True):
-        made = fingerprint(was.kind, was.type, was.reason, was.traceback)
+        made = hash_dead_letter_cause(was.kind, was.type, was.reason, was.traceback)
         assert replace(now, id=was.id) == replace(was, fingerprint=now.fingerprint)
         assert now.fingerprint in (None, made)
 

@@ -11,16 +11,16 @@ from sqlalchemy import event, text
 
 from persistence.engine import marks
 from persistence.engine.database import Database
-from persistence.engine.queries import MAX_PAGE_BYTES
+from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
 from persistence.messages.due_commands import DueCommands
 from persistence.messages.models import StoredCommand
 from persistence.messages.retries import WAITS_FOR_ATTEMPT, WAITS_FOR_LOCK, WAITS_FOR_TURN
-from persistence.tables import NEVER_DUE
+from persistence.tables import NEVER_DUE_TIMESTAMP
 from persistence.unit_of_work import UnitOfWork
 from tests.support.messages import MAX_BYTES, codec
 from tests.support.retrying import LONG_AGO
-from worker.consumer.decoding import Decoder
-from worker.consumer.scheduler import Scheduler
+from worker.consumer.decoding import CommandMessageDecoder
+from worker.consumer.scheduler import WaitingCommandScheduler
 
 COMPONENT = "billing"
 
@@ -70,9 +70,11 @@ def test_no_more_are_taken_than_asked_for(database, commands):
 def test_no_more_is_read_than_a_bite_holds(database, commands, bites, read):
     with UnitOfWork(database, COMPONENT) as unit:
         for _ in range(4):
-            unit.retries.add(StoredCommand(b"x" * int(bites * MAX_PAGE_BYTES)), LONG_AGO)
+            unit.retries.add(StoredCommand(b"x" * int(bites * MAX_QUERY_PAGE_BYTES)), LONG_AGO)
         unit.commit()
-    scheduler = Scheduler(database, COMPONENT, Decoder(codec(), MAX_BYTES), lambda: True)
+    scheduler = WaitingCommandScheduler(
+        database, COMPONENT, CommandMessageDecoder(codec(), MAX_BYTES), lambda: True
+    )
     assert len(scheduler.take_due(100)) == read
 
 
@@ -130,7 +132,11 @@ def stand(database: Database, line: UUID, *reasons: str, component: str = COMPON
     """Add commands to a line; each is named by its place, and none is due."""
     with UnitOfWork(database, component) as unit:
         for place, reason in enumerate(reasons):
-            due_at = NEVER_DUE if reason == WAITS_FOR_TURN else database.now() + timedelta(hours=1)
+            due_at = (
+                NEVER_DUE_TIMESTAMP
+                if reason == WAITS_FOR_TURN
+                else database.now() + timedelta(hours=1)
+            )
             body = f"{line.int}.{place}".encode()
             unit.retries.add(StoredCommand(body), due_at, reason=reason, line=line, place=place)
         unit.commit()

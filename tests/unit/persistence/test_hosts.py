@@ -3,7 +3,7 @@
 import pytest
 
 from persistence.config.environment import check_database_url
-from persistence.config.hosts import remember_primary, with_last_primary_first
+from persistence.config.hosts import remember_primary_database_host, with_last_primary_host_first
 from persistence.config.masking import mask_secrets
 
 PRIMARY = {"target_session_attrs": "read-write"}
@@ -59,11 +59,11 @@ def test_the_password_is_masked_and_the_hosts_are_not():
     ],
 )
 def test_the_last_primary_is_tried_first(given, reached, reordered):
-    remember_primary(given | PRIMARY, *reached)
-    assert with_last_primary_first(given | PRIMARY) == reordered | PRIMARY
+    remember_primary_database_host(given | PRIMARY, *reached)
+    assert with_last_primary_host_first(given | PRIMARY) == reordered | PRIMARY
 
 
 def test_hosts_keep_their_order_if_any_of_them_will_do():
     options = {"host": "replica,primary", "port": "1,2"}
-    remember_primary(options, "primary", "2")
-    assert with_last_primary_first(options) == options
+    remember_primary_database_host(options, "primary", "2")
+    assert with_last_primary_host_first(options) == options

@@ -9,7 +9,7 @@ from uuid import UUID
 import pytest
 
 from domain.attributes import Meta
-from persistence.columns.json_types import form_of
+from persistence.columns.json_types import json_converter_for_type
 
 Money = Annotated[Decimal, Meta(digits=6, places=2)]
 
@@ -43,7 +43,7 @@ class Salted:
     [(str, 7, "7"), (int, "-7", -7), (Money, 12, Decimal(12)), (float, 3, 3.0)],
 )
 def test_a_part_of_an_earlier_type_is_read_if_that_is_exact(annotation, stored, value):
-    loaded = form_of(annotation).read(stored)
+    loaded = json_converter_for_type(annotation).read(stored)
     assert (type(loaded), loaded) == (type(value), value)
 
 
@@ -67,15 +67,15 @@ def test_a_part_of_an_earlier_type_is_read_if_that_is_exact(annotation, stored, 
 )
 def test_a_part_that_would_be_read_as_another_value_is_refused(annotation, stored):
     with pytest.raises(ValueError, match=r"stored|exactly|not one of"):
-        form_of(annotation).read(stored)
+        json_converter_for_type(annotation).read(stored)
 
 
 def test_a_field_that_is_not_stored_must_come_back_by_itself():
     value = Cached("abc")
-    assert form_of(Cached).write(value) == {"text": "abc"}
+    assert json_converter_for_type(Cached).write(value) == {"text": "abc"}
     value.length = 7
     with pytest.raises(ValueError, match=r"Cached\.length has init=False"):
-        form_of(Cached).write(value)
+        json_converter_for_type(Cached).write(value)
 
 
 @pytest.mark.parametrize(
@@ -83,7 +83,7 @@ def test_a_field_that_is_not_stored_must_come_back_by_itself():
 )
 def test_a_class_that_could_not_be_loaded_is_refused_at_once(annotation, message):
     with pytest.raises(TypeError, match=message):
-        form_of(annotation)
+        json_converter_for_type(annotation)
 
 
 @pytest.mark.parametrize(
@@ -106,5 +106,5 @@ def test_a_class_that_could_not_be_loaded_is_refused_at_once(annotation, message
 def test_unchanged_items_of_sets_and_dictionaries_keep_their_parts(
     annotation, stored, value, expected
 ):
-    form = form_of(annotation)
+    form = json_converter_for_type(annotation)
     assert form.merge(stored, form.write(form.read(stored)), form.write(value)) == expected

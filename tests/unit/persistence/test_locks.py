@@ -9,9 +9,9 @@ from sqlalchemy import text
 
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable
-from persistence.engine.locks import create_lock
-from persistence.messages.outbox import relay_name
-from persistence.relay import RelaySession
+from persistence.engine.locks import create_inter_process_lock
+from persistence.messages.outbox import relay_lock_and_channel_name
+from persistence.relay import RelayDatabaseSession
 
 
 @pytest.fixture
@@ -25,7 +25,10 @@ def by_a_link(sqlite: Database, tmp_path: Path) -> Database:
 
 
 def test_two_relays_that_come_by_different_links_do_not_both_lead(sqlite, by_a_link):
-    with RelaySession(sqlite, "tests") as first, RelaySession(by_a_link, "tests") as second:
+    with (
+        RelayDatabaseSession(sqlite, "tests") as first,
+        RelayDatabaseSession(by_a_link, "tests") as second,
+    ):
         assert first.acquire()
         assert not second.acquire()
 
@@ -34,7 +37,7 @@ def test_nobody_else_can_open_the_lock_of_an_sqlite_file(sqlite):
     path = Path(f"{sqlite.url.database}.tests.lock")
     path.touch(0o644)
     with sqlite.autocommit_connection() as connection:
-        turn = create_lock(sqlite, connection, "tests")
+        turn = create_inter_process_lock(sqlite, connection, "tests")
         assert turn.acquire(wait=False)
         turn.release()
     assert stat.S_IMODE(path.stat().st_mode) == 0o600
@@ -49,8 +52,8 @@ def link(path: Path) -> None:
 def test_what_somebody_has_put_in_the_place_of_the_lock_is_neither_changed_nor_waited_for(
     sqlite, tmp_path, put
 ):
-    put(Path(f"{sqlite.url.database}.{relay_name('tests')}.lock"))
-    with RelaySession(sqlite, "tests") as session, pytest.raises(DatabaseUnavailable):
+    put(Path(f"{sqlite.url.database}.{relay_lock_and_channel_name('tests')}.lock"))
+    with RelayDatabaseSession(sqlite, "tests") as session, pytest.raises(DatabaseUnavailable):
         session.acquire()
     assert [stat.S_IMODE(path.stat().st_mode) for path in tmp_path.glob("victim")] in ([], [0o644])
 
@@ -71,9 +74,9 @@ def test_who_waits_for_a_lock_has_no_transaction_open(postgresql, monkeypatch):
         postgresql.autocommit_connection() as waiting,
     ):
         pid = waiting.connection.driver_connection.info.backend_pid
-        first = create_lock(holder, holding, "turn")
+        first = create_inter_process_lock(holder, holding, "turn")
         first.acquire(wait=False)
-        assert create_lock(postgresql, waiting, "turn").acquire(wait=True)
+        assert create_inter_process_lock(postgresql, waiting, "turn").acquire(wait=True)
     assert asked == ["idle"]
 
 
@@ -83,8 +86,8 @@ def test_the_same_name_in_another_schema_is_another_lock(postgresql):
     url = postgresql.url.update_query_dict({"options": "-csearch_path=billing"})
     with (
         Database(url.render_as_string(hide_password=False)) as other,
-        RelaySession(postgresql, "tests") as first,
-        RelaySession(other, "tests") as second,
+        RelayDatabaseSession(postgresql, "tests") as first,
+        RelayDatabaseSession(other, "tests") as second,
     ):
         assert first.acquire()
         assert second.acquire()

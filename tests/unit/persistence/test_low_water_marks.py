@@ -5,7 +5,7 @@ from typing import NamedTuple
 import pytest
 
 from persistence.engine import marks
-from persistence.engine.marks import MIN_MARK_ADVANCE_IDS, LowWaterMark
+from persistence.engine.marks import MIN_IDS_TO_ADVANCE_LOW_WATER_MARK, LowWaterMark
 
 
 class Row(NamedTuple):
@@ -37,63 +37,63 @@ def table(monkeypatch: pytest.MonkeyPatch) -> MarkedTable:
 
 
 def test_where_nobody_writes_the_mark_rises_to_what_was_found(table):
-    table.waiting = [3 * MIN_MARK_ADVANCE_IDS]
-    assert [table.look() for _ in range(3)] == [[3 * MIN_MARK_ADVANCE_IDS]] * 3
-    assert table.looked_from[-1] == 3 * MIN_MARK_ADVANCE_IDS - 1
+    table.waiting = [3 * MIN_IDS_TO_ADVANCE_LOW_WATER_MARK]
+    assert [table.look() for _ in range(3)] == [[3 * MIN_IDS_TO_ADVANCE_LOW_WATER_MARK]] * 3
+    assert table.looked_from[-1] == 3 * MIN_IDS_TO_ADVANCE_LOW_WATER_MARK - 1
 
 
 def test_the_mark_waits_for_who_was_writing(table):
-    table.waiting, table.writers = [3 * MIN_MARK_ADVANCE_IDS], {"1/1"}
+    table.waiting, table.writers = [3 * MIN_IDS_TO_ADVANCE_LOW_WATER_MARK], {"1/1"}
     for _ in range(5):
         table.look()
     assert table.mark.value == 0
 
 
 def test_the_mark_does_not_wait_for_who_began_to_write_later(table):
-    table.waiting, table.writers = [3 * MIN_MARK_ADVANCE_IDS], {"1/1"}
+    table.waiting, table.writers = [3 * MIN_IDS_TO_ADVANCE_LOW_WATER_MARK], {"1/1"}
     table.look()
     table.writers = {"2/7"}
     table.look()
     table.look()
-    assert table.mark.value == 3 * MIN_MARK_ADVANCE_IDS - 1
+    assert table.mark.value == 3 * MIN_IDS_TO_ADVANCE_LOW_WATER_MARK - 1
 
 
 def test_what_the_last_writer_left_below_is_found_and_keeps_the_mark_down(table):
-    table.waiting, table.writers = [3 * MIN_MARK_ADVANCE_IDS], {"1/1"}
+    table.waiting, table.writers = [3 * MIN_IDS_TO_ADVANCE_LOW_WATER_MARK], {"1/1"}
     table.look()
-    table.writers, table.waiting = set(), [7, 3 * MIN_MARK_ADVANCE_IDS]
-    assert table.look() == [7, 3 * MIN_MARK_ADVANCE_IDS]
+    table.writers, table.waiting = set(), [7, 3 * MIN_IDS_TO_ADVANCE_LOW_WATER_MARK]
+    assert table.look() == [7, 3 * MIN_IDS_TO_ADVANCE_LOW_WATER_MARK]
     table.look()
     assert table.mark.value == 6
 
 
 def test_what_the_last_writer_left_between_two_looks_is_found(table):
-    table.waiting, table.writers = [3 * MIN_MARK_ADVANCE_IDS], {"1/1"}
+    table.waiting, table.writers = [3 * MIN_IDS_TO_ADVANCE_LOW_WATER_MARK], {"1/1"}
     table.look()
     table.look()
     table.writers = set()
     table.look()  # the writer has gone; its row may be committed after this look has read
-    table.waiting = [7, 3 * MIN_MARK_ADVANCE_IDS]
-    assert table.look() == [7, 3 * MIN_MARK_ADVANCE_IDS]
+    table.waiting = [7, 3 * MIN_IDS_TO_ADVANCE_LOW_WATER_MARK]
+    assert table.look() == [7, 3 * MIN_IDS_TO_ADVANCE_LOW_WATER_MARK]
 
 
 def test_a_few_ids_are_not_worth_a_mark(table):
-    table.waiting = [MIN_MARK_ADVANCE_IDS // 2]
+    table.waiting = [MIN_IDS_TO_ADVANCE_LOW_WATER_MARK // 2]
     for _ in range(5):
         table.look()
     assert table.looked_from == [0] * 6
 
 
 def test_the_mark_rises_also_when_nothing_waits_any_more(table):
-    table.waiting = [3 * MIN_MARK_ADVANCE_IDS]
+    table.waiting = [3 * MIN_IDS_TO_ADVANCE_LOW_WATER_MARK]
     table.look()
     table.waiting = []
     table.look()
-    assert table.mark.value == 3 * MIN_MARK_ADVANCE_IDS - 1
+    assert table.mark.value == 3 * MIN_IDS_TO_ADVANCE_LOW_WATER_MARK - 1
 
 
 def test_ids_against_all_order_are_found_by_a_look_at_everything(table):
-    table.waiting = [3 * MIN_MARK_ADVANCE_IDS]
+    table.waiting = [3 * MIN_IDS_TO_ADVANCE_LOW_WATER_MARK]
     table.look()
     table.look()
     table.waiting = [7]

@@ -23,7 +23,7 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import column_property, composite, registry, relationship
 
-from persistence.aggregates.mapping_checks import check_mapping
+from persistence.aggregates.mapping_checks import check_dto_table_mapping
 from persistence.columns import ExactDecimal, FiniteFloat
 from persistence.engine.errors import MappingError
 from tests.sample.thing import ThingDTO
@@ -46,7 +46,7 @@ def mapped(dto_class: type[Any], *columns: Column[Any], **properties: Any) -> ty
 
 def fault(dto_class: type[Any]) -> str:
     with pytest.raises(MappingError) as error:
-        check_mapping(dto_class)
+        check_dto_table_mapping(dto_class)
     return str(error.value).replace(HERE, "")
 
 
@@ -59,7 +59,7 @@ def account(*more: tuple[str, Any]) -> type[Any]:
 
 def test_the_sample_is_content():
     MAPPING.apply()
-    check_mapping(ThingDTO)
+    check_dto_table_mapping(ThingDTO)
 
 
 @pytest.mark.parametrize("kind", [String(36), Uuid(as_uuid=False)])
@@ -130,7 +130,9 @@ def test_a_float_is_refused_in_a_column_of_another_type(kind):
 
 @pytest.mark.parametrize("kind", [FiniteFloat(), Double()])
 def test_a_float_is_accepted_in_a_column_of_64_bits(kind):
-    check_mapping(mapped(account(("rate", float)), col("id"), col("version"), col("rate", kind)))
+    check_dto_table_mapping(
+        mapped(account(("rate", float)), col("id"), col("version"), col("rate", kind))
+    )
 
 
 @pytest.mark.parametrize(("field_type", "kind"), [(float, Float(24)), (Decimal, FiniteFloat())])
@@ -141,7 +143,7 @@ def test_a_float_column_that_would_round_its_field_is_refused(field_type, kind):
 
 def test_an_exact_decimal_is_fine():
     kind = ExactDecimal(18, 2)
-    check_mapping(
+    check_dto_table_mapping(
         mapped(account(("balance", Decimal)), col("id"), col("version"), col("balance", kind))
     )
 
@@ -164,7 +166,7 @@ def test_columns_behind_a_composite_are_no_fields():
     made = account(("price", Price))
     properties = {"price": composite(Price, table.c.amount, table.c.currency)}
     registry().map_imperatively(made, table, properties=properties)
-    check_mapping(made)
+    check_dto_table_mapping(made)
 
 
 def order(line: type[Any], *columns: Column[Any], **options: Any) -> type[Any]:
@@ -200,7 +202,7 @@ def line(*more: tuple[str, Any]) -> type[Any]:
 
 
 def test_a_part_behind_a_relationship_needs_no_field_for_its_reference():
-    check_mapping(order(line()))
+    check_dto_table_mapping(order(line()))
 
 
 @pytest.mark.parametrize(
@@ -219,7 +221,7 @@ def test_a_class_that_is_no_dataclass_is_asked_for_its_columns_only():
     class Plain:
         pass
 
-    check_mapping(mapped(Plain, col("id"), col("version"), col("owner")))
+    check_dto_table_mapping(mapped(Plain, col("id"), col("version"), col("owner")))
 
 
 def test_what_a_subclass_has_of_its_own_is_looked_at_too():

@@ -6,7 +6,11 @@ from uuid import UUID
 
 import pytest
 
-from persistence.config.masking import mask_secrets, register_secret, register_url_passwords
+from persistence.config.masking import (
+    mask_secrets,
+    register_secret_for_masking,
+    register_url_passwords_for_masking,
+)
 
 MASKED = {
     "postgresql://u:secret@h:5/db": "postgresql://u:***@h:5/db",
@@ -137,7 +141,7 @@ OWN = 'Zu/4 "q"+x'
 
 @pytest.mark.parametrize("written", [OWN, quote(OWN, safe=""), json.dumps(OWN)])
 def test_our_own_secrets_are_masked_whatever_stands_before_them(written):
-    register_secret(OWN)
+    register_secret_for_masking(OWN)
     assert mask_secrets(f"refused: {written}, try again").replace('"', "") == (
         "refused: ***, try again"
     )
@@ -152,22 +156,22 @@ def test_our_own_secrets_are_masked_whatever_stands_before_them(written):
     ],
 )
 def test_passwords_of_urls_are_known(url):
-    register_url_passwords(url)
+    register_url_passwords_for_masking(url)
     assert mask_secrets("it was n0t-told") == "it was ***"
 
 
 def test_a_short_secret_is_masked_as_a_word_and_no_part_of_one():
-    register_secret("pass")
+    register_secret_for_masking("pass")
     assert mask_secrets("pass: a passing passenger") == "***: a passing passenger"
 
 
 def test_the_name_of_a_user_is_no_secret():
-    register_url_passwords("amqp://guest:guest@h")
+    register_url_passwords_for_masking("amqp://guest:guest@h")
     assert mask_secrets("the user guest") == "the user guest"
 
 
 def test_a_long_text_is_searched_for_many_secrets_before_the_test_times_out():
     for number in range(300):
-        register_secret(f"{'x' * 30}{number:03}")
+        register_secret_for_masking(f"{'x' * 30}{number:03}")
     text = "x" * SIZE + "299 and 000"
     assert mask_secrets(text).endswith("*** and 000")

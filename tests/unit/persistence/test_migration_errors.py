@@ -15,9 +15,9 @@ from persistence.columns import ExactDecimal, metadata
 from persistence.engine.database import Database
 from persistence.engine.errors import UnsuitableDatabase
 from persistence.schema import migrating
-from persistence.schema.history import History
+from persistence.schema.history import MigrationHistory
 from persistence.schema.migrating import migrate
-from persistence.schema.table_check import check_tables
+from persistence.schema.table_check import check_tables_and_columns_exist
 from tests.support.project import PYTHON, ROOT
 
 FOLDER = ROOT / "persistence" / "migrations"
@@ -45,7 +45,7 @@ def migration(
     alembic: Config, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> Callable[[str], None]:
     """Return what writes a migration that comes after all others; its first line is the 7th."""
-    (after,) = History().parents_of()
+    (after,) = MigrationHistory().parents_of()
 
     def write(line: str) -> None:
         source = f"{HEADER.format(after=after)}    {line}\n"
@@ -53,7 +53,7 @@ def migration(
         alembic.set_main_option("path_separator", "newline")
         alembic.set_main_option("version_locations", f"{FOLDER}/versions\n{tmp_path}")
         folders = FOLDER / "versions", tmp_path
-        monkeypatch.setattr(migrating, "histories", lambda: [History(folders)])
+        monkeypatch.setattr(migrating, "histories", lambda: [MigrationHistory(folders)])
 
     return write
 
@@ -108,7 +108,7 @@ def test_a_migration_that_was_changed_after_it_ran_is_named_with_the_way_back(al
 
 def test_who_starts_is_told_the_same(changed):
     with pytest.raises(UnsuitableDatabase) as refusal:
-        check_tables(changed)
+        check_tables_and_columns_exist(changed)
     assert str(refusal.value) == CHANGED
 
 

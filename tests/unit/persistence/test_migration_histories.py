@@ -11,14 +11,14 @@ from sqlalchemy import inspect, text
 from persistence.engine.database import Database
 from persistence.engine.errors import SchemaOutdated, UnsuitableDatabase
 from persistence.schema import migrating
-from persistence.schema.history import History
-from persistence.schema.migrating import apply_migrations, check_schema
-from persistence.schema.revision_names import is_shipped_revision
+from persistence.schema.history import MigrationHistory
+from persistence.schema.migrating import apply_migrations, check_migrations_applied
+from persistence.schema.revision_names import is_builtin_migration
 from tests.support.postgresql import WORKER
 from tests.support.project import ROOT
 
 VERSIONS = ROOT / "persistence" / "migrations" / "versions"
-(NEWEST,) = History().parents_of("c999")
+(NEWEST,) = MigrationHistory().parents_of("c999")
 PACKAGE = "sample_shop"
 COMPONENT = """\
 from pathlib import Path
@@ -72,9 +72,9 @@ def made(database: Database) -> set[str]:
 def test_both_histories_are_applied_and_each_has_its_table(project, database):
     write(project, "0001_order", None)
     with pytest.raises(SchemaOutdated, match="at nothing"):
-        check_schema(database)
+        check_migrations_applied(database)
     assert apply_migrations(database) is True
-    assert check_schema(database) is True
+    assert check_migrations_applied(database) is True
     assert taken(database) == ({NEWEST}, {"0001_order"})
 
 
@@ -94,7 +94,7 @@ def test_a_project_may_be_behind_alone(project, database):
     apply_migrations(database)
     write(project, "0001_order", None)
     with pytest.raises(SchemaOutdated, match=f"at {NEWEST}"):
-        check_schema(database)
+        check_migrations_applied(database)
 
 
 def test_a_later_release_of_a_project_is_newer_alone(project, database):
@@ -102,7 +102,7 @@ def test_a_later_release_of_a_project_is_newer_alone(project, database):
     write(project, "0002_colour", "0001_order")
     apply_migrations(database)
     (project / "0002_colour.py").unlink()
-    assert check_schema(database) is False
+    assert check_migrations_applied(database) is False
     assert apply_migrations(database) is False
     assert taken(database) == ({NEWEST}, {"0002_colour"})
 
@@ -120,14 +120,14 @@ def clone(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[[Database
     """Return what has a database used by a clone: by all migrations in the folder."""
     (folder := tmp_path / "clone").mkdir()
     for path in VERSIONS.glob("*.py"):
-        if is_shipped_revision(path.stem.partition("_")[0]):
+        if is_builtin_migration(path.stem.partition("_")[0]):
             copy(path, folder)
     write(folder, "0011", "0010")
     write(folder, "0012_colour", "0011")
 
     def use(database: Database) -> Path:
         with monkeypatch.context() as patch:
-            patch.setattr(migrating, "histories", lambda: [History((folder,))])
+            patch.setattr(migrating, "histories", lambda: [MigrationHistory((folder,))])
             apply_migrations(database)
         return folder
 
@@ -137,7 +137,7 @@ def clone(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[[Database
 def leave(clone: Path, project: Path) -> None:
     """Move the team's migrations, as docs/from-a-clone.md says."""
     for path in clone.glob("*.py"):
-        if not is_shipped_revision(path.stem.partition("_")[0]):
+        if not is_builtin_migration(path.stem.partition("_")[0]):
             path.rename(project / path.name)
 
 
@@ -154,8 +154,8 @@ def test_the_first_migration_after_a_clone_moves_the_team_s_revisions(
     write(project, "0014_size", "0013_joined" if kept == "joined" else "0012_colour")
     before = made(database)
     with pytest.raises(SchemaOutdated):
-        check_schema(database)
+        check_migrations_applied(database)
     assert apply_migrations(database) is True
-    assert check_schema(database) is True
+    assert check_migrations_applied(database) is True
     assert taken(database) == ({NEWEST}, {"0014_size"})
     assert made(database) == before | {"made_by_0014_size"}

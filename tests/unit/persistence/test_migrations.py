@@ -37,13 +37,13 @@ from persistence.columns import (
 )
 from persistence.engine.database import Database
 from persistence.engine.errors import SchemaOutdated, UnsuitableDatabase
-from persistence.engine.locks import create_lock
-from persistence.messages.causes import fingerprint
-from persistence.messages.dead_letters import dead_letters, fill_missing_fingerprints
+from persistence.engine.locks import create_inter_process_lock
+from persistence.messages.causes import hash_dead_letter_cause
+from persistence.messages.dead_letters import backfill_dead_letter_cause_hashes, dead_letters
 from persistence.schema import migrating
-from persistence.schema.history import History, load_all_tables
-from persistence.schema.migrating import check_schema, migrate
-from persistence.schema.revision_names import is_shipped_revision
+from persistence.schema.history import MigrationHistory, import_all_table_modules
+from persistence.schema.migrating import check_migrations_applied, migrate
+from persistence.schema.revision_names import is_builtin_migration
 from tests.support import interpreter
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, create, read
@@ -52,13 +52,13 @@ from tests.support.project import PACKAGES, PYTHON, ROOT, environment
 from tests.support.waiting import hold, wait_for
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.consumer import Consumer
-from worker.project import aggregates_module
-from worker.relay.relay import Relay
-from worker.runtime.health import Health
+from worker.project import load_aggregates_module
+from worker.relay.relay import OutboxRelay
+from worker.runtime.health import ProcessHealth
 from worker.runtime.stop import StopFlag
 
-aggregates_module()
-load_all_tables()
+load_aggregates_module()
+import_all_table_modules()
 TABLES = set(metadata.tables)
 OF_PEOPLE = {"audit", "dead_letter_groups", "operations", "operation_commands"}
 # Whatever aggregates there are.
@@ -332,7 +332,7 @@ def test_the_outbox_has_autovacuum_settings_of_its_own(postgresql):
 
 def test_migrating_makes_the_schema_that_the_program_needs(empty):
     migrate(empty)
-    assert check_schema(empty) is True
+    assert check_migrations_applied(empty) is True
 
 
 def test_migrating_again_changes_nothing(empty):
@@ -349,7 +349,7 @@ def test_migrating_goes_on_from_where_the_database_is(alembic, empty):
 
 def test_an_empty_database_is_behind(empty):
     with pytest.raises(SchemaOutdated) as refusal:
-        check_schema(empty)
+        check_migrations_applied(empty)
     assert str(refusal.value) == (
         "The database schema is behind (at nothing): run `python -m worker migrate`."
     )
@@ -358,7 +358,7 @@ def test_an_empty_database_is_behind(empty):
 def test_a_database_that_lacks_a_migration_is_behind(alembic, empty):
     command.upgrade(alembic, "0001")
     with pytest.raises(SchemaOutdated, match=r"behind \(at 0001\): run `python -m worker migrate`"):
-        check_schema(empty)
+        check_migrations_applied(empty)
 
 
 def test_a_database_that_lacks_a_column_of_the_inbox_is_behind_and_not_somebody_else_s(
@@ -368,7 +368,7 @@ def test_a_database_that_lacks_a_column_of_the_inbox_is_behind_and_not_somebody_
     with empty.engine.begin() as connection:
         connection.execute(text("ALTER TABLE inbox DROP COLUMN digest"))  # as if it came later
     with pytest.raises(SchemaOutdated):
-        check_schema(empty)
+        check_migrations_applied(empty)
 
 
 def set_version(database: Database, *versions: str) -> None:
@@ -380,13 +380,13 @@ def set_version(database: Database, *versions: str) -> None:
 
 def test_a_newer_database_is_usable_and_told(database):
     set_version(database, "9999")
-    assert check_schema(database) is False
+    assert check_migrations_applied(database) is False
 
 
 def test_an_older_release_leaves_a_newer_database_as_it_is(database):
     set_version(database, "9999")
     assert migrate(database) is False
-    assert check_schema(database) is False
+    assert check_migrations_applied(database) is False
 
 
 def test_a_table_that_has_become_a_view_is_there_for_an_older_release(database):
@@ -396,7 +396,7 @@ def test_a_table_that_has_become_a_view_is_there_for_an_older_release(database):
         connection.execute(text("ALTER TABLE senders RENAME TO publishers"))
         connection.execute(text("CREATE VIEW senders AS SELECT * FROM publishers"))
     try:
-        assert check_schema(database) is False
+        assert check_migrations_applied(database) is False
     finally:
         with database.engine.begin() as connection:
             connection.execute(text("DROP VIEW senders"))
@@ -411,14 +411,14 @@ def test_a_version_of_another_program_is_not_taken_for_one_of_ours(empty, versio
     with empty.engine.begin() as connection:
         connection.execute(text("CREATE TABLE alembic_version (version_num VARCHAR(32))"))
         connection.execute(text(f"INSERT INTO alembic_version VALUES ('{version}')"))
-    for ask in (migrate, check_schema):
+    for ask in (migrate, check_migrations_applied):
         with pytest.raises(UnsuitableDatabase, match=f"{said}.*another program keeps its versions"):
             ask(empty)
 
 
 def test_a_version_of_another_program_beside_an_older_one_of_ours_is_not_taken_for_newer(database):
     set_version(database, "0009", "theirs")
-    for ask in (migrate, check_schema):
+    for ask in (migrate, check_migrations_applied):
         with pytest.raises(
             UnsuitableDatabase, match=r"0009, theirs, .* but for 0009, which is behind"
         ):
@@ -428,7 +428,7 @@ def test_a_version_of_another_program_beside_an_older_one_of_ours_is_not_taken_f
 @pytest.mark.parametrize("at", ["0003", "0008", "c011", "c012"])
 def test_an_upgrade_that_a_former_release_has_not_finished_is_left_to_it(database, at):
     set_version(database, at)
-    for ask in (migrate, check_schema):
+    for ask in (migrate, check_migrations_applied):
         with pytest.raises(UnsuitableDatabase) as refusal:
             ask(database)
         assert str(refusal.value) == (
@@ -484,19 +484,19 @@ def test_the_older_worker_is_content_with_a_newer_database(sqlite):
     assert "newer than this program" in result.stdout
 
 
-@pytest.mark.parametrize("program", [Consumer, Relay])
+@pytest.mark.parametrize("program", [Consumer, OutboxRelay])
 def test_each_process_refuses_a_database_that_is_behind(program, empty):
     with pytest.raises(SchemaOutdated):
-        program(component(empty), StopFlag(1), Health(empty, 30)).run()
+        program(component(empty), StopFlag(1), ProcessHealth(empty, 30)).run()
 
 
-@pytest.mark.parametrize("program", [Consumer, Relay])
+@pytest.mark.parametrize("program", [Consumer, OutboxRelay])
 def test_the_worker_warns_of_a_newer_database(program, sqlite):
     set_version(sqlite, "9999")
     stop = StopFlag(1)
     stop.set()
     with capture_logs() as logs:
-        program(component(sqlite), stop, Health(sqlite, 30)).run()
+        program(component(sqlite), stop, ProcessHealth(sqlite, 30)).run()
     warnings = [log["event"] for log in logs if log["log_level"] == "warning"]
     assert len(warnings) == 1
     assert "newer" in warnings[0]
@@ -583,7 +583,7 @@ def test_two_who_migrate_postgresql_at_once_both_succeed(migrators, postgresql_s
 
 def migration(folder: Path, body: str) -> None:
     """Write a migration that comes after ours."""
-    (head,) = History().parents_of()
+    (head,) = MigrationHistory().parents_of()
     (folder / "theirs.py").write_text(
         "import sys\nfrom alembic import op\n"
         f"revision, down_revision = 'theirs', '{head}'\n"
@@ -650,7 +650,7 @@ def backup(url: str) -> Iterator[None]:
 @pytest.fixture
 def own(postgresql: Database, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """A folder whose migrations come after ours."""
-    history = History((*History().folders, tmp_path))
+    history = MigrationHistory((*MigrationHistory().folders, tmp_path))
     monkeypatch.setattr(migrating, "histories", lambda: [history])
     return tmp_path
 
@@ -695,8 +695,8 @@ def test_commands_go_on_while_a_migration_waits_for_a_backup(postgresql, own, mo
     (blocker,) = blockers
     assert (blocker["application"], bool(blocker["pid"])) == ("pg_dump", True)
     # Commands wait for two seconds at most, and then have at least as long for themselves.
-    assert migrating.LOCK_WAIT_SECONDS <= 2
-    assert min(pauses) >= migrating.LOCK_WAIT_SECONDS
+    assert migrating.MIGRATION_LOCK_WAIT_SECONDS <= 2
+    assert min(pauses) >= migrating.MIGRATION_LOCK_WAIT_SECONDS
     with connect(url) as connection:
         assert connection.scalar(VALID) is True
 
@@ -706,7 +706,7 @@ def test_an_index_that_is_built_concurrently_waits_as_long_as_it_takes(postgresq
     url = postgresql.url.render_as_string(hide_password=False)
     with ThreadPoolExecutor(1) as pool, backup(url):
         migrator = pool.submit(migrate, postgresql)
-        hold(2 * migrating.LOCK_WAIT_SECONDS + 1)
+        hold(2 * migrating.MIGRATION_LOCK_WAIT_SECONDS + 1)
     migrator.result()
     with connect(url) as connection:
         assert connection.scalar(VALID) is True
@@ -741,7 +741,7 @@ def test_who_migrates_waits_for_another_as_long_as_it_takes(postgresql_database)
     thread = Thread(target=migrate_second)
     try:
         with holder.autocommit_connection() as connection:
-            turn = create_lock(holder, connection, "migrate")
+            turn = create_inter_process_lock(holder, connection, "migrate")
             turn.acquire(wait=True)
             thread.start()
             wait_for(lambda: connection.scalar(query) or errors, "the second one waits", 10)
@@ -791,10 +791,11 @@ def test_dead_letters_of_the_first_format_get_the_fingerprints_of_today(alembic,
     with empty.engine.begin() as connection:
         connection.execute(dead_letters.insert(), letters)
     command.upgrade(alembic, "heads")
-    fill_missing_fingerprints(empty, "any")  # as whoever looks at causes does first
+    backfill_dead_letter_cause_hashes(empty, "any")  # as whoever looks at causes does first
     found = [row["fingerprint"] for row in rows(empty, dead_letters)]
     assert found == [
-        fingerprint(row["kind"], row["type"], row["reason"], row["traceback"]) for row in letters
+        hash_dead_letter_cause(row["kind"], row["type"], row["reason"], row["traceback"])
+        for row in letters
     ]
     assert len(set(found)) == len(OLD_LETTERS)
     command.downgrade(alembic, "0009")
@@ -804,7 +805,7 @@ def test_dead_letters_of_the_first_format_get_the_fingerprints_of_today(alembic,
 def test_no_migration_needs_code_that_may_change():
     """What a migration does would change with it, on each database that has yet to take it."""
     for path in sorted((ROOT / "persistence" / "migrations" / "versions").glob("*.py")):
-        if not is_shipped_revision(path.stem.partition("_")[0]):
+        if not is_builtin_migration(path.stem.partition("_")[0]):
             continue  # A clone's own migrations may use `persistence.steps`, which is stable.
         for statement in ast.walk(ast.parse(path.read_text())):
             names = []

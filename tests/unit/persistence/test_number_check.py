@@ -9,7 +9,7 @@ import sqlalchemy as sa
 from persistence.columns import ExactDecimal, metadata
 from persistence.engine.database import Database
 from persistence.engine.errors import UnsuitableDatabase
-from persistence.schema.number_check import guard_number_columns
+from persistence.schema.number_check import install_number_column_check
 from worker.runtime.schema_check import require_schema
 
 MONEY = ExactDecimal(12, 2)
@@ -69,7 +69,7 @@ def test_a_running_process_stops_reading_when_places_change_on_sqlite(sqlite, cl
     class_needs(MONEY)
     query = sa.text("SELECT * FROM prices")
     with Database(str(sqlite.url)) as running:
-        guard_number_columns(running)
+        install_number_column_check(running)
         assert running.read(query) == []
         store_as(sqlite, ExactDecimal(18, 4))
         for _ in range(2):

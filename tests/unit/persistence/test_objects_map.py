@@ -23,7 +23,7 @@ from sqlalchemy import (
 from sqlalchemy.orm import composite, registry
 
 from domain.messages import Event
-from persistence.aggregates.columns_map import is_columns_only
+from persistence.aggregates.columns_map import is_mapped_to_plain_columns_only
 from persistence.aggregates.repository import ORMRepository
 from persistence.engine.database import Database
 from persistence.engine.errors import MappingError, SavepointsRequired
@@ -177,7 +177,7 @@ def store(database: Database, root: type[Any], *dtos: Any) -> None:
 
 @pytest.mark.parametrize("root", [StopDTO, VehicleDTO, LorryDTO, CarDTO, BoxDTO])
 def test_such_a_class_is_more_than_columns(tables, root):
-    assert not is_columns_only(root)
+    assert not is_mapped_to_plain_columns_only(root)
 
 
 def test_a_composite_is_stored_and_loaded(database, tables):

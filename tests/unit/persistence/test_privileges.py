@@ -15,20 +15,20 @@ from sqlalchemy import make_url, text
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.operations.audit import (
-    AUDIT_RETENTION,
+    AUDIT_PURGE_RULE,
     AuditLogReader,
     add_audit_entry,
     store_audit_retention_days,
 )
-from persistence.operations.erasure import PersonalData
-from persistence.relay import RelaySession
+from persistence.operations.erasure import PersonalDataEraser
+from persistence.relay import RelayDatabaseSession
 from persistence.schema.migrating import migrate
 from tests.support.component import settings
 from tests.support.doctor import only_finding
 from tests.support.project import ROOT
 from worker.doctor import examine
-from worker.doctor.findings import Finding
-from worker.doctor.privileges import examine_privileges
+from worker.doctor.findings import CheckFinding
+from worker.doctor.privileges import check_audit_and_schema_privileges
 
 MASK_AN_ENTRY = "SELECT audit_masked(1, '\"[forgotten]\"')"
 DELETE_OLD_ENTRIES = "SELECT audit_ended('tests', 0, now(), 10)"
@@ -79,11 +79,11 @@ def alembic(owner, monkeypatch) -> Config:
 
 def assert_forgets_and_purges(worker: Database) -> None:
     add_audit_entry(worker, "tests", "ann", "dead purge", {"text": "max"})
-    PersonalData(worker, "tests", worker, "max").erase()
+    PersonalDataEraser(worker, "tests", worker, "max").erase()
     _, entry = AuditLogReader(worker, "tests").newest(10)
     assert entry.parameters == {"text": "[forgotten]"}
-    with RelaySession(worker, "tests") as session:
-        assert session.purge(AUDIT_RETENTION, 0) == 2
+    with RelayDatabaseSession(worker, "tests") as session:
+        assert session.purge(AUDIT_PURGE_RULE, 0) == 2
 
 
 def test_every_security_definer_function_has_a_safe_search_path_and_is_not_public(postgresql):
@@ -175,8 +175,8 @@ def test_a_single_user_with_a_schema_of_its_own_keeps_all_privileges(create_user
         assert privilege_findings(database)[0].state == "ok"
 
 
-def privilege_findings(database: Database) -> list[Finding]:
-    return list(examine_privileges(database))
+def privilege_findings(database: Database) -> list[CheckFinding]:
+    return list(check_audit_and_schema_privileges(database))
 
 
 def test_the_doctor_s_report_includes_the_privileges(owner):

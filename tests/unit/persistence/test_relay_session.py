@@ -13,12 +13,12 @@ from persistence import outbox_rows, retention
 from persistence.engine import locks, marks
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable, StatementRefused
-from persistence.engine.queries import MAX_PAGE_BYTES
+from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
 from persistence.messages.inbox import InboxEntry, inbox
 from persistence.messages.models import OutgoingMessage, StoredCommand
-from persistence.messages.outbox import outbox, relay_name
+from persistence.messages.outbox import outbox, relay_lock_and_channel_name
 from persistence.messages.results import APPLIED, RETRYING
-from persistence.relay import RelaySession
+from persistence.relay import RelayDatabaseSession
 from persistence.retention import INBOX_PURGE_RULE
 from persistence.unit_of_work import UnitOfWork
 from tests.support.component import rows
@@ -31,8 +31,8 @@ MESSAGE = OutgoingMessage("t", "{}", "m", "c", 0, {})
 
 
 @pytest.fixture
-def session(database: Database) -> Iterator[RelaySession]:
-    with RelaySession(database, COMPONENT) as session:
+def session(database: Database) -> Iterator[RelayDatabaseSession]:
+    with RelayDatabaseSession(database, COMPONENT) as session:
         yield session
 
 
@@ -62,7 +62,7 @@ def add(database: Database, messages: int, component: str = COMPONENT) -> None:
 
 @pytest.mark.parametrize(("bites", "read"), [(0.4, 3), (1.1, 1)])
 def test_no_more_is_read_than_a_bite_holds(database, session, bites, read):
-    body = "x" * int(bites * MAX_PAGE_BYTES)
+    body = "x" * int(bites * MAX_QUERY_PAGE_BYTES)
     for _ in range(4):
         with UnitOfWork(database, COMPONENT) as unit:
             unit.outbox.add(MESSAGE._replace(body=body))
@@ -76,25 +76,25 @@ def test_the_first_who_asks_works(session):
 
 def test_another_stands_by(session, other):
     session.acquire()
-    with RelaySession(other, COMPONENT) as second:
+    with RelayDatabaseSession(other, COMPONENT) as second:
         assert not second.acquire()
 
 
 def test_another_works_when_the_first_has_gone(database, other):
-    with RelaySession(database, COMPONENT) as first:
+    with RelayDatabaseSession(database, COMPONENT) as first:
         first.acquire()
-    with RelaySession(other, COMPONENT) as second:
+    with RelayDatabaseSession(other, COMPONENT) as second:
         wait_for(second.acquire, "the lock is free", 30)
 
 
 def test_a_relay_of_another_component_works_beside_it(session, other):
     session.acquire()
-    with RelaySession(other, "shipping") as second:
+    with RelayDatabaseSession(other, "shipping") as second:
         assert second.acquire()
 
 
 def test_who_stands_by_may_ask_again(session, other):
-    with RelaySession(other, COMPONENT) as first:
+    with RelayDatabaseSession(other, COMPONENT) as first:
         first.acquire()
         assert not session.acquire()
     wait_for(session.acquire, "the lock is free", 30)
@@ -103,7 +103,10 @@ def test_who_stands_by_may_ask_again(session, other):
 def test_one_who_lost_its_session_is_not_the_one_any_more(postgresql):
     other = Database(postgresql.url.render_as_string(hide_password=False))
     try:
-        with RelaySession(postgresql, COMPONENT) as first, RelaySession(other, COMPONENT) as second:
+        with (
+            RelayDatabaseSession(postgresql, COMPONENT) as first,
+            RelayDatabaseSession(other, COMPONENT) as second,
+        ):
             first.acquire()
             kill = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pid = %s"
             pid = first._driver_connection().info.backend_pid
@@ -121,7 +124,10 @@ def test_a_relay_that_is_silent_for_long_is_not_the_one_any_more(postgresql, mon
     monkeypatch.setattr(locks, "IDLE_SESSION_TIMEOUT_SECONDS", 0.5)
     other = Database(postgresql.url.render_as_string(hide_password=False))
     try:
-        with RelaySession(postgresql, COMPONENT) as first, RelaySession(other, COMPONENT) as second:
+        with (
+            RelayDatabaseSession(postgresql, COMPONENT) as first,
+            RelayDatabaseSession(other, COMPONENT) as second,
+        ):
             first.acquire()
             wait_for(second.acquire, "the server has ended the silent session", 10)
             with pytest.raises(DatabaseUnavailable):
@@ -137,8 +143,8 @@ def test_a_relay_that_is_heard_of_now_and_then_stays_the_one(postgresql, second_
         " WHERE locktype = 'advisory' AND granted AND datname = current_database()"
     )
     with (
-        RelaySession(postgresql, COMPONENT) as first,
-        RelaySession(second_postgresql, COMPONENT) as second,
+        RelayDatabaseSession(postgresql, COMPONENT) as first,
+        RelayDatabaseSession(second_postgresql, COMPONENT) as second,
     ):
         first.acquire()
         for _ in range(3):
@@ -171,7 +177,7 @@ def test_the_lowest_of_what_waits_is_known(database, session):
 
 
 def pass_through(
-    session: RelaySession, database: Database, count: int, kind: str = "event"
+    session: RelayDatabaseSession, database: Database, count: int, kind: str = "event"
 ) -> None:
     """Have so many events or replies go through the outbox, a thousand at a time."""
     reply_to = "NULL" if kind == "event" else "'sender'"
@@ -189,7 +195,7 @@ def pass_through(
             session.delete_outbox([row.id for row in look(1000)])
 
 
-def pages(session: RelaySession, look: Select[Any], **parameters: Any) -> int:
+def pages(session: RelayDatabaseSession, look: Select[Any], **parameters: Any) -> int:
     """Return how many pages a look goes through."""
     query = look.compile(session._connection)
     own = {
@@ -219,14 +225,17 @@ def test_a_look_does_not_grow_with_rows_that_are_dead_but_kept(
     monkeypatch.setattr(marks, "FULL_SCAN_INTERVAL_SECONDS", 1e9)
     with (
         second_postgresql.engine.connect() as connection,
-        RelaySession(postgresql, COMPONENT) as session,
+        RelayDatabaseSession(postgresql, COMPONENT) as session,
     ):
         connection.execute(text("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ"))
         connection.execute(
             text("SELECT count(*) FROM outbox")
         )  # from here on nothing is cleaned up
         pass_through(session, postgresql, count, kind)
-        look, mark = outbox_rows.SELECT_OLDEST_BY_KIND[kind], session._outbox_marks[kind]
+        look, mark = (
+            outbox_rows.SELECT_OLDEST_OUTBOX_ROWS_BY_KIND[kind],
+            session._outbox_marks[kind],
+        )
         assert pages(session, look, mark=0) > count / 100, "the dead rows are in the way"
         assert pages(session, look, mark=mark.value) < 100
 
@@ -234,7 +243,7 @@ def test_a_look_does_not_grow_with_rows_that_are_dead_but_kept(
 def test_an_id_that_is_committed_late_is_seen_at_once(postgresql, second_postgresql, monkeypatch):
     monkeypatch.setattr(marks, "FULL_SCAN_INTERVAL_SECONDS", 1e9)
     with (
-        RelaySession(postgresql, COMPONENT) as session,
+        RelayDatabaseSession(postgresql, COMPONENT) as session,
         UnitOfWork(second_postgresql, COMPONENT) as late,
     ):
         session.read_oldest(1)  # the look at everything
@@ -275,16 +284,18 @@ def test_deleting_nothing_deletes_nothing(database, session):
 
 
 @pytest.fixture
-def listening(postgresql: Database) -> Iterator[RelaySession]:
-    with RelaySession(postgresql, COMPONENT) as session:
+def listening(postgresql: Database) -> Iterator[RelayDatabaseSession]:
+    with RelayDatabaseSession(postgresql, COMPONENT) as session:
         session.acquire()
         yield session
 
 
-def notified(session: RelaySession, database: Database) -> int:
+def notified(session: RelayDatabaseSession, database: Database) -> int:
     """Return how often the session was notified until now."""
     with database.engine.begin() as connection:
-        connection.execute(select(func.pg_notify(relay_name(COMPONENT), "the end")))
+        connection.execute(
+            select(func.pg_notify(relay_lock_and_channel_name(COMPONENT), "the end"))
+        )
     # Notifications come in the order of the commits: behind this one none is under way.
     payloads = []
     for notification in session._driver_connection().notifies(timeout=10):
@@ -363,7 +374,7 @@ def test_to_forget_takes_no_longer_the_more_was_forgotten_and_is_kept(
         connection.execute(text(f"{insert}; ANALYZE inbox"))
     with (
         second_postgresql.engine.connect() as connection,
-        RelaySession(postgresql, COMPONENT) as session,
+        RelayDatabaseSession(postgresql, COMPONENT) as session,
     ):
         connection.execute(text("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ"))
         connection.execute(text("SELECT count(*) FROM inbox"))
@@ -450,7 +461,7 @@ def test_clocks_that_disagree_are_a_doubt_that_stays(database, session, monkeypa
 
 def test_a_clock_of_sqlite_s_that_jumps_is_a_doubt_once(sqlite, monkeypatch):
     ahead = datetime.now(UTC).timestamp() + timedelta(days=31).total_seconds()
-    with RelaySession(sqlite, COMPONENT) as session:
+    with RelayDatabaseSession(sqlite, COMPONENT) as session:
         monkeypatch.setattr("persistence.engine.database.time", lambda: ahead)
         assert session.check_clock_before_purge(days=30) is not None
 
@@ -459,7 +470,7 @@ def test_a_clock_of_ours_that_is_ahead_forgets_nothing(postgresql, monkeypatch):
     remember(postgresql, *[0] * 100)
     monkeypatch.setattr("persistence.engine.database.time", lambda: 1e11)
     monkeypatch.setattr("persistence.relay.datetime", Ahead)
-    with RelaySession(postgresql, COMPONENT) as session:
+    with RelayDatabaseSession(postgresql, COMPONENT) as session:
         assert session.purge(INBOX_PURGE_RULE, 30) == 0
 
 
@@ -470,7 +481,7 @@ def test_a_session_whose_connection_is_gone_says_so_whatever_it_is_asked(listeni
             ask()
 
 
-def end(session: RelaySession, database: Database) -> None:
+def end(session: RelayDatabaseSession, database: Database) -> None:
     """Have the server end the session."""
     pid = session._driver_connection().info.backend_pid
     url = database.url.render_as_string(hide_password=False)
@@ -502,7 +513,10 @@ def test_a_server_that_ends_the_session_while_it_waits_for_news_is_away(listenin
 def test_components_that_share_a_database_see_only_their_own_rows(database, other):
     add(database, messages=2)
     add(database, messages=1, component="shipping")
-    with RelaySession(database, COMPONENT) as ours, RelaySession(other, "shipping") as theirs:
+    with (
+        RelayDatabaseSession(database, COMPONENT) as ours,
+        RelayDatabaseSession(other, "shipping") as theirs,
+    ):
         assert (len(ours.read_oldest(10)), len(theirs.read_oldest(10))) == (2, 1)
 
 

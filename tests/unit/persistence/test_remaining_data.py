@@ -13,7 +13,7 @@ from persistence.messages.dead_letters import dead_letters
 from persistence.messages.outbox import outbox
 from persistence.messages.retries import retries
 from persistence.schema.history import applied_revisions
-from persistence.schema.remaining_data import describe_remaining_data
+from persistence.schema.remaining_data import describe_remaining_aggregate_data
 from tests.sample.thing_table import things
 from tests.support.project import ROOT
 
@@ -40,7 +40,7 @@ RETRY: dict[str, Any] = {"due_at": NOW, "body": b""}
 
 
 def left(database: Database) -> list[str]:
-    return describe_remaining_data(database, [things], ["thing.Create", "thing.Created"])
+    return describe_remaining_aggregate_data(database, [things], ["thing.Create", "thing.Created"])
 
 
 def put(database: Database, table: Table, **values: Any) -> None:

@@ -11,21 +11,21 @@ from structlog.testing import capture_logs
 from persistence.engine import marks
 from persistence.engine.database import Database
 from persistence.messages.dead_letters import dead_letters
-from persistence.operations.audit import AUDIT_RETENTION, audit
-from persistence.operations.processes import PROCESS_RETENTION
+from persistence.operations.audit import AUDIT_PURGE_RULE, audit
+from persistence.operations.processes import PROCESS_STATUS_PURGE_RULE
 from persistence.operations.replays import operation_commands, operations
-from persistence.operations.retention import DEAD_LETTER_RETENTION, OPERATION_RETENTION
-from persistence.operations.senders import SENDER_RETENTION
+from persistence.operations.retention import DEAD_LETTER_PURGE_RULE, OPERATION_PURGE_RULE
+from persistence.operations.senders import SENDER_COUNTS_PURGE_RULE
 from persistence.operations.states import RUNNING
-from persistence.relay import RelaySession
+from persistence.relay import RelayDatabaseSession
 from persistence.retention import PurgeRule
 from persistence.tables import processes, senders
 from tests.support.component import component, rows, settings
 from tests.support.processes import SIGN
 from tests.support.triggers import refuse
-from worker.relay.relay import Relay
-from worker.relay.retention import PURGE_INTERVAL_SECONDS, Purger, retention_days
-from worker.runtime.health import Health
+from worker.relay.relay import OutboxRelay
+from worker.relay.retention import PURGE_INTERVAL_SECONDS, ExpiredRowPurger, retention_days_by_table
+from worker.runtime.health import ProcessHealth
 from worker.runtime.stop import StopFlag
 
 DAYS = 30
@@ -35,8 +35,8 @@ SENDER = {"type": "a", "version": 1, "commands": 1}
 
 
 @pytest.fixture
-def session(database: Database) -> Iterator[RelaySession]:
-    with RelaySession(database, "tests") as session:
+def session(database: Database) -> Iterator[RelayDatabaseSession]:
+    with RelayDatabaseSession(database, "tests") as session:
         yield session
 
 
@@ -66,11 +66,11 @@ def add(database: Database, table: Table, *ages: float, component: str = "tests"
 EACH = pytest.mark.parametrize(
     ("table", "ending"),
     [
-        (audit, AUDIT_RETENTION),
-        (dead_letters, DEAD_LETTER_RETENTION),
-        (operations, OPERATION_RETENTION),
-        (senders, SENDER_RETENTION),
-        (processes, PROCESS_RETENTION),
+        (audit, AUDIT_PURGE_RULE),
+        (dead_letters, DEAD_LETTER_PURGE_RULE),
+        (operations, OPERATION_PURGE_RULE),
+        (senders, SENDER_COUNTS_PURGE_RULE),
+        (processes, PROCESS_STATUS_PURGE_RULE),
     ],
     ids=lambda value: getattr(value, "name", ""),
 )
@@ -91,9 +91,9 @@ def test_what_is_old_goes_and_what_is_younger_or_another_component_s_stays(
 @pytest.mark.parametrize(
     ("table", "ending"),
     [
-        (audit, AUDIT_RETENTION),
-        (dead_letters, DEAD_LETTER_RETENTION),
-        (operations, OPERATION_RETENTION),
+        (audit, AUDIT_PURGE_RULE),
+        (dead_letters, DEAD_LETTER_PURGE_RULE),
+        (operations, OPERATION_PURGE_RULE),
     ],
 )
 def test_it_goes_in_bites(database, session, table, ending):
@@ -107,14 +107,14 @@ def test_what_a_replay_had_sent_goes_with_it(database, session):
     sent = [{"operation_id": n, "command_id": uuid4(), "fingerprint": ""} for n in (old, young)]
     with database.engine.begin() as connection:
         connection.execute(operation_commands.insert(), sent)
-    assert session.purge(OPERATION_RETENTION, DAYS) == 1
+    assert session.purge(OPERATION_PURGE_RULE, DAYS) == 1
     assert [row["operation_id"] for row in rows(database, operation_commands)] == [young]
 
 
 @pytest.mark.parametrize("state", [RUNNING, "done"])
 def test_an_operation_that_was_seen_lately_stays_whatever_the_setting(database, session, state):
     add(database, operations, 0, 1, state=state)
-    assert session.purge(OPERATION_RETENTION, 0) == 1
+    assert session.purge(OPERATION_PURGE_RULE, 0) == 1
     (left,) = rows(database, operations)
     assert database.now() - left["seen_at"] < timedelta(minutes=2)
 
@@ -122,21 +122,21 @@ def test_an_operation_that_was_seen_lately_stays_whatever_the_setting(database, 
 def test_while_somebody_replays_letters_none_goes(database, session):
     add(database, dead_letters, 31)
     add(database, operations, 0, state=RUNNING)
-    assert session.purge(DEAD_LETTER_RETENTION, DAYS) == 0
+    assert session.purge(DEAD_LETTER_PURGE_RULE, DAYS) == 0
     silent = database.now() - timedelta(minutes=3)  # its process has died
     with database.engine.begin() as connection:
         connection.execute(update(operations).values(seen_at=silent))
-    assert session.purge(DEAD_LETTER_RETENTION, DAYS) == 1
+    assert session.purge(DEAD_LETTER_PURGE_RULE, DAYS) == 1
 
 
 def test_a_letter_that_is_being_sent_is_not_waited_for(postgresql, second_postgresql):
     add(postgresql, dead_letters, 31, 32)
     with (
-        RelaySession(postgresql, "tests") as session,
+        RelayDatabaseSession(postgresql, "tests") as session,
         second_postgresql.engine.begin() as connection,
     ):
         connection.execute(text("SELECT id FROM dead_letters ORDER BY id LIMIT 1 FOR UPDATE"))
-        assert session.purge(DEAD_LETTER_RETENTION, DAYS) == 1
+        assert session.purge(DEAD_LETTER_PURGE_RULE, DAYS) == 1
 
 
 def test_the_relay_ends_each_of_them_by_the_settings(database, session):
@@ -145,14 +145,18 @@ def test_the_relay_ends_each_of_them_by_the_settings(database, session):
         add(database, table, 31, 29)
     both = settings(dead_letter_retention_days=DAYS, audit_retention_days=DAYS)
     for told, left in ((settings(), 2), (both, 1)):
-        purging = Purger(lambda: RelaySession(database, "tests"), DAYS, retention_days(told))
+        purging = ExpiredRowPurger(
+            lambda: RelayDatabaseSession(database, "tests"), DAYS, retention_days_by_table(told)
+        )
         assert purging.purge(session) == PURGE_INTERVAL_SECONDS
         assert [len(rows(database, table)) for table in tables] == [left] * 4
 
 
 def test_the_relay_forgets_processes_after_a_week_whatever_the_settings(database, session):
     add(database, processes, 8, 6)
-    Purger(lambda: RelaySession(database, "tests"), DAYS, retention_days(settings())).purge(session)
+    ExpiredRowPurger(
+        lambda: RelayDatabaseSession(database, "tests"), DAYS, retention_days_by_table(settings())
+    ).purge(session)
     assert len(rows(database, processes)) == 1
 
 
@@ -163,18 +167,18 @@ def test_what_cannot_be_deleted_costs_the_relay_and_the_rest_nothing(database, s
     for table in (dead_letters, audit):
         add(database, table, 31)
     settings = {"dead_letter_retention_days": DAYS, "audit_retention_days": DAYS}
-    relay = Relay(component(database, **settings), StopFlag(1), Health(database, 30))
+    relay = OutboxRelay(component(database, **settings), StopFlag(1), ProcessHealth(database, 30))
     assert session.acquire()
     with capture_logs() as logs:
         for _ in range(3):
             relay._purge_at = 0
-            relay._purge(session)
+            relay._purge_old_rows_if_due(session)
     assert (len(rows(database, dead_letters)), rows(database, audit)) == (1, [])
     assert [log["table"] for log in logs] == ["dead_letters", "senders"]
     assert session.lowest_outbox_id() is None, "the session of the relay works"
 
 
-def pages(session: RelaySession, ending: PurgeRule, since: object) -> int:
+def pages(session: RelayDatabaseSession, ending: PurgeRule, since: object) -> int:
     """Return how many pages the database looks at to find nothing to delete."""
     statement = ending.statements[0].compile(dialect=session._connection.dialect)
     now = session._database.now()
@@ -202,11 +206,11 @@ def test_to_purge_takes_no_longer_the_more_was_purged_and_is_kept(
         connection.execute(text("; ".join(fill)))
     with (
         second_postgresql.engine.connect() as connection,
-        RelaySession(postgresql, "tests") as session,
+        RelayDatabaseSession(postgresql, "tests") as session,
     ):
         connection.execute(text("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ"))
         connection.execute(text("SELECT count(*) FROM audit"))
-        for ending in (AUDIT_RETENTION, DEAD_LETTER_RETENTION):
+        for ending in (AUDIT_PURGE_RULE, DEAD_LETTER_PURGE_RULE):
             while session.purge(ending, DAYS) == ending.limit:
                 pass
             everything = pages(session, ending, ending.initial_mark)

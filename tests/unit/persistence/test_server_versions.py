@@ -2,7 +2,7 @@
 
 import pytest
 
-from persistence.engine.database_checks import check_database
+from persistence.engine.database_checks import check_database_is_supported
 from persistence.engine.errors import UnsuitableDatabase
 from tests.support.component import ping
 
@@ -21,7 +21,7 @@ def test_a_version_that_lacks_what_we_need_is_refused_in_a_sentence(database, mo
     version, said = OLD[dialect.name]
     monkeypatch.setattr(dialect, "server_version_info", version)
     with pytest.raises(UnsuitableDatabase) as error:
-        check_database(database)
+        check_database_is_supported(database)
     assert str(error.value) == said
 
 
@@ -30,4 +30,4 @@ def test_the_least_version_is_taken(database, monkeypatch):
     dialect = database.engine.dialect
     least = {"postgresql": (14, 0), "sqlite": (3, 35, 0)}[dialect.name]
     monkeypatch.setattr(dialect, "server_version_info", least)
-    check_database(database)
+    check_database_is_supported(database)

@@ -13,10 +13,10 @@ from sqlalchemy.dialects.postgresql import JSONB
 
 from persistence.columns import metadata
 from persistence.engine.database import Database
-from persistence.schema.history import History
+from persistence.schema.history import MigrationHistory
 from persistence.schema.writing import NextMigration, tables_of, tables_referring_to
 from tests.support.project import ROOT
-from worker.project import aggregates_module
+from worker.project import load_aggregates_module
 
 VERSIONS = ROOT / "persistence" / "migrations" / "versions"
 
@@ -117,7 +117,7 @@ def test_a_type_of_our_own_is_written_as_what_it_is_in_the_database(tmp_path):
 def test_the_next_migration_comes_after_the_newest():
     newest, following = NextMigration("box", instead_of_newest=True), NextMigration("box")
     last = max(int(path.name[:4]) for path in VERSIONS.glob("[0-9]*") if path.name[4] == "_")
-    assert (following.down_revision,) == History().parents_of()
+    assert (following.down_revision,) == MigrationHistory().parents_of()
     assert following.path == f"persistence/migrations/versions/{last + 1:04}_box.py"
     assert newest.path == f"persistence/migrations/versions/{last:04}_box.py"
 
@@ -130,7 +130,7 @@ def test_only_a_migration_that_drops_says_what_older_workers_need(orders):
 def test_the_tables_of_an_aggregate_are_its_own_and_those_that_its_modules_define(tmp_path):
     module = tmp_path / "turnover.py"
     module.write_text('ours = Table("outbox", metadata, Column("id", Uuid))')
-    mapping = aggregates_module().AGGREGATES[0].mapping
+    mapping = load_aggregates_module().AGGREGATES[0].mapping
     names = [table.name for table in tables_of(mapping, [module])]
     assert sorted(names) == sorted([mapping.table.name, "outbox"])
 

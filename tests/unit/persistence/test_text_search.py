@@ -13,7 +13,7 @@ from persistence.operations.groups import DeadLetterGroups
 from persistence.operations.letters import DeadLetterReader
 from persistence.operations.purging import purge_in_batches
 from persistence.operations.selection import ALL_DEAD_LETTERS, DeadLetterSelection
-from persistence.operations.texts import PersonSearch
+from persistence.operations.texts import PersonalDataSearch
 from persistence.tables import dead_letters
 
 SAME_TEXTS = [
@@ -70,7 +70,9 @@ def store(database: Database, body: bytes, fingerprint: str = "cause") -> int:
 
 @pytest.mark.parametrize(("searched", "written"), SAME_TEXTS)
 def test_a_person_is_found_in_every_form_of_the_name(searched, written):
-    assert [body for body in bodies_with(written) if not PersonSearch(searched).is_in(body)] == []
+    assert [
+        body for body in bodies_with(written) if not PersonalDataSearch(searched).is_in(body)
+    ] == []
 
 
 def test_dead_letters_are_found_in_every_form_of_the_text(database):
@@ -98,12 +100,12 @@ def test_dead_letters_are_found_in_every_form_of_the_text(database):
     ],
 )
 def test_a_text_is_found_in_a_body_that_is_not_json_in_utf_8(searched, written):
-    assert PersonSearch(searched).is_in(written)
+    assert PersonalDataSearch(searched).is_in(written)
 
 
 @pytest.mark.parametrize(("searched", "written"), [("Muller", "Müller"), ("김민수", "김민숙")])
 def test_another_name_is_not_found(searched, written):
-    assert not PersonSearch(searched).is_in(*bodies_with(written))
+    assert not PersonalDataSearch(searched).is_in(*bodies_with(written))
 
 
 def test_every_query_applies_the_search(database):

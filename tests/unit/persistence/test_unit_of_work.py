@@ -17,7 +17,7 @@ from persistence.engine.errors import (
     StatementRefused,
     TransactionConflict,
 )
-from persistence.messages.dead_letters import MAX_BODY_BYTES, dead_letters
+from persistence.messages.dead_letters import TRUNCATED_BODY_BYTES, dead_letters
 from persistence.messages.due_commands import DueCommands
 from persistence.messages.inbox import InboxEntry, inbox
 from persistence.messages.models import DeadLetter, OutgoingMessage, StoredCommand
@@ -26,7 +26,7 @@ from persistence.messages.results import APPLIED, FAILED, REJECTED, RETRYING
 from persistence.messages.retries import retries
 from persistence.operations.letters import DeadLetterReader
 from persistence.operations.selection import ALL_DEAD_LETTERS, DeadLetterSelection
-from persistence.relay import RelaySession
+from persistence.relay import RelayDatabaseSession
 from persistence.unit_of_work import UnitOfWork
 from tests.support.backends import TEST_COMPONENT_NAME
 from tests.support.component import ping, rows
@@ -209,7 +209,7 @@ def test_a_message_comes_out_as_it_was_added(database, unit):
     aggregate_id = uuid4()
     unit.outbox.add(EVENT, reply_to="sender", aggregate_id=aggregate_id)
     unit.commit()
-    with RelaySession(database, TEST_COMPONENT_NAME) as session:
+    with RelayDatabaseSession(database, TEST_COMPONENT_NAME) as session:
         (row,) = session.read_oldest(10, "reply")
     assert (row.message, row.reply_to, row.aggregate_id) == (EVENT, "sender", aggregate_id)
 
@@ -287,11 +287,11 @@ def test_a_dead_letter_says_when_it_died(database):
 
 @pytest.mark.parametrize(("is_too_large", "kept"), [(True, -5), (False, 0)])
 def test_a_body_is_cut_where_it_is_too_large_and_its_size_kept(database, is_too_large, kept):
-    size = MAX_BODY_BYTES + 5
+    size = TRUNCATED_BODY_BYTES + 5
     bury(database, letter(command=StoredCommand(b"x" * size), is_too_large=is_too_large))
     views = DeadLetterReader(database, TEST_COMPONENT_NAME)
     (listed,), (view,) = views.newest(ALL_DEAD_LETTERS, 10), views.walk(ALL_DEAD_LETTERS)
-    assert (len(listed.body), listed.body_bytes) == (MAX_BODY_BYTES, size)
+    assert (len(listed.body), listed.body_bytes) == (TRUNCATED_BODY_BYTES, size)
     assert (len(view.body), view.body_bytes) == (size + kept, size)
 
 

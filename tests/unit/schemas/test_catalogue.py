@@ -10,13 +10,13 @@ from domain import handling
 from domain.handling import Change, handles
 from domain.messages import Command, Event
 from schemas.base import CommandSchema, EventSchema
-from schemas.catalogue import Catalogue
+from schemas.catalogue import MessageSchemaCatalogue
 from schemas.errors import CatalogueError
 from schemas.fields import Uuid
 from tests.sample.thing import CommandHandler
 from tests.sample.thing_schemas import SCHEMAS, Create
 from tests.sample.things import THING
-from worker.composition import catalogue
+from worker.composition import build_message_catalogue
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -68,13 +68,13 @@ SECOND = replace(
 
 
 def test_the_aggregates_of_the_component_fit_together():
-    names = set(catalogue([THING]).commands)
+    names = set(build_message_catalogue([THING]).commands)
     of_things = {("thing.Create", 1), ("thing.UpdateValue", 1)}
     assert names == {("CancelCommand", 1), ("SendSnapshot", 1)} | of_things
 
 
 def test_a_second_aggregate_is_one_more_registration():
-    assert ("thing.Archive", 1) in catalogue([THING, SECOND]).commands
+    assert ("thing.Archive", 1) in build_message_catalogue([THING, SECOND]).commands
 
 
 def test_a_wire_name_given_twice_is_refused():
@@ -83,7 +83,7 @@ def test_a_wire_name_given_twice_is_refused():
         message = Archive
 
     with pytest.raises(CatalogueError, match=r"^two schemas are named thing\.Create version 1$"):
-        Catalogue([*SCHEMAS, Again])
+        MessageSchemaCatalogue([*SCHEMAS, Again])
 
 
 def test_a_command_and_an_event_cannot_share_a_wire_name():
@@ -92,30 +92,30 @@ def test_a_command_and_an_event_cannot_share_a_wire_name():
         message = Archived
 
     with pytest.raises(CatalogueError, match="two schemas"):
-        Catalogue([*SCHEMAS, Again])
+        MessageSchemaCatalogue([*SCHEMAS, Again])
 
 
 def test_a_second_version_of_a_command_is_not_a_doubled_name():
     class Second(Create):
         version = 2
 
-    commands = Catalogue([*SCHEMAS, Second]).commands
+    commands = MessageSchemaCatalogue([*SCHEMAS, Second]).commands
     assert {("thing.Create", 1), ("thing.Create", 2)} <= commands.keys()
 
 
 def test_two_aggregates_cannot_share_a_wire_name():
     with pytest.raises(CatalogueError, match=r"two schemas are named thing\.Create"):
-        catalogue([THING, replace(SECOND, schemas=(ArchiveSchema, Create))])
+        build_message_catalogue([THING, replace(SECOND, schemas=(ArchiveSchema, Create))])
 
 
 def test_a_command_without_handler_is_refused_by_name():
     with pytest.raises(CatalogueError, match=r"test_catalogue\.Archive has no handler$"):
-        catalogue([THING, replace(SECOND, handler=CommandHandler)])
+        build_message_catalogue([THING, replace(SECOND, handler=CommandHandler)])
 
 
 def test_a_command_with_two_handlers_is_refused_by_name():
     with pytest.raises(CatalogueError, match=r"^(Create|UpdateValue) has two handlers$"):
-        catalogue([THING, replace(SECOND, handler=Greedy)])
+        build_message_catalogue([THING, replace(SECOND, handler=Greedy)])
 
 
 class Greedy(Archivist, CommandHandler): ...
@@ -133,7 +133,7 @@ def test_an_event_that_extends_none_of_the_aggregates_own_is_refused_by_name():
 
     second = replace(SECOND, handler=handler_with(Stray), schemas=(ArchiveSchema, schema_of(Stray)))
     with pytest.raises(CatalogueError, match=r"Stray extends none of the events of Shelf$"):
-        catalogue([THING, second])
+        build_message_catalogue([THING, second])
 
 
 def test_an_event_that_does_not_say_of_which_aggregate_it_is_is_refused_by_name():
@@ -144,19 +144,19 @@ def test_an_event_that_does_not_say_of_which_aggregate_it_is_is_refused_by_name(
         SECOND, handler=handler_with(Homeless), schemas=(ArchiveSchema, schema_of(Homeless))
     )
     with pytest.raises(CatalogueError, match=r"Homeless must have one field more"):
-        catalogue([THING, second])
+        build_message_catalogue([THING, second])
 
 
 def test_two_aggregates_of_one_name_are_refused():
     with pytest.raises(CatalogueError, match=r"^two aggregates are named thing$"):
-        catalogue([THING, replace(SECOND, name="thing", snapshot=False)])
+        build_message_catalogue([THING, replace(SECOND, name="thing", snapshot=False)])
 
 
 def test_a_key_of_a_kind_that_there_is_not_is_refused_by_name():
     with pytest.raises(
         CatalogueError, match=r"^shelf names the unknown aggregate rack in `others`"
     ):
-        catalogue([THING, replace(SECOND, others={"thing_id": "rack"})])
+        build_message_catalogue([THING, replace(SECOND, others={"thing_id": "rack"})])
 
 
 def schema_of(event: type[Event]) -> type[EventSchema]:

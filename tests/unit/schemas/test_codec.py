@@ -15,8 +15,8 @@ from marshmallow.fields import Integer, List, Nested
 
 from domain.messages import Command, CommandFailed, CommandID, CommandRejected, Event
 from schemas.base import CommandSchema
-from schemas.catalogue import Catalogue
-from schemas.codec import Codec, uuid_or_none
+from schemas.catalogue import MessageSchemaCatalogue
+from schemas.codec import MessageCodec, uuid_or_none
 from schemas.digests import command_digest
 from schemas.errors import Undecodable
 from schemas.fields import Text, Uuid
@@ -249,7 +249,9 @@ class OrderSchema(CommandSchema):
 )
 def test_errors_deep_inside_are_named_by_their_path(content, errors):
     with pytest.raises(Undecodable) as refusal:
-        Codec(Catalogue([OrderSchema])).decode("shop.Order", {**COMMAND_ID, **content})
+        MessageCodec(MessageSchemaCatalogue([OrderSchema])).decode(
+            "shop.Order", {**COMMAND_ID, **content}
+        )
     assert refusal.value.errors == errors
 
 
@@ -268,7 +270,7 @@ def test_what_a_validator_says_can_be_stored(raised, told):
             raise ValidationError(raised)
 
     with pytest.raises(Undecodable) as refusal:
-        Codec(Catalogue([Picky])).decode(UPDATE, update(uuid4()))
+        MessageCodec(MessageSchemaCatalogue([Picky])).decode(UPDATE, update(uuid4()))
     assert refusal.value.errors == {"value": told}
 
 

@@ -19,9 +19,9 @@ from domain.messages import Command, Event
 from schemas import fields
 from schemas.base import CommandSchema, EventSchema
 from schemas.builtin import BUILTIN_SCHEMAS as OF_ALL
-from schemas.catalogue import Catalogue
-from schemas.codec import Codec
-from schemas.contract import describe_messages
+from schemas.catalogue import MessageSchemaCatalogue
+from schemas.codec import MessageCodec
+from schemas.contract import build_message_contract
 from schemas.errors import Undecodable
 from schemas.fields import PartSchema
 from schemas.fields.base import said
@@ -136,12 +136,12 @@ class DoneSchema(EventSchema):
     status = fields.Enum(Status)
 
 
-CATALOGUE = Catalogue((EverythingSchema, FillSchema, DoneSchema, *OF_ALL))
-CONTRACT = describe_messages(CATALOGUE)
+CATALOGUE = MessageSchemaCatalogue((EverythingSchema, FillSchema, DoneSchema, *OF_ALL))
+CONTRACT = build_message_contract(CATALOGUE)
 EVERYTHING, FILL, *_ = CONTRACT.commands
 DONE, REJECTED, FAILED, *_ = CONTRACT.events
 PROPERTIES: dict[str, Any] = EVERYTHING.payload["properties"]
-codec = Codec(CATALOGUE)
+codec = MessageCodec(CATALOGUE)
 
 
 def decode(content: dict[str, Any]) -> Command:
@@ -339,7 +339,7 @@ def test_a_field_of_a_teams_own_that_says_nothing_may_be_anything():
     class Schema(FillSchema):
         box = Shouted(required=True)
 
-    (shout,) = describe_messages(Catalogue([Schema])).commands
+    (shout,) = build_message_contract(MessageSchemaCatalogue([Schema])).commands
     assert shout.payload["properties"]["box"] == {}
     assert shout.examples == []
 
@@ -388,7 +388,7 @@ def test_openapis_own_words_are_left_out():
     class Schema(FillSchema):
         box = theirs.Raw(required=True, metadata={"deprecated": True, "nullable": True, "x-y": 1})
 
-    (message,) = describe_messages(Catalogue([Schema])).commands
+    (message,) = build_message_contract(MessageSchemaCatalogue([Schema])).commands
     assert message.payload["properties"]["box"] == {"x-y": 1}
 
 
@@ -417,7 +417,7 @@ def test_a_pattern_that_only_python_knows_is_told_apart(pattern, word):
     class Schema(FillSchema):
         box = fields.Text(required=True, validate=validate.Regexp(pattern))
 
-    (message,) = describe_messages(Catalogue([Schema])).commands
+    (message,) = build_message_contract(MessageSchemaCatalogue([Schema])).commands
     box = message.payload["properties"]["box"]
     assert {name: said for name, said in box.items() if "pattern" in name} == {word: pattern}
 
@@ -444,6 +444,6 @@ def test_the_title_of_a_later_version_is_another_one():
 
     titles = [
         message.payload["title"]
-        for message in describe_messages(Catalogue([FillSchema, Later])).commands
+        for message in build_message_contract(MessageSchemaCatalogue([FillSchema, Later])).commands
     ]
     assert titles == ["ThingFill", "ThingFillV2"]

@@ -11,7 +11,7 @@ import pytest
 from persistence.columns import metadata
 from tests.support.component import settings
 from tests.support.project import PYTHON, ROOT, environment
-from worker.cli.errors import expected_error_message
+from worker.cli.errors import message_for_user_fixable_error
 from worker.composition import compose
 from worker.runtime.schema_check import require_schema
 
@@ -218,7 +218,7 @@ def said(source: str, database_url: str, monkeypatch: pytest.MonkeyPatch) -> str
         with (component := compose(settings(database_url))).database:
             require_schema(component.database)
     except Exception as error:
-        return expected_error_message(error)
+        return message_for_user_fixable_error(error)
     return None
 
 

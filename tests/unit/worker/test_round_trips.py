@@ -15,12 +15,12 @@ from sqlalchemy import Connection, text
 from persistence.engine import sessions
 from persistence.engine.database import Database
 from persistence.engine.errors import TransactionConflict
-from persistence.relay import RelaySession
+from persistence.relay import RelayDatabaseSession
 from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.amqp.publisher import PublishStatus
 from worker.consumer.batch import BatchProcessor
-from worker.relay.outbox_source import event_source
+from worker.relay.outbox_source import create_event_outbox_source
 from worker.runtime.metrics import Metrics
 
 # A round trip is a simple query, or a parsed statement with the messages that follow it.
@@ -77,11 +77,11 @@ def test_the_consumer_updates_an_aggregate_in_five_round_trips(postgresql: Datab
 def test_the_relay_reads_and_deletes_an_event_in_two_round_trips(postgresql: Database):
     parts = component(postgresql)
     created_thing(BatchProcessor(parts))
-    source = event_source(parts, Metrics())
+    source = create_event_outbox_source(parts, Metrics())
     confirmed = PublishStatus("events", "thing.Created", None)
     confirmed.confirmed = True
 
-    with RelaySession(postgresql, "tests") as session:
+    with RelayDatabaseSession(postgresql, "tests") as session:
         with round_trips(driver_of(session._connection)) as verbs:
             (row,) = source.read(session, 1000)
             source.settle(session, [(row, confirmed)], 0.0)

@@ -6,7 +6,7 @@ import pytest
 from structlog.testing import capture_logs
 
 from persistence.config.masking import mask_secrets
-from persistence.config.reloadable_url import current_url
+from persistence.config.reloadable_url import reload_url_if_from_file
 from tests.support.component import settings
 from tests.support.project import ROOT
 from worker.runtime.exceptions import SettingsError
@@ -500,10 +500,12 @@ def test_a_file_is_read_again_by_whoever_connects(read, tmp_path, variable, url)
     path.write_text(url)
     given = getattr(read(**{f"{variable}_FILE": str(path)}), variable.lower())
     path.write_text(url.replace("://u:", "://u:n0t-told-"))
-    assert current_url(given) == url.replace("://u:", "://u:n0t-told-") != url
+    assert reload_url_if_from_file(given) == url.replace("://u:", "://u:n0t-told-") != url
     path.write_text("")  # as for a moment while it is replaced, or a file that is read only once
     with capture_logs() as logs:
-        assert {current_url(given), current_url(given)} == {url.replace("://u:", "://u:n0t-told-")}
+        assert {reload_url_if_from_file(given), reload_url_if_from_file(given)} == {
+            url.replace("://u:", "://u:n0t-told-")
+        }
     (line,) = logs
     assert f'"{variable}_FILE" invalid: ' in line["error"]
 
@@ -513,7 +515,7 @@ def test_the_query_side_follows_the_file_of_the_other(read, tmp_path):
     path.write_text("postgresql://u:one@h/d")
     given = read(DATABASE_URL_FILE=str(path)).read_database_url
     path.write_text("postgresql://u:two@h/d")
-    assert current_url(given) == "postgresql://u:two@h/d"
+    assert reload_url_if_from_file(given) == "postgresql://u:two@h/d"
 
 
 def test_what_was_configured_is_masked_also_after_a_rotation(read, tmp_path):
@@ -528,7 +530,7 @@ def test_what_was_configured_is_masked_also_after_a_rotation(read, tmp_path):
         CONSOLE_TOKEN="one-for-everybody",
     )
     path.write_text(f"postgresql://u:{new}@h/d")
-    current_url(given.database_url)
+    reload_url_if_from_file(given.database_url)
     said = " ".join([*secrets, "one-for-everybody"])
     assert mask_secrets(said) == " ".join(["***"] * 6)
 

@@ -12,14 +12,14 @@ from opentelemetry.trace import SpanKind
 
 from persistence.engine.database import Database
 from persistence.messages.outbox import outbox
-from persistence.relay import RelaySession
+from persistence.relay import RelayDatabaseSession
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, create, read
 from worker.amqp.publisher import PublishStatus
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.decoding import DecodedMessage
-from worker.relay.outbox_source import event_source
-from worker.relay.policy import EVENT_POLICY
+from worker.relay.outbox_source import create_event_outbox_source
+from worker.relay.policy import EVENT_PUBLISHING_POLICY
 from worker.relay.publisher import BatchPublisher
 from worker.runtime.metrics import Metrics
 from worker.runtime.tracing import MAX_SPAN_LINKS, Tracing
@@ -51,11 +51,13 @@ class TracedComponent:
             return PublishStatus(exchange, routing_key, properties.message_id)
 
         parts, metrics = self._component, Metrics()
-        source = event_source(parts, metrics)
-        events = BatchPublisher(source, EVENT_POLICY, parts.settings, parts.tracing, metrics)
+        source = create_event_outbox_source(parts, metrics)
+        events = BatchPublisher(
+            source, EVENT_PUBLISHING_POLICY, parts.settings, parts.tracing, metrics
+        )
         events._channel = SimpleNamespace(publish=publish)  # type: ignore[assignment]
         events._broker = SimpleNamespace(flush=lambda: None)  # type: ignore[assignment]
-        with RelaySession(self._database, "tests") as session:
+        with RelayDatabaseSession(self._database, "tests") as session:
             events._publish_next_batch(session)
         return sent
 

@@ -6,19 +6,19 @@ Nothing in this package may import a driver or a server, so that `--help` stays 
 
 import click
 
-from persistence.config.project import package
+from persistence.config.project import project_package_name
 from worker.cli.commands import dead, development, operating, running, waiting
-from worker.cli.commands.lazy import OrderedGroup
+from worker.cli.commands.lazy import OrderedCliGroup
 from worker.runtime.release import release
 
 
 def _version_text(_context: click.Context) -> str:
     """Return the versions of the project, if there is one, and of ddd-component."""
-    names = [name for name in (package(), "ddd-component") if name]
+    names = [name for name in (project_package_name(), "ddd-component") if name]
     return ", ".join(f"{name} {release(name)}" for name in names)
 
 
-cli = OrderedGroup(
+cli = OrderedCliGroup(
     help="""Run and administer a component that consumes commands from RabbitMQ.
 
     Settings are read from environment variables; see docs/settings.md.

@@ -3,21 +3,21 @@
 import click
 from click import Argument, FloatRange, IntRange, Option
 
-from worker.cli.commands.lazy import OrderedGroup, lazy_command
+from worker.cli.commands.lazy import OrderedCliGroup, lazy_cli_command
 from worker.cli.commands.options import (
-    ACTOR_OPTION,
-    BEFORE_OPTION,
+    AUDIT_ACTOR_OPTION,
+    BEFORE_ID_OPTION,
     JSON_OPTION,
     LIMIT_OPTION,
     YES_OPTION,
 )
-from worker.runtime.time_options import DURATION_OR_TIME_TYPE
+from worker.runtime.time_options import DURATION_OR_TIME_CLICK_TYPE
 
-DEFAULT_PURGE_AGE_DAYS = 30
+DEFAULT_DEAD_LETTER_PURGE_AGE_DAYS = 30
 
-_IDS_ARGUMENT = Argument(["ids"], nargs=-1, type=int, metavar="[ID]...")
+_DEAD_LETTER_IDS_CLI_ARGUMENT = Argument(["ids"], nargs=-1, type=int, metavar="[ID]...")
 # The names of these options are the names of the fields of a selection of dead letters.
-_FILTER_OPTIONS = (
+_DEAD_LETTER_FILTER_CLI_OPTIONS = (
     Option(["--kind"], help="Select by kind, such as malformed, invalid, failed or crash."),
     Option(["--type"], help="Select by message type."),
     Option(
@@ -29,37 +29,43 @@ _FILTER_OPTIONS = (
     Option(["--group"], metavar="GROUP", help="Select by cause, as listed by `dead groups`."),
     Option(
         ["--since"],
-        type=DURATION_OR_TIME_TYPE,
+        type=DURATION_OR_TIME_CLICK_TYPE,
         help="Select dead letters stored since TIME: an age such as 1h or 2d, or a time in UTC.",
     ),
     Option(
         ["--until"],
-        type=DURATION_OR_TIME_TYPE,
+        type=DURATION_OR_TIME_CLICK_TYPE,
         help="Select dead letters stored before TIME; see --since.",
     ),
     Option(["--text"], help="Select dead letters with TEXT in their reason, traceback or body."),
 )
 
-_list = lazy_command(
+_list = lazy_cli_command(
     "list",
     "dead:list_dead_letters",
     help="List dead letters, newest first.",
-    params=[*_FILTER_OPTIONS, BEFORE_OPTION, LIMIT_OPTION, JSON_OPTION, ACTOR_OPTION],
+    params=[
+        *_DEAD_LETTER_FILTER_CLI_OPTIONS,
+        BEFORE_ID_OPTION,
+        LIMIT_OPTION,
+        JSON_OPTION,
+        AUDIT_ACTOR_OPTION,
+    ],
 )
 
-_show = lazy_command(
+_show = lazy_cli_command(
     "show",
     "dead:show_dead_letter",
     help="Show a dead letter, including its traceback and body.",
-    params=[Argument(["letter_id"], type=int), ACTOR_OPTION, JSON_OPTION],
+    params=[Argument(["letter_id"], type=int), AUDIT_ACTOR_OPTION, JSON_OPTION],
 )
 
-_groups = lazy_command(
+_groups = lazy_cli_command(
     "groups",
     "dead_groups:list_causes",
     help="List the causes of dead letters, most frequent first.",
     params=[
-        *_FILTER_OPTIONS,
+        *_DEAD_LETTER_FILTER_CLI_OPTIONS,
         Option(
             ["--not-held", "but_held"],
             is_flag=True,
@@ -70,7 +76,7 @@ _groups = lazy_command(
     ],
 )
 
-_group = lazy_command(
+_group = lazy_cli_command(
     "group",
     "dead_groups:annotate_and_show_cause",
     help="""Show a cause, and optionally annotate, assign or hold it.
@@ -82,18 +88,18 @@ _group = lazy_command(
         Argument(["group_id"], metavar="GROUP"),
         Option(["--note"], help="Set the note about the cause. An empty text deletes it."),
         Option(["--owner"], help="Set the person responsible. An empty text deletes the name."),
-        Argument(["held_until"], type=DURATION_OR_TIME_TYPE, required=False, metavar="[END]"),
+        Argument(["held_until"], type=DURATION_OR_TIME_CLICK_TYPE, required=False, metavar="[END]"),
         Option(
             ["--hold/--release", "on_hold"],
             default=None,
             help="Put the cause on hold, which suppresses its alerts, or release it.",
         ),
-        ACTOR_OPTION,
+        AUDIT_ACTOR_OPTION,
         JSON_OPTION,
     ],
 )
 
-_replay = lazy_command(
+_replay = lazy_cli_command(
     "replay",
     "dead_replay:replay_dead_letters",
     help="""Send the commands of dead letters again.
@@ -106,8 +112,8 @@ _replay = lazy_command(
     corrected with --body or --edit is sent as a new command.
     """,
     params=[
-        _IDS_ARGUMENT,
-        *_FILTER_OPTIONS,
+        _DEAD_LETTER_IDS_CLI_ARGUMENT,
+        *_DEAD_LETTER_FILTER_CLI_OPTIONS,
         Option(
             ["--all", "select_all"],
             is_flag=True,
@@ -137,28 +143,29 @@ _replay = lazy_command(
         ),
         Option(["--edit"], is_flag=True, help="Edit the body in $EDITOR before sending it."),
         YES_OPTION,
-        ACTOR_OPTION,
+        AUDIT_ACTOR_OPTION,
     ],
 )
 
-_operations = lazy_command(
+_operations = lazy_cli_command(
     "operations",
     "operations:list_operations",
     help="List replays and snapshots, newest first.",
-    params=[BEFORE_OPTION, LIMIT_OPTION, JSON_OPTION],
+    params=[BEFORE_ID_OPTION, LIMIT_OPTION, JSON_OPTION],
 )
 
-_purge = lazy_command(
+_purge = lazy_cli_command(
     "purge",
     "dead:purge_dead_letters",
     help=f"""Delete dead letters.
 
-    By default, only dead letters older than {DEFAULT_PURGE_AGE_DAYS} days are deleted. Those that
+    By default, only dead letters older than {DEFAULT_DEAD_LETTER_PURGE_AGE_DAYS} days are
+    deleted. Those that
     you select by ID are deleted regardless of their age, unless --older-than is given.
     """,
     params=[
-        _IDS_ARGUMENT,
-        *_FILTER_OPTIONS,
+        _DEAD_LETTER_IDS_CLI_ARGUMENT,
+        *_DEAD_LETTER_FILTER_CLI_OPTIONS,
         Option(
             ["--older-than", "older_than_days"],
             type=IntRange(0, 36_500),
@@ -167,11 +174,11 @@ _purge = lazy_command(
         ),
         Option(["--all", "any_age"], is_flag=True, help="Delete dead letters of any age."),
         YES_OPTION,
-        ACTOR_OPTION,
+        AUDIT_ACTOR_OPTION,
     ],
 )
 
-_export = lazy_command(
+_export = lazy_cli_command(
     "export",
     "dead_export:export_dead_letters",
     help="""Export dead letters as JSON lines.
@@ -180,28 +187,28 @@ _export = lazy_command(
     readable by its owner only.
     """,
     params=[
-        *_FILTER_OPTIONS,
+        *_DEAD_LETTER_FILTER_CLI_OPTIONS,
         Option(
             ["--output"],
             type=click.File("w", "utf-8", lazy=True),
             default="-",
             help="Write to this file; - means standard output.",
         ),
-        ACTOR_OPTION,
+        AUDIT_ACTOR_OPTION,
     ],
 )
 
-_import = lazy_command(
+_import = lazy_cli_command(
     "import",
     "dead_export:import_dead_letters",
     help="""Import dead letters from the output of `dead export`.
 
     If FILE is -, standard input is read.
     """,
-    params=[Argument(["source"], type=click.File("rb"), metavar="FILE"), ACTOR_OPTION],
+    params=[Argument(["source"], type=click.File("rb"), metavar="FILE"), AUDIT_ACTOR_OPTION],
 )
 
-dead = OrderedGroup(
+dead = OrderedCliGroup(
     "dead",
     help="""Inspect, replay and delete dead letters.
 

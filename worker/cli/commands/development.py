@@ -6,10 +6,10 @@ from typing import Any
 import click
 from click import Argument, Option
 
-from worker.cli.commands.lazy import OrderedGroup, import_and_call, lazy_command
+from worker.cli.commands.lazy import OrderedCliGroup, import_and_run_cli_command, lazy_cli_command
 from worker.cli.commands.options import DRY_RUN_OPTION, JSON_OPTION, YES_OPTION
 
-dev = lazy_command(
+dev = lazy_cli_command(
     "dev",
     "processes:run_development",
     help="""Run the component for development, until Ctrl-C.
@@ -25,10 +25,10 @@ dev = lazy_command(
 
 def _print_catalog_unless_subcommand(**options: Any) -> None:
     if click.get_current_context().invoked_subcommand is None:
-        import_and_call("catalog", "print_catalog", **options)
+        import_and_run_cli_command("catalog", "print_catalog", **options)
 
 
-_catalog_check = lazy_command(
+_catalog_check = lazy_cli_command(
     "check",
     "catalog:check_released_contracts",
     help="""Check that the messages are compatible with released contracts.
@@ -46,7 +46,7 @@ _catalog_check = lazy_command(
     ],
 )
 
-_catalog_senders = lazy_command(
+_catalog_senders = lazy_cli_command(
     "senders",
     "catalog:list_senders",
     help="""List the senders of each command type and version.
@@ -56,7 +56,7 @@ _catalog_senders = lazy_command(
     params=[JSON_OPTION],
 )
 
-catalog = OrderedGroup(
+catalog = OrderedCliGroup(
     "catalog",
     help="""Print a catalogue of the component's messages.
 
@@ -76,7 +76,7 @@ catalog = OrderedGroup(
     commands=[_catalog_check, _catalog_senders],
 )
 
-init = lazy_command(
+init = lazy_cli_command(
     "init",
     "scaffolding:init",
     help="""Create a project that uses ddd-component as a package.
@@ -93,7 +93,7 @@ init = lazy_command(
     ],
 )
 
-_new_aggregate = lazy_command(
+_new_aggregate = lazy_cli_command(
     "aggregate",
     "scaffolding:new_aggregate",
     help="""Create an aggregate with its code, table and tests.
@@ -103,7 +103,7 @@ _new_aggregate = lazy_command(
     params=[Argument(["name"]), DRY_RUN_OPTION],
 )
 
-_new_migration = lazy_command(
+_new_migration = lazy_cli_command(
     "migration",
     "scaffolding:new_migration",
     help="""Create a migration for the changes to your tables.
@@ -114,13 +114,13 @@ _new_migration = lazy_command(
     params=[Argument(["text"]), DRY_RUN_OPTION],
 )
 
-new = OrderedGroup(
+new = OrderedCliGroup(
     "new",
     help="Create an aggregate or a migration.",
     commands=[_new_aggregate, _new_migration],
 )
 
-_remove_aggregate = lazy_command(
+_remove_aggregate = lazy_cli_command(
     "aggregate",
     "scaffolding:remove_aggregate",
     help="""Remove an aggregate's files, registration and table.
@@ -130,6 +130,6 @@ _remove_aggregate = lazy_command(
     params=[Argument(["name"]), DRY_RUN_OPTION, YES_OPTION],
 )
 
-remove = OrderedGroup(
+remove = OrderedCliGroup(
     "remove", help="Remove an aggregate from the project.", commands=[_remove_aggregate]
 )

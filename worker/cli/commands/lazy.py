@@ -9,17 +9,17 @@ from typing import Any
 import click
 
 # These options are not passed to a command's function. Helpers read them with `shared_option`.
-SHARED_OPTIONS = ("actor", "as_json", "yes")
+SHARED_CLI_OPTION_NAMES = ("actor", "as_json", "yes")
 
 
-class OrderedGroup(click.Group):
+class OrderedCliGroup(click.Group):
     """A command group that lists its commands in their declared order, not alphabetically."""
 
     def list_commands(self, context: click.Context) -> list[str]:
         return list(self.commands)
 
 
-def lazy_command(
+def lazy_cli_command(
     name: str, implementation: str, *, help: str, params: Sequence[click.Parameter] = ()
 ) -> click.Command:
     """Declare a command without importing the function that implements it.
@@ -32,11 +32,11 @@ def lazy_command(
         params: The arguments and options, which the function receives as keyword arguments.
     """
     module_name, _, function_name = implementation.partition(":")
-    callback = partial(import_and_call, module_name, function_name)
+    callback = partial(import_and_run_cli_command, module_name, function_name)
     return click.Command(name, callback=callback, help=help, params=list(params))
 
 
-def import_and_call(module_name: str, function_name: str, /, **options: Any) -> None:
+def import_and_run_cli_command(module_name: str, function_name: str, /, **options: Any) -> None:
     """Import a command's function from a module of `worker.cli`, and call it with the options."""
     # `main` passes this callback. It is absent if the command is invoked within another program.
     set_up_process = click.get_current_context().obj
@@ -50,5 +50,7 @@ def import_and_call(module_name: str, function_name: str, /, **options: Any) -> 
     finally:
         gc.enable()
     function = getattr(module, function_name)
-    arguments = {name: value for name, value in options.items() if name not in SHARED_OPTIONS}
+    arguments = {
+        name: value for name, value in options.items() if name not in SHARED_CLI_OPTION_NAMES
+    }
     function(**arguments)

@@ -3,18 +3,18 @@
 import click
 from click import Argument, FloatRange, IntRange, Option
 
-from worker.cli.commands.lazy import OrderedGroup, lazy_command
+from worker.cli.commands.lazy import OrderedCliGroup, lazy_cli_command
 from worker.cli.commands.options import (
-    ACTOR_OPTION,
-    BEFORE_OPTION,
+    AUDIT_ACTOR_OPTION,
+    BEFORE_ID_OPTION,
     DRY_RUN_OPTION,
     JSON_OPTION,
     LIMIT_OPTION,
     YES_OPTION,
 )
-from worker.runtime.time_options import PAST_TIME_TYPE
+from worker.runtime.time_options import PAST_TIME_CLICK_TYPE
 
-doctor = lazy_command(
+doctor = lazy_cli_command(
     "doctor",
     "doctor:doctor",
     help="""Check settings, broker and database for problems.
@@ -38,14 +38,14 @@ doctor = lazy_command(
     ],
 )
 
-processes = lazy_command(
+processes = lazy_cli_command(
     "processes",
     "on_call:show_processes",
     help="List consumers and relays, with their current activity.",
     params=[JSON_OPTION],
 )
 
-handover = lazy_command(
+handover = lazy_cli_command(
     "handover",
     "on_call:show_handover",
     help="""Summarize recent incidents for the next person on call.
@@ -56,7 +56,7 @@ handover = lazy_command(
     params=[
         Option(
             ["--since"],
-            type=PAST_TIME_TYPE,
+            type=PAST_TIME_CLICK_TYPE,
             help="The start of the period: an age such as 8h, or a time in UTC such as 18:00."
             " Defaults to 12h.",
         ),
@@ -64,7 +64,7 @@ handover = lazy_command(
     ],
 )
 
-command = lazy_command(
+command = lazy_cli_command(
     "command",
     "command_status:show_command_status",
     help="""Show the state and the outcome of a command.
@@ -72,10 +72,10 @@ command = lazy_command(
     ID is a command_id. If there is no such command, the commands that match ID as an aggregate id,
     a correlation id or a text are listed.
     """,
-    params=[Argument(["id_or_text"], metavar="ID"), ACTOR_OPTION, JSON_OPTION],
+    params=[Argument(["id_or_text"], metavar="ID"), AUDIT_ACTOR_OPTION, JSON_OPTION],
 )
 
-show = lazy_command(
+show = lazy_cli_command(
     "show",
     "show:show_aggregate",
     help="""Show an aggregate as its query handler returns it.
@@ -85,12 +85,12 @@ show = lazy_command(
     params=[
         Argument(["type_words"], nargs=-1, metavar="[TYPE]"),
         Argument(["aggregate_id"], type=click.UUID, metavar="ID"),
-        ACTOR_OPTION,
+        AUDIT_ACTOR_OPTION,
         JSON_OPTION,
     ],
 )
 
-watch = lazy_command(
+watch = lazy_cli_command(
     "watch",
     "watch:watch_events",
     help="Print events as they are published, until Ctrl-C.",
@@ -107,12 +107,12 @@ watch = lazy_command(
             help="Print only events of this aggregate.",
         ),
         Option(["--correlation"], metavar="ID", help="Print only events with this correlation id."),
-        ACTOR_OPTION,
+        AUDIT_ACTOR_OPTION,
         JSON_OPTION,
     ],
 )
 
-send = lazy_command(
+send = lazy_cli_command(
     "send",
     "sending:send_commands",
     help="""Publish one or more commands.
@@ -142,12 +142,12 @@ send = lazy_command(
             metavar="SECONDS",
             help="With --wait, give up if no outcome arrives for this long.",
         ),
-        ACTOR_OPTION,
+        AUDIT_ACTOR_OPTION,
         JSON_OPTION,
     ],
 )
 
-snapshot = lazy_command(
+snapshot = lazy_cli_command(
     "snapshot",
     "snapshot:send_snapshot",
     help="""Send the current state of aggregates to a queue.
@@ -159,11 +159,11 @@ snapshot = lazy_command(
     params=[
         Option(["--to", "queue"], required=True, metavar="QUEUE", help="The subscriber's queue."),
         Argument(["aggregates"], nargs=-1, metavar="[AGGREGATE]..."),
-        ACTOR_OPTION,
+        AUDIT_ACTOR_OPTION,
     ],
 )
 
-_audit_list = lazy_command(
+_audit_list = lazy_cli_command(
     "list",
     "audit:list_audit_entries",
     help="List the entries of the audit log, newest first.",
@@ -175,22 +175,22 @@ _audit_list = lazy_command(
         ),
         Option(
             ["--since"],
-            type=PAST_TIME_TYPE,
+            type=PAST_TIME_CLICK_TYPE,
             help="Select entries since TIME: an age such as 8h, or a time in UTC such as 18:00.",
         ),
-        BEFORE_OPTION,
+        BEFORE_ID_OPTION,
         LIMIT_OPTION,
         JSON_OPTION,
     ],
 )
 
-_audit_export = lazy_command(
+_audit_export = lazy_cli_command(
     "export",
     "audit:export_audit_entries",
     help="Print the whole audit log as JSON lines, oldest first.",
 )
 
-audit = OrderedGroup(
+audit = OrderedCliGroup(
     "audit",
     help="""Read the audit log.
 
@@ -199,7 +199,7 @@ audit = OrderedGroup(
     commands=[_audit_list, _audit_export],
 )
 
-forget = lazy_command(
+forget = lazy_cli_command(
     "forget",
     "forget:erase_personal_data",
     help="""Erase one person's data from the component's tables.
@@ -219,7 +219,7 @@ forget = lazy_command(
             metavar="SECONDS",
             help="How long to wait for the relay to publish matching messages.",
         ),
-        ACTOR_OPTION,
+        AUDIT_ACTOR_OPTION,
         JSON_OPTION,
     ],
 )

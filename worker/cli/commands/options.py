@@ -2,7 +2,7 @@
 
 from click import IntRange, Option
 
-ACTOR_OPTION = Option(
+AUDIT_ACTOR_OPTION = Option(
     ["--as", "actor"],
     metavar="NAME",
     help="Record NAME in the audit log. Defaults to the operating system user.",
@@ -15,6 +15,6 @@ JSON_OPTION = Option(["--json", "as_json"], is_flag=True, help="Print the output
 LIMIT_OPTION = Option(
     ["--limit"], default=50, type=IntRange(1), help="The maximum number of entries to list."
 )
-BEFORE_OPTION = Option(
+BEFORE_ID_OPTION = Option(
     ["--before"], type=int, metavar="ID", help="List only entries older than the entry with ID."
 )

@@ -2,8 +2,8 @@
 
 from click import Argument, IntRange, Option
 
-from worker.cli.commands.lazy import lazy_command
-from worker.cli.commands.options import ACTOR_OPTION, JSON_OPTION
+from worker.cli.commands.lazy import lazy_cli_command
+from worker.cli.commands.options import AUDIT_ACTOR_OPTION, JSON_OPTION
 
 # The supervisor of `run` passes these options to its child processes.
 _CHILD_PROCESS_OPTIONS = (
@@ -12,7 +12,7 @@ _CHILD_PROCESS_OPTIONS = (
     Option(["--supervised-by", "supervisor_pid"], type=int, hidden=True),
 )
 
-run = lazy_command(
+run = lazy_cli_command(
     "run",
     "processes:run_supervisor",
     help="Run consumers and a relay, and restart them if they exit.",
@@ -26,7 +26,7 @@ run = lazy_command(
     ],
 )
 
-console = lazy_command(
+console = lazy_cli_command(
     "console",
     "processes:run_console",
     help="""Serve the web console, until Ctrl-C.
@@ -35,14 +35,14 @@ console = lazy_command(
     """,
 )
 
-migrate = lazy_command(
+migrate = lazy_cli_command(
     "migrate",
     "migrate:migrate_database",
     help="Bring the database schema up to date.",
-    params=[ACTOR_OPTION],
+    params=[AUDIT_ACTOR_OPTION],
 )
 
-verify = lazy_command(
+verify = lazy_cli_command(
     "verify",
     "verifying:verify_stored_aggregates",
     help="""Check that the stored aggregates fit their classes.
@@ -54,24 +54,24 @@ verify = lazy_command(
     params=[Argument(["names"], nargs=-1, metavar="[AGGREGATE]..."), JSON_OPTION],
 )
 
-declare = lazy_command(
+declare = lazy_cli_command(
     "declare",
     "declare:declare_topology",
     help="""Declare the queues and the exchange on the broker.
 
     Run this if publishers may start before the worker does.
     """,
-    params=[ACTOR_OPTION],
+    params=[AUDIT_ACTOR_OPTION],
 )
 
-consume = lazy_command(
+consume = lazy_cli_command(
     "consume",
     "processes:run_consumer",
     help="Run a consumer, which applies commands from the queue.",
     params=_CHILD_PROCESS_OPTIONS,
 )
 
-relay = lazy_command(
+relay = lazy_cli_command(
     "relay",
     "processes:run_relay",
     help="""Run a relay, which publishes the stored events.

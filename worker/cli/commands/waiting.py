@@ -3,19 +3,19 @@
 import click
 from click import Argument, Option
 
-from worker.cli.commands.lazy import OrderedGroup, lazy_command
-from worker.cli.commands.options import ACTOR_OPTION, JSON_OPTION, LIMIT_OPTION, YES_OPTION
-from worker.runtime.time_options import DURATION_OR_TIME_TYPE, DURATION_TYPE
+from worker.cli.commands.lazy import OrderedCliGroup, lazy_cli_command
+from worker.cli.commands.options import AUDIT_ACTOR_OPTION, JSON_OPTION, LIMIT_OPTION, YES_OPTION
+from worker.runtime.time_options import DURATION_CLICK_TYPE, DURATION_OR_TIME_CLICK_TYPE
 
-_FILTER_OPTIONS = (
+_WAITING_COMMAND_FILTER_OPTIONS = (
     Option(["--type"], help="Select by command type."),
     Option(
         ["--since"],
-        type=DURATION_TYPE,
+        type=DURATION_CLICK_TYPE,
         help="Select commands that began to wait within this period, such as 1h.",
     ),
 )
-_SELECTION_PARAMETERS = (
+_COMMAND_SELECTION_CLI_PARAMETERS = (
     Option(
         ["--all", "select_all"],
         is_flag=True,
@@ -26,37 +26,37 @@ _SELECTION_PARAMETERS = (
         metavar="GROUP",
         help="Select by cause, as listed by `waiting groups`.",
     ),
-    *_FILTER_OPTIONS,
-    ACTOR_OPTION,
+    *_WAITING_COMMAND_FILTER_OPTIONS,
+    AUDIT_ACTOR_OPTION,
     YES_OPTION,
     Argument(["ids"], nargs=-1, type=click.UUID, metavar="ID... | --all"),
 )
 
-_list = lazy_command(
+_list = lazy_cli_command(
     "list",
     "waiting:list_waiting_commands",
     help="List waiting commands, in the order of their due times.",
-    params=[*_FILTER_OPTIONS, LIMIT_OPTION, JSON_OPTION, ACTOR_OPTION],
+    params=[*_WAITING_COMMAND_FILTER_OPTIONS, LIMIT_OPTION, JSON_OPTION, AUDIT_ACTOR_OPTION],
 )
 
-_groups = lazy_command(
+_groups = lazy_cli_command(
     "groups",
     "waiting:list_waiting_causes",
     help="List the causes of waiting commands, most frequent first.",
-    params=[*_FILTER_OPTIONS, LIMIT_OPTION, JSON_OPTION],
+    params=[*_WAITING_COMMAND_FILTER_OPTIONS, LIMIT_OPTION, JSON_OPTION],
 )
 
-_now = lazy_command(
+_now = lazy_cli_command(
     "now",
     "waiting:make_commands_due_now",
     help="""Make waiting commands due immediately.
 
     A command that waits behind an earlier command of its aggregate keeps its place in the order.
     """,
-    params=_SELECTION_PARAMETERS,
+    params=_COMMAND_SELECTION_CLI_PARAMETERS,
 )
 
-_move = lazy_command(
+_move = lazy_cli_command(
     "move",
     "waiting:reschedule_commands",
     help="""Change the due time of waiting commands.
@@ -66,25 +66,25 @@ _move = lazy_command(
     params=[
         Option(
             ["--to"],
-            type=DURATION_OR_TIME_TYPE,
+            type=DURATION_OR_TIME_CLICK_TYPE,
             required=True,
             help="The new due time: a delay such as 2h, or a time in UTC such as 2026-12-24T18:00.",
         ),
-        *_SELECTION_PARAMETERS,
+        *_COMMAND_SELECTION_CLI_PARAMETERS,
     ],
 )
 
-_cancel = lazy_command(
+_cancel = lazy_cli_command(
     "cancel",
     "waiting:cancel_commands",
     help="""Cancel waiting commands.
 
     Each command fails and becomes a dead letter, and its sender receives the outcome.
     """,
-    params=_SELECTION_PARAMETERS,
+    params=_COMMAND_SELECTION_CLI_PARAMETERS,
 )
 
-waiting = OrderedGroup(
+waiting = OrderedCliGroup(
     "waiting",
     help="""List, reschedule and cancel waiting commands.
 

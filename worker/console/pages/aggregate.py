@@ -36,14 +36,14 @@ def show_aggregate(request: ConsoleRequest) -> Response:
         if type_name not in type_names:
             raise RequestError(422, f"There is no type of this name, but {', '.join(type_names)}.")
         request.audit_body_access(aggregate=str(aggregate_id))
-        data["view"] = _read_query_view(state, type_name, aggregate_id)
-        data["events"] = _read_events(state, aggregate_id)
+        data["view"] = _read_aggregate_view_fields(state, type_name, aggregate_id)
+        data["events"] = _read_recent_aggregate_events(state, aggregate_id)
         data["letters"] = _read_dead_letters(state, aggregate_id)
         data["waiting"] = _read_waiting_commands(state, aggregate_id)
     return request.render("aggregate.html", data, common_event_fields=COMMON_EVENT_FIELDS)
 
 
-def _read_query_view(
+def _read_aggregate_view_fields(
     state: ConsoleState, type_name: str, aggregate_id: UUID
 ) -> dict[str, Any] | None:
     """Return the fields that the aggregate's query handler gives, or None if it finds nothing."""
@@ -55,7 +55,7 @@ def _read_query_view(
         return {field.name: getattr(view, field.name) for field in fields(view)}
 
 
-def _read_events(state: ConsoleState, aggregate_id: UUID) -> list[dict[str, Any]]:
+def _read_recent_aggregate_events(state: ConsoleState, aggregate_id: UUID) -> list[dict[str, Any]]:
     """Return the aggregate's recent events, including those that still wait in the outbox."""
     commands = CommandReader(state.read_database, state.component_name)
     return [
@@ -67,13 +67,13 @@ def _read_events(state: ConsoleState, aggregate_id: UUID) -> list[dict[str, Any]
             "at": at,
             "is_waiting": at is None,
         }
-        for event, at in commands.events_of(aggregate_id, history.MAX_LISTED_ITEMS)
+        for event, at in commands.events_of(aggregate_id, history.MAX_ITEMS_PER_REPORT_LIST)
     ]
 
 
 def _read_dead_letters(state: ConsoleState, aggregate_id: UUID) -> list[dict[str, Any]]:
     letters = state.dead_letters.newest(
-        DeadLetterSelection(aggregate=aggregate_id), history.MAX_LISTED_ITEMS
+        DeadLetterSelection(aggregate=aggregate_id), history.MAX_ITEMS_PER_REPORT_LIST
     )
     return [
         {name: getattr(letter, name) for name in history.LISTED_DEAD_LETTER_FIELDS}
@@ -82,5 +82,7 @@ def _read_dead_letters(state: ConsoleState, aggregate_id: UUID) -> list[dict[str
 
 
 def _read_waiting_commands(state: ConsoleState, aggregate_id: UUID) -> list[dict[str, Any]]:
-    rows = state.waiting_commands.due_next(history.MAX_LISTED_ITEMS, containing=str(aggregate_id))
+    rows = state.waiting_commands.due_next(
+        history.MAX_ITEMS_PER_REPORT_LIST, containing=str(aggregate_id)
+    )
     return [waiting.describe_waiting_command(state.component, row) for row in rows]

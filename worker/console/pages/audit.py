@@ -6,7 +6,7 @@ from starlette.responses import Response
 
 from persistence.operations.audit import AuditLogReader
 from worker.console.request import ConsoleRequest
-from worker.runtime.time_options import PAST_TIME_TYPE, resolve_past_time
+from worker.runtime.time_options import PAST_TIME_CLICK_TYPE, resolve_past_time
 
 AUDIT_ENTRIES_PER_PAGE = 50
 
@@ -16,7 +16,7 @@ def list_audit_entries(request: ConsoleRequest) -> Response:
     state = request.app_state
     actor = request.field("by")
     action = request.field("action")
-    since = request.parse_filter_field("since", PAST_TIME_TYPE)
+    since = request.parse_filter_field("since", PAST_TIME_CLICK_TYPE)
     if since:
         since = resolve_past_time(state.read_database.now(), since)
     audit_log = AuditLogReader(state.read_database, state.component_name, actor, action, since)

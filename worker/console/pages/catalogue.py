@@ -10,9 +10,9 @@ from starlette.responses import Response
 
 from worker.console.guard import CONTENT_SECURITY_POLICY
 from worker.console.request import JSON_MEDIA_TYPE, ConsoleRequest
-from worker.console.roles import READ
+from worker.console.roles import ROLE_READ
 from worker.console.state import ConsoleState
-from worker.console.templating import TEMPLATES, prefix_links
+from worker.console.templating import JINJA_ENVIRONMENT, add_proxy_prefix_to_links
 from worker.contract.page import render_catalogue_page
 
 
@@ -20,9 +20,9 @@ def show_catalogue(request: ConsoleRequest) -> Response:
     """Show the documentation of all commands and events."""
     if request.wants_json:
         return show_catalogue_json(request)
-    macros: Any = TEMPLATES.get_template("macros.html").module
-    menu_html = macros.menu(request) if request.has_role(READ) else ""
-    html, policy = _render_catalogue(request.app_state, menu_html)
+    macros: Any = JINJA_ENVIRONMENT.get_template("macros.html").module
+    menu_html = macros.menu(request) if request.has_role(ROLE_READ) else ""
+    html, policy = _render_message_catalogue_html(request.app_state, menu_html)
     return Response(html, media_type="text/html", headers={"Content-Security-Policy": policy})
 
 
@@ -32,15 +32,15 @@ def show_catalogue_json(request: ConsoleRequest) -> Response:
 
 
 @lru_cache(maxsize=8)  # A public catalogue can be requested without a token, at any rate.
-def _render_catalogue(state: ConsoleState, menu_html: str) -> tuple[str, str]:
+def _render_message_catalogue_html(state: ConsoleState, menu_html: str) -> tuple[str, str]:
     """Return the catalogue's HTML, and the Content Security Policy that goes with it."""
     home_link = "/" if menu_html else "#main"
     html = render_catalogue_page(state.catalogue, home_link, menu_html, "/catalogue.json")
-    html = prefix_links(state.console.path_prefix, html)
-    return html, _policy_allowing_inline_code(html)
+    html = add_proxy_prefix_to_links(state.console.path_prefix, html)
+    return html, _csp_allowing_inline_code(html)
 
 
-def _policy_allowing_inline_code(html: str) -> str:
+def _csp_allowing_inline_code(html: str) -> str:
     """Return a Content Security Policy that allows only this page's inline scripts and styles."""
     policy = CONTENT_SECURITY_POLICY
     for tag in ("script", "style"):

@@ -8,20 +8,20 @@ from persistence.operations.commands import MAX_SEARCHED_ROWS
 from schemas.codec import uuid_or_none
 from worker.console.redaction import Redactor, redact_event
 from worker.console.request import ConsoleRequest
-from worker.console.roles import BODIES
+from worker.console.roles import ROLE_VIEW_MESSAGE_BODIES
 from worker.operations import history
 
 
-def show_command(request: ConsoleRequest) -> Response:
+def show_command_status_page(request: ConsoleRequest) -> Response:
     """Show the command with the given id, or the commands of an aggregate or a correlation id."""
     search_text = (request.field("id") or "").strip()
     data = _look_up_command(request, search_text) if search_text else {"id": None}
     return request.render(
         "command.html",
         data,
-        unknown_command_hint=history.unknown_command_message(request.app_state.settings),
+        unknown_command_hint=history.explain_unknown_command_id(request.app_state.settings),
         max_searched=MAX_SEARCHED_ROWS,
-        max_shown=history.MAX_LISTED_ITEMS,
+        max_shown=history.MAX_ITEMS_PER_REPORT_LIST,
     )
 
 
@@ -30,11 +30,11 @@ def _look_up_command(request: ConsoleRequest, search_text: str) -> dict[str, Any
     state = request.app_state
     if uuid_or_none(search_text) is None:
         # The text cannot be a command id, so this searches text that senders have written.
-        request.require_roles(BODIES)
-    result = history.command_report(state.component, state.read_database, search_text)
+        request.require_roles(ROLE_VIEW_MESSAGE_BODIES)
+    result = history.build_command_status_report(state.component, state.read_database, search_text)
     found_ids = [command["id"] for command in (result, *result["commands"]) if command["at"]]
     request.audit_body_access(commands=found_ids)
-    if request.has_role(BODIES):
+    if request.has_role(ROLE_VIEW_MESSAGE_BODIES):
         return result
     return _without_message_content(request.redactor, result)
 

@@ -10,28 +10,31 @@ from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response, StreamingResponse
 
 from persistence.operations.selection import DeadLetterSelection
-from worker.console.pages.letter_filters import parse_letter_filter, parse_letter_filter_form
+from worker.console.pages.letter_filters import (
+    parse_dead_letter_filter,
+    parse_dead_letter_filter_form,
+)
 from worker.console.request import ConsoleRequest
-from worker.console.roles import BODIES, PURGE, REPLAY, SEND
-from worker.operations.decoding import aggregate_key_of
+from worker.console.roles import ROLE_PURGE, ROLE_REPLAY, ROLE_SEND, ROLE_VIEW_MESSAGE_BODIES
+from worker.operations.decoding import aggregate_key_of_dead_letter
 from worker.operations.letters import find_letter
 
-LETTERS_PER_PAGE = 100
+DEAD_LETTERS_PER_PAGE = 100
 EXPORT_CHUNK_LINES = 10  # A line can be as large as a megabyte.
 SORTABLE_COLUMNS = ("id", "kind", "type", "reason")
 
 
-def list_letters(request: ConsoleRequest) -> Response:
+def list_dead_letters(request: ConsoleRequest) -> Response:
     """List one page of the dead letters that match the filter."""
     state = request.app_state
-    filters = parse_letter_filter_form(request)
+    filters = parse_dead_letter_filter_form(request)
     if request.field("sort") == "id":
         read_letters = partial(state.dead_letters.oldest, filters.selection)
         cursor_field = "after"
     else:
         read_letters = partial(state.dead_letters.newest, filters.selection)
         cursor_field = "before"
-    rows, has_more = request.read_one_page(read_letters, LETTERS_PER_PAGE, cursor_field)
+    rows, has_more = request.read_one_page(read_letters, DEAD_LETTERS_PER_PAGE, cursor_field)
     request.audit_body_access(letters=[letter.id for letter in rows])
     letters = [request.redactor.redact_dead_letter(letter) for letter in rows]
     data = {
@@ -47,22 +50,26 @@ def list_letters(request: ConsoleRequest) -> Response:
     return request.render("letters.html", data, filters=filters, group=group, kinds=kinds)
 
 
-def show_letter(request: ConsoleRequest) -> Response:
+def show_dead_letter(request: ConsoleRequest) -> Response:
     """Show one dead letter, with links to the previous and the next letter of its cause."""
     state = request.app_state
     letter = find_letter(state.dead_letters, request.id_from_path())
     request.audit_body_access(letters=[letter.id])
-    permissions = {role: request.has_role(role) for role in (REPLAY, PURGE, BODIES)}
+    permissions = {
+        role: request.has_role(role) for role in (ROLE_REPLAY, ROLE_PURGE, ROLE_VIEW_MESSAGE_BODIES)
+    }
     # A correction replays the letter, shows its body, and sends a command that the user wrote.
-    permissions["correct"] = all(map(request.has_role, (REPLAY, BODIES, SEND)))
+    permissions["correct"] = all(
+        map(request.has_role, (ROLE_REPLAY, ROLE_VIEW_MESSAGE_BODIES, ROLE_SEND))
+    )
     data = {
         "letter": request.redactor.redact_dead_letter(letter),
         "may": permissions,
         "error": None,
     }
     # A tuple is the aggregate's type and id. The id comes from the body.
-    aggregate = aggregate_key_of(state.component, letter)
-    if not isinstance(aggregate, tuple) or not request.has_role(BODIES):
+    aggregate = aggregate_key_of_dead_letter(state.component, letter)
+    if not isinstance(aggregate, tuple) or not request.has_role(ROLE_VIEW_MESSAGE_BODIES):
         aggregate = None
     neighbours: dict[str, Any] = {"previous": [], "next": []}
     if letter.fingerprint:
@@ -73,9 +80,9 @@ def show_letter(request: ConsoleRequest) -> Response:
     return request.render("letter.html", data, aggregate=aggregate, **neighbours)
 
 
-def export_letters(request: ConsoleRequest) -> Response:
+def export_dead_letters(request: ConsoleRequest) -> Response:
     """Stream the selected dead letters as JSON Lines, in the format of `worker dead export`."""
-    lines = request.audited_actions().export(parse_letter_filter(request).selection)
+    lines = request.audited_actions().export(parse_dead_letter_filter(request).selection)
     # Read the first line before the response starts, while an error can still set the status.
     first_line = next(lines, "")
     request.log_body_access(letters="those of the export in the audit")

@@ -12,17 +12,19 @@ from starlette.responses import Response
 from persistence.engine.errors import PersistenceError
 from persistence.operations.commands import CommandReader
 from worker.console.errors import RequestError
-from worker.console.live_events import EventListener, LiveEventFeed
+from worker.console.live_events import LiveEventFeed, LiveEventPageBuffer
 from worker.console.redaction import redact_event
 from worker.console.request import ConsoleRequest
-from worker.console.roles import BODIES, READ
+from worker.console.roles import ROLE_READ, ROLE_VIEW_MESSAGE_BODIES
 from worker.console.state import ConsoleState
-from worker.console.tokens import Token
+from worker.console.tokens import ConsoleAccessToken
 from worker.operations import events as events_module
 from worker.runtime.showing import json_text
 
 STREAM_UPDATE_INTERVAL_SECONDS = 0.5
-PRELOADED_COMMANDS = 100  # A new stream begins with the outcomes of this many recent commands.
+RECENT_OUTCOMES_TO_PRELOAD = (
+    100  # A new stream begins with the outcomes of this many recent commands.
+)
 
 
 def show_live_events(request: ConsoleRequest) -> Response:
@@ -35,7 +37,7 @@ def show_live_events(request: ConsoleRequest) -> Response:
 def stream_events(request: ConsoleRequest) -> Response:
     """Stream the published events that match the request's filter, as server-sent events."""
     state = request.app_state
-    listener = EventListener(
+    listener = LiveEventPageBuffer(
         types=tuple(request.parse_field_list("type", click.STRING)),
         aggregate=request.parse_field("aggregate", click.UUID),
         correlation=request.field("correlation"),
@@ -48,26 +50,30 @@ def stream_events(request: ConsoleRequest) -> Response:
     return EventSourceResponse(updates)
 
 
-def _preload_recent_outcomes(state: ConsoleState, listener: EventListener) -> None:
+def _preload_recent_outcomes(state: ConsoleState, listener: LiveEventPageBuffer) -> None:
     """Buffer the outcomes of the latest commands, so that the page does not start empty."""
     commands = CommandReader(state.read_database, state.component_name)
     with suppress(PersistenceError):  # Live events need only the broker.
-        for command in reversed(commands.newest(PRELOADED_COMMANDS)):
+        for command in reversed(commands.newest(RECENT_OUTCOMES_TO_PRELOAD)):
             if command.outcome:
                 listener.buffer_if_matching(command.outcome)
     listener.dropped_count = 0
 
 
 async def _generate_updates(
-    feed: LiveEventFeed, listener: EventListener, reauthenticate: Callable[[], Token | None]
+    feed: LiveEventFeed,
+    listener: LiveEventPageBuffer,
+    reauthenticate: Callable[[], ConsoleAccessToken | None],
 ) -> AsyncIterator[dict[str, str]]:
     """Yield server-sent events until the console stops, or the user loses the role `read`."""
     try:
         while not feed.closed.is_set():
             user = reauthenticate()
-            if user is None or READ not in user.roles:
+            if user is None or ROLE_READ not in user.roles:
                 return
-            update = _take_buffered_events(listener, may_see_bodies=BODIES in user.roles)
+            update = _take_buffered_events(
+                listener, may_see_bodies=ROLE_VIEW_MESSAGE_BODIES in user.roles
+            )
             if update:
                 yield {"data": json_text(update)}
             await sleep(STREAM_UPDATE_INTERVAL_SECONDS)
@@ -75,7 +81,7 @@ async def _generate_updates(
         feed.remove_listener(listener)
 
 
-def _take_buffered_events(listener: EventListener, *, may_see_bodies: bool) -> dict[str, Any]:
+def _take_buffered_events(listener: LiveEventPageBuffer, *, may_see_bodies: bool) -> dict[str, Any]:
     """Empty a listener's buffer into one update for the browser.
 
     The update is empty if there is neither an event nor a broker error to report.

@@ -8,12 +8,12 @@ from starlette.responses import Response
 
 from domain.messages import CancelCommand
 from persistence.engine.errors import PersistenceError
-from persistence.messages.dead_letters import fill_missing_fingerprints
+from persistence.messages.dead_letters import backfill_dead_letter_cause_hashes
 from persistence.operations.selection import DeadLetterSelection
 from worker.console.errors import RequestError, invalid_field_error
-from worker.console.pages.letter_filters import parse_letter_filter
+from worker.console.pages.letter_filters import parse_dead_letter_filter
 from worker.console.request import ConsoleRequest
-from worker.console.roles import PURGE
+from worker.console.roles import ROLE_PURGE
 from worker.console.state import BackgroundReplay
 from worker.operations.actions import OperatorActions
 from worker.operations.correcting import with_corrected_body
@@ -21,26 +21,26 @@ from worker.operations.letters import find_letter, preview_replay
 from worker.runtime.exceptions import NotReplayable, StopRequested
 from worker.runtime.logger import log
 
-MAX_PREVIEWED_LETTERS = 2000
-MAX_PREVIEWED_REASONS = 10
+MAX_DEAD_LETTERS_IN_REPLAY_PREVIEW = 2000
+MAX_REASONS_IN_REPLAY_PREVIEW = 10
 MAX_CONCURRENT_REPLAYS = 3
-MIN_LETTERS_PER_SECOND = 0.1
-MAX_LETTERS_PER_SECOND = 1_000_000
+MIN_REPLAY_MESSAGES_PER_SECOND = 0.1
+MAX_REPLAY_MESSAGES_PER_SECOND = 1_000_000
 
 
 def show_replay_preview(request: ConsoleRequest) -> Response:
     """Show how many of the selected dead letters a replay could send, without changing any."""
     state = request.app_state
-    filters = parse_letter_filter(request)
+    filters = parse_dead_letter_filter(request)
     max_letter_id = request.parse_int_field("up_to")
     selection, letter_ids = request.audited_actions().select_for_replay(
         filters.selection, max_letter_id
     )
-    previewed_ids = letter_ids[:MAX_PREVIEWED_LETTERS]
+    previewed_ids = letter_ids[:MAX_DEAD_LETTERS_IN_REPLAY_PREVIEW]
     result = preview_replay(state.component, state.dead_letters, previewed_ids)
     reasons = [
         (request.redactor.redact_details(reason), count)
-        for reason, count in result.reasons[:MAX_PREVIEWED_REASONS]
+        for reason, count in result.reasons[:MAX_REASONS_IN_REPLAY_PREVIEW]
     ]
     data = {
         "count": len(letter_ids),
@@ -53,18 +53,21 @@ def show_replay_preview(request: ConsoleRequest) -> Response:
     return request.render("replay_preview.html", data, filters=filters)
 
 
-def replay_letters(request: ConsoleRequest) -> Response:
+def start_dead_letter_replay(request: ConsoleRequest) -> Response:
     """Start replaying the selected dead letters, and redirect to the page with the progress."""
     state = request.app_state
-    selection = parse_letter_filter(request).selection
+    selection = parse_dead_letter_filter(request).selection
     rate = request.parse_field("rate", click.FLOAT)
-    if rate is not None and not MIN_LETTERS_PER_SECOND <= rate <= MAX_LETTERS_PER_SECOND:
+    if (
+        rate is not None
+        and not MIN_REPLAY_MESSAGES_PER_SECOND <= rate <= MAX_REPLAY_MESSAGES_PER_SECOND
+    ):
         raise invalid_field_error("rate", "Enter a number from 0.1 to 1,000,000.")
-    fill_missing_fingerprints(state.component.database, state.component_name)
+    backfill_dead_letter_cause_hashes(state.component.database, state.component_name)
     max_letter_id = request.parse_int_field("up_to")
     selection, letter_ids = request.audited_actions().select_for_replay(selection, max_letter_id)
     limit = request.parse_int_field("first", minimum=1)
-    _require_confirmed_selection(request, len(letter_ids), limit)
+    _require_confirmed_dead_letter_count(request, len(letter_ids), limit)
     letter_ids = letter_ids[:limit]
     operation_id = _start_background_replay(request, selection, letter_ids, rate)
     return request.redirect_or_json(
@@ -114,7 +117,7 @@ def _start_background_replay(
     return operation_id
 
 
-def replay_one_letter(request: ConsoleRequest) -> Response:
+def replay_one_dead_letter(request: ConsoleRequest) -> Response:
     """Replay one dead letter, and redirect to the page of its command."""
     try:
         command_id = request.audited_actions().replay_letter(request.id_from_path())
@@ -126,7 +129,7 @@ def replay_one_letter(request: ConsoleRequest) -> Response:
     return request.redirect_or_json(location, letters=1, command_id=str(command_id))
 
 
-def correct_letter(request: ConsoleRequest) -> Response:
+def resend_edited_dead_letter(request: ConsoleRequest) -> Response:
     """Send an edited body of a dead letter as a new command.
 
     If the field `check` is set, only validate the body against the schema.
@@ -135,7 +138,7 @@ def correct_letter(request: ConsoleRequest) -> Response:
     body = dict(request.fields).get("body", "").encode(errors="surrogatepass")
     letter = find_letter(state.dead_letters, request.id_from_path())
     if letter.type == CancelCommand.__name__:
-        request.require_roles(PURGE)
+        request.require_roles(ROLE_PURGE)
     if request.field("check"):
         with_corrected_body(state.component, letter, body)  # Raises if the body is invalid.
         return request.redirect_or_json(f"/letters/{letter.id}", fits=True)
@@ -143,19 +146,19 @@ def correct_letter(request: ConsoleRequest) -> Response:
     return request.redirect_or_json(f"/command?id={command_id}", command_id=command_id)
 
 
-def purge_letters(request: ConsoleRequest) -> Response:
+def purge_dead_letters(request: ConsoleRequest) -> Response:
     """Delete the selected dead letters, including those of causes on hold."""
-    selection = parse_letter_filter(request).selection
+    selection = parse_dead_letter_filter(request).selection
     max_letter_id = request.parse_int_field("up_to")
     if max_letter_id is None:
         raise RequestError(422, "Say up_to, the last letter that counts: see /letters/chosen.")
     selection = replace(selection, up_to=max_letter_id)
-    _require_confirmed_selection(request, request.app_state.dead_letters.count(selection))
+    _require_confirmed_dead_letter_count(request, request.app_state.dead_letters.count(selection))
     purged_count = sum(request.audited_actions().purge(selection))
     return request.redirect_or_json("/groups", purged=purged_count)
 
 
-def _require_confirmed_selection(
+def _require_confirmed_dead_letter_count(
     request: ConsoleRequest, count: int, limit: int | None = None
 ) -> None:
     """Raise `RequestError` if the number of selected dead letters is unconfirmed or zero."""

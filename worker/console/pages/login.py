@@ -6,18 +6,18 @@ from typing import Any
 from starlette.responses import RedirectResponse, Response
 
 from worker.console.request import ConsoleRequest
-from worker.console.roles import CATALOGUE
+from worker.console.roles import ROLE_VIEW_CATALOGUE
 from worker.runtime.logger import log
 
 _SESSION_COOKIE_OPTIONS: dict[str, Any] = {"httponly": True, "samesite": "strict"}
 # A path on this site (browsers read `//` and `/\` as another host) that fits in a login request.
-_LOCAL_URL_PATTERN = re.compile(r"/(?![/\\]).{,2000}", re.DOTALL)
+_SAME_SITE_REDIRECT_PATH_PATTERN = re.compile(r"/(?![/\\]).{,2000}", re.DOTALL)
 
 
 def log_in(request: ConsoleRequest) -> Response:
     """Show the login form, or check its token and redirect to the originally requested page."""
     next_url = request.field("next") or "/"
-    if not _LOCAL_URL_PATTERN.fullmatch(next_url):
+    if not _SAME_SITE_REDIRECT_PATH_PATTERN.fullmatch(next_url):
         next_url = "/"
     was_refused = bool(request.field("refused"))
     status = 200
@@ -61,7 +61,7 @@ def log_in_and_redirect(request: ConsoleRequest, secret: str, next_url: str) -> 
         return None
     authenticator.end_session(request.session_id)
     log.info("logged in", visitor=user.name, address=request.client_address)
-    if user.roles == {CATALOGUE}:
+    if user.roles == {ROLE_VIEW_CATALOGUE}:
         next_url = "/catalogue"  # The only page that this user may see.
     origin_scheme = request.headers.get("origin", "").partition(":")[0]
     uses_https = "https" in (request.url.scheme, origin_scheme, settings.public_url.scheme)

@@ -10,13 +10,13 @@ from persistence.operations.states import RUNNING
 from worker.console.errors import RequestError, invalid_field_error
 from worker.console.redaction import Redactor
 from worker.console.request import ConsoleRequest
-from worker.console.roles import REPLAY
+from worker.console.roles import ROLE_REPLAY
 
 OPERATIONS_PER_PAGE = 50
 SORTABLE_COLUMNS = ("id", "state", "asked", "applied", "failed_again", "actor")
 
 
-def list_operations(request: ConsoleRequest) -> Response:
+def list_replays_and_snapshots(request: ConsoleRequest) -> Response:
     """List the replays and snapshots, newest first."""
     state = request.app_state
     update_replay_counts(state.component.database, state.component_name)
@@ -26,7 +26,7 @@ def list_operations(request: ConsoleRequest) -> Response:
     return request.render("operations.html", data)
 
 
-def show_operation(request: ConsoleRequest) -> Response:
+def show_replay_or_snapshot(request: ConsoleRequest) -> Response:
     """Show the progress of one replay or snapshot."""
     state = request.app_state
     operation_id = request.id_from_path()
@@ -38,12 +38,12 @@ def show_operation(request: ConsoleRequest) -> Response:
     data = {
         "operation": _redact_operation(request.redactor, operation),
         "goes_on": operation.state == RUNNING,
-        "may": {"replay": request.has_role(REPLAY)},
+        "may": {"replay": request.has_role(ROLE_REPLAY)},
     }
     return request.render("operation.html", data)
 
 
-def start_snapshot(request: ConsoleRequest) -> Response:
+def start_sending_state_snapshot(request: ConsoleRequest) -> Response:
     """Start sending the current state of the aggregates to one subscriber's queue."""
     queue = (request.field("queue") or "").strip()
     if not queue:
@@ -53,7 +53,7 @@ def start_snapshot(request: ConsoleRequest) -> Response:
     return request.redirect_or_json(f"/operations/{operation_id}", operation=operation_id)
 
 
-def stop_operation(request: ConsoleRequest) -> Response:
+def stop_replay_or_snapshot(request: ConsoleRequest) -> Response:
     """Stop a snapshot, or a replay that this console runs. Sent messages are not recalled."""
     state = request.app_state
     operation_id = request.id_from_path()

@@ -6,29 +6,29 @@ from starlette.responses import Response
 
 from domain.messages import CancelCommand
 from schemas.json_body import parse_json_body
-from worker.amqp.url import first_node
+from worker.amqp.url import parse_first_amqp_url
 from worker.console.errors import RequestError
 from worker.console.request import ConsoleRequest
-from worker.console.roles import PURGE, SEND
-from worker.console.schema_forms import body_from_form, form_fields_for_schema
-from worker.contract.messages import EXAMPLE_ID
-from worker.contract.page import command_id_name, publisher_programs
+from worker.console.roles import ROLE_PURGE, ROLE_SEND
+from worker.console.schema_forms import command_body_from_form, form_fields_for_schema
+from worker.contract.messages import EXAMPLE_UUID
+from worker.contract.page import command_id_json_key, generate_publisher_code_examples
 from worker.operations.actions import audit_if_database_reachable
-from worker.operations.drafts import CommandDraft, draft_command
+from worker.operations.drafts import CommandDraft, build_validated_command_draft
 from worker.operations.sending import QUEUE_FULL_MESSAGE, CommandSender
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.settings import Settings
 
-CatalogueEntry = dict[str, Any]  # The AsyncAPI description of one message.
+CommandTypeDescription = dict[str, Any]  # The AsyncAPI description of one message.
 
 
 def show_send_form(request: ConsoleRequest) -> Response:
     """Show a form for one command type, with example programs that send the same command."""
-    commands = _commands_by_type(request)
+    commands = _command_descriptions_by_type(request)
     command_type = request.field("type") or next(iter(commands))
-    entry = _find_catalogue_entry(request, command_type)
-    id_name = command_id_name(entry)
-    example_body = {id_name: EXAMPLE_ID}  # No example can be generated for some field types.
+    entry = _find_command_type_description(request, command_type)
+    id_name = command_id_json_key(entry)
+    example_body = {id_name: EXAMPLE_UUID}  # No example can be generated for some field types.
     if entry["examples"]:
         example_body = entry["examples"][-1]["payload"]  # The last example is the smallest.
     data = {
@@ -38,8 +38,10 @@ def show_send_form(request: ConsoleRequest) -> Response:
         "schema": entry["payload"],
         "fields": form_fields_for_schema(entry["payload"], id_name),
         "example": {name: value for name, value in example_body.items() if name != id_name},
-        "programs": _example_programs(request.app_state.settings, entry, example_body),
-        "may": {"send": request.has_role(SEND)},
+        "programs": _example_publisher_code_by_language(
+            request.app_state.settings, entry, example_body
+        ),
+        "may": {"send": request.has_role(ROLE_SEND)},
     }
     return request.render("send.html", data)
 
@@ -48,15 +50,15 @@ def send_command(request: ConsoleRequest) -> Response:
     """Validate a command and publish it. If the field `check` is set, only validate it."""
     settings = request.app_state.settings
     fields = dict(request.fields)
-    entry = _find_catalogue_entry(request, request.field("type") or "")
+    entry = _find_command_type_description(request, request.field("type") or "")
     if entry["name"] == CancelCommand.__name__:
-        request.require_roles(PURGE)
+        request.require_roles(ROLE_PURGE)
     if "body" in fields:
         body = parse_json_body(fields["body"].encode(errors="surrogatepass"))
     else:
-        body = body_from_form(entry["payload"], fields)
-    command = draft_command(request.app_state.component.codec, entry["name"], body)
-    programs = _example_programs(settings, entry, command.content)
+        body = command_body_from_form(entry["payload"], fields)
+    command = build_validated_command_draft(request.app_state.component.codec, entry["name"], body)
+    programs = _example_publisher_code_by_language(settings, entry, command.content)
     result = {"command_id": command.command_id, "programs": programs}
     if request.field("check"):
         return request.redirect_or_json(f"/send?type={entry['name']}", fits=True, **result)
@@ -81,24 +83,26 @@ def _publish_and_confirm(settings: Settings, command: CommandDraft) -> None:
         raise BrokerUnavailable(QUEUE_FULL_MESSAGE)
 
 
-def _example_programs(
-    settings: Settings, entry: CatalogueEntry, body: dict[str, Any]
+def _example_publisher_code_by_language(
+    settings: Settings, entry: CommandTypeDescription, body: dict[str, Any]
 ) -> dict[str, str]:
     """Return source code that publishes this command body, by programming language."""
-    node = first_node(settings.amqp_url)
+    node = parse_first_amqp_url(settings.amqp_url)
     url = f"{node.scheme}://guest:guest@{node.host_and_port}"  # Never show the real credentials.
-    return publisher_programs(entry, settings.command_queue, body, url)
+    return generate_publisher_code_examples(entry, settings.command_queue, body, url)
 
 
-def _find_catalogue_entry(request: ConsoleRequest, command_type: str) -> CatalogueEntry:
+def _find_command_type_description(
+    request: ConsoleRequest, command_type: str
+) -> CommandTypeDescription:
     """Return the description of a command type. Raises `RequestError` if the type is unknown."""
-    entry = _commands_by_type(request).get(command_type)
+    entry = _command_descriptions_by_type(request).get(command_type)
     if not entry:
         raise RequestError(422, "There is no command of this type.")
     return entry
 
 
-def _commands_by_type(request: ConsoleRequest) -> dict[str, CatalogueEntry]:
+def _command_descriptions_by_type(request: ConsoleRequest) -> dict[str, CommandTypeDescription]:
     """Return the description of each command type, in schema version 1, the default for senders."""
     catalogue = request.app_state.catalogue
     return {

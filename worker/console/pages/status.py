@@ -11,11 +11,11 @@ from worker.console.errors import RequestError
 from worker.console.plots import build_plots
 from worker.console.redaction import Redactor
 from worker.console.request import ConsoleRequest
-from worker.console.sampling import POINTS_PER_PLOT, Sample
+from worker.console.sampling import POINTS_PER_PLOT, MetricsSample
 from worker.doctor import examine
-from worker.doctor.findings import OK, PROCESSES
+from worker.doctor.findings import FINDING_OK, PROCESSES_CHECK_SUBJECT
 from worker.operations import handover, process_status
-from worker.runtime.time_options import PAST_TIME_TYPE, resolve_past_time
+from worker.runtime.time_options import PAST_TIME_CLICK_TYPE, resolve_past_time
 from worker.runtime.units import format_duration
 
 STALE_SAMPLE_SECONDS = 60.0  # If the latest sample is older, the component's state is unknown.
@@ -31,12 +31,12 @@ def show_overview(request: ConsoleRequest) -> Response:
     samples = list(sampler.last_hour if span == "hour" else sampler.last_day)
     redactor = request.redactor
     data: dict[str, Any] = {
-        "now": sampler.latest and _redact_sample(redactor, sampler.latest),
-        "findings": _current_findings(request),
+        "now": sampler.latest and _redact_metrics_sample(redactor, sampler.latest),
+        "findings": _latest_health_findings(request),
         "samples": None,
     }
     if request.field("span"):
-        data["samples"] = [_redact_sample(redactor, sample) for sample in samples]
+        data["samples"] = [_redact_metrics_sample(redactor, sample) for sample in samples]
     plots = build_plots(samples)
     return request.render("overview.html", data, plots=plots, span=span, plot_width=POINTS_PER_PLOT)
 
@@ -54,13 +54,17 @@ def show_shift_handover(request: ConsoleRequest) -> Response:
     state = request.app_state
     now = state.read_database.now()
     since = resolve_past_time(
-        now, request.parse_filter_field("since", PAST_TIME_TYPE) or handover.DEFAULT_HANDOVER_PERIOD
+        now,
+        request.parse_filter_field("since", PAST_TIME_CLICK_TYPE)
+        or handover.DEFAULT_HANDOVER_REPORT_PERIOD,
     )
     incidents = []
     for incident in handover.list_incidents(state.read_database, state.component_name, since):
         reason = request.redactor.redact_reason(incident.reason, kind="")
         incidents.append(incident._asdict() | {"reason": reason})
-    problems = [finding for finding in _current_findings(request) if finding["state"] != OK]
+    problems = [
+        finding for finding in _latest_health_findings(request) if finding["state"] != FINDING_OK
+    ]
     data = {"since": since, "problems": problems, "incidents": incidents}
     return request.render("handover.html", data)
 
@@ -72,7 +76,7 @@ def show_doctor_report(request: ConsoleRequest) -> Response:
     return request.render("doctor.html", {"summary": report.summary, "findings": findings})
 
 
-def _current_findings(request: ConsoleRequest) -> list[dict[str, Any]]:
+def _latest_health_findings(request: ConsoleRequest) -> list[dict[str, Any]]:
     """Return the findings of the latest sample, worst first, each with its first appearance.
 
     If the sampler has stopped taking samples, a finding about that comes first.
@@ -85,7 +89,7 @@ def _current_findings(request: ConsoleRequest) -> list[dict[str, Any]]:
         findings.append(redactor.redact_finding(finding) | {"since": first_seen_at})
     age_seconds = (datetime.now(UTC) - sampler.latest.at).total_seconds() if sampler.latest else 0
     if age_seconds > STALE_SAMPLE_SECONDS:
-        stale_finding = PROCESSES.unknown(
+        stale_finding = PROCESSES_CHECK_SUBJECT.unknown(
             f"This console has looked at nothing for {format_duration(age_seconds)}.",
             "Start it again; its log may say why.",
         )
@@ -93,7 +97,7 @@ def _current_findings(request: ConsoleRequest) -> list[dict[str, Any]]:
     return findings
 
 
-def _redact_sample(redactor: Redactor, sample: Sample) -> Sample:
+def _redact_metrics_sample(redactor: Redactor, sample: MetricsSample) -> MetricsSample:
     """Return a sample with its failure reasons redacted, because they may quote message bodies."""
     if sample.work is None:
         return sample

@@ -12,11 +12,11 @@ from starlette.responses import Response
 from persistence.operations.waiting import WaitingCommands
 from worker.console.errors import RequestError, invalid_field_error
 from worker.console.request import ConsoleRequest
-from worker.operations.waiting import describe_waiting_command, explain_unchanged_command
-from worker.runtime.time_options import DURATION_OR_TIME_TYPE, DURATION_TYPE
+from worker.operations.waiting import describe_waiting_command, explain_failed_cancel_or_reschedule
+from worker.runtime.time_options import DURATION_CLICK_TYPE, DURATION_OR_TIME_CLICK_TYPE
 
 COMMANDS_PER_PAGE = 100
-MAX_CAUSES_LISTED = 200
+MAX_WAIT_CAUSES_LISTED = 200
 SORTABLE_COLUMNS = ("type", "error", "aggregate_id", "attempt", "since", "due_at")
 
 
@@ -25,7 +25,7 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
     state = request.app_state
     offset = request.parse_int_field("skip") or 0
     command_type = request.field("type")
-    since = request.parse_filter_field("since", DURATION_TYPE)
+    since = request.parse_filter_field("since", DURATION_CLICK_TYPE)
     waiting = WaitingCommands(state.read_database, state.component_name, command_type, since)
     rows = waiting.due_next(COMMANDS_PER_PAGE, skip=offset)
     commands = [describe_waiting_command(state.component, row) for row in rows]
@@ -37,7 +37,7 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
         "commands": request.sort_rows(commands, SORTABLE_COLUMNS),
         "causes": [
             _redact_error(request, cause._asdict())
-            for cause in waiting.causes()[:MAX_CAUSES_LISTED]
+            for cause in waiting.causes()[:MAX_WAIT_CAUSES_LISTED]
         ],
         "count": waiting.count(),
         "skip": offset,
@@ -53,24 +53,26 @@ def _redact_error(request: ConsoleRequest, row: dict[str, Any]) -> dict[str, Any
 
 def make_commands_due_now(request: ConsoleRequest) -> Response:
     """Make the selected waiting commands due immediately."""
-    return _change_selected_commands(request, "hurried", request.audited_actions().reschedule)
+    return _apply_action_to_waiting_commands(
+        request, "hurried", request.audited_actions().reschedule
+    )
 
 
 def reschedule_commands(request: ConsoleRequest) -> Response:
     """Make the selected waiting commands due at the time in the field `to`."""
-    due_at = request.parse_field("to", DURATION_OR_TIME_TYPE)
+    due_at = request.parse_field("to", DURATION_OR_TIME_CLICK_TYPE)
     if not due_at:
         raise invalid_field_error("to", "Enter a time.")
     reschedule = partial(request.audited_actions().reschedule, to=due_at)
-    return _change_selected_commands(request, "moved", reschedule)
+    return _apply_action_to_waiting_commands(request, "moved", reschedule)
 
 
 def cancel_commands(request: ConsoleRequest) -> Response:
     """Cancel the selected waiting commands."""
-    return _change_selected_commands(request, "cancelled", request.audited_actions().cancel)
+    return _apply_action_to_waiting_commands(request, "cancelled", request.audited_actions().cancel)
 
 
-def _change_selected_commands(
+def _apply_action_to_waiting_commands(
     request: ConsoleRequest, result_key: str, change: Callable[..., list[UUID]]
 ) -> Response:
     """Apply an action to the waiting commands with the given ids, or to all that match a filter.
@@ -89,7 +91,7 @@ def _change_selected_commands(
         command_ids = [command_id for command_id in waiting.ids() if command_id in requested_ids]
     else:
         filters["type"] = request.field("type")
-        filters["since"] = request.parse_field("since", DURATION_TYPE)
+        filters["since"] = request.parse_field("since", DURATION_CLICK_TYPE)
         filters["cause"] = request.field("cause")
         matching = replace(waiting, type=filters["type"], within=filters["since"])
         command_ids = matching.ids(filters["cause"])
@@ -98,7 +100,7 @@ def _change_selected_commands(
     changed_count = len(command_ids) - len(unchanged_ids)
     # For a single command, the redirect to its own page explains why nothing has changed.
     if requested_ids and len(command_ids) > 1 and not changed_count and not request.wants_json:
-        reason = explain_unchanged_command(waiting.find(unchanged_ids[0]))
+        reason = explain_failed_cancel_or_reschedule(waiting.find(unchanged_ids[0]))
         raise RequestError(409, f"Nothing was changed: the first {reason}.")
     location = f"/command?id={command_ids[0]}" if len(command_ids) == 1 else "/waiting"
     return request.redirect_or_json(location, **{result_key: changed_count})

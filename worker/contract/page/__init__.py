@@ -9,7 +9,7 @@ from typing import Any
 
 from jinja2 import Environment, PackageLoader, StrictUndefined, select_autoescape
 
-from worker.contract.differences import Json, reference_name
+from worker.contract.differences import JsonObject, reference_name
 from worker.contract.page import field_tables
 from worker.contract.page.field_tables import types_of as types_of  # also used by the console
 from worker.contract.page.markup import backticks_to_html, highlight_syntax, python_literal
@@ -31,7 +31,7 @@ def create_template_environment(package: str, *filters: Callable[..., Any]) -> E
 
 
 def render_catalogue_page(
-    document: Json, home: str = "#main", menu: str = "", address: str = ""
+    document: JsonObject, home: str = "#main", menu: str = "", address: str = ""
 ) -> str:
     """Render the message catalogue as an HTML page without external resources.
 
@@ -44,12 +44,16 @@ def render_catalogue_page(
     if not address:
         encoded = b64encode(json_text(document, indent=2).encode()).decode()
         address = f"data:application/json;base64,{encoded}"
-    return TEMPLATES.get_template("page.html").render(
-        document, home=home, menu=menu, subscribing=subscriber_programs(document), address=address
+    return CATALOGUE_JINJA_ENVIRONMENT.get_template("page.html").render(
+        document,
+        home=home,
+        menu=menu,
+        subscribing=generate_subscriber_code_examples(document),
+        address=address,
     )
 
 
-def snippets(message: Json, queue: str) -> dict[str, str]:
+def snippets(message: JsonObject, queue: str) -> dict[str, str]:
     """Return the examples of a command by tab: its full JSON body, and programs that send it.
 
     The programs send only the required fields. The result is empty if the command has no example.
@@ -59,17 +63,20 @@ def snippets(message: Json, queue: str) -> dict[str, str]:
         return {}
     return {
         "JSON": json_text(bodies[0], indent=2),
-        **publisher_programs(message, queue, bodies[-1]),
+        **generate_publisher_code_examples(message, queue, bodies[-1]),
     }
 
 
-def command_id_name(message: Json) -> str:
+def command_id_json_key(message: JsonObject) -> str:
     """Return the JSON key of `command_id` in the body of an AsyncAPI command message."""
     return str(message.get("x-command-id-field", "command_id"))
 
 
-def publisher_programs(
-    message: Json, queue: str, body: Json, url: str = "amqp://guest:guest@localhost:5672"
+def generate_publisher_code_examples(
+    message: JsonObject,
+    queue: str,
+    body: JsonObject,
+    url: str = "amqp://guest:guest@localhost:5672",
 ) -> dict[str, str]:
     """Generate example programs that publish a command, by language.
 
@@ -79,21 +86,25 @@ def publisher_programs(
         body: The JSON body to send.
         url: The URL of the broker, without a virtual host.
     """
-    values: Json = {"message": message, "queue": queue, "body": body, "url": url}
-    values["id_name"] = command_id_name(message)
-    return {name: _render_program(f"publish.{name}", values) for name in ("Python", "Node", "curl")}
+    values: JsonObject = {"message": message, "queue": queue, "body": body, "url": url}
+    values["id_name"] = command_id_json_key(message)
+    return {
+        name: _render_code_example(f"publish.{name}", values) for name in ("Python", "Node", "curl")
+    }
 
 
-def subscriber_programs(document: Json) -> dict[str, str]:
+def generate_subscriber_code_examples(document: JsonObject) -> dict[str, str]:
     """Generate example programs that subscribe to the component's events, by language."""
-    return {name: _render_program(f"subscribe.{name}", document) for name in ("Python", "Node")}
+    return {
+        name: _render_code_example(f"subscribe.{name}", document) for name in ("Python", "Node")
+    }
 
 
-def _render_program(name: str, values: Json) -> str:
-    return TEMPLATES.get_template(f"programs/{name.lower()}").render(values)
+def _render_code_example(name: str, values: JsonObject) -> str:
+    return CATALOGUE_JINJA_ENVIRONMENT.get_template(f"programs/{name.lower()}").render(values)
 
 
-_SCHEMA_FILTERS = (
+_JINJA_SCHEMA_FILTERS = (
     field_tables.field_rows,
     field_tables.for_any_message,
     field_tables.limit_labels,
@@ -101,6 +112,8 @@ _SCHEMA_FILTERS = (
     field_tables.types_of,
     reference_name,
 )
-_TEXT_FILTERS = highlight_syntax, dumps, backticks_to_html, python_literal, quote, snippets
-TEMPLATES = create_template_environment("worker.contract.page", *_SCHEMA_FILTERS, *_TEXT_FILTERS)
-TEMPLATES.filters["json"] = partial(json_text, indent=2)
+_JINJA_TEXT_FILTERS = highlight_syntax, dumps, backticks_to_html, python_literal, quote, snippets
+CATALOGUE_JINJA_ENVIRONMENT = create_template_environment(
+    "worker.contract.page", *_JINJA_SCHEMA_FILTERS, *_JINJA_TEXT_FILTERS
+)
+CATALOGUE_JINJA_ENVIRONMENT.filters["json"] = partial(json_text, indent=2)

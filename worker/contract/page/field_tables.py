@@ -3,26 +3,30 @@
 from collections.abc import Iterator
 
 from schemas.fields.numbers import INT64_LIMIT
-from worker.contract.differences import Json, reference_name
+from worker.contract.differences import JsonObject, reference_name
 
-_GENERIC_DESCRIPTIONS = {
+_GENERIC_HEADER_DESCRIPTIONS = {
     "type": "The public name of the message.",
     "aggregate-type": "The name of the kind of aggregate.",
 }
-_FORMAT_LABELS = {"uuid": "UUID", "date-time": "date-time (RFC 3339)", "date": "date (ISO 8601)"}
-_UNIT_BY_KEYWORD_SUFFIX = {"Length": "characters", "Items": "items", "Properties": "names"}
+_LABEL_BY_JSON_SCHEMA_FORMAT = {
+    "uuid": "UUID",
+    "date-time": "date-time (RFC 3339)",
+    "date": "date (ISO 8601)",
+}
+_UNIT_BY_SCHEMA_LIMIT_SUFFIX = {"Length": "characters", "Items": "items", "Properties": "names"}
 
 
-def for_any_message(schema: Json) -> Json:
+def for_any_message(schema: JsonObject) -> JsonObject:
     """Generalize the schema of one message's headers or properties, by removing its type names."""
     properties = dict(schema["properties"])
-    for name, description in _GENERIC_DESCRIPTIONS.items():
+    for name, description in _GENERIC_HEADER_DESCRIPTIONS.items():
         if name in properties:
             properties[name] = {"type": "string", "description": description}
     return {**schema, "properties": properties}
 
 
-def field_rows(schema: Json, prefix: str = "") -> Iterator[tuple[str, Json, bool]]:
+def field_rows(schema: JsonObject, prefix: str = "") -> Iterator[tuple[str, JsonObject, bool]]:
     """Yield each field's path, such as `lines[].price`, its schema, and whether it is required."""
     for name, field in schema.get("properties", {}).items():
         path = f"{prefix}{name}"
@@ -38,7 +42,7 @@ def field_rows(schema: Json, prefix: str = "") -> Iterator[tuple[str, Json, bool
         yield from field_rows(inner, f"{path}.")
 
 
-def type_label(schema: Json) -> str:
+def type_label(schema: JsonObject) -> str:
     """Describe the type of a JSON Schema in words, such as `list: UUID`."""
     referenced = reference_name(schema)
     if referenced:
@@ -53,17 +57,19 @@ def type_label(schema: Json) -> str:
     if "const" in schema:
         return f"always {schema['const']}"
     names = ["text" if name == "string" else name for name in types_of(schema) if name != "null"]
-    return _FORMAT_LABELS.get(schema.get("format", ""), " or ".join(names) or "anything")
+    return _LABEL_BY_JSON_SCHEMA_FORMAT.get(
+        schema.get("format", ""), " or ".join(names) or "anything"
+    )
 
 
-def limit_labels(schema: Json) -> Iterator[str]:
+def limit_labels(schema: JsonObject) -> Iterator[str]:
     """Describe the limits and the default of a JSON Schema, such as `at most 80 characters`."""
     if "enum" in schema:
         yield "one of " + ", ".join(str(value) for value in schema["enum"] if value is not None)
     if "x-places" in schema:
         yield f"{schema['x-minimum']} to {schema['x-maximum']}, {schema['x-places']} places"
     yield from _number_range_labels(schema)
-    for suffix, unit in _UNIT_BY_KEYWORD_SUFFIX.items():
+    for suffix, unit in _UNIT_BY_SCHEMA_LIMIT_SUFFIX.items():
         if f"min{suffix}" in schema or f"max{suffix}" in schema:
             yield f"{_format_range(schema.get(f'min{suffix}'), schema.get(f'max{suffix}'))} {unit}"
     if "default" in schema:
@@ -72,13 +78,13 @@ def limit_labels(schema: Json) -> Iterator[str]:
         yield from (f"each {label}" for label in limit_labels(schema["items"]))
 
 
-def types_of(schema: Json) -> list[str]:
+def types_of(schema: JsonObject) -> list[str]:
     """Return the `type` of a JSON Schema as a list, which is empty if there is none."""
     types = schema.get("type", [])
     return types if isinstance(types, list) else [types]
 
 
-def _number_range_labels(schema: Json) -> Iterator[str]:
+def _number_range_labels(schema: JsonObject) -> Iterator[str]:
     """Yield the range of a number, unless it is merely that of an integer of 64 bits."""
     if "number" in types_of(schema):
         if schema.keys() & {"minimum", "maximum"}:

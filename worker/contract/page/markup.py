@@ -4,18 +4,20 @@ import re
 
 from markupsafe import Markup, escape
 
-from worker.contract.differences import Json
+from worker.contract.differences import JsonObject
 from worker.runtime.showing import json_text
 
-_KEYWORDS = "import|from|for|in|as|const|await|new|of|if|true|false|null|True|False|None|curl"
+_HIGHLIGHTED_KEYWORDS_PATTERN = (
+    "import|from|for|in|as|const|await|new|of|if|true|false|null|True|False|None|curl"
+)
 # The name of each group is the end of a CSS class.
-_HIGHLIGHTED_TOKEN = re.compile(
+_SYNTAX_HIGHLIGHT_PATTERN = re.compile(
     rf"""(?P<comment>^\s*(\#|//).*$)
     | (?P<name>"[^"\n]*"(?=:\s)) | (?P<text>"[^"\n]*"|'[^']*')
-    | (?P<word>\b({_KEYWORDS})\b) | (?P<number>\b\d+(\.\d+)?\b)""",
+    | (?P<word>\b({_HIGHLIGHTED_KEYWORDS_PATTERN})\b) | (?P<number>\b\d+(\.\d+)?\b)""",
     re.VERBOSE | re.MULTILINE,
 )
-_PYTHON_CONSTANTS = {"true": "True", "false": "False", "null": "None"}
+_PYTHON_LITERAL_BY_JSON_LITERAL = {"true": "True", "false": "False", "null": "None"}
 
 
 def backticks_to_html(text: str) -> Markup:
@@ -31,17 +33,20 @@ def highlight_syntax(code: str) -> Markup:
     """Escape JSON, Python, JavaScript or shell code for HTML, and mark its tokens for colouring."""
     html = Markup()
     position = 0
-    for match in _HIGHLIGHTED_TOKEN.finditer(code):
+    for match in _SYNTAX_HIGHLIGHT_PATTERN.finditer(code):
         html += escape(code[position : match.start()])
         html += Markup('<span class="{}">{}</span>').format(f"c-{match.lastgroup}", match.group())
         position = match.end()
     return html + escape(code[position:])
 
 
-def python_literal(body: Json) -> str:
+def python_literal(body: JsonObject) -> str:
     """Format a JSON object as the source code of a Python dictionary."""
     text = json_text(body, indent=4)
     # In indented JSON, a constant ends its line. The same word inside a string never does.
     return re.sub(
-        "(true|false|null)(?=,?$)", lambda match: _PYTHON_CONSTANTS[match[0]], text, flags=re.M
+        "(true|false|null)(?=,?$)",
+        lambda match: _PYTHON_LITERAL_BY_JSON_LITERAL[match[0]],
+        text,
+        flags=re.M,
     )

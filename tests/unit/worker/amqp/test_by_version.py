@@ -4,17 +4,20 @@ import pytest
 from pika import BasicProperties
 
 from tests.support.fake_channels import FakeBroker, IntakeHarness
-from worker.amqp.intake import SUSPECTED_POISON_REDELIVERIES
+from worker.amqp.intake import REDELIVERIES_UNTIL_SUSPECTED_POISON
 from worker.amqp.publisher import Publisher
-from worker.amqp.wire import MAX_HEADERS, message_from_pika
+from worker.amqp.wire import MAX_HEADERS_PER_MESSAGE, message_from_pika
 
 
 @pytest.mark.parametrize(
     ("headers", "maybe_poison"),
     [
         ({"x-acquired-count": 9}, False),  # 4.3: given back by hand, so often you like
-        ({"x-acquired-count": 9, "x-delivery-count": SUSPECTED_POISON_REDELIVERIES - 1}, False),
-        ({"x-acquired-count": 9, "x-delivery-count": SUSPECTED_POISON_REDELIVERIES}, True),
+        (
+            {"x-acquired-count": 9, "x-delivery-count": REDELIVERIES_UNTIL_SUSPECTED_POISON - 1},
+            False,
+        ),
+        ({"x-acquired-count": 9, "x-delivery-count": REDELIVERIES_UNTIL_SUSPECTED_POISON}, True),
         ({}, True),  # a classic queue: nothing is counted
     ],
 )
@@ -26,7 +29,7 @@ def test_only_failed_deliveries_are_a_sign_of_poison(headers, maybe_poison):
 
 
 def test_the_count_is_read_of_a_message_with_too_many_headers():
-    headers = {f"theirs-{number}": 1 for number in range(MAX_HEADERS + 1)}
+    headers = {f"theirs-{number}": 1 for number in range(MAX_HEADERS_PER_MESSAGE + 1)}
     properties = BasicProperties(headers={**headers, "x-acquired-count": 9})
     assert message_from_pika(properties, b"").headers["x-acquired-count"] == 9
 

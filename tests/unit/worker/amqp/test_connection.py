@@ -9,14 +9,14 @@ from pika.channel import Channel
 from pika.frame import Body, Header, Heartbeat, Method
 from pika.spec import Basic
 
-from worker.amqp.connection import Connection
-from worker.amqp.pika_patches import tolerate_bad_headers
+from worker.amqp.connection import BufferedPikaConnection
+from worker.amqp.pika_patches import patch_pika_to_tolerate_bad_headers
 
 LOOKS_LIKE_A_FRAME = Method(1, Basic.Deliver("tag", 99, False, "", "q")).marshal()
 BODIES = [b"{}", b"", LOOKS_LIKE_A_FRAME, b"x" * 700, b"\xce"]
 
 
-class Unconnected(Connection):
+class Unconnected(BufferedPikaConnection):
     def _adapter_connect_stream(self) -> None: ...
 
 
@@ -30,7 +30,7 @@ def frames(tag: int, body: bytes, channel: int) -> list[bytes]:
 
 @pytest.mark.parametrize("most", [1, 7, 100, 1000, 100_000])
 def test_deliveries_arrive_whole_and_in_order_in_pieces_of_any_size(most):
-    tolerate_bad_headers()
+    patch_pika_to_tolerate_bad_headers()
     connection, heard, source = Unconnected(pika.ConnectionParameters()), [], Random(most)
     connection._set_connection_state(connection.CONNECTION_OPEN)
 

@@ -7,7 +7,7 @@ from worker.amqp.correlation import (
     parse_correlation_header_names,
     select_correlation_headers,
 )
-from worker.amqp.wire import NEW_VERSION_HEADER
+from worker.amqp.wire import NEW_AGGREGATE_VERSION_HEADER
 
 
 def test_text_and_integers_are_carried():
@@ -59,7 +59,7 @@ def test_a_header_that_means_something_else_is_refused(name):
 
 def test_a_sender_cannot_have_its_own_new_version_copied_to_events():
     with pytest.raises(ValueError, match="a meaning of its own"):
-        parse_correlation_header_names(f"user-id,{NEW_VERSION_HEADER}")
+        parse_correlation_header_names(f"user-id,{NEW_AGGREGATE_VERSION_HEADER}")
 
 
 def test_there_are_not_more_than_fit_into_every_event():

@@ -10,7 +10,7 @@ import pytest
 
 from tests.support.component import settings
 from worker.amqp.management import ManagementClient
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 from worker.doctor.management import connect_to_management_api
 from worker.runtime.exceptions import ManagementApiError
 
@@ -116,7 +116,7 @@ def test_a_user_who_may_not_ask_is_told_which_tag_he_needs(make):
 
 @pytest.mark.parametrize(("is_set", "state"), [(True, "unknown"), (False, "warning")])
 def test_one_that_is_away_is_missed_where_it_was_named(is_set, state):
-    port = free_port()
+    port = find_free_port()
     url = f"http://127.0.0.1:{port}" if is_set else None
     _, finding = connect_to_management_api(settings(management_url=url))
     assert (finding.state, "MANAGEMENT_URL" in finding.remedy) == (state, True)

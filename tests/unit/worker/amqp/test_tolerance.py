@@ -8,8 +8,8 @@ from hypothesis import strategies as st
 from pika import BasicProperties, data
 
 from tests.support.messages import CREATE, create, read
-from worker.amqp.pika_patches import tolerate_bad_headers
-from worker.amqp.wire import UNREADABLE_HEADER_MARKER, Message, message_from_pika
+from worker.amqp.pika_patches import patch_pika_to_tolerate_bad_headers
+from worker.amqp.wire import UNREADABLE_HEADER_MARKER, ReceivedMessage, message_from_pika
 
 
 @pytest.fixture
@@ -17,7 +17,7 @@ def _tolerant(monkeypatch: pytest.MonkeyPatch) -> None:
     for name in {"decode_table", "decode_value", "_decode_table", "_decode_value"} & {*vars(data)}:
         monkeypatch.setattr(data, name, getattr(data, name))  # put back at the end
     monkeypatch.setattr(BasicProperties, "decode", BasicProperties.decode)
-    tolerate_bad_headers()
+    patch_pika_to_tolerate_bad_headers()
 
 
 def nested(depth: int) -> bytes:
@@ -93,7 +93,7 @@ def test_properties_that_cannot_be_decoded_do_not_cost_the_connection(encoded):
 @settings(suppress_health_check=[HealthCheck.function_scoped_fixture])
 @given(st.binary(max_size=60))
 def test_no_bytes_of_properties_cost_the_connection(encoded):
-    assert isinstance(message_from_pika(BasicProperties().decode(encoded), b"{}"), Message)
+    assert isinstance(message_from_pika(BasicProperties().decode(encoded), b"{}"), ReceivedMessage)
 
 
 @pytest.mark.usefixtures("_tolerant")

@@ -13,14 +13,14 @@ from cryptography.hazmat.primitives.serialization import (
     load_pem_private_key,
 )
 
-from persistence.config.reloadable_url import ReloadableUrl, current_url
+from persistence.config.reloadable_url import ReloadableUrl, reload_url_if_from_file
 from tests.support.certificates import Authority
 from worker.amqp.url import (
     ParameterError,
     build_connection_parameters,
-    choose_reachable_node,
+    choose_reachable_broker_url,
     pika_parameters_from_url,
-    split_node_urls,
+    split_amqp_urls,
 )
 from worker.runtime.exceptions import BrokerUnavailable
 
@@ -42,21 +42,21 @@ def dead() -> str:
 
 
 def test_a_comma_parts_urls_and_not_a_password(alive: list[str]) -> None:
-    assert split_node_urls(",".join(alive)) == alive
-    assert split_node_urls(", ".join(alive)) == alive
+    assert split_amqp_urls(",".join(alive)) == alive
+    assert split_amqp_urls(", ".join(alive)) == alive
 
 
 def test_a_dead_node_is_passed_over(alive: list[str], dead: str) -> None:
-    assert {choose_reachable_node(f"{dead},{alive[0]}") for _ in range(20)} == {alive[0]}
+    assert {choose_reachable_broker_url(f"{dead},{alive[0]}") for _ in range(20)} == {alive[0]}
 
 
 def test_each_node_has_its_turn(alive: list[str]) -> None:
-    assert {choose_reachable_node(",".join(alive)) for _ in range(50)} == set(alive)
+    assert {choose_reachable_broker_url(",".join(alive)) for _ in range(50)} == set(alive)
 
 
 def test_where_no_node_is_there_the_error_is_of_one_of_them(dead: str) -> None:
-    assert choose_reachable_node(f"{dead},{dead}") == dead
-    assert choose_reachable_node(dead) == dead
+    assert choose_reachable_broker_url(f"{dead},{dead}") == dead
+    assert choose_reachable_broker_url(dead) == dead
 
 
 def test_a_further_connection_to_a_node_is_made_with_what_the_file_says_then(
@@ -64,13 +64,17 @@ def test_a_further_connection_to_a_node_is_made_with_what_the_file_says_then(
 ) -> None:
     path = tmp_path / "urls"
     path.write_text(", ".join(alive))
-    node = choose_reachable_node(ReloadableUrl.from_loader(path.read_text))
+    node = choose_reachable_broker_url(ReloadableUrl.from_loader(path.read_text))
     assert node in alive
     path.write_text(", ".join(alive).replace("u:p,w", "u:new"))
-    assert choose_reachable_node(node) == current_url(node) == node.replace("u:p,w", "u:new")
+    assert (
+        choose_reachable_broker_url(node)
+        == reload_url_if_from_file(node)
+        == node.replace("u:p,w", "u:new")
+    )
     (other,) = {*alive} - {node}
     path.write_text(other)
-    assert current_url(node) == other
+    assert reload_url_if_from_file(node) == other
 
 
 @pytest.fixture

@@ -11,15 +11,15 @@ from pika import BasicProperties, data
 
 from persistence.messages.models import OutgoingMessage, StoredCommand
 from tests.support.messages import message
-from worker.amqp.pika_patches import tolerate_bad_headers
+from worker.amqp.pika_patches import patch_pika_to_tolerate_bad_headers
 from worker.amqp.storable import to_storable_text
 from worker.amqp.wire import (
-    MAX_HEADERS,
-    Message,
+    MAX_HEADERS_PER_MESSAGE,
+    ReceivedMessage,
+    amqp_properties_for_new_command,
+    amqp_properties_for_outbox_message,
     message_from_pika,
     message_from_stored_command,
-    properties_of_message,
-    properties_of_new_command,
     utc_now_iso,
 )
 
@@ -138,13 +138,13 @@ def test_the_headers_of_the_broker_are_left_out():
 
 
 def test_no_more_than_so_many_headers_are_kept():
-    headers = {f"h{i:03}": i for i in range(MAX_HEADERS + 20)}
+    headers = {f"h{i:03}": i for i in range(MAX_HEADERS_PER_MESSAGE + 20)}
     kept = message("t", b"", headers=headers).to_stored_command().properties["headers"]
-    assert list(kept) == list(headers)[:MAX_HEADERS]
+    assert list(kept) == list(headers)[:MAX_HEADERS_PER_MESSAGE]
 
 
 def test_a_trace_is_kept_behind_however_many_headers():
-    headers = {f"h{i:03}": i for i in range(MAX_HEADERS)} | {"traceparent": "00-1"}
+    headers = {f"h{i:03}": i for i in range(MAX_HEADERS_PER_MESSAGE)} | {"traceparent": "00-1"}
     assert (
         "traceparent"
         in message("t", b"", headers=headers).to_stored_command().properties["headers"]
@@ -152,14 +152,14 @@ def test_a_trace_is_kept_behind_however_many_headers():
 
 
 def test_our_headers_come_on_top_of_the_limit():
-    headers = {f"h{i:03}": i for i in range(MAX_HEADERS)}
+    headers = {f"h{i:03}": i for i in range(MAX_HEADERS_PER_MESSAGE)}
     kept = message("t", b"", headers=headers).to_stored_command(attempt=2).properties["headers"]
     assert kept["attempt"] == 2
 
 
-def arriving(headers: dict[str, Any], **properties: Any) -> Message:
+def arriving(headers: dict[str, Any], **properties: Any) -> ReceivedMessage:
     """Return the message as it comes from the broker."""
-    tolerate_bad_headers()
+    patch_pika_to_tolerate_bad_headers()
     return message_from_pika(over_the_wire(BasicProperties(headers=headers, **properties)), b"body")
 
 
@@ -294,7 +294,9 @@ def test_a_command_is_read_again_without_what_only_a_newer_release_knows():
     ],
 )
 def test_an_event_has_its_public_properties(name, value):
-    assert getattr(over_the_wire(properties_of_message(EVENT, "billing")), name) == value
+    assert (
+        getattr(over_the_wire(amqp_properties_for_outbox_message(EVENT, "billing")), name) == value
+    )
 
 
 def test_text_stays_as_it_is():
@@ -337,6 +339,6 @@ def test_times_in_headers_have_milliseconds_and_an_offset():
 
 
 def test_a_new_command_says_its_version_and_who_is_to_be_answered():
-    properties = properties_of_new_command("entity.Create", "an id", 2, "a queue")
+    properties = amqp_properties_for_new_command("entity.Create", "an id", 2, "a queue")
     assert (properties.type, properties.message_id) == ("entity.Create", "an id")
     assert (properties.headers, properties.reply_to) == ({"schema-version": 2}, "a queue")

@@ -9,7 +9,7 @@ import pytest
 
 from persistence.engine.database import Database
 from tests.support.command_line import worker
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 from worker.runtime.exceptions import SettingsError
 
 
@@ -39,7 +39,7 @@ def test_an_address_that_is_taken_is_told(monkeypatch):
 
 
 def test_a_signal_ends_it_in_good_order(monkeypatch):
-    monkeypatch.setenv("CONSOLE_PORT", str(free_port()))
+    monkeypatch.setenv("CONSOLE_PORT", str(find_free_port()))
     monkeypatch.setenv("CONSOLE_TOKEN", "a-token-of-some-length")  # without one it warns
     command = [sys.executable, "-m", "worker", "console"]
     with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as process:

@@ -20,7 +20,7 @@ from rich.console import Console
 
 from domain.messages import Command
 from persistence.engine.database import Database
-from persistence.messages.causes import fingerprint
+from persistence.messages.causes import hash_dead_letter_cause
 from persistence.messages.dead_letters import dead_letters
 from persistence.messages.retries import retries
 from persistence.operations.audit import AuditLogReader
@@ -31,7 +31,7 @@ from tests.support.triggers import refuse
 from worker.cli import cli, printing
 from worker.cli import dead as commands
 from worker.cli.dead_groups import sparkline
-from worker.cli.operations import operation_progress
+from worker.cli.operations import show_replay_or_snapshot_progress
 from worker.consumer.batch import BatchProcessor
 from worker.runtime.exceptions import StopRequested
 
@@ -427,7 +427,7 @@ def test_secrets_of_letters_from_elsewhere_are_masked(database, tmp_path):
     masked = "no answer of amqp://shop:***@broker"
     assert (row["reason"], row["traceback"]) == (masked, masked)
     assert row["errors"] == {"url": [masked, 7], "at": masked}
-    assert row["fingerprint"] == fingerprint(row["kind"], row["type"], masked, masked)
+    assert row["fingerprint"] == hash_dead_letter_cause(row["kind"], row["type"], masked, masked)
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
@@ -473,7 +473,7 @@ def test_a_sparkline_shows_what_is_not_nothing():
 def test_a_ctrl_c_whose_exception_is_lost_ends_the_operation_all_the_same():
     before = signal.getsignal(signal.SIGINT)
     operation: Any = None
-    with operation_progress() as watch:
+    with show_replay_or_snapshot_progress() as watch:
         with suppress(KeyboardInterrupt):  # as Python does while it tidies up
             signal.raise_signal(signal.SIGINT)
         with pytest.raises(StopRequested):

@@ -8,11 +8,11 @@ from click.testing import Result
 
 from tests.support.command_line import worker
 from tests.support.component import settings
-from worker.amqp.declarations import declarations
+from worker.amqp.declarations import queue_and_exchange_declarations
 from worker.cli import doctor as cli
 from worker.cli import printing
-from worker.doctor.findings import WORK
-from worker.doctor.report import Report
+from worker.doctor.findings import BACKLOG_CHECK_SUBJECT
+from worker.doctor.report import DoctorReport
 
 ESCAPE = "\x1b[31m"
 
@@ -23,9 +23,9 @@ def mock_findings(monkeypatch):
 
     def set_findings(*findings, missing=0, declare=True):
         mine = settings(declare=declare)
-        report = Report()
-        report.add_findings(WORK, findings)
-        report.missing_declarations = declarations(mine)[:missing]
+        report = DoctorReport()
+        report.add_findings(BACKLOG_CHECK_SUBJECT, findings)
+        report.missing_declarations = queue_and_exchange_declarations(mine)[:missing]
         monkeypatch.setattr(cli, "load_settings_and_logging", lambda: mine)
         monkeypatch.setattr(cli, "examine", lambda _: report)
 
@@ -37,7 +37,9 @@ def doctor(*options: str) -> Result:
 
 
 def test_each_finding_is_one_line_with_the_way_out(mock_findings):
-    mock_findings(WORK.ok("It flows."), WORK.wrong("It stands.", "Push it."))
+    mock_findings(
+        BACKLOG_CHECK_SUBJECT.ok("It flows."), BACKLOG_CHECK_SUBJECT.wrong("It stands.", "Push it.")
+    )
     result = doctor()
     assert result.output.splitlines() == [
         "wrong    work       It stands. Push it.",
@@ -48,7 +50,9 @@ def test_each_finding_is_one_line_with_the_way_out(mock_findings):
 
 
 def test_json_is_one_document(mock_findings):
-    mock_findings(WORK.ok("It flows."), WORK.wrong("It stands.", "Push it."))
+    mock_findings(
+        BACKLOG_CHECK_SUBJECT.ok("It flows."), BACKLOG_CHECK_SUBJECT.wrong("It stands.", "Push it.")
+    )
     report = json.loads(doctor("--json").output)
     assert report["exit_code"] == 1
     assert report["findings"][0] == {
@@ -62,7 +66,9 @@ def test_json_is_one_document(mock_findings):
 
 @pytest.mark.parametrize("options", [(), ("--json",)])
 def test_neither_secrets_nor_what_steers_a_terminal_is_shown(mock_findings, options):
-    mock_findings(WORK.wrong(f"amqp://me:s3cret@host {ESCAPE}\nnext", "password=s3cret"))
+    mock_findings(
+        BACKLOG_CHECK_SUBJECT.wrong(f"amqp://me:s3cret@host {ESCAPE}\nnext", "password=s3cret")
+    )
     output = doctor(*options).output
     assert "s3cret" not in output
     assert "\x1b" not in output
@@ -72,7 +78,10 @@ def test_neither_secrets_nor_what_steers_a_terminal_is_shown(mock_findings, opti
 
 def test_a_terminal_gets_a_table_and_one_line_for_what_is_well(mock_findings, monkeypatch):
     monkeypatch.setattr(printing.console, "_force_terminal", True)
-    mock_findings(WORK.wrong(f"[red]It stands {ESCAPE}.", "Push it."), *[WORK.ok("It flows.")] * 3)
+    mock_findings(
+        BACKLOG_CHECK_SUBJECT.wrong(f"[red]It stands {ESCAPE}.", "Push it."),
+        *[BACKLOG_CHECK_SUBJECT.ok("It flows.")] * 3,
+    )
     with printing.console.capture() as printed:
         assert doctor().output == "1 wrong, 3 ok.\n"
     assert "[red]It stands \\x1b[31m. " in printed.get()
@@ -94,7 +103,7 @@ def test_a_management_url_that_is_none_is_refused_by_name(monkeypatch, url):
 
 
 def test_what_is_missing_is_printed_where_we_do_not_declare(mock_findings):
-    mock_findings(WORK.ok("It flows."), missing=2, declare=False)
+    mock_findings(BACKLOG_CHECK_SUBJECT.ok("It flows."), missing=2, declare=False)
     output = doctor().output
     assert '"name": "tests.events"' in output
     assert "apiVersion: rabbitmq.com/v1beta1" in output
@@ -105,7 +114,7 @@ def test_what_is_missing_is_printed_where_we_do_not_declare(mock_findings):
 
 
 def test_nothing_is_printed_to_import_where_we_declare_ourselves(mock_findings):
-    mock_findings(WORK.ok("It flows."), missing=2)
+    mock_findings(BACKLOG_CHECK_SUBJECT.ok("It flows."), missing=2)
     assert "definitions" not in doctor().output
 
 

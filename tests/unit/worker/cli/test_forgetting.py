@@ -25,8 +25,8 @@ from persistence.operations.audit import (
     audit,
 )
 from persistence.operations.replays import OperationStore, operations
-from persistence.operations.senders import SenderKey, add_sender_counts
-from persistence.operations.texts import PersonSearch
+from persistence.operations.senders import SenderCountKey, add_sender_counts
+from persistence.operations.texts import PersonalDataSearch
 from persistence.tables import dead_letter_groups, dead_letters, senders
 from tests.support.command_line import worker
 from tests.support.component import component, rows
@@ -63,7 +63,7 @@ def work(database: Database, name: str) -> list[DecodedMessage]:
         read(UPDATE, update(thing, None), **headers),  # only its header says who it was
     ]
     BatchProcessor(component(database, fail)).apply(commands)
-    add_sender_counts(database, "tests", {SenderKey(UPDATE, 1, name): 1}, database.now())
+    add_sender_counts(database, "tests", {SenderCountKey(UPDATE, 1, name): 1}, database.now())
     OperationStore(database, "tests").begin(name, {"text": name.upper(), "kind": "failed"}, 1)
     add_audit_entry(database, "tests", name, "dead purge", {"text": name, "letters": 7})
     said = {"component": "tests", "fingerprint": name[:4], "note": f"call {name}", "owner": "ann"}
@@ -256,25 +256,25 @@ def in_json(text: Any, times: int) -> str:
 def test_a_text_is_found_in_any_case_and_however_often_it_was_escaped(text, times):
     written = in_json(f"CORP\\{text}\n{text.upper()}", times)
     for sought in (text, text.upper()):
-        assert PersonSearch(sought).is_in(written)
-        assert PersonSearch(sought).is_in(None, written.encode())
+        assert PersonalDataSearch(sought).is_in(written)
+        assert PersonalDataSearch(sought).is_in(None, written.encode())
 
 
 @pytest.mark.parametrize("encoding", ["latin-1", "utf-16", "utf-8"])
 def test_a_text_is_found_in_a_body_of_another_encoding(encoding):
-    assert PersonSearch("müller").is_in("Herr MÜLLER".encode(encoding))
+    assert PersonalDataSearch("müller").is_in("Herr MÜLLER".encode(encoding))
 
 
 @pytest.mark.parametrize("text", ["14711", "47112", "a4711", "0000-4711a"])
 def test_a_number_is_not_found_in_a_longer_one(text):
-    assert not PersonSearch("4711").is_in(text)
-    assert PersonSearch("4711").is_in("no. 4711.")
+    assert not PersonalDataSearch("4711").is_in(text)
+    assert PersonalDataSearch("4711").is_in("no. 4711.")
 
 
 def test_an_id_is_found_as_every_database_writes_it():
     one = UUID(int=7 << 64)
     for text in (str(one), one.hex, str(one).upper()):
-        assert PersonSearch(str(one)).is_in(text)
+        assert PersonalDataSearch(str(one)).is_in(text)
 
 
 @pytest.mark.parametrize(
@@ -298,12 +298,12 @@ def test_an_id_is_found_as_every_database_writes_it():
 )
 @pytest.mark.parametrize("times", range(3))
 def test_a_text_is_found_as_other_people_and_programs_write_it(sought, written, times):
-    assert PersonSearch(sought).is_in(in_json(written, times))
-    assert PersonSearch(written).is_in(in_json(sought, times).encode())
+    assert PersonalDataSearch(sought).is_in(in_json(written, times))
+    assert PersonalDataSearch(written).is_in(in_json(sought, times).encode())
 
 
 @pytest.mark.timeout(120)  # a search that is quadratic in the length takes hours
 def test_a_body_of_one_character_is_searched_in_a_moment():
     for character in "\\\\ m0":
-        assert not PersonSearch("01701234567 m").is_in(character * 2**20)
-        assert not PersonSearch('"mm"').is_in(character * 2**20)
+        assert not PersonalDataSearch("01701234567 m").is_in(character * 2**20)
+        assert not PersonalDataSearch('"mm"').is_in(character * 2**20)

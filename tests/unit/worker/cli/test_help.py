@@ -13,7 +13,7 @@ from click.testing import CliRunner
 
 from tests.support.project import PYTHON, ROOT, environment
 from worker.cli import cli
-from worker.cli.commands.lazy import SHARED_OPTIONS
+from worker.cli.commands.lazy import SHARED_CLI_OPTION_NAMES
 
 HEAVY = {"alembic", "email", "marshmallow", "pika", "psycopg", "sqlalchemy", "starlette"}
 
@@ -76,7 +76,9 @@ def test_each_command_has_a_function_that_takes_its_options(command):
     module, name = command.callback.args
     function = getattr(import_module(f"worker.cli.{module}"), name)
     options = (
-        option.name for option in command.params if option.name not in (None, *SHARED_OPTIONS)
+        option.name
+        for option in command.params
+        if option.name not in (None, *SHARED_CLI_OPTION_NAMES)
     )
     signature(function).bind(**dict.fromkeys(options))
 

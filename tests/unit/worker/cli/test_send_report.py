@@ -6,21 +6,21 @@ import pytest
 
 from schemas.errors import Undecodable
 from tests.support.messages import CREATE, codec, message
-from worker.amqp.wire import Message
-from worker.cli.send_report import SendReport
-from worker.operations.drafts import CommandDraft, draft_command
+from worker.amqp.wire import ReceivedMessage
+from worker.cli.send_report import SendResultPrinter
+from worker.operations.drafts import CommandDraft, build_validated_command_draft
 from worker.runtime.exceptions import BrokerUnavailable
 
 
-def report(*, many: bool = False, wait: bool = False, as_json: bool = False) -> SendReport:
-    return SendReport(reads_stdin=many, waits_for_outcomes=wait, as_json=as_json)
+def report(*, many: bool = False, wait: bool = False, as_json: bool = False) -> SendResultPrinter:
+    return SendResultPrinter(reads_stdin=many, waits_for_outcomes=wait, as_json=as_json)
 
 
 def command(line: int = 1) -> CommandDraft:
-    return draft_command(codec(), CREATE, {})._replace(line=line)
+    return build_validated_command_draft(codec(), CREATE, {})._replace(line=line)
 
 
-def failure(reason: str = "No.") -> Message:
+def failure(reason: str = "No.") -> ReceivedMessage:
     return message("CommandFailed", {"code": "failed", "reason": reason})
 
 

@@ -17,7 +17,7 @@ def shown(*items: dict[str, object], width: int = 100) -> str:
     terminal = Console(file=screen, force_terminal=True, width=width, color_system=None)
     with patch.object(printing, "console", terminal):
         columns = [name for name in ("id", "other_id", "what") if not items or name in items[0]]
-        printing.print_list(items, columns, "There is nothing.")
+        printing.print_items_as_table_or_json(items, columns, "There is nothing.")
     return screen.getvalue()
 
 

@@ -97,7 +97,7 @@ def test_the_doctor_checks_a_page_of_each_kind_even_without_time(customers, monk
     (firm,) = customers.create("firm")
     store(customers.database, "firms.seat", firm, {})
 
-    first, second = stored_aggregates.examine_stored_aggregates(
+    first, second = stored_aggregates.check_stored_aggregates_can_load(
         settings(customers.url), customers.database
     )
 

@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 from jinja2 import Undefined
 
-from worker.console.templating import TEMPLATES
+from worker.console.templating import JINJA_ENVIRONMENT
 
 
 @pytest.fixture(autouse=True)
@@ -14,7 +14,7 @@ def strict_template_attributes(monkeypatch: pytest.MonkeyPatch) -> None:
 
     `StrictUndefined` alone is not enough: tests such as `is none` accept an undefined value.
     """
-    get_attribute = TEMPLATES.getattr
+    get_attribute = JINJA_ENVIRONMENT.getattr
 
     def get_existing_attribute(owner: Any, name: str) -> Any:
         value = get_attribute(owner, name)
@@ -22,4 +22,4 @@ def strict_template_attributes(monkeypatch: pytest.MonkeyPatch) -> None:
             pytest.fail(f"A template reads {name!r}, which {type(owner).__name__} lacks.")
         return value
 
-    monkeypatch.setattr(TEMPLATES, "getattr", get_existing_attribute)
+    monkeypatch.setattr(JINJA_ENVIRONMENT, "getattr", get_existing_attribute)

@@ -25,11 +25,11 @@ from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.replay_scenario import ReplayScenario
 from tests.support.waiting import wait_for
 from worker.console.roles import ALL_ROLES
-from worker.console.tokens import Token
+from worker.console.tokens import ConsoleAccessToken
 from worker.consumer.batch import BatchProcessor
 from worker.operations.letters import describe_dead_letter
 
-REPLAYER = Token("ann", frozenset({"read", "replay"}), "token-of-ann-0123456789")
+REPLAYER = ConsoleAccessToken("ann", frozenset({"read", "replay"}), "token-of-ann-0123456789")
 
 
 @pytest.fixture
@@ -491,7 +491,7 @@ def test_who_may_not_purge_cancels_nothing_by_a_command(database):
     cancelling = read("CancelCommand", {"command_id": str(uuid4()), "cancels": "x"})
     BatchProcessor(component(database)).apply([cancelling])
     (letter,) = rows(database, dead_letters)
-    sender = Token("ann", ALL_ROLES - {"purge"}, "token-of-ann-0123456789")
+    sender = ConsoleAccessToken("ann", ALL_ROLES - {"purge"}, "token-of-ann-0123456789")
     body = json.dumps({"cancels": waiting})
     with console(database, sender) as client:
         head = {"authorization": f"Bearer {sender.secret}"}

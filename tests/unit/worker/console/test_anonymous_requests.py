@@ -19,9 +19,9 @@ from tests.support.component import settings
 from tests.support.console import TestClient, console, console_of, serving
 from worker.console.request import MAX_ANONYMOUS_REQUEST_BYTES, MAX_REQUEST_BYTES
 from worker.console.roles import ALL_ROLES
-from worker.console.tokens import Token
+from worker.console.tokens import ConsoleAccessToken
 
-ANN = Token("ann", ALL_ROLES, "token-of-ann-0123456789")
+ANN = ConsoleAccessToken("ann", ALL_ROLES, "token-of-ann-0123456789")
 MANY = 2**21
 ROOM = 2**14 - 1000  # for an address and headers
 

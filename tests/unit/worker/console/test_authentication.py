@@ -26,15 +26,15 @@ from tests.support.console import (
 from tests.support.project import ROOT
 from worker.console import authentication
 from worker.console.authentication import Authenticator
-from worker.console.live_events import EventListener, LiveEventFeed
+from worker.console.live_events import LiveEventFeed, LiveEventPageBuffer
 from worker.console.pages import events as events_pages
 from worker.console.roles import ALL_ROLES
-from worker.console.server import TRUSTED_PROXIES_VARIABLE, warn_about_insecure_settings
+from worker.console.server import TRUSTED_PROXIES_ENV_VAR, warn_about_insecure_settings
 from worker.console.settings import ConsoleSettings
-from worker.console.tokens import Token
+from worker.console.tokens import ConsoleAccessToken
 
-ANN = Token("ann", ALL_ROLES, "token-of-ann-0123456789")
-BOB = Token("bob", frozenset({"read"}), "token-of-bob-0123456789")
+ANN = ConsoleAccessToken("ann", ALL_ROLES, "token-of-ann-0123456789")
+BOB = ConsoleAccessToken("bob", frozenset({"read"}), "token-of-bob-0123456789")
 COOKIE = f"console-{PORT}"
 PAGE = {"accept": "text/html"}
 CONSOLE = (ROOT / "docs" / "console.md").read_text()
@@ -58,7 +58,7 @@ def wait(monkeypatch: pytest.MonkeyPatch) -> Callable[[float], None]:
     return pass_by
 
 
-def login(client: TestClient, token: Token = ANN) -> str:
+def login(client: TestClient, token: ConsoleAccessToken = ANN) -> str:
     answer = client.post("/login", data={"token": token.secret})
     assert answer.status_code == 303
     return str(client.cookies[COOKIE])
@@ -93,7 +93,7 @@ def test_a_session_ends_by_itself(client, wait):
 
 def test_a_session_ends_with_its_token(sqlite):
     soon = datetime.now(UTC) + timedelta(hours=1)
-    token = Token("ann", ALL_ROLES, ANN.secret, soon)
+    token = ConsoleAccessToken("ann", ALL_ROLES, ANN.secret, soon)
     with console(sqlite, token) as client:
         login(client)
         assert client.get("/letters").status_code == 200
@@ -158,7 +158,7 @@ def test_a_token_of_any_characters_is_nobodys(token, client):
 def test_behind_a_known_proxy_the_log_has_the_address_of_each_visitor(
     proxies, known, sqlite, monkeypatch
 ):
-    monkeypatch.setenv(TRUSTED_PROXIES_VARIABLE, proxies)
+    monkeypatch.setenv(TRUSTED_PROXIES_ENV_VAR, proxies)
     (header,) = re.findall(r"proxy_set_header (\S+) \$proxy_add_x_forwarded_for;", CONSOLE)
     state = console_of(settings(sqlite.url.render_as_string(hide_password=False)), tokens=(ANN,))
     with serving(state) as address, capture_logs() as logs:
@@ -218,11 +218,11 @@ def test_events_end_with_the_session_that_listens(sqlite: Database):
 
 def test_what_events_show_follows_the_roles_as_they_are_now():
     roles: list[Any] = [ALL_ROLES, frozenset({"read"}), frozenset({"send"})]
-    listener = EventListener()
+    listener = LiveEventPageBuffer()
 
-    def ask() -> Token | None:
+    def ask() -> ConsoleAccessToken | None:
         listener.broker_error = "so that each look has news"
-        return Token("ann", roles.pop(0))
+        return ConsoleAccessToken("ann", roles.pop(0))
 
     async def seen() -> int:
         return len(

@@ -7,14 +7,16 @@ import pytest
 from persistence.engine.database import Database
 from tests.support.console import TestClient, console
 from tests.support.messages import CREATE
-from worker.console.roles import CATALOGUE, READ
-from worker.console.routes import ROUTES
-from worker.console.tokens import Token
+from worker.console.roles import ROLE_READ, ROLE_VIEW_CATALOGUE
+from worker.console.routes import CONSOLE_HTTP_ROUTES
+from worker.console.tokens import ConsoleAccessToken
 
-SHOP = Token("shop", frozenset({CATALOGUE}), "token-of-the-shop-0123")
+SHOP = ConsoleAccessToken("shop", frozenset({ROLE_VIEW_CATALOGUE}), "token-of-the-shop-0123")
 BEARER = {"authorization": f"Bearer {SHOP.secret}"}
 PLACES = ("/catalogue", "/catalogue.json")
-OTHERS = sorted({p.path for p in ROUTES if p.method == "GET" and p.roles[:1] == (READ,)})
+OTHERS = sorted(
+    {p.path for p in CONSOLE_HTTP_ROUTES if p.method == "GET" and p.roles[:1] == (ROLE_READ,)}
+)
 PAGE = {"accept": "text/html"}
 
 

@@ -10,13 +10,13 @@ from persistence.engine.database import Database
 from tests.support.component import component
 from tests.support.console import TestClient, console, wrong
 from tests.support.messages import CREATE, UPDATE, create, read, update
-from worker.console.tokens import Token
+from worker.console.tokens import ConsoleAccessToken
 from worker.consumer.batch import BatchProcessor
-from worker.permissions import allowed_senders
+from worker.permissions import parse_allowed_senders
 
 SECRET = "s3cr3t-of-the-body"
-READER = Token("reader", frozenset({"read"}), "token-of-reader-0123456789")
-BODIES = Token("bodies", frozenset({"read", "bodies"}), "token-of-bodies-0123456789")
+READER = ConsoleAccessToken("reader", frozenset({"read"}), "token-of-reader-0123456789")
+BODIES = ConsoleAccessToken("bodies", frozenset({"read", "bodies"}), "token-of-bodies-0123456789")
 HTML = {"accept": "text/html"}
 
 
@@ -89,7 +89,7 @@ def test_what_senders_call_their_commands_finds_none_for_a_reader(sqlite):
 
 
 def test_a_refused_command_has_failed_with_its_dead_letter(sqlite):
-    rules = allowed_senders("thing.Create=shop; *=admin")
+    rules = parse_allowed_senders("thing.Create=shop; *=admin")
     body = create()
     BatchProcessor(component(sqlite, allowed_senders=rules)).apply([read(CREATE, body)])
     with console(sqlite) as client:

@@ -15,7 +15,7 @@ from tests.support.component import rows
 from tests.support.console import HOST, ORIGIN, PORT, TestClient, console, store_dead_letter, wrong
 from tests.support.waiting import wait_for
 from worker.console.roles import ALL_ROLES
-from worker.console.tokens import Token
+from worker.console.tokens import ConsoleAccessToken
 
 EVIL = "https://evil.example"
 RLO = "\u202e"  # what follows is shown from right to left
@@ -24,19 +24,19 @@ ID = "6f1c2d3e-0000-4000-8000-000000000001"
 LONG_AGO = datetime.now(UTC) - timedelta(days=1)
 
 
-def _token(name: str, *roles: str, until: datetime | None = None) -> Token:
-    return Token(name, frozenset(roles), f"token-of-{name}-0123456789", until)
+def _token(name: str, *roles: str, until: datetime | None = None) -> ConsoleAccessToken:
+    return ConsoleAccessToken(name, frozenset(roles), f"token-of-{name}-0123456789", until)
 
 
 TOKENS = (
-    Token("all", ALL_ROLES, "token-of-all-0123456789"),
+    ConsoleAccessToken("all", ALL_ROLES, "token-of-all-0123456789"),
     _token("reader", "read"),
     _token("bodies", "read", "bodies"),
     _token("replayer", "read", "replay"),
     _token("purger", "read", "purge"),
     _token("sender", "read", "send"),
     _token("nobody"),
-    Token("late", ALL_ROLES, "token-of-late-0123456789", LONG_AGO),
+    ConsoleAccessToken("late", ALL_ROLES, "token-of-late-0123456789", LONG_AGO),
 )
 
 # What is asked, by whom, with which headers besides, and which status that gets.

@@ -11,7 +11,7 @@ from tests.support.component import component
 from tests.support.console import TestClient, console
 from tests.support.messages import UPDATE, codec, message, update
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import Decoder
+from worker.consumer.decoding import CommandMessageDecoder
 
 LARGE, COUNT = 2**20, 30
 SIZES = {"max_message_bytes": 2 * LARGE}
@@ -20,7 +20,7 @@ SIZES = {"max_message_bytes": 2 * LARGE}
 @pytest.fixture
 def thing(sqlite: Database) -> UUID:
     """Return the aggregate of commands that wait for a date: large ones, and then a small one."""
-    thing, reader = uuid4(), Decoder(codec(), 2 * LARGE)
+    thing, reader = uuid4(), CommandMessageDecoder(codec(), 2 * LARGE)
     processor = BatchProcessor(component(sqlite, **SIZES))
     for number in range(COUNT + 1):
         value = "x" * (LARGE if number < COUNT else 1)

@@ -3,12 +3,12 @@
 from uuid import uuid4
 
 from tests.support.messages import message
-from worker.console.live_events import MAX_BUFFERED_EVENTS, EventListener
+from worker.console.live_events import MAX_BUFFERED_EVENTS, LiveEventPageBuffer
 from worker.console.pages.events import _take_buffered_events
 
 
 def test_a_page_that_is_too_slow_costs_its_own_events_and_is_told():
-    listener = EventListener()
+    listener = LiveEventPageBuffer()
     for number in range(MAX_BUFFERED_EVENTS + 10):
         listener.buffer_if_matching(message("thing.Created", {"number": number}))
     assert len(listener.events) == MAX_BUFFERED_EVENTS
@@ -21,7 +21,7 @@ def test_a_page_that_is_too_slow_costs_its_own_events_and_is_told():
 
 def test_only_what_is_of_interest_is_kept_and_bodies_are_for_who_may_see_them():
     wanted = uuid4()
-    listener = EventListener(types=("thing.Created",), aggregate=wanted)
+    listener = LiveEventPageBuffer(types=("thing.Created",), aggregate=wanted)
     for aggregate in (wanted, uuid4()):
         headers = {"aggregate-id": str(aggregate), "secret": "s"}
         listener.buffer_if_matching(message("thing.Created", {"a": 1}, headers=headers))
@@ -31,7 +31,7 @@ def test_only_what_is_of_interest_is_kept_and_bodies_are_for_who_may_see_them():
 
 
 def test_live_events_have_no_long_bodies():
-    listener = EventListener()
+    listener = LiveEventPageBuffer()
     for length in (10, 2**20):
         listener.buffer_if_matching(message("thing.Created", {"text": "x" * length}))
     short, long = _take_buffered_events(listener, may_see_bodies=True)["events"]

@@ -10,19 +10,19 @@ import pytest
 from persistence.engine.database import Database
 from persistence.operations.groups import DeadLetterGroups
 from persistence.operations.processes import store_status_report
-from persistence.relay import RelaySession
+from persistence.relay import RelayDatabaseSession
 from tests.support.component import component, settings
 from tests.support.console import console, store_dead_letter, wrong
 from tests.support.messages import CREATE, create, read
 from tests.support.processes import SIGN
 from tests.support.waiting import wait_for
 from worker.console import sampling
-from worker.console.tokens import Token
+from worker.console.tokens import ConsoleAccessToken
 from worker.consumer.batch import BatchProcessor
-from worker.doctor.report import Report
+from worker.doctor.report import DoctorReport
 from worker.operations.waiting import cancel_waiting_command
 
-READER = Token("reader", frozenset({"read"}), "token-of-reader-0123456789")
+READER = ConsoleAccessToken("reader", frozenset({"read"}), "token-of-reader-0123456789")
 Verdict = Callable[..., tuple[str, str]]
 
 
@@ -30,7 +30,7 @@ Verdict = Callable[..., tuple[str, str]]
 def verdict(sqlite: Database) -> Verdict:
     """Return the colour and the first sentence of the overview."""
 
-    def look(*tokens: Token) -> tuple[str, str]:
+    def look(*tokens: ConsoleAccessToken) -> tuple[str, str]:
         head = {"authorization": f"Bearer {tokens[0].secret}"} if tokens else {}
         with console(sqlite, *tokens) as client, client:
             wait_for(lambda: client.get("/", headers=head).json()["now"], "a look")
@@ -44,8 +44,8 @@ def verdict(sqlite: Database) -> Verdict:
 @pytest.fixture
 def at_work(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     """Let a relay work, and the broker be as it should."""
-    monkeypatch.setattr(sampling.Sampler, "_measure_broker", lambda *_: None)
-    with RelaySession(sqlite, "tests") as session:
+    monkeypatch.setattr(sampling.MetricsSampler, "_measure_broker", lambda *_: None)
+    with RelayDatabaseSession(sqlite, "tests") as session:
         assert session.acquire()
         yield
 
@@ -56,10 +56,12 @@ def test_all_is_well_where_nothing_is_wrong(at_work, verdict: Verdict):
 
 
 def test_who_works_and_who_stands_by_is_shown(at_work, sqlite, monkeypatch):
-    def look(self: sampling.Sampler, report: Report, sample: sampling.Sample) -> None:
+    def look(
+        self: sampling.MetricsSampler, report: DoctorReport, sample: sampling.MetricsSample
+    ) -> None:
         sample.consumers, sample.queued = 1, 0
 
-    monkeypatch.setattr(sampling.Sampler, "_measure_broker", look)
+    monkeypatch.setattr(sampling.MetricsSampler, "_measure_broker", look)
     for number, is_active in enumerate([True, False]):
         store_status_report(
             sqlite, "tests", replace(SIGN, id=UUID(int=number), is_active=is_active)
@@ -158,7 +160,7 @@ def test_a_console_that_does_not_look_any_more_knows_nothing(at_work, monkeypatc
 
 
 def test_what_is_found_again_keeps_the_time_when_it_was_first_seen(sqlite: Database):
-    sampler = sampling.Sampler(settings(sqlite.url.render_as_string(hide_password=False)))
+    sampler = sampling.MetricsSampler(settings(sqlite.url.render_as_string(hide_password=False)))
     for _ in range(2):
         sampler.take_sample()
     sampler._database.dispose()

@@ -7,9 +7,9 @@ import pytest
 from persistence.engine.database import Database
 from tests.support.console import HOST, PORT, TestClient, console
 from worker.console.roles import ALL_ROLES
-from worker.console.tokens import Token
+from worker.console.tokens import ConsoleAccessToken
 
-ANN = Token("ann", ALL_ROLES, "token-of-ann-0123456789")
+ANN = ConsoleAccessToken("ann", ALL_ROLES, "token-of-ann-0123456789")
 PAGE = {"accept": "text/html"}
 NAMED = {"sec-fetch-site": "same-origin"}  # as browsers do where there is TLS
 # What the browser sees, and what the console gets of it, by the way between them.

@@ -16,9 +16,9 @@ from tests.support.console_data import create_waiting_command
 from tests.support.messages import CREATE, update
 from tests.support.project import ROOT
 from tests.support.replay_scenario import ReplayScenario
-from worker.console.roles import ALL_ROLES, BODIES
-from worker.console.routes import ROUTES, ConsoleRoute
-from worker.console.tokens import Token
+from worker.console.roles import ALL_ROLES, ROLE_VIEW_MESSAGE_BODIES
+from worker.console.routes import CONSOLE_HTTP_ROUTES, ConsoleRoute
+from worker.console.tokens import ConsoleAccessToken
 
 IDS = {"{id:int}": "1", "{id}": "x"}
 NONE = "\N{EN DASH}"
@@ -38,26 +38,29 @@ ACTIONS = {
     "/waiting/cancel": "waiting cancel",
     "/send": "send",
 }
-CASES = [pytest.param(page, id=f"{page.method} {page.path}") for page in ROUTES]
+CASES = [pytest.param(page, id=f"{page.method} {page.path}") for page in CONSOLE_HTTP_ROUTES]
 
 
 @pytest.fixture
 def client(sqlite: Database) -> Iterator[TestClient]:
     tokens = [
-        Token("all", ALL_ROLES, secret_of(ALL_ROLES)),
-        Token("none", frozenset(), secret_of(())),
+        ConsoleAccessToken("all", ALL_ROLES, secret_of(ALL_ROLES)),
+        ConsoleAccessToken("none", frozenset(), secret_of(())),
     ]
-    for roles in {needed(page, name) for page in ROUTES for name in ("", *page.search_fields)}:
-        tokens.append(Token("exactly", frozenset(roles), secret_of(roles)))
+    for roles in {
+        needed(page, name) for page in CONSOLE_HTTP_ROUTES for name in ("", *page.search_fields)
+    }:
+        tokens.append(ConsoleAccessToken("exactly", frozenset(roles), secret_of(roles)))
         tokens += [
-            Token("lacks", ALL_ROLES - {role}, secret_of(ALL_ROLES - {role})) for role in roles
+            ConsoleAccessToken("lacks", ALL_ROLES - {role}, secret_of(ALL_ROLES - {role}))
+            for role in roles
         ]
     with console(sqlite, *tokens) as client:
         yield client
 
 
 def needed(page: ConsoleRoute, search: str) -> frozenset[str]:
-    return frozenset(page.roles) | ({BODIES} if search else set())
+    return frozenset(page.roles) | ({ROLE_VIEW_MESSAGE_BODIES} if search else set())
 
 
 def secret_of(roles: Any) -> str:
@@ -92,8 +95,8 @@ def test_the_documentation_has_each_page_with_its_roles_and_its_action():
     text = (ROOT / "docs" / "console.md").read_text()
     lines = text.partition("| Request | Roles |")[2].partition("\n\n")[0].splitlines()[2:]
     told = {tuple(cell.strip() for cell in line.split("|")[1:4]) for line in lines}
-    assert told == {(f"`{name(page)}`", roles(page), action(page)) for page in ROUTES}
-    assert len(lines) == len(ROUTES)
+    assert told == {(f"`{name(page)}`", roles(page), action(page)) for page in CONSOLE_HTTP_ROUTES}
+    assert len(lines) == len(CONSOLE_HTTP_ROUTES)
 
 
 def test_what_people_do_names_the_same_actions():
@@ -103,7 +106,7 @@ def test_what_people_do_names_the_same_actions():
     ids = {"/groups/ID": "/groups/GROUP"}
     named = {
         (f"`{' '.join(ids.get(word, word) for word in name(page).split())}`", action(page))
-        for page in ROUTES
+        for page in CONSOLE_HTTP_ROUTES
         if action(page) != NONE
     }
     assert told == named | {(NONE, "`dead import`")}
@@ -115,7 +118,7 @@ def name(page: ConsoleRoute) -> str:
 
 def roles(page: ConsoleRoute) -> str:
     all = ", ".join(f"`{role}`" for role in page.roles) or NONE
-    if not page.search_fields or BODIES in page.roles:
+    if not page.search_fields or ROLE_VIEW_MESSAGE_BODIES in page.roles:
         return all
     return f"{all}; `bodies` with {', '.join(f'`{field}`' for field in page.search_fields)}"
 

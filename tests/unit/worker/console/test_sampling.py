@@ -15,13 +15,13 @@ from tests.support.component import component, settings
 from tests.support.console import console, console_of, serving, store_dead_letter, wrong
 from tests.support.messages import CREATE, create, read
 from worker.console.plots import svg_path
-from worker.console.sampling import SAMPLES_PER_DAY_PLOT_POINT, Sample, Sampler
+from worker.console.sampling import SAMPLES_PER_DAY_PLOT_POINT, MetricsSample, MetricsSampler
 from worker.consumer.batch import BatchProcessor
 
 
 def test_a_sample_tells_what_ended_what_was_given_up_and_what_is_away(database: Database):
     url = database.url.render_as_string(hide_password=False)
-    sampler = Sampler(settings(url))
+    sampler = MetricsSampler(settings(url))
     sampler.take_sample()
     BatchProcessor(component(database)).apply([read(CREATE, create()) for _ in range(3)])
     store_dead_letter(database, wrong())
@@ -41,7 +41,7 @@ def test_a_sample_tells_how_long_the_oldest_command_waits(database: Database):
     def fail(command: object) -> None:
         raise RuntimeError("a bug")
 
-    sampler = Sampler(settings(database.url.render_as_string(hide_password=False)))
+    sampler = MetricsSampler(settings(database.url.render_as_string(hide_password=False)))
     sampler.take_sample()
     old, new = create(), create()
     BatchProcessor(component(database, fail)).apply([read(CREATE, body) for body in (old, new)])
@@ -63,7 +63,7 @@ def test_the_plots_begin_with_what_the_tables_know_of_the_past(database: Databas
     with database.engine.begin() as connection:
         connection.execute(update(inbox).values(recorded_at=now - timedelta(minutes=30)))
         connection.execute(update(dead_letters).values(died_at=now - timedelta(minutes=10)))
-    sampler = Sampler(settings(database.url.render_as_string(hide_password=False)))
+    sampler = MetricsSampler(settings(database.url.render_as_string(hide_password=False)))
     sampler.take_sample()
     sampler._database.dispose()
     past = list(sampler.last_hour)
@@ -77,7 +77,7 @@ def test_the_plots_begin_with_what_the_tables_know_of_the_past(database: Databas
 
 
 def test_a_database_that_is_away_is_a_sample_too(tmp_path):
-    sampler = Sampler(settings(f"sqlite:///{tmp_path}/nowhere/at/all.db"))
+    sampler = MetricsSampler(settings(f"sqlite:///{tmp_path}/nowhere/at/all.db"))
     sampler.take_sample()
     assert sampler.latest is not None
     assert sampler.latest.database_error
@@ -85,10 +85,10 @@ def test_a_database_that_is_away_is_a_sample_too(tmp_path):
 
 def test_the_day_keeps_what_came_between_its_looks(database: Database):
     url = database.url.render_as_string(hide_password=False)
-    sampler = Sampler(settings(url))
+    sampler = MetricsSampler(settings(url))
     rates = [3.0, *[0.0] * (SAMPLES_PER_DAY_PLOT_POINT - 1)]
     sampler.last_hour.extend(
-        Sample(datetime(2000, 1, 1, tzinfo=UTC), {"applied": r}) for r in rates
+        MetricsSample(datetime(2000, 1, 1, tzinfo=UTC), {"applied": r}) for r in rates
     )
     sampler.take_sample(is_plotted=False)
     sampler._database.dispose()

@@ -2,7 +2,7 @@
 
 import pytest
 
-from worker.console.schema_forms import body_from_form, form_fields_for_schema
+from worker.console.schema_forms import command_body_from_form, form_fields_for_schema
 
 SCHEMA = {
     "properties": {
@@ -54,8 +54,8 @@ def test_a_field_says_what_it_is_for() -> None:
     ],
 )
 def test_what_is_filled_in_becomes_the_value_that_the_schema_means(name, text, value) -> None:
-    assert body_from_form(SCHEMA, {f"field.{name}": text, "check": "1"}) == {name: value}
+    assert command_body_from_form(SCHEMA, {f"field.{name}": text, "check": "1"}) == {name: value}
 
 
 def test_what_is_left_empty_is_left_out_and_so_is_what_no_schema_names() -> None:
-    assert body_from_form(SCHEMA, {"field.name": "", "field.other": "x"}) == {}
+    assert command_body_from_form(SCHEMA, {"field.name": "", "field.other": "x"}) == {}

@@ -10,25 +10,25 @@ import pytest
 from persistence.messages.dead_letters import DeadLetterView
 from persistence.operations.audit import AuditEntry
 from persistence.operations.groups import DeadLetterGroup
-from persistence.operations.lock_waits import BlockedWaitList
-from persistence.operations.processes import ConditionPeriod, ProcessStatus
+from persistence.operations.lock_waits import LockBlockedWaitList
+from persistence.operations.processes import ProcessConditionPeriod, ProcessStatus
 from persistence.operations.replays import Operation
-from persistence.operations.waiting import WaitingCause, WaitingCommand
+from persistence.operations.waiting import WaitingCommand, WaitingCommandGroup
 from persistence.operations.work_status import WorkStatus
-from worker.console.templating import TEMPLATES
-from worker.operations.handover import Incident
+from worker.console.templating import JINJA_ENVIRONMENT
+from worker.operations.handover import HandoverIncident
 
 ATTRIBUTES_BY_CLASS = {
     AuditEntry: "id action parameters actor os_user at",
     DeadLetterView: "id",
     DeadLetterGroup: "id count kind type reason first_at last_at trend on_hold hold owner note",
-    Incident: "kind page what reason at",
-    BlockedWaitList: "aggregate_id commands since",
+    HandoverIncident: "kind page what reason at",
+    LockBlockedWaitList: "aggregate_id commands since",
     Operation: "id state selection reason actor began_at asked sent applied rejected failed_again"
     " waiting skipped cancelled",
     ProcessStatus: "name role state is_active held trouble",
-    ConditionPeriod: "what",
-    WaitingCause: "id commands type error reason since",
+    ProcessConditionPeriod: "what",
+    WaitingCommandGroup: "id commands type error reason since",
     WaitingCommand: "id error reason attempt since due_at",
     WorkStatus: "outbox oldest_event retries overdue dead_letters alerting new_letters"
     " newest_dead_letter failing locked processes",
@@ -41,6 +41,6 @@ def test_a_class_has_the_attributes_that_templates_read(cls):
     assert set(ATTRIBUTES_BY_CLASS[cls].split()) - available == set()
 
 
-@pytest.mark.parametrize("name", TEMPLATES.list_templates())
+@pytest.mark.parametrize("name", JINJA_ENVIRONMENT.list_templates())
 def test_a_template_compiles(name):
-    TEMPLATES.get_template(name)
+    JINJA_ENVIRONMENT.get_template(name)

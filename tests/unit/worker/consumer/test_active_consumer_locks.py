@@ -10,23 +10,23 @@ import pytest
 from sqlalchemy import text
 
 from persistence.engine.database import Database
-from persistence.messages.retries import notify_consumer
+from persistence.messages.retries import notify_consumer_of_due_command
 from tests.support.component import settings
 from tests.support.waiting import wait_for
-from worker.consumer.active import ActiveLock, NotActive
-from worker.consumer.notifications import DueNotifications
+from worker.consumer.active import ActiveConsumerLock, NotActive
+from worker.consumer.notifications import DueCommandNotificationListener
 
-MakeLock = Callable[..., ActiveLock]
+MakeLock = Callable[..., ActiveConsumerLock]
 
 
 @pytest.fixture
 def make_lock() -> Iterator[MakeLock]:
     with ExitStack() as stack:
 
-        def make(database: Database, *, keeps_order: bool = True) -> ActiveLock:
+        def make(database: Database, *, keeps_order: bool = True) -> ActiveConsumerLock:
             url = database.url.render_as_string(hide_password=False)
             no_pause: Any = lambda seconds: None  # noqa: E731
-            lock = ActiveLock(settings(url, single_active_consumer=keeps_order), no_pause)
+            lock = ActiveConsumerLock(settings(url, single_active_consumer=keeps_order), no_pause)
             stack.callback(lock.release)
             return lock
 
@@ -80,9 +80,9 @@ def test_a_lost_lock_is_taken_again_unless_another_consumer_has_it(postgresql, m
 
 
 class Listener:
-    """`DueNotifications` on a real session. This object stands in for the broker's loop."""
+    """The listener for due commands, on a real session. This object stands in for the broker's loop."""
 
-    def __init__(self, database: Database, lock: ActiveLock) -> None:
+    def __init__(self, database: Database, lock: ActiveConsumerLock) -> None:
         self.database = database
         self.lock = lock
         self.watched: set[int] = set()
@@ -90,7 +90,9 @@ class Listener:
         assert lock.acquire()
         assert lock.acquire_waiting_commands()
         broker: Any = self
-        self.notifications = DueNotifications(broker, lock, lambda: self.wake_ups.append(None))
+        self.notifications = DueCommandNotificationListener(
+            broker, lock, lambda: self.wake_ups.append(None)
+        )
         self.notifications.read()
         self.wake_ups.clear()
 
@@ -109,7 +111,7 @@ class Listener:
 
     def notify(self) -> None:
         with self.database.engine.begin() as connection:
-            notify_consumer(connection, "tests")
+            notify_consumer_of_due_command(connection, "tests")
         wait_for(self.is_readable, "the notification")
 
 

@@ -21,14 +21,14 @@ from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.dead_letters import build_dead_letter
-from worker.consumer.decisions import wait_after_error
+from worker.consumer.decisions import wait_decision_after_database_error
 from worker.consumer.decoding import DecodedMessage
 from worker.operations.replaying import replay_dead_letter
-from worker.permissions import allowed_senders
+from worker.permissions import parse_allowed_senders
 from worker.runtime.exceptions import NotReplayable
 
 CANCEL = "CancelCommand"
-RULES = allowed_senders("thing.Create=shop; *=admin")
+RULES = parse_allowed_senders("thing.Create=shop; *=admin")
 
 
 class RestrictedComponent:
@@ -98,7 +98,7 @@ def test_whatever_a_stranger_sends_leaves_its_id_to_who_may_send_a_command(harne
 
 @pytest.mark.parametrize("rules", ["thing.Create=shop; thing.UpdateValue=shop", "*=shop"])
 def test_who_may_send_no_command_may_not_send_what_is_none(database, rules):
-    some = BatchProcessor(component(database, allowed_senders=allowed_senders(rules)))
+    some = BatchProcessor(component(database, allowed_senders=parse_allowed_senders(rules)))
     odd = [read("thing.Odd", update(uuid4()), user_id=user) for user in ("stranger", "shop")]
     assert some.apply(odd) == {"dead": 1, "failed": 1}
 
@@ -137,7 +137,7 @@ def test_an_attempt_that_was_read_twice_is_settled_and_answered_once(harness):
     make_due(harness.database)
     (attempt,) = read_due(harness.database)
     processor = BatchProcessor(
-        component(harness.database, allowed_senders=allowed_senders("*=new"))
+        component(harness.database, allowed_senders=parse_allowed_senders("*=new"))
     )
     assert processor.apply([attempt]) == {"applied": 1}
     assert processor.apply([attempt]) == {}  # Its row is gone.
@@ -201,7 +201,7 @@ def cancel(command: DecodedMessage, **more: Any) -> dict[str, str]:
 
 
 def test_who_may_not_send_a_command_may_not_cancel_it(database):
-    rules = allowed_senders("thing.Create=shop; thing.UpdateValue=office")
+    rules = parse_allowed_senders("thing.Create=shop; thing.UpdateValue=office")
     some = BatchProcessor(component(database, allowed_senders=rules))
     waiting = later(CREATE, create(), "shop")
     wanted = create()
@@ -215,7 +215,7 @@ def test_who_may_not_send_a_command_may_not_cancel_it(database):
 @pytest.mark.parametrize("depth", [1, 2, 3])
 @pytest.mark.parametrize("waits", [True, False])
 def test_a_cancellation_is_cancelled_by_who_may_send_what_it_cancels(database, waits, depth):
-    rules = allowed_senders("thing.Create=shop,boss; thing.UpdateValue=office,boss")
+    rules = parse_allowed_senders("thing.Create=shop,boss; thing.UpdateValue=office,boss")
     some = BatchProcessor(component(database, allowed_senders=rules))
     last = later(CREATE, create(), "shop")
     if waits:
@@ -241,7 +241,7 @@ def test_without_rules_everybody_cancels_a_cancellation(database):
 @pytest.mark.parametrize("way", ["fail_attempt", "defer", "fail"])
 def test_it_is_refused_also_where_it_could_not_be_tried(harness, way):
     command = read(CREATE, create(), user_id="stranger")
-    wait = wait_after_error("no", harness.database.now())
+    wait = wait_decision_after_database_error("no", harness.database.now())
     arguments = {"fail_attempt": [StatementRefused("no")], "defer": [wait], "fail": []}[way]
     assert getattr(harness.processor, way)([command], *arguments) == {"dead": 1}
     assert [letter["kind"] for letter in harness.letters()] == ["not-allowed"]
@@ -249,7 +249,7 @@ def test_it_is_refused_also_where_it_could_not_be_tried(harness, way):
 
 
 def test_a_type_without_a_rule_is_everybody_s(database):
-    some = component(database, allowed_senders=allowed_senders("thing.Create=shop"))
+    some = component(database, allowed_senders=parse_allowed_senders("thing.Create=shop"))
     assert BatchProcessor(some).apply([read(UPDATE, update(uuid4()))]) == {"rejected": 1}
 
 
@@ -294,7 +294,7 @@ def test_a_replay_asks_who_may_send_it_by_now(database, kind, user):
 def test_a_refused_cancellation_is_not_replayed(harness):
     """It would take the id that its sender has chosen, and be refused again."""
     waiting = later(CREATE, create(), "shop")
-    rules = allowed_senders("thing.Create=shop")
+    rules = parse_allowed_senders("thing.Create=shop")
     some = component(harness.database, allowed_senders=rules)
     BatchProcessor(some).apply([waiting, read(CANCEL, cancel(waiting), user_id="office")])
     with pytest.raises(NotReplayable, match="waiting cancel"):
@@ -315,7 +315,7 @@ def test_a_replay_begins_no_snapshot_for_who_may_not_have_one(harness):
 
 def test_it_can_be_replayed_once_its_sender_may_send_it(harness):
     harness.processor.apply([read(CREATE, create(), user_id="new")])
-    changed = component(harness.database, allowed_senders=allowed_senders("thing.Create=new"))
+    changed = component(harness.database, allowed_senders=parse_allowed_senders("thing.Create=new"))
     replay_dead_letter(changed, harness.letters()[0]["id"], "ann")
     assert BatchProcessor(changed).apply([harness.next_attempt()]) == {"applied": 1}
 

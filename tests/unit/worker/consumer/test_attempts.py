@@ -12,7 +12,7 @@ from domain.messages import Command
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable
 from persistence.messages.dead_letters import dead_letters
-from persistence.tables import NEVER_DUE, retries
+from persistence.tables import NEVER_DUE_TIMESTAMP, retries
 from persistence.unit_of_work import UnitOfWork
 from tests.sample.thing_table import things
 from tests.support.batch_harness import BatchHarness, Bug, NotToday, failing, unwritable, waiting
@@ -186,7 +186,7 @@ def test_retries_do_not_all_come_at_once(harness):
     harness.sabotage(failing("bug"))
     harness.apply(*(read(UPDATE, update(thing_id, "bug")) for thing_id in thing_ids))
     due = [row["due_at"] for row in rows(harness.database, retries)]
-    assert NEVER_DUE not in due
+    assert NEVER_DUE_TIMESTAMP not in due
     assert max(due) - min(due) > timedelta(milliseconds=100)
 
 

@@ -13,9 +13,9 @@ from tests.support.messages import CREATE, codec, create, message
 from tests.support.retrying import make_due, read_due
 from worker.consumer import batch as module
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.decisions import wait_after_error
-from worker.consumer.decoding import DecodedMessage, Decoder
-from worker.consumer.locks import LockPolicy
+from worker.consumer.decisions import wait_decision_after_database_error
+from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
+from worker.consumer.locks import BatchLockWaitPolicy
 from worker.runtime.exceptions import BrokerUnavailable
 
 
@@ -46,7 +46,7 @@ def processor(database: Database, clock: Clock) -> BatchProcessor:
 
 
 def commands(count: int) -> Sequence[DecodedMessage]:
-    reader = Decoder(codec(), 10_000)
+    reader = CommandMessageDecoder(codec(), 10_000)
     messages = [message(CREATE, create(uuid4())) for _ in range(count)]
     return [reader.decode(one) for one in messages]
 
@@ -65,7 +65,7 @@ def test_one_command_is_done_however_long_it_takes(processor, clock):
 
 
 def test_a_batch_with_time_is_done_whole(processor):
-    assert processor.apply(commands(10), LockPolicy(waits=False)) == {"applied": 10}
+    assert processor.apply(commands(10), BatchLockWaitPolicy(waits=False)) == {"applied": 10}
 
 
 def test_a_slow_database_is_no_silence(database, clock):
@@ -98,7 +98,7 @@ def test_a_dry_run_leaves_nothing(processor, database):
 
 def test_what_is_postponed_is_applied_from_its_row_as_the_same_attempt(processor, database):
     (postponed,) = commands(1)
-    wait = wait_after_error("LockTimeout: lock timeout", database.now())
+    wait = wait_decision_after_database_error("LockTimeout: lock timeout", database.now())
     assert processor.defer([postponed], wait) == {"retrying": 1}
     assert [(row["status"], row["attempt"]) for row in rows(database, inbox)] == [("retrying", 1)]
     assert processor.apply([postponed]) == {"duplicate": 1}

@@ -20,7 +20,7 @@ from tests.support.batch_loops import LoopParts
 from tests.support.component import component, rows, settings
 from tests.support.messages import CREATE, UPDATE, create, message, update
 from worker.amqp.intake import Delivery
-from worker.amqp.wire import Message
+from worker.amqp.wire import ReceivedMessage
 from worker.component import Aggregate, Component
 from worker.composition import compose
 from worker.operations.replaying import replay_dead_letter
@@ -118,7 +118,7 @@ class OrderingHarness:
         self.time += timedelta(milliseconds=1)
         return self.time
 
-    def deliver(self, *messages: Message) -> None:
+    def deliver(self, *messages: ReceivedMessage) -> None:
         """Settle these messages. The consumer does not know yet of rows that have become due."""
         self.consumer.intake.waiting += [Delivery(1, False, one) for one in messages]
         self._step_while(lambda: self.consumer.loop.unsettled)
@@ -174,11 +174,11 @@ def raising_in_class(initialize: Any) -> Any:
     return checked
 
 
-def set_to(value: str, **headers: Any) -> Message:
+def set_to(value: str, **headers: Any) -> ReceivedMessage:
     return message(UPDATE, update(THING_ID, value), headers=headers)
 
 
-def versioned(version: int, value: str, headers: Any = None, **properties: Any) -> Message:
+def versioned(version: int, value: str, headers: Any = None, **properties: Any) -> ReceivedMessage:
     body = {"command_id": str(uuid4()), KEY_BY_VERSION[version]: str(THING_ID), "value": value}
     headers = {"schema-version": version, **(headers or {})}
     return message(UPDATE, body, headers=headers, **properties)

@@ -27,7 +27,7 @@ from worker.consumer.active import NotActive
 from worker.consumer.batch import BatchResult
 from worker.consumer.consumer import Consumer
 from worker.runtime.exceptions import BrokerUnavailable, StopRequested
-from worker.runtime.health import Health
+from worker.runtime.health import ProcessHealth
 from worker.runtime.metrics import Metrics
 from worker.runtime.stop import StopFlag
 
@@ -78,7 +78,7 @@ class ConsumerHarness:
         self.database = database
         parts = component(database)
         metrics = Metrics("tests", parts.codec.command_types())
-        self.health = Health(database, 30, metrics)
+        self.health = ProcessHealth(database, 30, metrics)
         self.stop = StopFlag(0)
         self.consumer = Consumer(parts, self.stop, self.health)
         self.broker = FakeBroker()
@@ -181,7 +181,7 @@ def gathered(
 
 def test_while_too_much_is_held_little_is_read_and_what_comes_is_still_taken(harness, monkeypatch):
     waiting, waits = gathered(harness, monkeypatch, held=MAX_BATCH_BYTES)
-    assert (len(waiting), waits) == (1, [module.THROTTLED_READ_SECONDS])
+    assert (len(waiting), waits) == (1, [module.READ_INTERVAL_WHEN_FULL_SECONDS])
 
 
 def test_while_little_is_held_all_that_has_arrived_is_read(harness, monkeypatch):
@@ -243,7 +243,7 @@ def test_nothing_is_taken_again_before_the_work_that_failed_would_pass(harness, 
     )
     monkeypatch.setattr(harness.consumer._takeover, "wait_for_queue", lambda *_, **__: None)
     monkeypatch.setattr(module, "Intake", subscribe)
-    harness.consumer._serve(harness.broker)
+    harness.consumer._consume_on_one_connection(harness.broker)
     assert order == ["dry run", "subscribed"]
     assert harness.consumer._database_outage.seconds == 0
 

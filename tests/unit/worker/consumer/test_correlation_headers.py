@@ -15,7 +15,7 @@ from persistence.messages.retries import retries
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
-from worker.amqp.wire import MAX_HEADERS, message_from_pika
+from worker.amqp.wire import MAX_HEADERS_PER_MESSAGE, message_from_pika
 from worker.consumer.batch import BatchProcessor
 
 WHO = {"user-id": "u-1", "session-id": 7}
@@ -72,7 +72,7 @@ def test_retries_and_dead_letters_have_the_headers(buggy, sqlite):
 
 
 def test_the_headers_outlive_many_others(sqlite):
-    others = {f"h{i:03}": i for i in range(2 * MAX_HEADERS)}
+    others = {f"h{i:03}": i for i in range(2 * MAX_HEADERS_PER_MESSAGE)}
     came = message_from_pika(BasicProperties(type=CREATE, headers=others | WHO), b"{", list(WHO))
     assert came.headers.items() >= WHO.items()
     assert came.to_stored_command().properties["headers"].items() >= WHO.items()

@@ -7,7 +7,7 @@ from threading import Event
 import pytest
 
 from tests.support.messages import CREATE, message
-from worker.amqp.wire import Message
+from worker.amqp.wire import ReceivedMessage
 from worker.consumer import crash_probe as module
 from worker.consumer.crash_probe import find_crashing_messages
 
@@ -17,7 +17,7 @@ MESSAGES = [message(CREATE, {"thing_id": str(number)}) for number in range(6)]
 def reading(*bad: int):
     """Return what reads a message, and does not survive some of them."""
 
-    def read(each: Message) -> None:
+    def read(each: ReceivedMessage) -> None:
         if each in [MESSAGES[place] for place in bad]:
             os._exit(3)
 
@@ -33,7 +33,7 @@ def test_a_message_that_hangs_its_reader_is_found_while_we_say_that_we_live(monk
     signs: list[bool] = []
     marker = tmp_path / "pid"
 
-    def read(each: Message) -> None:
+    def read(each: ReceivedMessage) -> None:
         if each == MESSAGES[2]:
             marker.symlink_to(f"/proc/{os.getpid()}")
             Event().wait()

@@ -23,23 +23,23 @@ from tests.support.component import component, rows
 from tests.support.messages import CREATE, codec, create, message
 from worker.consumer import database_outage as module
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.database_outage import DatabaseOutage
-from worker.consumer.decoding import DecodedMessage, Decoder
-from worker.runtime.health import Health
+from worker.consumer.database_outage import DatabaseOutageWaiter
+from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
+from worker.runtime.health import ProcessHealth
 
 GONE = DatabaseUnavailable("gone")
 
 
 def commands(count: int) -> list[DecodedMessage]:
-    reader = Decoder(codec(), 10_000)
+    reader = CommandMessageDecoder(codec(), 10_000)
     return [reader.decode(message(CREATE, create(uuid4()))) for _ in range(count)]
 
 
 class OutageHarness:
     def __init__(self, database: Database) -> None:
-        self.health = Health(database, 30)
+        self.health = ProcessHealth(database, 30)
         self.pauses: list[str | None] = []
-        self.outage = DatabaseOutage(
+        self.outage = DatabaseOutageWaiter(
             database,
             BatchProcessor(component(database)),
             self.health,

@@ -19,11 +19,11 @@ from tests.support.messages import CREATE, create, message
 from worker.amqp.intake import Delivery
 from worker.consumer import dead_letter_queue as module
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.dead_letter_queue import MAX_RECONNECT_SECONDS, DeadLetterQueue
-from worker.consumer.decoding import DecodedMessage, Decoder
-from worker.consumer.deliveries import Deliveries
-from worker.dispatch import no_heartbeat
-from worker.runtime.activity import Activity
+from worker.consumer.dead_letter_queue import MAX_RECONNECT_DELAY_SECONDS, DeadLetterQueueConsumer
+from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
+from worker.consumer.deliveries import QueueDeliveries
+from worker.dispatch import noop_heartbeat
+from worker.runtime.activity import MainThreadActivity
 from worker.runtime.exceptions import BrokerUnavailable
 
 
@@ -49,12 +49,12 @@ class DeadLetterQueueHarness:
         monkeypatch.setattr(module, "monotonic", lambda: self.now)
         monkeypatch.setattr(module, "Intake", self._intake)
         parts = component(database)
-        decoder = Decoder(parts.codec, parts.settings.max_message_bytes)
-        self.queue = DeadLetterQueue(
+        decoder = CommandMessageDecoder(parts.codec, parts.settings.max_message_bytes)
+        self.queue = DeadLetterQueueConsumer(
             parts.settings,
             BatchProcessor(parts),
             self._connect,
-            lambda intake: Deliveries(intake, decoder, Activity(), no_heartbeat),
+            lambda intake: QueueDeliveries(intake, decoder, MainThreadActivity(), noop_heartbeat),
         )
 
     def _connect(self, main: FakeBroker) -> FakeBroker:
@@ -107,7 +107,7 @@ def test_it_is_opened_again_with_growing_pauses_up_to_a_minute(harness):
     ]
     assert pauses[:4] == sorted(pauses[:4])
     assert pauses[0] < 6
-    assert MAX_RECONNECT_SECONDS <= pauses[-1] <= MAX_RECONNECT_SECONDS + 4
+    assert MAX_RECONNECT_DELAY_SECONDS <= pauses[-1] <= MAX_RECONNECT_DELAY_SECONDS + 4
 
 
 def test_a_broker_that_cannot_be_reached_is_a_loss_too(harness, monkeypatch):
@@ -122,7 +122,7 @@ def test_a_broker_that_cannot_be_reached_is_a_loss_too(harness, monkeypatch):
 def test_a_new_loss_after_a_long_life_is_told_again(harness):
     with capture_logs() as logs:
         for _ in range(2):
-            harness.live(2 * MAX_RECONNECT_SECONDS)
+            harness.live(2 * MAX_RECONNECT_DELAY_SECONDS)
             harness.brokers[-1].lost = BrokerUnavailable("reset")
             harness.live(1)
     assert len(logs) == 2
@@ -227,9 +227,9 @@ def test_each_period_of_refusals_is_logged(harness):
 
 def test_a_message_of_a_connection_that_was_lost_during_decoding_is_dropped(harness, monkeypatch):
     """The broker delivers it again, and its tag would mean another message on the next channel."""
-    take = Deliveries.take
+    take = QueueDeliveries.take
 
-    def take_and_lose(deliveries: Deliveries, limit: int) -> list[DecodedMessage]:
+    def take_and_lose(deliveries: QueueDeliveries, limit: int) -> list[DecodedMessage]:
         batch = take(deliveries, limit)
         harness.brokers[-1].lost = BrokerUnavailable("reset")
         harness.queue.serve(FakeBroker())  # as the heartbeat does
@@ -237,7 +237,7 @@ def test_a_message_of_a_connection_that_was_lost_during_decoding_is_dropped(harn
 
     harness.live(2)
     harness.intake.waiting.append(expired(7))
-    monkeypatch.setattr(Deliveries, "take", take_and_lose)
+    monkeypatch.setattr(QueueDeliveries, "take", take_and_lose)
     with patch.object(BatchProcessor, "fail", side_effect=StatementRefused("no")):
         harness.live(1)
     harness.live(10)

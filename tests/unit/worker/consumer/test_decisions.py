@@ -13,9 +13,9 @@ from persistence.messages.retries import (
     WAITS_FOR_DATE,
     WAITS_FOR_LOCK,
     WAITS_FOR_TURN,
-    WaitingRow,
+    WaitingCommandRow,
 )
-from persistence.tables import NEVER_DUE
+from persistence.tables import NEVER_DUE_TIMESTAMP
 from schemas.digests import command_digest
 from tests.support.messages import UPDATE, read, update
 from worker.consumer.decisions import (
@@ -30,11 +30,11 @@ from worker.consumer.decisions import (
     Run,
     Wait,
     WaitListState,
-    decide,
-    decide_dead_lettered,
-    decide_deferred,
-    wait_after_crashes,
-    wait_after_error,
+    decide_action_for_dead_lettered,
+    decide_action_for_deferred_command,
+    decide_command_action,
+    wait_decision_after_database_error,
+    wait_decision_for_suspected_poison,
 )
 from worker.consumer.decoding import DecodedMessage
 
@@ -61,7 +61,7 @@ READY_LIST = WaitListState(has_earlier_commands=True, is_ready=True)
 LOCKED_LIST = WaitListState(has_earlier_commands=True, is_locked=True)
 
 FOR_DATE = Wait(WAITS_FOR_DATE, IN_A_MINUTE)
-FOR_TURN = Wait(WAITS_FOR_TURN, NEVER_DUE)
+FOR_TURN = Wait(WAITS_FOR_TURN, NEVER_DUE_TIMESTAMP)
 FOR_LOCK = Wait(WAITS_FOR_LOCK, NOW + LOCK_RETRY_DELAY)
 
 
@@ -76,7 +76,7 @@ def raising(item: DecodedMessage, error: Exception) -> DecodedMessage:
 
 def stored(item: DecodedMessage, attempt: int = 2, crashes: int = 0) -> DecodedMessage:
     """Return the message as it comes from the table of waiting commands."""
-    row = WaitingRow(
+    row = WaitingCommandRow(
         1, COMMAND_ID, attempt, THING_ID, None, 1, WAITS_FOR_ATTEMPT, None, crashes, NOW, []
     )
     return item._replace(message=item.message._replace(is_stored=True), row=row)
@@ -186,15 +186,15 @@ def brief(decision: Decision) -> Expected:
 @cases(FROM_INBOX | FROM_MESSAGE)
 def test_the_inbox_and_the_message_are_considered_before_the_wait_list(item, entry, expected):
     for wait_list in (FREE, LOCKED, BLOCKED_LIST, READY_LIST, LOCKED_LIST):
-        assert brief(decide(item, entry, wait_list, CONTEXT)) == expected
+        assert brief(decide_command_action(item, entry, wait_list, CONTEXT)) == expected
 
 
 @cases(ATTEMPTS)
 def test_a_command_is_attempted_only_if_nothing_is_in_its_way(item, entry, expected):
-    assert brief(decide(item, entry, FREE, CONTEXT)) == expected
-    assert decide(item, entry, LOCKED, CONTEXT) == FOR_LOCK
+    assert brief(decide_command_action(item, entry, FREE, CONTEXT)) == expected
+    assert decide_command_action(item, entry, LOCKED, CONTEXT) == FOR_LOCK
     for wait_list in (BLOCKED_LIST, READY_LIST, LOCKED_LIST):
-        assert decide(item, entry, wait_list, CONTEXT) == FOR_TURN
+        assert decide_command_action(item, entry, wait_list, CONTEXT) == FOR_TURN
 
 
 @pytest.mark.parametrize(
@@ -210,37 +210,48 @@ def test_a_command_is_attempted_only_if_nothing_is_in_its_way(item, entry, expec
 def test_with_parallel_consumers_only_a_new_command_passes_a_ready_list(
     item, entry, wait_list, expected
 ):
-    assert decide(item, entry, wait_list, CONTEXT._replace(keeps_order=False)) == expected
+    assert (
+        decide_command_action(item, entry, wait_list, CONTEXT._replace(keeps_order=False))
+        == expected
+    )
 
 
 @pytest.mark.parametrize(("crashes", "expected"), [(1, Run()), (2, "crash")])
 def test_a_single_crash_does_not_fail_a_command_that_has_one_attempt(crashes, expected):
     context = CONTEXT._replace(max_attempts=1)
-    assert brief(decide(stored(VALID, crashes=crashes), WAITING, FREE, context)) == expected
+    assert (
+        brief(decide_command_action(stored(VALID, crashes=crashes), WAITING, FREE, context))
+        == expected
+    )
 
 
 @cases(FROM_INBOX | FROM_MESSAGE)
 def test_deferring_changes_no_decision_that_needs_no_handler(item, entry, expected):
-    wait = wait_after_error("timeout", NOW)
+    wait = wait_decision_after_database_error("timeout", NOW)
     for wait_list in (FREE, BLOCKED_LIST):
-        assert brief(decide_deferred(item, entry, wait_list, CONTEXT, wait)) == expected
+        assert (
+            brief(decide_action_for_deferred_command(item, entry, wait_list, CONTEXT, wait))
+            == expected
+        )
 
 
 @pytest.mark.parametrize(
-    "wait", [wait_after_error("timeout", NOW), wait_after_crashes(NOW)], ids=["error", "crashes"]
+    "wait",
+    [wait_decision_after_database_error("timeout", NOW), wait_decision_for_suspected_poison(NOW)],
+    ids=["error", "crashes"],
 )
 @pytest.mark.parametrize("case", ATTEMPTS)
 def test_a_deferred_command_waits_instead_of_its_attempt(case, wait):
     item, entry, _ = ATTEMPTS[case]
-    assert decide_deferred(item, entry, FREE, CONTEXT, wait) == wait
+    assert decide_action_for_deferred_command(item, entry, FREE, CONTEXT, wait) == wait
     for wait_list in (BLOCKED_LIST, READY_LIST):
-        decision = decide_deferred(item, entry, wait_list, CONTEXT, wait)
-        assert decision == Wait(WAITS_FOR_TURN, NEVER_DUE, wait.error)
+        decision = decide_action_for_deferred_command(item, entry, wait_list, CONTEXT, wait)
+        assert decision == Wait(WAITS_FOR_TURN, NEVER_DUE_TIMESTAMP, wait.error)
 
 
 @cases(FROM_INBOX)
 def test_the_inbox_is_considered_first_for_a_dead_lettered_message(item, entry, expected):
-    assert brief(decide_dead_lettered(item, entry, CONTEXT, QUEUE)) == expected
+    assert brief(decide_action_for_dead_lettered(item, entry, CONTEXT, QUEUE)) == expected
 
 
 EXPIRED_HERE = {"queue": QUEUE, "reason": "expired"}
@@ -264,4 +275,4 @@ OVER_LIMIT = {"queue": QUEUE, "reason": "delivery_limit"}
     ],
 )
 def test_a_new_dead_lettered_message_fails_for_the_latest_reason_of_the_broker(item, kind):
-    assert brief(decide_dead_lettered(item, None, CONTEXT, QUEUE)) == kind
+    assert brief(decide_action_for_dead_lettered(item, None, CONTEXT, QUEUE)) == kind

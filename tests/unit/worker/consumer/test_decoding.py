@@ -12,14 +12,14 @@ from marshmallow.fields import Integer, Raw
 
 from domain.messages import Command
 from schemas import fields
-from schemas.catalogue import Catalogue
-from schemas.codec import Codec
+from schemas.catalogue import MessageSchemaCatalogue
+from schemas.codec import MessageCodec
 from schemas.digests import command_digest
 from schemas.message import CommandSchema
 from tests.sample.thing import Create, UpdateValue
 from tests.support.messages import CREATE, MAX_BYTES, UPDATE, create, message, read, update
-from worker.consumer.decoding import DecodedMessage, Decoder
-from worker.consumer.older_releases import has_digest
+from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
+from worker.consumer.older_releases import message_matches_stored_digest
 
 
 def fault_of(type: str | None, body: object, **properties: object) -> tuple[str, str]:
@@ -322,7 +322,7 @@ def test_a_release_that_does_not_know_a_command_finds_the_same_digest(type, head
 
 def test_the_digest_of_an_older_release_is_known_as_that_of_the_same_command():
     content = {n: v.upper() for n, v in update(uuid4(), "BLUE").items()}
-    assert has_digest(
+    assert message_matches_stored_digest(
         read(UPDATE, content), command_digest(UPDATE, content, skip_normalization=True)
     )
 
@@ -344,7 +344,7 @@ class NumbersSchema(CommandSchema):
 def numbers(a: str, b: str, c: str) -> DecodedMessage:
     """Return what is read of a message with these numbers, as they are written."""
     body = f'{{"command_id": "{UUID(int=1)}", "a": {a}, "b": {{"b": [{b}], "c": [{c}]}}}}'
-    reader = Decoder(Codec(Catalogue([NumbersSchema])), 10**6)
+    reader = CommandMessageDecoder(MessageCodec(MessageSchemaCatalogue([NumbersSchema])), 10**6)
     return reader.decode(message("thing.Numbers", body.encode()))
 
 
@@ -354,19 +354,23 @@ WAYS = [("7", "7", "7"), ("7.0", "7.0", "7.0"), ("7", "7.0", "7"), ("7e0", "7", 
 @pytest.mark.parametrize("one", WAYS)
 @pytest.mark.parametrize("other", WAYS)
 def test_a_repeat_may_write_whole_numbers_otherwise(one, other):
-    assert has_digest(numbers(*one), numbers(*other).digest)
+    assert message_matches_stored_digest(numbers(*one), numbers(*other).digest)
 
 
 @pytest.mark.parametrize("other", [("7", "7", "8"), ("7.0", "8", "7"), ("-7", "7", "7")])
 def test_a_repeat_with_other_numbers_is_another_content(other):
-    assert not has_digest(numbers("7", "7.0", "7"), numbers(*other).digest)
+    assert not message_matches_stored_digest(numbers("7", "7.0", "7"), numbers(*other).digest)
 
 
 def test_in_a_large_repeat_all_numbers_are_written_one_way():
     many = ", ".join(["7"] * 70_000)
     floats = many.replace("7", "7.0")
-    assert has_digest(numbers("7", many, "7"), numbers("7.0", floats, "7.0").digest)
-    assert has_digest(numbers("7.0", floats, "7.0"), numbers("7", many, "7").digest)
+    assert message_matches_stored_digest(
+        numbers("7", many, "7"), numbers("7.0", floats, "7.0").digest
+    )
+    assert message_matches_stored_digest(
+        numbers("7.0", floats, "7.0"), numbers("7", many, "7").digest
+    )
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -383,7 +387,7 @@ class DeepSchema(CommandSchema):
 
 @pytest.mark.parametrize("depth", [10, 700])
 def test_a_deep_repeat_with_another_content_is_told_from_the_first(depth):
-    reader = Decoder(Codec(Catalogue([DeepSchema])), MAX_BYTES)
+    reader = CommandMessageDecoder(MessageCodec(MessageSchemaCatalogue([DeepSchema])), MAX_BYTES)
 
     def deep(number: int) -> DecodedMessage:
         anything = f"{'[' * depth}{number}{']' * depth}"
@@ -391,14 +395,14 @@ def test_a_deep_repeat_with_another_content_is_told_from_the_first(depth):
         return reader.decode(message("thing.Deep", body.encode()))
 
     assert deep(7).command
-    assert not has_digest(deep(7), deep(8).digest)
+    assert not message_matches_stored_digest(deep(7), deep(8).digest)
 
 
 def test_the_digest_of_another_content_is_not():
     content = update(uuid4(), "blue")
     other = {**content, "value": "green"}
-    assert not has_digest(read(UPDATE, content), command_digest(UPDATE, other))
-    assert not has_digest(
+    assert not message_matches_stored_digest(read(UPDATE, content), command_digest(UPDATE, other))
+    assert not message_matches_stored_digest(
         read(UPDATE, content), command_digest(UPDATE, other, skip_normalization=True)
     )
 
@@ -559,7 +563,7 @@ def test_what_breaks_without_a_command_id_is_invalid():
         def look(self, data, **kwargs):
             raise Bug("cannot\0look")
 
-    reader = Decoder(Codec(Catalogue([Broken])), MAX_BYTES)
+    reader = CommandMessageDecoder(MessageCodec(MessageSchemaCatalogue([Broken])), MAX_BYTES)
     fault = reader.decode(message("number.Even", {"number": 1})).error
     assert (fault.kind, fault.reason) == ("invalid", "The program could make no command of it.")
     assert isinstance(fault.bug, Bug)
@@ -569,7 +573,7 @@ def test_an_invalid_command_is_identified_by_its_renamed_command_id():
     class Renamed(EvenSchema):
         command_id = fields.Uuid(required=True, data_key="Id")
 
-    decoder = Decoder(Codec(Catalogue([Renamed])), MAX_BYTES)
+    decoder = CommandMessageDecoder(MessageCodec(MessageSchemaCatalogue([Renamed])), MAX_BYTES)
     item = decoder.decode(message("number.Even", {"Id": ID["command_id"], "number": "two"}))
     assert (item.error.kind, item.command_id) == ("invalid", UUID(ID["command_id"]))
 
@@ -577,5 +581,5 @@ def test_an_invalid_command_is_identified_by_its_renamed_command_id():
 ID = {"command_id": str(uuid4())}
 
 
-def reader_of_even() -> Decoder:
-    return Decoder(Codec(Catalogue([EvenSchema])), MAX_BYTES)
+def reader_of_even() -> CommandMessageDecoder:
+    return CommandMessageDecoder(MessageCodec(MessageSchemaCatalogue([EvenSchema])), MAX_BYTES)

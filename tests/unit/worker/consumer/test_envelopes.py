@@ -5,18 +5,18 @@ import pytest
 from pika import BasicProperties
 
 from domain.messages import CommandID, CommandRejected, EventID
-from persistence.aggregates.identity_map import SavedEvent
+from persistence.aggregates.identity_map import EventWithAggregateVersion
 from persistence.messages.models import OutgoingMessage
 from persistence.messages.outbox import Outbox
 from tests.sample.thing import ThingID, Updated
 from tests.sample.things import THING
 from tests.support.component import settings
 from tests.support.messages import UPDATE, message
-from worker.amqp.wire import properties_of_message
+from worker.amqp.wire import amqp_properties_for_outbox_message
 from worker.composition import compose
-from worker.consumer.outcomes import OutcomeWriter
+from worker.consumer.outcomes import OutcomeOutboxWriter
 
-OUTCOMES = OutcomeWriter(compose(settings(), (THING,)), Outbox(None, "tests"))
+OUTCOMES = OutcomeOutboxWriter(compose(settings(), (THING,)), Outbox(None, "tests"))
 COMMAND_ID, EVENT_ID, THING_ID = UUID(int=1), UUID(int=2), UUID(int=3)
 TRACE = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"
 TIME = datetime(2026, 1, 2, 3, 4, 5, 999_999, UTC)
@@ -30,7 +30,7 @@ def of_change(*, at: datetime | None = None, **properties: object) -> OutgoingMe
         thing_id=ThingID(THING_ID),
         value="blue",
     )
-    saved = SavedEvent(event, "thing", THING_ID, 7)
+    saved = EventWithAggregateVersion(event, "thing", THING_ID, 7)
     (only,) = OUTCOMES.encode_aggregate_event(saved, message(UPDATE, {}, **properties))
     return only
 
@@ -64,7 +64,7 @@ def test_an_event_before_the_times_of_amqp_is_the_failure_of_its_command(at):
 
 @pytest.mark.parametrize("at", [datetime.fromtimestamp(0, UTC), datetime.max.replace(tzinfo=UTC)])
 def test_an_event_at_the_limits_of_time_can_be_sent(at):
-    event = properties_of_message(of_change(at=at), "app")
+    event = amqp_properties_for_outbox_message(of_change(at=at), "app")
     assert BasicProperties().decode(b"".join(event.encode())).timestamp == int(at.timestamp())
 
 

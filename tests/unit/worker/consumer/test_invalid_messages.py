@@ -15,8 +15,8 @@ from tests.support.batch_harness import BatchHarness
 from tests.support.component import rows
 from tests.support.messages import CREATE, MAX_BYTES, UPDATE, codec, create, read, update
 from worker.amqp import wire
-from worker.amqp.wire import properties_of_message
-from worker.consumer.decoding import DecodedMessage, Decoder
+from worker.amqp.wire import amqp_properties_for_outbox_message
+from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
 
 
 @pytest.fixture
@@ -116,9 +116,9 @@ def outcome_of(harness: BatchHarness, *received: DecodedMessage) -> DecodedMessa
     row = rows(harness.database, outbox)[-1]
     outgoing = OutgoingMessage(**{name: row[name] for name in OutgoingMessage._fields})
     harness.forget(outbox)
-    encoded = b"".join(properties_of_message(outgoing, "other").encode())
+    encoded = b"".join(amqp_properties_for_outbox_message(outgoing, "other").encode())
     arrived = wire.message_from_pika(BasicProperties().decode(encoded), outgoing.body.encode())
-    return Decoder(codec(), MAX_BYTES).decode(arrived)
+    return CommandMessageDecoder(codec(), MAX_BYTES).decode(arrived)
 
 
 @pytest.mark.parametrize(

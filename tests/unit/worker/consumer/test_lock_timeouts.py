@@ -26,7 +26,7 @@ from tests.support.failing_batches import (
     objecting,
 )
 from tests.support.messages import create, update
-from worker.aggregate_entry import KindAndId
+from worker.aggregate_entry import AggregateKindAndId
 from worker.consumer import locks, settlement
 from worker.consumer.locks import LOCKED_TABLE_RETRY_SECONDS
 from worker.consumer.recovery import MIN_CONFLICTS_FOR_OUTAGE
@@ -94,7 +94,7 @@ def test_nobody_waits_again_for_a_row_that_stays_locked(harness, monkeypatch):
     harness.deliver(update(thing, "a"))
     harness.go_on(fine)
     for _ in range(8):
-        passed[0] += 0.4 * locks.SKIP_LOCKED_SECONDS
+        passed[0] += 0.4 * locks.SKIP_LOCKED_MODE_DURATION_SECONDS
         harness.make_all_due()
         harness.go_on(fine)
     assert harness.waited == [True] + 9 * [False]
@@ -171,7 +171,7 @@ def test_a_line_that_cannot_go_on_has_one_turn_before_a_new_command(harness, mon
 
     def second_is_locked(
         handlers: CommandDispatcher, commands: Any, **policy: Any
-    ) -> set[KindAndId]:
+    ) -> set[AggregateKindAndId]:
         needs_it = any(getattr(command, "value", None) == "first" for command in commands)
         return lock(handlers, commands, **policy) | ({("thing", thing)} if needs_it else set())
 
@@ -221,7 +221,7 @@ def test_nobody_waits_again_for_another_lock_that_stays(harness, monkeypatch):
     monkeypatch.setattr(locks, "monotonic", lambda: now[0])
     harness.settle(1, objecting(LOCKED, 1))
     for _ in range(8):
-        now[0] += 0.4 * locks.SKIP_LOCKED_SECONDS
+        now[0] += 0.4 * locks.SKIP_LOCKED_MODE_DURATION_SECONDS
         harness.make_all_due()
         harness.go_on(objecting(LOCKED, 1))
     assert harness.waited == [True] + 9 * [False]

@@ -13,14 +13,14 @@ from persistence.messages.dead_letters import dead_letters
 from persistence.messages.inbox import inbox
 from persistence.messages.models import OutgoingMessage
 from persistence.outbox_rows import OutboxRow
-from persistence.relay import RelaySession
+from persistence.relay import RelayDatabaseSession
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
 from worker.component import Component
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.decoding import DecodedMessage
-from worker.consumer.log_lines import command_log_line, outgoing_log_line
+from worker.consumer.log_lines import command_log_line, outgoing_message_log_line
 from worker.relay.unsendable import give_up_message
 
 TRACE = "4bf92f3577b34da6a3ce929d0e0e4736"
@@ -99,7 +99,7 @@ def test_an_event_is_named_by_its_own_id_and_those_of_its_command(parts):
     cause = str(uuid4())
     headers = {"causation-id": cause, "aggregate-version": 7, **HEADERS}
     event = OutgoingMessage("thing.Updated", "{}", "m", "c", 0, headers)
-    assert outgoing_log_line(parts, OutboxRow(1, None, UUID(int=7), event), "it") == {
+    assert outgoing_message_log_line(parts, OutboxRow(1, None, UUID(int=7), event), "it") == {
         "event": "it",
         "type": "thing.Updated",
         "message_id": "m",
@@ -169,7 +169,7 @@ def test_nothing_of_a_body_is_ever_logged(failing, parts):
         with parts.unit_of_work() as unit:
             unit.outbox.add(event, aggregate_id=thing_id)
             unit.commit()
-        with RelaySession(parts.database, "tests") as session:
+        with RelayDatabaseSession(parts.database, "tests") as session:
             for row in session.read_oldest(100):
                 give_up_message(parts, row, "event", "why")
     assert len(rows(parts.database, dead_letters)) > 5

@@ -15,7 +15,7 @@ from tests.support.component import Sabotage, component
 from tests.support.messages import UPDATE, codec, create, message, update
 from worker.consumer import batch as memory
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import Decoder
+from worker.consumer.decoding import CommandMessageDecoder
 
 LARGE = "x" * 2**20
 HUGE = 2 * 2**20
@@ -43,7 +43,7 @@ def processor(database: Database, sabotage: Sabotage = nothing) -> BatchProcesso
 
 
 def apply(processor: BatchProcessor, body: Any, type: str = UPDATE) -> None:
-    processor.apply([Decoder(codec(), HUGE).decode(message(type, body))])
+    processor.apply([CommandMessageDecoder(codec(), HUGE).decode(message(type, body))])
 
 
 def memory_after(work: Callable[[], None]) -> int:

@@ -17,8 +17,8 @@ from tests.support.messages import CREATE, UPDATE, create, message, read, update
 from tests.support.retrying import make_due, read_due
 from worker.composition import compose
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import DecodedMessage, Decoder
-from worker.consumer.scheduler import Scheduler
+from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
+from worker.consumer.scheduler import WaitingCommandScheduler
 from worker.operations.replaying import replay_dead_letter
 
 THING_ID = uuid4()
@@ -41,7 +41,9 @@ class Deploy:
         self.today.database = database
 
     def read(self, type: str | None, body: Any, **properties: Any) -> DecodedMessage:
-        return Decoder(self.today.codec, 10_000).decode(message(type, body, **properties))
+        return CommandMessageDecoder(self.today.codec, 10_000).decode(
+            message(type, body, **properties)
+        )
 
     def apply(self, *received: DecodedMessage) -> dict[str, int]:
         return dict(BatchProcessor(self.today).apply(received))
@@ -49,8 +51,10 @@ class Deploy:
     def next_attempt(self) -> DecodedMessage:
         """Let the time of the one waiting command have come, and read it as today's release."""
         make_due(self.database)
-        decoder = Decoder(self.today.codec, 10_000)
-        (item,) = Scheduler(self.database, "tests", decoder, lambda: True).take_due(10)
+        decoder = CommandMessageDecoder(self.today.codec, 10_000)
+        (item,) = WaitingCommandScheduler(self.database, "tests", decoder, lambda: True).take_due(
+            10
+        )
         return item
 
     def value(self) -> str:
@@ -111,5 +115,5 @@ def test_what_an_upcaster_cannot_do_is_tried_again_as_any_bug(deploy, monkeypatc
     monkeypatch.setattr(UpdateValue1, "upcast", staticmethod(raises))
     url = deploy.database.url.render_as_string(hide_password=False)
     codec = compose(settings(url), [LATER]).codec
-    received = Decoder(codec, 10_000).decode(message(UPDATE, update(THING_ID)))
+    received = CommandMessageDecoder(codec, 10_000).decode(message(UPDATE, update(THING_ID)))
     assert deploy.apply(received) == {"retrying": 1}

@@ -19,7 +19,7 @@ from domain.handling import Change, CommandHandler, handles
 from domain.messages import Command
 from persistence.engine.database import Database
 from persistence.engine.errors import LockTimeout
-from persistence.tables import NEVER_DUE, inbox, outbox, retries
+from persistence.tables import NEVER_DUE_TIMESTAMP, inbox, outbox, retries
 from tests.sample import firms
 from tests.sample.things import THING
 from tests.support.batch_loops import LoopParts
@@ -28,7 +28,7 @@ from tests.support.customers import command
 from tests.support.messages import CREATE, UPDATE, create, message, update
 from tests.support.waiting import wait_for
 from worker.amqp.intake import Delivery
-from worker.amqp.wire import Message
+from worker.amqp.wire import ReceivedMessage
 from worker.component import Aggregate
 from worker.composition import compose
 from worker.consumer import decisions, locks, scheduler
@@ -76,7 +76,7 @@ class LockingHarness:
         self.parts = LoopParts(self.component)
         self.sent = 0
 
-    def send(self, *messages: Message) -> list[UUID]:
+    def send(self, *messages: ReceivedMessage) -> list[UUID]:
         """Deliver the messages, and return the ids of their commands."""
         for each in messages:
             self.sent += 1
@@ -132,20 +132,20 @@ class LockingHarness:
         self.work()
         return thing
 
-    def store_dated(self, *messages: Message) -> list[UUID]:
+    def store_dated(self, *messages: ReceivedMessage) -> list[UUID]:
         """Store commands as dated rows that are due, in this order."""
         command_ids = self.send(*(each._replace(headers=IN_AN_HOUR) for each in messages))
         self.work()
         self.database.write(retries.update().values(due_at=self._a_moment_ago()))
         return command_ids
 
-    def store_in_line(self, *messages: Message) -> list[UUID]:
+    def store_in_line(self, *messages: ReceivedMessage) -> list[UUID]:
         """Store commands of one aggregate as a wait list whose first row is due."""
         command_ids = self.store_dated(*messages)
         in_line = {"line": retries.c.joins, "joins": None, "place": retries.c.id, "reason": "turn"}
         self.database.write(retries.update().values(in_line))
         later = retries.update().where(retries.c.command_id != command_ids[0])
-        self.database.write(later.values(due_at=NEVER_DUE))
+        self.database.write(later.values(due_at=NEVER_DUE_TIMESTAMP))
         return command_ids
 
     def _a_moment_ago(self) -> Any:
@@ -163,11 +163,11 @@ def harness(postgresql: Database, monkeypatch: pytest.MonkeyPatch) -> Iterator[L
     firms.metadata.drop_all(postgresql.engine)
 
 
-def updates(thing: UUID, count: int) -> list[Message]:
+def updates(thing: UUID, count: int) -> list[ReceivedMessage]:
     return [message(UPDATE, update(thing, str(number))) for number in range(count)]
 
 
-def cancel(command_id: UUID) -> Message:
+def cancel(command_id: UUID) -> ReceivedMessage:
     return message("CancelCommand", {"command_id": str(uuid4()), "cancels": str(command_id)})
 
 

@@ -36,13 +36,13 @@ from tests.sample.thing_table import things
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, MAX_BYTES, UPDATE, codec, create, message, update
 from tests.support.retrying import read_due
-from worker.amqp.wire import Message
+from worker.amqp.wire import ReceivedMessage
 from worker.consumer import attempts
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import DecodedMessage, Decoder
-from worker.consumer.scheduler import Scheduler
+from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
+from worker.consumer.scheduler import WaitingCommandScheduler
 from worker.operations.replaying import replay_dead_letter
-from worker.operations.waiting import cancel_in_one_transaction
+from worker.operations.waiting import cancel_commands_in_one_transaction
 from worker.runtime.exceptions import NotReplayable
 
 IDS = [UUID(int=2**100 + i) for i in range(3)]
@@ -219,9 +219,9 @@ class Interleavings(RuleBasedStateMachine):
         self._component = component(self.database, self._sabotage, **changes)
         self._processor = BatchProcessor(self._component)
         self._elsewhere = BatchProcessor(component(self.other, self._sabotage, **changes))
-        self._decoder = Decoder(codec(), MAX_BYTES)
-        self._queue: list[Message] = []
-        self._sent: list[Message] = []
+        self._decoder = CommandMessageDecoder(codec(), MAX_BYTES)
+        self._queue: list[ReceivedMessage] = []
+        self._sent: list[ReceivedMessage] = []
         self.send_creates([IDS[0], IDS[1]], is_odd=False)  # Updates of these reach their handler.
         self.take_a_batch(count=2, is_acked=True)
 
@@ -334,7 +334,7 @@ class Interleavings(RuleBasedStateMachine):
     @precondition(lambda self: self._any("retrying"))
     @rule(count=strategies.integers(1, 6), dies=strategies.sampled_from([False, False, True]))
     def take_what_is_due(self, count: int, dies: bool) -> None:
-        scheduler = Scheduler(self.database, "tests", self._decoder, lambda: True)
+        scheduler = WaitingCommandScheduler(self.database, "tests", self._decoder, lambda: True)
         for _ in range(MAX_DRAIN_BATCHES):  # A call may only give dated rows their places.
             batch = scheduler.take_due(count)
             if batch or scheduler.seconds_until_work:
@@ -367,7 +367,7 @@ class Interleavings(RuleBasedStateMachine):
         waiting = [command_id for command_id, known in commands if known.status == "retrying"]
         command_id = data.draw(strategies.sampled_from(waiting))
         has_row = command_id not in self._model.rowless
-        assert bool(cancel_in_one_transaction(self._component, [command_id])) == has_row
+        assert bool(cancel_commands_in_one_transaction(self._component, [command_id])) == has_row
         if has_row:
             self._model.fail(command_id)
 
@@ -461,11 +461,11 @@ class Interleavings(RuleBasedStateMachine):
     def _rows(self, table: Table) -> list[dict[str, Any]]:
         return rows(self.database, table)
 
-    def _send(self, one: Message) -> None:
+    def _send(self, one: ReceivedMessage) -> None:
         self._sent.append(one)
         self._queue.append(one)
 
-    def _read(self, messages: Sequence[Message]) -> list[DecodedMessage]:
+    def _read(self, messages: Sequence[ReceivedMessage]) -> list[DecodedMessage]:
         return [self._decoder.decode(one) for one in messages]
 
     def _applied(self, batch: Sequence[DecodedMessage]) -> None:

@@ -6,7 +6,7 @@ from uuid import uuid4
 import pytest
 
 from persistence.messages import due_commands
-from persistence.tables import NEVER_DUE, outbox, retries
+from persistence.tables import NEVER_DUE_TIMESTAMP, outbox, retries
 from tests.support.batch_loops import LoopParts
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, message, update
@@ -105,7 +105,7 @@ def test_dated_rows_behind_a_blocked_list_are_due_no_longer(consumer):
 
     _, *behind = rows(consumer.database, retries)
     assert {(row["line"], row["joins"], row["due_at"]) for row in behind} == {
-        (thing, None, NEVER_DUE)
+        (thing, None, NEVER_DUE_TIMESTAMP)
     }
     places = [row["place"] for row in behind]
     assert places == sorted(set(places))
@@ -113,8 +113,14 @@ def test_dated_rows_behind_a_blocked_list_are_due_no_longer(consumer):
 
 
 def test_each_sweep_for_stalled_lists_goes_on_where_the_last_one_ended(consumer):
-    count = due_commands.LISTS_PER_SWEEP + 5
-    stalled = {"component": "tests", "due_at": NEVER_DUE, "body": b"", "properties": {}, "place": 1}
+    count = due_commands.WAIT_LISTS_PER_STALL_CHECK + 5
+    stalled = {
+        "component": "tests",
+        "due_at": NEVER_DUE_TIMESTAMP,
+        "body": b"",
+        "properties": {},
+        "place": 1,
+    }
     consumer.database.write(retries.insert(), [stalled | {"line": uuid4()} for _ in range(count)])
     commands = due_commands.DueCommands(consumer.database, "tests")
 
@@ -122,7 +128,7 @@ def test_each_sweep_for_stalled_lists_goes_on_where_the_last_one_ended(consumer)
     for _ in range(2):
         commands.restart_stalled_lists()
         still_stalled.append(
-            [row["due_at"] for row in rows(consumer.database, retries)].count(NEVER_DUE)
+            [row["due_at"] for row in rows(consumer.database, retries)].count(NEVER_DUE_TIMESTAMP)
         )
 
     assert still_stalled == [5, 0]

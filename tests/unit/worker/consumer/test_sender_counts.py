@@ -13,18 +13,22 @@ from prometheus_client import generate_latest
 from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
-from persistence.operations.senders import SenderKey, add_sender_counts, read_sender_counts
+from persistence.operations.senders import SenderCountKey, add_sender_counts, read_sender_counts
 from persistence.tables import senders
 from tests.support.batch_loops import LoopParts
 from tests.support.component import component
 from tests.support.intake import FakeIntake
 from tests.support.messages import CREATE, UPDATE, create, message, read, update
 from worker.amqp.intake import Delivery
-from worker.amqp.wire import ATTEMPT_HEADER
+from worker.amqp.wire import ATTEMPT_NUMBER_HEADER
 from worker.cli import cli
 from worker.consumer.consumer import Consumer
-from worker.consumer.counting import MAX_NAME_BYTES, MAX_SENDERS, SenderCounter
-from worker.runtime.health import Health
+from worker.consumer.counting import (
+    MAX_SENDER_NAME_BYTES,
+    MAX_TRACKED_SENDERS,
+    CommandsPerSenderCounter,
+)
+from worker.runtime.health import ProcessHealth
 from worker.runtime.metrics import Metrics
 from worker.runtime.stop import StopFlag
 
@@ -34,7 +38,7 @@ class SenderCountHarness:
         self.database = database
         self.component = component(database)
         self.metrics = Metrics()
-        self.senders = SenderCounter(database, "tests", self.metrics)
+        self.senders = CommandsPerSenderCounter(database, "tests", self.metrics)
 
     def hear(self, **properties: Any) -> None:
         self.senders.count([read(CREATE, create(), **properties)])
@@ -69,8 +73,10 @@ def test_a_version_that_came_as_a_float_is_the_same(harness):
 def test_what_several_processes_count_is_added(harness):
     first, later = datetime(2026, 1, 1, tzinfo=UTC), datetime(2026, 1, 2, tzinfo=UTC)
     for commands, at in ((2, first), (3, later)):
-        add_sender_counts(harness.database, "tests", {SenderKey(CREATE, 1, "shop"): commands}, at)
-    add_sender_counts(harness.database, "other", {SenderKey(CREATE, 1, "shop"): 9}, later)
+        add_sender_counts(
+            harness.database, "tests", {SenderCountKey(CREATE, 1, "shop"): commands}, at
+        )
+    add_sender_counts(harness.database, "other", {SenderCountKey(CREATE, 1, "shop"): 9}, later)
     assert harness.seen() == [(CREATE, 1, "shop", first, later, 5)]
 
 
@@ -82,26 +88,28 @@ def test_what_was_written_is_not_written_again(harness):
 
 
 def test_what_we_send_again_and_what_is_no_command_is_not_counted(harness):
-    harness.hear(app_id="shop", headers={ATTEMPT_HEADER: 2})
+    harness.hear(app_id="shop", headers={ATTEMPT_NUMBER_HEADER: 2})
     harness.senders.count([read("thing.Odd", {}, app_id="shop")])
     assert harness.counted() == {}
-    harness.hear(app_id="shop", user_id="shop", headers={ATTEMPT_HEADER: 2})  # which is not ours
+    harness.hear(
+        app_id="shop", user_id="shop", headers={ATTEMPT_NUMBER_HEADER: 2}
+    )  # which is not ours
     assert harness.counted() == {(1, "shop"): 1}
 
 
 def test_a_sender_that_calls_itself_ever_otherwise_fills_no_table(harness):
-    for number in range(MAX_SENDERS + 10):
+    for number in range(MAX_TRACKED_SENDERS + 10):
         harness.hear(app_id=f"shop {number}")
     counted = harness.counted()
-    assert len(counted) == MAX_SENDERS + 1
+    assert len(counted) == MAX_TRACKED_SENDERS + 1
     assert counted[1, "(others)"] == 10
 
 
 def test_whatever_a_sender_is_called_can_be_stored(harness):
-    harness.hear(app_id="\0" + "ä" * MAX_NAME_BYTES)
+    harness.hear(app_id="\0" + "ä" * MAX_SENDER_NAME_BYTES)
     ((_, name),) = harness.counted()
     assert name.startswith("\\x00ää")
-    assert len(name.encode()) <= MAX_NAME_BYTES
+    assert len(name.encode()) <= MAX_SENDER_NAME_BYTES
 
 
 def test_what_cannot_be_written_is_kept_for_the_next_time(harness):
@@ -153,7 +161,7 @@ def test_a_batch_is_heard_once_it_has_been_settled(harness):
     sent = [message(CREATE, create(), app_id="shop"), message(UPDATE, update(uuid4()))]
     intake.waiting += [Delivery(n, False, one) for n, one in enumerate(sent, 1)]
     batches = LoopParts(harness.component, intake=intake).loop
-    consumer = Consumer(harness.component, StopFlag(1), Health(harness.database, 30))
+    consumer = Consumer(harness.component, StopFlag(1), ProcessHealth(harness.database, 30))
     while batches.unsettled:
         consumer._runner.run_next(batches)
     consumer._lock.release()

@@ -12,26 +12,30 @@ from sqlalchemy import text
 from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
-from persistence.operations.processes import last_token, record_token, store_status_report
+from persistence.operations.processes import (
+    read_last_taken_queue_token,
+    record_taken_queue_token,
+    store_status_report,
+)
 from tests.support.component import settings
 from tests.support.processes import SIGN
-from worker.amqp.declarations import Declaration
-from worker.amqp.token import TokenClaimResult
-from worker.amqp.topology import DeclarationStatus
+from worker.amqp.declarations import QueueOrExchangeDeclaration
+from worker.amqp.token import ConsumerLockQueueClaim
+from worker.amqp.topology import QueueOrExchangeStatus
 from worker.consumer import takeover as module
-from worker.consumer.active import ActiveLock, NotActive
+from worker.consumer.active import ActiveConsumerLock, NotActive
 from worker.consumer.takeover import (
-    NODE_TIMEOUT_SECONDS,
-    REQUEUE_SECONDS,
-    Predecessors,
-    QueueObservation,
-    QueueVerdict,
-    Takeover,
-    judge_queue,
+    BROKER_REQUEUE_WAIT_SECONDS,
+    LOST_BROKER_NODE_TIMEOUT_SECONDS,
+    ObservedQueueState,
+    PreviousConsumers,
+    QueueOccupancy,
+    QueueTakeover,
+    judge_if_queue_has_other_consumer,
 )
-from worker.runtime.health import Health
+from worker.runtime.health import ProcessHealth
 
-NONE, WITH_TOKENS, WITHOUT_TOKEN = Predecessors
+NONE, WITH_TOKENS, WITHOUT_TOKEN = PreviousConsumers
 TOKENS = [f"tests.commands.lock{number}" for number in (1, 2, 3)]
 GAVE_UP = "another consumer stays on the queue: the order is not certain"
 HEARTBEAT_SECONDS = settings().heartbeat
@@ -41,38 +45,38 @@ HEARTBEAT_SECONDS = settings().heartbeat
     ("token", "consumers", "ready", "predecessors", "verdict"),
     [
         # The previous consumer is connected, whatever the queue reports.
-        (TokenClaimResult.TAKEN, 1, 5, WITH_TOKENS, QueueVerdict.TOKEN_IS_TAKEN),
-        (TokenClaimResult.TAKEN, 0, 0, WITH_TOKENS, QueueVerdict.TOKEN_IS_TAKEN),
-        (TokenClaimResult.TAKEN, 0, 5, NONE, QueueVerdict.TOKEN_IS_TAKEN),
-        (TokenClaimResult.TAKEN, None, 0, WITH_TOKENS, QueueVerdict.TOKEN_IS_TAKEN),
+        (ConsumerLockQueueClaim.TAKEN, 1, 5, WITH_TOKENS, QueueOccupancy.TOKEN_IS_TAKEN),
+        (ConsumerLockQueueClaim.TAKEN, 0, 0, WITH_TOKENS, QueueOccupancy.TOKEN_IS_TAKEN),
+        (ConsumerLockQueueClaim.TAKEN, 0, 5, NONE, QueueOccupancy.TOKEN_IS_TAKEN),
+        (ConsumerLockQueueClaim.TAKEN, None, 0, WITH_TOKENS, QueueOccupancy.TOKEN_IS_TAKEN),
         # The leader answers, and has no consumer.
-        (TokenClaimResult.OURS, 0, 5, WITH_TOKENS, QueueVerdict.FREE),
-        (TokenClaimResult.REFUSED, 0, 5, WITHOUT_TOKEN, QueueVerdict.FREE),
+        (ConsumerLockQueueClaim.OURS, 0, 5, WITH_TOKENS, QueueOccupancy.FREE),
+        (ConsumerLockQueueClaim.REFUSED, 0, 5, WITHOUT_TOKEN, QueueOccupancy.FREE),
         # The queue is empty, or has no leader.
-        (TokenClaimResult.OURS, 0, 0, NONE, QueueVerdict.FREE),
-        (TokenClaimResult.OURS, 0, 0, WITH_TOKENS, QueueVerdict.PROBABLY_FREE),
-        (TokenClaimResult.REFUSED, 0, 0, WITHOUT_TOKEN, QueueVerdict.PROBABLY_FREE),
+        (ConsumerLockQueueClaim.OURS, 0, 0, NONE, QueueOccupancy.FREE),
+        (ConsumerLockQueueClaim.OURS, 0, 0, WITH_TOKENS, QueueOccupancy.PROBABLY_FREE),
+        (ConsumerLockQueueClaim.REFUSED, 0, 0, WITHOUT_TOKEN, QueueOccupancy.PROBABLY_FREE),
         # The broker does not show the queue.
-        (TokenClaimResult.REFUSED, None, 0, NONE, QueueVerdict.PROBABLY_FREE),
+        (ConsumerLockQueueClaim.REFUSED, None, 0, NONE, QueueOccupancy.PROBABLY_FREE),
         # A consumer is counted that would have the token if it were connected.
-        (TokenClaimResult.OURS, 1, 5, WITH_TOKENS, QueueVerdict.PROBABLY_FREE),
-        (TokenClaimResult.OURS, 1, 0, WITH_TOKENS, QueueVerdict.PROBABLY_FREE),
-        (TokenClaimResult.OURS, 1, 0, NONE, QueueVerdict.PROBABLY_FREE),
+        (ConsumerLockQueueClaim.OURS, 1, 5, WITH_TOKENS, QueueOccupancy.PROBABLY_FREE),
+        (ConsumerLockQueueClaim.OURS, 1, 0, WITH_TOKENS, QueueOccupancy.PROBABLY_FREE),
+        (ConsumerLockQueueClaim.OURS, 1, 0, NONE, QueueOccupancy.PROBABLY_FREE),
         # A consumer is counted that may be frozen with messages.
-        (TokenClaimResult.OURS, 1, 5, WITHOUT_TOKEN, QueueVerdict.HAS_CONSUMER),
-        (TokenClaimResult.REFUSED, 1, 5, WITH_TOKENS, QueueVerdict.HAS_CONSUMER),
-        (TokenClaimResult.REFUSED, 1, 0, NONE, QueueVerdict.HAS_CONSUMER),
+        (ConsumerLockQueueClaim.OURS, 1, 5, WITHOUT_TOKEN, QueueOccupancy.HAS_CONSUMER),
+        (ConsumerLockQueueClaim.REFUSED, 1, 5, WITH_TOKENS, QueueOccupancy.HAS_CONSUMER),
+        (ConsumerLockQueueClaim.REFUSED, 1, 0, NONE, QueueOccupancy.HAS_CONSUMER),
     ],
 )
 def test_the_rule(token, consumers, ready, predecessors, verdict):
-    seen = QueueObservation(
+    seen = ObservedQueueState(
         token=token, consumers=consumers, ready_messages=ready, predecessors=predecessors
     )
-    assert judge_queue(seen) is verdict
+    assert judge_if_queue_has_other_consumer(seen) is verdict
 
 
 class Simulation:
-    """A `Takeover` with a real database, and a simulated broker and clock."""
+    """A `QueueTakeover` with a real database, and a simulated broker and clock."""
 
     def __init__(self, database: Database, monkeypatch: pytest.MonkeyPatch) -> None:
         self.database = database
@@ -84,12 +88,12 @@ class Simulation:
         self.consumers: Callable[[], int] = lambda: 0
         self.taken_until: dict[str, float] = {}
         self.may_declare = True
-        self.lock = create_autospec(ActiveLock, instance=True)
-        self.health = Health(database, HEARTBEAT_SECONDS)
+        self.lock = create_autospec(ActiveConsumerLock, instance=True)
+        self.health = ProcessHealth(database, HEARTBEAT_SECONDS)
         self.health.set_standby()
         pause: Any = self._pause
         own_settings = settings(single_active_consumer=True)
-        self.takeover = Takeover(own_settings, database, self.lock, self.health, pause)
+        self.takeover = QueueTakeover(own_settings, database, self.lock, self.health, pause)
         store_status_report(database, "tests", replace(SIGN, id=self.health.activity.process_id))
         monkeypatch.setattr(module, "monotonic", lambda: self.now)
         monkeypatch.setattr(module, "inspect_declaration", self._see)
@@ -115,16 +119,16 @@ class Simulation:
         self.reasons_not_ready.add(self.health.not_ready_reason)
         self.states.update(self.health.states())
 
-    def _see(self, broker: object, queue: Declaration) -> DeclarationStatus:
-        return DeclarationStatus(queue, True, self.ready, self.consumers())
+    def _see(self, broker: object, queue: QueueOrExchangeDeclaration) -> QueueOrExchangeStatus:
+        return QueueOrExchangeStatus(queue, True, self.ready, self.consumers())
 
-    def _claim_token(self, broker: object, name: str) -> TokenClaimResult:
+    def _claim_token(self, broker: object, name: str) -> ConsumerLockQueueClaim:
         if not self.may_declare:
-            return TokenClaimResult.REFUSED
+            return ConsumerLockQueueClaim.REFUSED
         return (
-            TokenClaimResult.TAKEN
+            ConsumerLockQueueClaim.TAKEN
             if self.now < self.taken_until.get(name, 0)
-            else TokenClaimResult.OURS
+            else ConsumerLockQueueClaim.OURS
         )
 
 
@@ -133,7 +137,9 @@ def simulation(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> Simulation:
     return Simulation(sqlite, monkeypatch)
 
 
-@pytest.mark.parametrize(("after_outage", "pauses"), [(False, []), (True, [REQUEUE_SECONDS])])
+@pytest.mark.parametrize(
+    ("after_outage", "pauses"), [(False, []), (True, [BROKER_REQUEUE_WAIT_SECONDS])]
+)
 def test_a_broker_that_has_just_started_gets_time(simulation, after_outage, pauses):
     simulation.ready = 5  # It has messages and no consumer, but may not have requeued all of them.
     simulation.wait(after_outage=after_outage)
@@ -144,7 +150,7 @@ def test_only_the_first_subscription_to_an_empty_queue_does_not_wait(simulation)
     simulation.wait()
     assert simulation.pauses == []
     simulation.wait()
-    assert simulation.has_waited(REQUEUE_SECONDS)
+    assert simulation.has_waited(BROKER_REQUEUE_WAIT_SECONDS)
 
 
 @pytest.mark.parametrize("predecessor", [{"uses_token": True}, {"has_stopped": True}])
@@ -152,7 +158,7 @@ def test_the_consumer_of_a_lost_node_is_not_waited_for(simulation, predecessor):
     simulation.add_predecessor(**predecessor)
     simulation.consumers = lambda: 1
     assert simulation.wait() == []
-    assert simulation.has_waited(REQUEUE_SECONDS)
+    assert simulation.has_waited(BROKER_REQUEUE_WAIT_SECONDS)
     assert simulation.reasons_not_ready == {None}
 
 
@@ -177,7 +183,7 @@ def test_the_token_is_waited_for_while_the_queue_has_no_leader(simulation):
     simulation.add_predecessor(uses_token=True)
     simulation.taken_until[TOKENS[0]] = 70
     assert GAVE_UP not in simulation.wait()
-    assert simulation.has_waited(70 + REQUEUE_SECONDS)
+    assert simulation.has_waited(70 + BROKER_REQUEUE_WAIT_SECONDS)
 
 
 def test_a_long_wait_is_reported_while_it_lasts(simulation):
@@ -192,17 +198,17 @@ def test_a_long_wait_is_reported_while_it_lasts(simulation):
 def test_a_token_that_stays_is_replaced_by_a_spare(simulation):
     simulation.taken_until[TOKENS[0]] = inf
     assert simulation.wait()[-1] == GAVE_UP
-    assert simulation.has_waited(NODE_TIMEOUT_SECONDS)
-    assert last_token(simulation.database, "tests", TOKENS) == TOKENS[1]
+    assert simulation.has_waited(LOST_BROKER_NODE_TIMEOUT_SECONDS)
+    assert read_last_taken_queue_token(simulation.database, "tests", TOKENS) == TOKENS[1]
     assert simulation.health.activity.uses_token
 
 
 def test_only_the_token_of_the_last_consumer_is_waited_for(simulation):
     simulation.add_predecessor(uses_token=True)
-    record_token(simulation.database, SIGN.id, TOKENS[1], TOKENS)
+    record_taken_queue_token(simulation.database, SIGN.id, TOKENS[1], TOKENS)
     simulation.taken_until = {TOKENS[0]: inf, TOKENS[1]: 10}
     assert GAVE_UP not in simulation.wait()
-    assert simulation.has_waited(10 + REQUEUE_SECONDS)
+    assert simulation.has_waited(10 + BROKER_REQUEUE_WAIT_SECONDS)
 
 
 def test_without_the_table_of_processes_a_counted_consumer_is_waited_for(simulation):
@@ -227,10 +233,10 @@ def test_recording_a_token_replaces_only_that_of_the_same_queue(database):
     signs = [replace(SIGN, id=UUID(int=number)) for number in range(3)]
     for sign in signs:
         store_status_report(database, "tests", sign)
-    record_token(database, signs[0].id, "other.lock1", ["other.lock1"])
-    record_token(database, signs[1].id, TOKENS[0], TOKENS)
-    record_token(database, signs[2].id, TOKENS[1], TOKENS)
+    record_taken_queue_token(database, signs[0].id, "other.lock1", ["other.lock1"])
+    record_taken_queue_token(database, signs[1].id, TOKENS[0], TOKENS)
+    record_taken_queue_token(database, signs[2].id, TOKENS[1], TOKENS)
     store_status_report(database, "tests", signs[2])
-    assert last_token(database, "tests", TOKENS[:1]) is None
-    assert last_token(database, "tests", TOKENS) == TOKENS[1]
-    assert last_token(database, "tests", ["other.lock1"]) == "other.lock1"
+    assert read_last_taken_queue_token(database, "tests", TOKENS[:1]) is None
+    assert read_last_taken_queue_token(database, "tests", TOKENS) == TOKENS[1]
+    assert read_last_taken_queue_token(database, "tests", ["other.lock1"]) == "other.lock1"

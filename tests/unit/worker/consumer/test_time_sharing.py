@@ -9,7 +9,7 @@ from persistence.engine.errors import (
     StatementRefused,
     TransactionConflict,
 )
-from persistence.engine.queries import MAX_PAGE_BYTES
+from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
 from persistence.messages.models import StoredCommand
 from tests.sample.thing_table import things
 from tests.support.component import rows
@@ -24,7 +24,7 @@ from tests.support.messages import create, update
 from tests.support.retrying import LONG_AGO
 from worker.consumer import batch_loop
 from worker.consumer.batch_size import BatchSizer
-from worker.consumer.scheduler import Scheduler
+from worker.consumer.scheduler import WaitingCommandScheduler
 
 
 @pytest.fixture
@@ -51,7 +51,7 @@ def test_a_new_command_comes_behind_a_date_for_which_a_batch_had_no_room(harness
     harness.make_all_due()
     with harness.component.unit_of_work() as unit:
         for _ in range(2):
-            unit.retries.add(StoredCommand(b" " * MAX_PAGE_BYTES), LONG_AGO)
+            unit.retries.add(StoredCommand(b" " * MAX_QUERY_PAGE_BYTES), LONG_AGO)
         unit.commit()
     harness.deliver(update(thing, "new"))
     harness.go_on(fine)
@@ -128,7 +128,7 @@ def test_the_table_saves_up_no_time_while_it_has_no_work(harness, clock, monkeyp
 
 def test_batches_of_slow_waiting_commands_shrink_so_that_new_ones_stay_quick(harness, clock):
     def take_time(tags: list[int]) -> None:
-        clock.now += len(tags) * batch_loop.WAITING_BATCH_SECONDS / 5.5
+        clock.now += len(tags) * batch_loop.WAITING_COMMAND_BATCH_TARGET_SECONDS / 5.5
 
     store_due_commands(harness, 60)
     harness.go_on(take_time)
@@ -138,7 +138,7 @@ def test_batches_of_slow_waiting_commands_shrink_so_that_new_ones_stay_quick(har
 def test_batches_from_a_few_long_lists_grow_again_after_a_slow_one(harness, clock):
     def be_slow_once(tags: list[int]) -> None:
         if len(harness.tried) == 1:
-            clock.now += len(tags) * batch_loop.WAITING_BATCH_SECONDS / 32.5
+            clock.now += len(tags) * batch_loop.WAITING_COMMAND_BATCH_TARGET_SECONDS / 32.5
 
     for thing in [uuid4(), uuid4(), uuid4()] * 60:
         harness.deliver(update(thing), headers=IN_AN_HOUR)
@@ -168,11 +168,11 @@ def test_new_commands_go_on_while_waiting_commands_cannot_be_read(harness, clock
     def take_time(tags: list[int]) -> None:
         clock.now += 1 / 1024
 
-    def fail(scheduler: Scheduler, limit: int) -> None:
+    def fail(scheduler: WaitingCommandScheduler, limit: int) -> None:
         take_time([])
         raise REFUSED
 
-    monkeypatch.setattr(Scheduler, "take_due", fail)
+    monkeypatch.setattr(WaitingCommandScheduler, "take_due", fail)
     monkeypatch.setattr(BatchSizer, "size", 1)
     for _ in range(3):
         with pytest.raises(StatementRefused):

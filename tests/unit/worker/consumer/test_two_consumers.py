@@ -19,7 +19,7 @@ from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.locks import LockPolicy
+from worker.consumer.locks import BatchLockWaitPolicy
 
 
 class Bug(Exception):
@@ -104,7 +104,7 @@ def test_a_waiting_command_that_one_applies_is_locked_for_the_other(consumers):
 
     def after_the_other(unit: UnitOfWork) -> None:
         with patch.object(UnitOfWork, "write", write):
-            skipped = consumers.two.apply(due, LockPolicy(waits=False))
+            skipped = consumers.two.apply(due, BatchLockWaitPolicy(waits=False))
         assert (skipped, skipped.locked_rows) == ({}, due)
         write(unit)
 

@@ -19,9 +19,9 @@ from tests.sample.thing_table import things
 from tests.support.component import rows
 from tests.support.messages import CREATE, UPDATE, create, message, update
 from tests.support.orders import OrdersHarness, add, close, drop, place
-from worker.amqp.wire import Message
+from worker.amqp.wire import ReceivedMessage
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import Decoder
+from worker.consumer.decoding import CommandMessageDecoder
 
 
 class Bug(Exception):
@@ -68,7 +68,7 @@ def thing_id(harness: OrdersHarness) -> UUID:
     return thing_id
 
 
-def value(thing_id: UUID, text: str) -> Message:
+def value(thing_id: UUID, text: str) -> ReceivedMessage:
     return message(UPDATE, update(thing_id, text))
 
 
@@ -325,7 +325,7 @@ def test_a_connection_that_is_lost_under_a_handler_s_sql_is_an_outage(harness, t
         session.execute(text("SELECT pg_terminate_backend(pg_backend_pid())"))
 
     harness.mischief = lose
-    reader = Decoder(harness.component.codec, 10_000)
+    reader = CommandMessageDecoder(harness.component.codec, 10_000)
     with pytest.raises(DatabaseUnavailable):
         BatchProcessor(harness.component).apply([reader.decode(value(thing_id, "1"))])
 
@@ -405,7 +405,7 @@ def test_an_object_that_a_handler_keeps_is_undone_with_who_changed_it(harness, t
 
 
 def test_a_dry_run_may_need_savepoints_too(harness, thing_id):
-    reader = Decoder(harness.component.codec, 10_000)
+    reader = CommandMessageDecoder(harness.component.codec, 10_000)
     BatchProcessor(harness.component).dry_run([reader.decode(value(thing_id, "sells, bug"))])
     assert (harness.sold(), rows(harness.database, retries)) == ([], [])
 

@@ -16,12 +16,12 @@ import pytest
 from domain.messages import Command, CommandID
 from persistence.columns import metadata
 from persistence.engine.database import Database
-from persistence.messages.crash_counts import CrashCounts
+from persistence.messages.crash_counts import CommandCrashCounts
 from persistence.messages.dead_letters import dead_letters
 from persistence.messages.due_commands import DueCommands
 from persistence.messages.inbox import inbox
 from persistence.messages.outbox import outbox
-from persistence.messages.retries import WaitingRow
+from persistence.messages.retries import WaitingCommandRow
 from persistence.tables import retries
 from persistence.unit_of_work import UnitOfWork
 from tests.sample.thing_table import things
@@ -30,14 +30,14 @@ from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, message, read, update
 from tests.support.retrying import make_due
 from tests.support.triggers import leave_out
-from worker.aggregate_entry import KindAndId
+from worker.aggregate_entry import AggregateKindAndId
 from worker.amqp.intake import Delivery
-from worker.amqp.wire import Message
+from worker.amqp.wire import ReceivedMessage
 from worker.consumer import scheduler
-from worker.consumer.builtin import BuiltinHandlers, NotWaiting
-from worker.consumer.decisions import wait_after_error
+from worker.consumer.builtin import BuiltinCommandHandlers, NotWaiting
+from worker.consumer.decisions import wait_decision_after_database_error
 from worker.consumer.decoding import DecodedMessage
-from worker.consumer.wait_lists import WaitLists
+from worker.consumer.wait_lists import AggregateWaitLists
 from worker.dispatch import CommandDispatcher
 from worker.operations.replaying import replay_dead_letter
 
@@ -58,7 +58,7 @@ class WaitListHarness:
         self.chance = Random(seed)
         self.locked: set[UUID] = set()
         self.broken: set[UUID] = set()
-        self.queue: list[Message] = []
+        self.queue: list[ReceivedMessage] = []
         self.sent: dict[UUID, list[str]] = defaultdict(list)
         settings = {"max_attempts": 1000, **settings}
         self.component = component(database, self._sabotage, **settings)
@@ -115,7 +115,9 @@ class WaitListHarness:
         """Let a consumer do all that it can now; things that others have locked are left out."""
         lock = CommandDispatcher.lock
 
-        def leave_out(handlers: CommandDispatcher, commands: Any, **options: Any) -> set[KindAndId]:
+        def leave_out(
+            handlers: CommandDispatcher, commands: Any, **options: Any
+        ) -> set[AggregateKindAndId]:
             taken = {("thing", thing) for thing in self.locked}
             return taken | lock(handlers, commands, **options)
 
@@ -133,7 +135,7 @@ class WaitListHarness:
         """
         (consumer,) = self.consumers
         lengths = []
-        with patch.object(scheduler.Scheduler, "take_due", return_value=[]):
+        with patch.object(scheduler.WaitingCommandScheduler, "take_due", return_value=[]):
             while len(lengths) < batches:
                 if not consumer.intake:
                     lengths.append(len(self.waiting()))
@@ -152,7 +154,7 @@ class WaitListHarness:
 
     def end_process(self, *_: Any) -> None:
         for consumer in self.consumers:  # nobody lowers the counts that were raised
-            consumer.activity.crash_counts = CrashCounts()
+            consumer.activity.crash_counts = CommandCrashCounts()
         raise Crash
 
     def waiting(self) -> list[dict[str, Any]]:
@@ -487,7 +489,7 @@ def test_what_the_database_refuses_in_a_line_costs_its_neighbours_no_attempt(emp
 def test_a_wish_to_cancel_that_meets_a_lock_waits_like_any_command(empty):
     harness = WaitListHarness(empty(), 1)
     wish = read("CancelCommand", {"command_id": str(uuid4()), "cancels": str(uuid4())})
-    wait = wait_after_error("LockTimeout: lock timeout", harness.database.now())
+    wait = wait_decision_after_database_error("LockTimeout: lock timeout", harness.database.now())
     assert harness.consumers[0].processor.defer([wish], wait) == {"retrying": 1}
     assert [(row["reason"], row["line"]) for row in harness.waiting()] == [("lock", None)]
 
@@ -515,15 +517,17 @@ def test_a_line_that_others_have_locked_is_not_begun(empty):
     assert {row["starts"] for row in harness.waiting()} == {0}
 
 
-find_waiting = BuiltinHandlers._find_waiting
+find_waiting = BuiltinCommandHandlers._find_waiting
 
 
-def careless(handlers: BuiltinHandlers, command_id: UUID) -> DecodedMessage:
+def careless(handlers: BuiltinCommandHandlers, command_id: UUID) -> DecodedMessage:
     """Cancel whatever has become of the command."""
     try:
         return find_waiting(handlers, command_id)
     except NotWaiting:
-        row = WaitingRow(0, command_id, 1, None, None, 0, None, None, 0, datetime.now(UTC), [])
+        row = WaitingCommandRow(
+            0, command_id, 1, None, None, 0, None, None, 0, datetime.now(UTC), []
+        )
         return read(UPDATE, update(THINGS[0]))._replace(command_id=CommandID(command_id), row=row)
 
 
@@ -535,7 +539,7 @@ def careless(handlers: BuiltinHandlers, command_id: UUID) -> DecodedMessage:
             test_a_line_goes_on_whose_first_command_others_have_ended,
         ),
         (
-            patch.object(WaitLists, "note_join"),
+            patch.object(AggregateWaitLists, "note_join"),
             test_a_busy_aggregate_s_line_empties_while_new_commands_go_on_arriving,
         ),
         (
@@ -545,7 +549,7 @@ def careless(handlers: BuiltinHandlers, command_id: UUID) -> DecodedMessage:
             ),
         ),
         (
-            patch.object(BuiltinHandlers, "_find_waiting", careless),
+            patch.object(BuiltinCommandHandlers, "_find_waiting", careless),
             partial(
                 test_each_command_is_applied_or_cancelled_and_never_both, consumers=1, seeds=range
             ),

@@ -21,9 +21,9 @@ from tests.support.component import settings
 from tests.support.project import ROOT
 from worker.cli import cli
 from worker.composition import compose
-from worker.consumer.headers import future_date_in
+from worker.consumer.headers import future_delivery_time_from_headers
 from worker.contract.document import build_asyncapi_document
-from worker.contract.page import render_catalogue_page, snippets, subscriber_programs
+from worker.contract.page import generate_subscriber_code_examples, render_catalogue_page, snippets
 
 COMPONENT = compose(settings(), [ORDER])
 DOCUMENT = build_asyncapi_document(COMPONENT, "1.2.0")
@@ -68,9 +68,12 @@ def test_it_says_what_holds_in_this_installation():
 def test_the_latest_date_is_the_one_that_the_worker_takes():
     longest = timedelta(days=DOCUMENT["channels"]["commands"]["x-max-delay-days"])
     now = datetime(2026, 1, 31, tzinfo=UTC)
-    assert future_date_in({"deliver-at": (now + longest).isoformat()}, now) == now + longest
+    assert (
+        future_delivery_time_from_headers({"deliver-at": (now + longest).isoformat()}, now)
+        == now + longest
+    )
     with pytest.raises(Undecodable, match="More than ten years"):
-        future_date_in({"deliver-at": (now + longest * 1.01).isoformat()}, now)
+        future_delivery_time_from_headers({"deliver-at": (now + longest * 1.01).isoformat()}, now)
 
 
 def test_every_reference_leads_somewhere():
@@ -221,7 +224,10 @@ def test_what_authors_write_is_no_html():
 
 def test_the_programs_in_python_are_python():
     made = [snippets(MESSAGES[name], "q") for name in COMMANDS]
-    programs = [by_language["Python"] for by_language in (*made, subscriber_programs(DOCUMENT))]
+    programs = [
+        by_language["Python"]
+        for by_language in (*made, generate_subscriber_code_examples(DOCUMENT))
+    ]
     assert len(programs) == len(COMMANDS) + 1
     for program in programs:
         ast.parse(program)

@@ -10,17 +10,17 @@ from hypothesis import settings as hypothesis_settings
 from jsonschema import Draft7Validator
 
 from schemas.base import CommandSchema
-from schemas.codec import Codec
+from schemas.codec import MessageCodec
 from tests.sample.things import THING
 from tests.sample.versions import LATER
 from tests.support.component import settings
 from tests.support.messages import message
 from tests.support.project import ROOT
 from tests.support.schema_strategies import from_schema
-from worker.amqp.wire import Message
+from worker.amqp.wire import ReceivedMessage
 from worker.component import Aggregate
-from worker.composition import catalogue, compose, load_aggregates
-from worker.consumer.decoding import Decoder
+from worker.composition import build_message_catalogue, compose, import_aggregate_definitions
+from worker.consumer.decoding import CommandMessageDecoder
 from worker.contract.document import build_asyncapi_document
 
 Said = dict[str, Any]
@@ -29,7 +29,7 @@ CONTRACT = ROOT / "contract"
 
 def released() -> dict[str, tuple[Said, tuple[Aggregate, ...]]]:
     """Return documents by name, and the aggregates of today that are held to them."""
-    ours = load_aggregates()
+    ours = import_aggregate_definitions()
     real = {path.name: (json.loads(path.read_text()), ours) for path in CONTRACT.glob("*.json")}
     things = json.loads(json.dumps(build_asyncapi_document(compose(settings(), [THING]), "1")))
     later = json.loads(json.dumps(build_asyncapi_document(compose(settings(), [LATER]), "2")))
@@ -47,7 +47,7 @@ def commands() -> list[Any]:
 
 @pytest.mark.parametrize(("said", "aggregates"), commands())
 def test_whatever_a_released_contract_says_is_read_by_the_codec_of_today(said, aggregates):
-    reader = Decoder(Codec(catalogue(aggregates)), 1_000_000)
+    reader = CommandMessageDecoder(MessageCodec(build_message_catalogue(aggregates)), 1_000_000)
 
     @hypothesis_settings(max_examples=25, database=None)
     @given(from_schema(said["payload"]))
@@ -65,10 +65,12 @@ def test_whatever_a_released_contract_says_is_read_by_the_codec_of_today(said, a
 )
 def test_a_message_of_a_released_version_is_what_it_was(path: Path):
     sample = json.loads(path.read_text())
-    aggregates = load_aggregates()
+    aggregates = import_aggregate_definitions()
     if sample["channel"] == "commands":
-        sent: Message = message(sample["type"], sample["body"], headers=sample["headers"])
-        received = Decoder(Codec(catalogue(aggregates)), 10_000).decode(sent)
+        sent: ReceivedMessage = message(sample["type"], sample["body"], headers=sample["headers"])
+        received = CommandMessageDecoder(
+            MessageCodec(build_message_catalogue(aggregates)), 10_000
+        ).decode(sent)
         assert (received.error, str(received.command_id)) == (None, sample["body"]["command_id"])
     else:
         (said,) = [
@@ -97,7 +99,7 @@ def test_every_version_that_was_released_has_a_sample():
 def test_a_generated_command_finds_what_the_codec_does_not_read():
     """The proof above would fail: without the first version's schema its values are refused."""
     later = [s for s in LATER.schemas if issubclass(s, CommandSchema) and s.version != 1]
-    broken = Decoder(Codec(catalogue([LATER])), 10_000)
+    broken = CommandMessageDecoder(MessageCodec(build_message_catalogue([LATER])), 10_000)
     assert len(later) == 2
     contract, _ = released()["things 1"]
     payload = contract["components"]["messages"]["thing.UpdateValue"]["payload"]

@@ -14,11 +14,16 @@ from tests.sample.things import THING
 from tests.support.component import settings
 from tests.support.project import ROOT
 from worker.composition import compose
-from worker.contract.accepted import AcceptedChange
-from worker.contract.check import check_compatibility
-from worker.contract.comparison import compare_documents
+from worker.contract.accepted import AcceptedBreakingChange
+from worker.contract.check import check_contract_compatibility
+from worker.contract.comparison import compare_asyncapi_documents
 from worker.contract.document import build_asyncapi_document
-from worker.contract.rules import ERROR, INFO, RULES, WARNING
+from worker.contract.rules import (
+    COMPATIBILITY_RULES_BY_ID,
+    SEVERITY_ERROR,
+    SEVERITY_INFO,
+    SEVERITY_WARNING,
+)
 
 Said = dict[str, Any]
 Change = Callable[[Said], None]
@@ -160,32 +165,34 @@ def documents(rule: str) -> tuple[Said, Said]:
 
 
 def test_every_rule_is_tried():
-    assert CHANGES.keys() == RULES.keys()
+    assert CHANGES.keys() == COMPATIBILITY_RULES_BY_ID.keys()
 
 
 @pytest.mark.parametrize("rule", CHANGES)
 def test_a_rule_finds_its_change_and_says_who_breaks(rule):
     old, new = documents(rule)
-    found = [finding for finding in compare_documents(old, new) if finding.rule.id == rule]
+    found = [finding for finding in compare_asyncapi_documents(old, new) if finding.rule.id == rule]
     assert len(found) == 1
     sentence = found[0].sentence()
-    assert sentence.startswith(f"{RULES[rule].level}: ")
-    assert RULES[rule].impact in sentence
-    assert RULES[rule].remedy in sentence
+    assert sentence.startswith(f"{COMPATIBILITY_RULES_BY_ID[rule].level}: ")
+    assert COMPATIBILITY_RULES_BY_ID[rule].impact in sentence
+    assert COMPATIBILITY_RULES_BY_ID[rule].remedy in sentence
 
 
 @pytest.mark.parametrize("rule", CHANGES)
 def test_the_check_fails_for_an_error_and_for_nothing_else(rule):
     old, new = documents(rule)
-    report = check_compatibility(new, {"1.json": old}, [], TODAY)
+    report = check_contract_compatibility(new, {"1.json": old}, [], TODAY)
     assert any(f"[{rule}]" in sentence for sentence in (*report.errors, *report.notes))
     is_broken = any(f"[{rule}]" in sentence for sentence in report.errors)
-    assert is_broken == (RULES[rule].level == ERROR)
-    if RULES[rule].level == INFO and not rule.endswith("version-added"):
+    assert is_broken == (COMPATIBILITY_RULES_BY_ID[rule].level == SEVERITY_ERROR)
+    if COMPATIBILITY_RULES_BY_ID[rule].level == SEVERITY_INFO and not rule.endswith(
+        "version-added"
+    ):
         assert report.errors == []
 
 
-@pytest.mark.parametrize("rule", RULES.values(), ids=lambda rule: rule.id)
+@pytest.mark.parametrize("rule", COMPATIBILITY_RULES_BY_ID.values(), ids=lambda rule: rule.id)
 def test_a_rule_is_said_in_whole_sentences(rule):
     for sentence in (rule.impact, rule.remedy):
         assert re.fullmatch(r"[A-Z].*[.)]", sentence)
@@ -193,14 +200,14 @@ def test_a_rule_is_said_in_whole_sentences(rule):
 
 
 def test_nothing_is_found_where_nothing_has_changed():
-    assert list(compare_documents(described(), described())) == []
+    assert list(compare_asyncapi_documents(described(), described())) == []
 
 
 def test_a_change_inside_of_a_list_and_of_a_part_is_found_at_its_place():
     old, new = described(), described()
     fields(new, "thing.UpdateValue")["tags"]["items"]["maxLength"] = 3
     fields(old, "thing.UpdateValue")["part"]["properties"]["name"] = {}
-    assert [(f.rule.id, f.where) for f in compare_documents(old, new)] == [
+    assert [(f.rule.id, f.where) for f in compare_asyncapi_documents(old, new)] == [
         ("command-length-narrowed", "thing.UpdateValue version 1, field tags.[]"),
         ("command-field-removed", "thing.UpdateValue version 1, field part.name"),
     ]
@@ -216,7 +223,9 @@ def test_a_part_that_contains_itself_is_compared_once():
         fields(result, "thing.UpdateValue")["part"] = {"anyOf": [inner, {"type": "null"}]}
         return result
 
-    found = compare_documents(with_part({"type": "string"}), with_part({"type": "integer"}))
+    found = compare_asyncapi_documents(
+        with_part({"type": "string"}), with_part({"type": "integer"})
+    )
     assert [f.where for f in found if f.rule.id == "command-type-narrowed"] == [
         "thing.UpdateValue version 1, field part.name"
     ]
@@ -227,7 +236,7 @@ def test_a_number_may_become_an_integer_only_for_subscribers():
     for now, type in ((old, "number"), (new, "integer")):
         for key in ("thing.UpdateValue", "thing.Updated"):
             fields(now, key)["number"]["type"] = type
-    assert [f.rule.id for f in compare_documents(old, new)] == [
+    assert [f.rule.id for f in compare_asyncapi_documents(old, new)] == [
         "command-type-narrowed",
         "event-narrowed",
     ]
@@ -248,19 +257,21 @@ def test_a_pattern_that_is_only_written_otherwise_is_no_change(before, now):
     for key in ("thing.UpdateValue", "thing.Updated"):
         fields(old, key)["code"] = before
         fields(new, key)["code"] = now
-    assert list(compare_documents(old, new)) == []
+    assert list(compare_asyncapi_documents(old, new)) == []
 
 
-def accepted(rule: str, until: date) -> AcceptedChange:
+def accepted(rule: str, until: date) -> AcceptedBreakingChange:
     old, new = documents(rule)
-    (where,) = [finding.where for finding in compare_documents(old, new) if finding.rule.id == rule]
-    return AcceptedChange(rule, where, "All read version 2.", until)
+    (where,) = [
+        finding.where for finding in compare_asyncapi_documents(old, new) if finding.rule.id == rule
+    ]
+    return AcceptedBreakingChange(rule, where, "All read version 2.", until)
 
 
 def test_an_exception_lets_its_change_pass_and_is_told_with_its_reason():
     rule = "event-field-removed"
     old, new = documents(rule)
-    report = check_compatibility(new, {"1.json": old}, [accepted(rule, TODAY)], TODAY)
+    report = check_contract_compatibility(new, {"1.json": old}, [accepted(rule, TODAY)], TODAY)
     assert report.errors == []
     assert report.notes[0].startswith("accepted until 2030-01-01 (All read version 2.): error: ")
 
@@ -268,7 +279,9 @@ def test_an_exception_lets_its_change_pass_and_is_told_with_its_reason():
 def test_an_exception_ends():
     rule = "event-field-removed"
     old, new = documents(rule)
-    report = check_compatibility(new, {"1.json": old}, [accepted(rule, date(2029, 12, 31))], TODAY)
+    report = check_contract_compatibility(
+        new, {"1.json": old}, [accepted(rule, date(2029, 12, 31))], TODAY
+    )
     assert len(report.errors) == 1
     assert "ended on 2029-12-31" in report.notes[0]
 
@@ -276,7 +289,7 @@ def test_an_exception_ends():
 def test_an_exception_for_another_place_or_rule_excuses_nothing():
     old, new = documents("event-field-removed")
     other = accepted("command-field-removed", TODAY)
-    report = check_compatibility(new, {"1.json": old}, [other], TODAY)
+    report = check_contract_compatibility(new, {"1.json": old}, [other], TODAY)
     assert len(report.errors) == 1
     assert report.notes == [
         f"warning: the exception for {other.rule} at {other.where} matches no change: remove it."
@@ -287,6 +300,10 @@ def test_the_page_of_changes_lists_each_rule_by_its_level():
     _, *parts = (ROOT / "docs" / "changes.md").read_text().split("\n## ")
     listed = [re.findall(r"^\| `(.+)` \| (.+) \|$", part, re.MULTILINE) for part in parts]
     assert listed == [
-        [(rule.id, rule.change) for rule in RULES.values() if rule.level == level]
-        for level in (ERROR, WARNING, INFO)
+        [
+            (rule.id, rule.change)
+            for rule in COMPATIBILITY_RULES_BY_ID.values()
+            if rule.level == level
+        ]
+        for level in (SEVERITY_ERROR, SEVERITY_WARNING, SEVERITY_INFO)
     ]

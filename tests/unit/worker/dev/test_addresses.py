@@ -8,10 +8,10 @@ from dataclasses import replace
 import pytest
 
 from worker.console.settings import ConsoleSettings
-from worker.console.tokens import Token
+from worker.console.tokens import ConsoleAccessToken
 from worker.dev import addresses
 from worker.dev.errors import ServerFailed
-from worker.dev.ports import free_port
+from worker.dev.ports import find_free_port
 from worker.dev.servers import provide_rabbitmq
 from worker.settings import read_settings
 
@@ -19,8 +19,10 @@ from worker.settings import read_settings
 @pytest.fixture
 def port(unset, monkeypatch):
     """The port that this clone has for its broker; nobody listens there."""
-    port = free_port()
-    monkeypatch.setattr(addresses, "stable_ports", lambda what: [port, free_port(), free_port()])
+    port = find_free_port()
+    monkeypatch.setattr(
+        addresses, "stable_ports", lambda what: [port, find_free_port(), find_free_port()]
+    )
     return port
 
 
@@ -56,7 +58,7 @@ def test_a_clone_has_the_same_ports_at_each_start_and_others_than_its_neighbours
 
 def test_the_broker_has_the_same_port_at_each_start(port, started):
     for _ in range(2):
-        with addresses.broker_variables() as found:
+        with addresses.start_broker_and_yield_env_vars() as found:
             assert found == {
                 "AMQP_URL": f"amqp://guest:guest@127.0.0.1:{port}/%2F",
                 "MANAGEMENT_URL": f"http://127.0.0.1:{port + 1}",
@@ -65,28 +67,28 @@ def test_the_broker_has_the_same_port_at_each_start(port, started):
 
 
 def test_a_port_that_somebody_else_has_is_named_and_another_one_taken(taken, started, capsys):
-    with addresses.broker_variables():
+    with addresses.start_broker_and_yield_env_vars():
         assert started != [taken]
     assert f"Port {taken} is taken" in capsys.readouterr().out
 
 
 def test_an_export_of_an_earlier_start_is_no_broker_of_somebody_else(port, started, monkeypatch):
     monkeypatch.setenv("AMQP_URL", f"amqp://guest:guest@127.0.0.1:{port}/%2F")
-    with addresses.broker_variables():
+    with addresses.start_broker_and_yield_env_vars():
         assert started == [port]
         assert "AMQP_URL" not in os.environ, "it is ours: its password may be shown"
 
 
 def test_the_broker_of_another_start_that_runs_is_used(taken, started, monkeypatch, capsys):
     monkeypatch.setenv("AMQP_URL", f"amqp://guest:guest@127.0.0.1:{taken}/%2F")
-    with addresses.broker_variables():
+    with addresses.start_broker_and_yield_env_vars():
         assert started == [None]
     assert "taken" not in capsys.readouterr().out
 
 
 @pytest.mark.usefixtures("unset")
 def test_an_old_export_of_a_broker_that_has_gone_comes_with_the_way_out(monkeypatch):
-    monkeypatch.setenv("AMQP_URL", f"amqp://app:geheim@127.0.0.1:{free_port()}/%2F")
+    monkeypatch.setenv("AMQP_URL", f"amqp://app:geheim@127.0.0.1:{find_free_port()}/%2F")
     with pytest.raises(ServerFailed, match="unset AMQP_URL") as raised, provide_rabbitmq(print):
         pass
     assert "geheim" not in str(raised.value)
@@ -108,7 +110,7 @@ def test_the_console_has_the_same_address_at_each_start_and_a_token_for_us_alone
     tmp_path, monkeypatch
 ):
     monkeypatch.setattr(addresses, "CONSOLE_TOKEN_FILE", tmp_path / "token")
-    given = [addresses.choose_console_url(ConsoleSettings(port=free_port())) for _ in range(2)]
+    given = [addresses.choose_console_url(ConsoleSettings(port=find_free_port())) for _ in range(2)]
     tokens = [chosen["CONSOLE_TOKEN"] for _, chosen in given]
     for address, chosen in given:
         assert address == f"http://127.0.0.1:{chosen['CONSOLE_PORT']}/?token={tokens[0]}"
@@ -120,12 +122,14 @@ def test_the_console_has_the_same_address_at_each_start_and_a_token_for_us_alone
 @pytest.mark.usefixtures("unset")
 def test_a_token_that_somebody_has_set_stays_and_is_not_shown(monkeypatch):
     monkeypatch.setenv("CONSOLE_PORT", "8099")
-    settings = ConsoleSettings(port=8099, tokens=(Token("ann", frozenset(), "s" * 20),))
+    settings = ConsoleSettings(
+        port=8099, tokens=(ConsoleAccessToken("ann", frozenset(), "s" * 20),)
+    )
     assert addresses.choose_console_url(settings) == ("http://127.0.0.1:8099", {})
 
 
 @pytest.mark.usefixtures("unset")
 def test_no_broker_is_started_beside_one_that_a_file_names(monkeypatch):
     monkeypatch.setenv("AMQP_URL_FILE", "/run/secrets/amqp-url")
-    with addresses.broker_variables() as found:
+    with addresses.start_broker_and_yield_env_vars() as found:
         assert found == {}, "AMQP_URL beside AMQP_URL_FILE would be refused"

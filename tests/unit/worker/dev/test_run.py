@@ -12,8 +12,8 @@ from worker.dev.errors import ServerFailed
 
 KILLED = """
 import os, signal, sys
-from worker.dev.processes import start_exit_guard
-start_exit_guard(["touch", sys.argv[1]])
+from worker.dev.processes import start_cleanup_on_exit
+start_cleanup_on_exit(["touch", sys.argv[1]])
 os.kill(os.getpid(), signal.SIGKILL)
 """
 
@@ -50,7 +50,7 @@ class FakeSystem:
 
     def keep_running(self):
         with pytest.raises(KeyboardInterrupt):
-            reloading.Reloader(self._given(), {}, {}, ["health"], "Welcome").run()
+            reloading.CodeChangeReloader(self._given(), {}, {}, ["health"], "Welcome").run()
 
     def _given(self):
         for change in self._changes:
@@ -122,7 +122,7 @@ def test_a_worker_that_ends_by_itself_at_first_is_an_error(monkeypatch):
     system = FakeSystem(monkeypatch, [set()], ready=[False])
     system.running = False
     with pytest.raises(ServerFailed, match="See its output above"):
-        reloading.Reloader(iter([set()]), {}, {}, ["health"], "Welcome").run()
+        reloading.CodeChangeReloader(iter([set()]), {}, {}, ["health"], "Welcome").run()
 
 
 def test_all_starts_anew_once_somebody_has_applied_the_migration_that_waited(monkeypatch, capsys):

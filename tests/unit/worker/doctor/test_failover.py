@@ -2,8 +2,8 @@
 
 import pytest
 
-from persistence.operations.replication import Replication, SynchronousStandbys
-from worker.doctor.failover import judge_replication
+from persistence.operations.replication import PostgresReplicationStatus, SynchronousStandbys
+from worker.doctor.failover import check_standby_has_all_commits
 
 
 @pytest.mark.parametrize(
@@ -37,6 +37,8 @@ def test_each_form_of_synchronous_standby_names_is_read(setting, required, names
     ],
 )
 def test_standbys_are_judged_by_their_names(setting, connected, state, words):
-    finding = judge_replication(Replication(SynchronousStandbys.parse(setting), **connected))
+    finding = check_standby_has_all_commits(
+        PostgresReplicationStatus(SynchronousStandbys.parse(setting), **connected)
+    )
     assert finding.state == state
     assert words in finding.sentence

@@ -5,12 +5,20 @@ from collections.abc import Iterator
 import pytest
 
 from persistence.engine.errors import DatabaseUnavailable
-from worker.doctor.findings import DATABASE, SETTINGS, WORK, Finding
-from worker.doctor.report import Report
+from worker.doctor.findings import (
+    BACKLOG_CHECK_SUBJECT,
+    DATABASE_CHECK_SUBJECT,
+    SETTINGS_CHECK_SUBJECT,
+    CheckFinding,
+)
+from worker.doctor.report import DoctorReport
 from worker.runtime.exceptions import BrokerUnavailable
 
-WELL, KNOW = WORK.ok("Well."), WORK.warning("Look.", "So.")
-ILL, UNSEEN = WORK.wrong("Ill.", "So."), WORK.unknown("Dark.", "So.")
+WELL, KNOW = BACKLOG_CHECK_SUBJECT.ok("Well."), BACKLOG_CHECK_SUBJECT.warning("Look.", "So.")
+ILL, UNSEEN = (
+    BACKLOG_CHECK_SUBJECT.wrong("Ill.", "So."),
+    BACKLOG_CHECK_SUBJECT.unknown("Dark.", "So."),
+)
 
 
 @pytest.mark.parametrize(
@@ -18,16 +26,16 @@ ILL, UNSEEN = WORK.wrong("Ill.", "So."), WORK.unknown("Dark.", "So.")
     [([WELL], 0), ([WELL, KNOW], 0), ([KNOW, UNSEEN], 2), ([UNSEEN, ILL, WELL], 1)],
 )
 def test_the_exit_code_is_that_of_the_worst(findings, code):
-    report = Report()
-    report.add_findings(WORK, findings)
+    report = DoctorReport()
+    report.add_findings(BACKLOG_CHECK_SUBJECT, findings)
     assert report.exit_code == code
 
 
 def test_the_worst_comes_first_and_then_the_order_of_the_subjects():
-    report = Report()
-    for subject in (WORK, SETTINGS, DATABASE):
+    report = DoctorReport()
+    for subject in (BACKLOG_CHECK_SUBJECT, SETTINGS_CHECK_SUBJECT, DATABASE_CHECK_SUBJECT):
         report.add_findings(subject, [subject.ok("Well.")])
-    report.add_findings(WORK, [KNOW, UNSEEN, ILL])
+    report.add_findings(BACKLOG_CHECK_SUBJECT, [KNOW, UNSEEN, ILL])
     assert [f.state for f in report.findings[:4]] == ["wrong", "unknown", "warning", "ok"]
     assert [f.subject for f in report.findings[3:]] == ["settings", "database", "work"]
 
@@ -41,19 +49,19 @@ def test_the_worst_comes_first_and_then_the_order_of_the_subjects():
     ],
 )
 def test_the_summary_counts_them(findings, summary):
-    report = Report()
-    report.add_findings(WORK, findings)
+    report = DoctorReport()
+    report.add_findings(BACKLOG_CHECK_SUBJECT, findings)
     assert report.summary == summary
 
 
 @pytest.mark.parametrize("error", [DatabaseUnavailable("it ended"), BrokerUnavailable("it ended")])
 def test_what_is_lost_on_the_way_is_said_beside_what_was_seen(error):
-    def look() -> Iterator[Finding]:
+    def look() -> Iterator[CheckFinding]:
         yield WELL
         raise error
 
-    report = Report()
-    report.add_findings(WORK, look())
+    report = DoctorReport()
+    report.add_findings(BACKLOG_CHECK_SUBJECT, look())
     assert [f.sentence for f in report.findings] == [
         "It could not be looked at further: it ended.",
         "Well.",
@@ -62,9 +70,9 @@ def test_what_is_lost_on_the_way_is_said_beside_what_was_seen(error):
 
 
 def test_a_bug_of_the_doctor_hides_nothing_of_the_rest():
-    report = Report()
-    report.add_findings(WORK, (1 // 0 for _ in range(1)))
-    report.add_findings(SETTINGS, [SETTINGS.ok("Well.")])
+    report = DoctorReport()
+    report.add_findings(BACKLOG_CHECK_SUBJECT, (1 // 0 for _ in range(1)))
+    report.add_findings(SETTINGS_CHECK_SUBJECT, [SETTINGS_CHECK_SUBJECT.ok("Well.")])
     work, settings = report.findings
     assert settings.sentence == "Well."
     assert "ZeroDivisionError" in work.sentence

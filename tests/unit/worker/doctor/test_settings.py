@@ -5,7 +5,7 @@ import pytest
 from schemas.errors import CatalogueError
 from tests.support.component import settings
 from worker.doctor.configuration import examine_settings
-from worker.doctor.findings import OK, WARNING, WRONG
+from worker.doctor.findings import FINDING_OK, FINDING_WARNING, FINDING_WRONG
 from worker.runtime.units import format_duration
 
 
@@ -14,11 +14,11 @@ def states(**changes: object) -> list[str]:
 
 
 def test_settings_that_fit_are_well():
-    assert states() == [OK]
+    assert states() == [FINDING_OK]
 
 
 def test_a_prefetch_below_a_batch_is_told():
-    assert states(prefetch_count=10, batch_size=20) == [OK, WARNING]
+    assert states(prefetch_count=10, batch_size=20) == [FINDING_OK, FINDING_WARNING]
 
 
 def test_aggregates_that_do_not_fit_are_told(monkeypatch):
@@ -27,7 +27,7 @@ def test_aggregates_that_do_not_fit_are_told(monkeypatch):
 
     monkeypatch.setattr("worker.doctor.configuration.compose", compose)
     (finding,) = examine_settings(settings())
-    assert finding.state == WRONG
+    assert finding.state == FINDING_WRONG
     assert "two aggregates are named entity" in finding.sentence
 
 

@@ -5,18 +5,20 @@ from typing import Any
 import pytest
 
 from tests.support.component import settings
-from worker.amqp.declarations import declarations
-from worker.amqp.topology import DeclarationStatus
+from worker.amqp.declarations import queue_and_exchange_declarations
+from worker.amqp.topology import QueueOrExchangeStatus
 from worker.doctor import broker as broker_checks
 from worker.doctor import policies as policies_checks
 from worker.doctor import queues as queues_checks
 from worker.doctor import topology
-from worker.doctor.findings import Finding
+from worker.doctor.findings import CheckFinding
 from worker.runtime.exceptions import ManagementApiError
 
 OURS = settings()
-_, _, COMMANDS = declarations(OURS)
-ARGUMENTS = {declaration.name: declaration.arguments for declaration in declarations(OURS)}
+_, _, COMMANDS = queue_and_exchange_declarations(OURS)
+ARGUMENTS = {
+    declaration.name: declaration.arguments for declaration in queue_and_exchange_declarations(OURS)
+}
 FLAG = "stream_queue"
 
 
@@ -51,34 +53,34 @@ def blind(monkeypatch):
     monkeypatch.setattr(
         topology.topology,
         "inspect_declaration",
-        lambda _, declaration: DeclarationStatus(declaration, None),
+        lambda _, declaration: QueueOrExchangeStatus(declaration, None),
     )
 
 
 def test_the_management_api_tells_it(blind):
     pages = Pages(messages_ready=3, consumers=2)
-    assert topology.read_declared_state(None, COMMANDS, pages) == DeclarationStatus(
+    assert topology.read_queue_or_exchange_state(None, COMMANDS, pages) == QueueOrExchangeStatus(
         COMMANDS, True, 3, 2
     )
 
 
 def test_what_the_management_api_does_not_know_is_missing(blind):
-    assert topology.read_declared_state(None, COMMANDS, Pages(404)).exists is False
+    assert topology.read_queue_or_exchange_state(None, COMMANDS, Pages(404)).exists is False
 
 
 def test_any_other_answer_is_none(blind):
     with pytest.raises(ManagementApiError):
-        topology.read_declared_state(None, COMMANDS, Pages(500))
+        topology.read_queue_or_exchange_state(None, COMMANDS, Pages(500))
 
 
 def test_without_it_nobody_says_that_all_is_well(blind):
-    seen = topology.read_declared_state(None, COMMANDS, None)
-    (finding,) = queues_checks.examine_existence_and_usage(seen, OURS)
+    seen = topology.read_queue_or_exchange_state(None, COMMANDS, None)
+    (finding,) = queues_checks.check_queue_existence_and_usage(seen, OURS)
     assert finding.state == "unknown"
 
 
-def examined(pages: Pages) -> list[Finding]:
-    return list(policies_checks.examine_policies(pages, OURS))
+def examined(pages: Pages) -> list[CheckFinding]:
+    return list(policies_checks.check_queue_policies_and_bindings(pages, OURS))
 
 
 def harmed(pages: Pages) -> list[tuple[str, str]]:
@@ -162,13 +164,13 @@ def test_a_broker_that_knows_no_priorities_is_asked_for_none():
 )
 @pytest.mark.parametrize("version", ["3.10.8", "3.11.28"])
 def test_without_the_flag_dead_letters_may_be_lost(version, pages, state):
-    (finding,) = broker_checks.examine_feature_flags(pages, version)
+    (finding,) = broker_checks.check_rabbitmq_feature_flags(pages, version)
     assert finding.state == state
     assert FLAG in finding.sentence
 
 
 def test_later_versions_do_not_start_without_it():
-    assert not [*broker_checks.examine_feature_flags(Pages(state="disabled"), "3.12.0")]
+    assert not [*broker_checks.check_rabbitmq_feature_flags(Pages(state="disabled"), "3.12.0")]
 
 
 @pytest.mark.parametrize(
@@ -181,4 +183,6 @@ def test_a_broker_that_cannot_dead_letter_safely_is_too_old(monkeypatch, version
     Connected.version = version
     for trial in ("may_configure", "may_read", "may_write"):
         monkeypatch.setattr(topology.topology, trial, lambda *_: True)
-    assert next(broker_checks.examine_broker(Connected(), OURS)).state == state
+    assert (
+        next(broker_checks.check_broker_version_and_permissions(Connected(), OURS)).state == state
+    )

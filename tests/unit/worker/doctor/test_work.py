@@ -8,22 +8,22 @@ import pytest
 
 from persistence.engine.database import Database
 from persistence.operations.groups import DeadLetterGroups
-from persistence.operations.processes import ConditionPeriod, ProcessStatus
+from persistence.operations.processes import ProcessConditionPeriod, ProcessStatus
 from persistence.operations.work_status import read_work_status
 from tests.support.component import component, settings
 from tests.support.console import store_dead_letter, wrong
 from tests.support.processes import SIGN
-from worker.dev.ports import free_port
-from worker.doctor.dead_letters import examine_causes_on_hold
-from worker.doctor.findings import Finding
+from worker.dev.ports import find_free_port
+from worker.doctor.dead_letters import warn_if_held_dead_letter_groups_grew
+from worker.doctor.findings import CheckFinding
 from worker.doctor.processes import (
-    check_relay,
-    examine_processes,
+    check_consumer_processes,
+    check_outbox_relay,
     find_foreign_consumers,
     find_stalled_consumer,
 )
 from worker.doctor.queue_status import QueueStatus
-from worker.doctor.readiness import examine_readiness
+from worker.doctor.readiness import check_readiness_endpoints
 from worker.operations.actions import OperatorActions
 from worker.runtime.health_server import HealthServer, start_health_server
 from worker.settings import Settings
@@ -37,8 +37,10 @@ ONE = settings(single_active_consumer=True)
 ALL = settings(single_active_consumer=False)
 
 
-def found(*known: ProcessStatus, queued: int | None = None, own: Settings = ONE) -> list[Finding]:
-    return list(examine_processes(known, queued, own))
+def found(
+    *known: ProcessStatus, queued: int | None = None, own: Settings = ONE
+) -> list[CheckFinding]:
+    return list(check_consumer_processes(known, queued, own))
 
 
 def bad(*known: ProcessStatus, **more: Any) -> list[str]:
@@ -119,7 +121,7 @@ def test_a_consumer_of_the_queue_that_is_none_of_ours_is_a_stranger(consumers, k
 
 
 def test_a_consumer_that_waits_to_take_over_is_reported_and_no_other_program_is_blamed():
-    waiting = replace(STANDBY, spans=[ConditionPeriod("waiting to take over the queue", 9)])
+    waiting = replace(STANDBY, spans=[ProcessConditionPeriod("waiting to take over the queue", 9)])
     assert find_foreign_consumers(QueueStatus(5, 1, 0, ()), [waiting], ONE) == []
     (finding,) = (each for each in found(waiting) if each.state != "ok")
     assert finding.state == "wrong"
@@ -140,7 +142,7 @@ def test_a_surplus_consumer_may_be_that_of_a_node_that_is_down(nodes_down, state
     assert words in finding.sentence
 
 
-STUCK = replace(ACTIVE, held=3, spans=[ConditionPeriod("stuck in command 7", 39)])
+STUCK = replace(ACTIVE, held=3, spans=[ProcessConditionPeriod("stuck in command 7", 39)])
 FROZEN = replace(ACTIVE, silent=12)
 WHO = "consume-1 (process 12 on here) has been"
 
@@ -191,7 +193,7 @@ def test_a_consumer_that_has_commands_and_applies_none_stands_still(
     assert [(f.state, told in f.sentence) for f in findings] == [("wrong", True)] * bool(told)
 
 
-CUT_OFF = replace(RELAY, is_active=False, spans=[ConditionPeriod("without the broker", 8)])
+CUT_OFF = replace(RELAY, is_active=False, spans=[ProcessConditionPeriod("without the broker", 8)])
 
 
 @pytest.mark.parametrize(
@@ -213,7 +215,7 @@ CUT_OFF = replace(RELAY, is_active=False, spans=[ConditionPeriod("without the br
 )
 def test_a_relay_that_runs_and_cannot_work_is_not_called_missing(sqlite, known, has_lock, told):
     now = {"processes": known, "relay_works": has_lock, "outbox": 2, "oldest_event": 9}
-    assert told in check_relay(replace(read_work_status(sqlite, "tests"), **now)).sentence
+    assert told in check_outbox_relay(replace(read_work_status(sqlite, "tests"), **now)).sentence
 
 
 class Saying:
@@ -234,7 +236,7 @@ def process() -> Any:
     servers: list[HealthServer] = []
 
     def start(reasons: str | None) -> int:
-        servers.append(start_health_server(Saying(reasons), "127.0.0.1", free_port()))
+        servers.append(start_health_server(Saying(reasons), "127.0.0.1", find_free_port()))
         return servers[-1].server_address[1]
 
     yield start
@@ -245,7 +247,7 @@ def process() -> Any:
 
 def said(port: int | None, host: str = "127.0.0.1") -> list[tuple[str, str]]:
     own = settings(http_port=port, http_host=host)
-    return [(f.state, f.sentence) for f in examine_readiness(own)]
+    return [(f.state, f.sentence) for f in check_readiness_endpoints(own)]
 
 
 def test_a_process_that_lives_and_does_not_work_is_told_with_its_reasons(process):
@@ -265,7 +267,7 @@ def test_nobody_is_asked_where_no_port_is_set():
 
 
 def test_processes_elsewhere_are_no_finding():
-    assert said(free_port()) == []
+    assert said(find_free_port()) == []
 
 
 def test_a_cause_that_has_grown_since_its_hold_tells_how_much_whose_it_is_and_until_when(
@@ -276,7 +278,9 @@ def test_a_cause_that_has_grown_since_its_hold_tells_how_much_whose_it_is_and_un
     def told() -> list[str]:
         return [
             one.sentence
-            for one in examine_causes_on_hold(groups, read_work_status(sqlite, "tests"))
+            for one in warn_if_held_dead_letter_groups_grew(
+                groups, read_work_status(sqlite, "tests")
+            )
         ]
 
     for _ in range(2):

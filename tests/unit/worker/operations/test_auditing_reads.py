@@ -18,7 +18,7 @@ from tests.support.component import component
 from tests.support.console import console, store_dead_letter, wrong
 from tests.support.messages import CREATE, create, read
 from worker.console import state
-from worker.console.tokens import Token
+from worker.console.tokens import ConsoleAccessToken
 from worker.consumer.batch import BatchProcessor
 
 THING, APPLIED, WAITS = (UUID(int=number) for number in (1, 2, 3))
@@ -72,7 +72,7 @@ def test_a_later_look_at_the_same_page_is_another_entry(filled, monkeypatch):
 
 
 def test_who_is_shown_no_bodies_leaves_no_entry(filled):
-    reader = Token("reader", frozenset({"read"}), "token-of-reader-0123456789")
+    reader = ConsoleAccessToken("reader", frozenset({"read"}), "token-of-reader-0123456789")
     with console(filled, reader) as client:
         assert client.get("/letters", headers={"authorization": f"Bearer {reader.secret}"}).json()
     for words in (["dead", "list", "--kind", "crash"], ["command", "order-17"]):

@@ -21,9 +21,9 @@ from persistence.messages.inbox import inbox
 from persistence.messages.outbox import outbox
 from persistence.operations import replays
 from persistence.operations.replays import Operation, update_replay_counts
-from persistence.operations.retention import OPERATION_RETENTION
+from persistence.operations.retention import OPERATION_PURGE_RULE
 from persistence.operations.selection import ALL_DEAD_LETTERS
-from persistence.relay import RelaySession
+from persistence.relay import RelayDatabaseSession
 from persistence.unit_of_work import UnitOfWork
 from tests.support.component import rows
 from tests.support.messages import UPDATE, create, read, update
@@ -218,8 +218,8 @@ def test_an_outage_ends_it_and_what_was_sent_is_told_later(scenario):
 def test_a_replay_goes_on_where_nothing_that_people_did_is_kept(scenario):
     ids = scenario.failed(3)
     scenario.broken.clear()
-    with RelaySession(scenario.database, "tests") as session:
-        scenario.before_each = lambda: session.purge(OPERATION_RETENTION, 0)
+    with RelayDatabaseSession(scenario.database, "tests") as session:
+        scenario.before_each = lambda: session.purge(OPERATION_PURGE_RULE, 0)
         ended = scenario.replay(ids)
     assert counts(ended) == {"asked": 3, "sent": 3, "applied": 3}
     assert rows(scenario.database, replays.operation_commands) == []

@@ -10,19 +10,19 @@ from sqlalchemy import text
 
 from persistence.engine.database import Database
 from persistence.operations.groups import DeadLetterGroups
-from persistence.operations.processes import ConditionPeriod, store_status_report
+from persistence.operations.processes import ProcessConditionPeriod, store_status_report
 from persistence.tables import dead_letters, inbox, processes
 from tests.support.command_line import worker
 from tests.support.component import component, rows
 from tests.support.console import console, store_dead_letter, wrong
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.processes import SIGN
-from worker.console.tokens import Token
+from worker.console.tokens import ConsoleAccessToken
 from worker.consumer.batch import BatchProcessor
 from worker.operations.actions import OperatorActions
 
 HTML = {"accept": "text/html"}
-READER = Token("reader", frozenset({"read"}), "token-of-reader-0123456789")
+READER = ConsoleAccessToken("reader", frozenset({"read"}), "token-of-reader-0123456789")
 
 
 @pytest.fixture
@@ -159,8 +159,8 @@ def incidents(database: Database) -> None:
     database.write(processes.update().values(times))
     for number, name in enumerate(["consume-2", "relay"]):
         spans = [
-            ConditionPeriod("without the broker", 900 - number, 600),
-            ConditionPeriod("active", 500),
+            ProcessConditionPeriod("without the broker", 900 - number, 600),
+            ProcessConditionPeriod("active", 500),
         ]
         store_status_report(
             database, "tests", replace(SIGN, id=UUID(int=5 + number), name=name, spans=spans)

@@ -13,7 +13,7 @@ def batches(owners: Sequence[int], sizes: Sequence[int]) -> list[list[int]]:
     """Return the batches; the nth letter belongs to the nth owner."""
     ids = range(len(owners))
     return list(
-        replay_batches.plan_batches(
+        replay_batches.plan_replay_batches(
             ids, lambda some: {i: ("owner", owners[i]) for i in some}, sizes
         )
     )
@@ -48,5 +48,5 @@ def test_no_more_than_so_many_are_looked_at_for_one_batch(monkeypatch: pytest.Mo
         asked.extend(ids)
         return dict.fromkeys(ids, "the same")
 
-    assert next(replay_batches.plan_batches(range(100), owners, [2])) == [0]
+    assert next(replay_batches.plan_replay_batches(range(100), owners, [2])) == [0]
     assert len(asked) < 10

@@ -8,29 +8,29 @@ from uuid import UUID, uuid4
 import pytest
 from click import ClickException
 
-from schemas.codec import Codec
+from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
 from tests.sample.aggregates import ORDER
 from tests.support.messages import CREATE, UPDATE, codec, message
 from worker.amqp.publisher import PublishStatus
-from worker.amqp.wire import Message
+from worker.amqp.wire import ReceivedMessage
 from worker.cli.sending import _command_from_arguments
-from worker.composition import catalogue
+from worker.composition import build_message_catalogue
 from worker.operations import sending
-from worker.operations.drafts import CommandDraft, draft_command
+from worker.operations.drafts import CommandDraft, build_validated_command_draft
 from worker.operations.events import event_matches_filters
 from worker.operations.sending import CommandSender, is_rejection_or_failure
 
 
 def test_a_command_without_an_id_gets_one():
-    first, second = (draft_command(codec(), CREATE, {}) for _ in range(2))
+    first, second = (build_validated_command_draft(codec(), CREATE, {}) for _ in range(2))
     assert UUID(first.command_id) != UUID(second.command_id)
     assert first.content == {"command_id": first.command_id}
 
 
 def test_a_command_with_an_id_keeps_it():
     command_id = str(uuid4())
-    command = draft_command(codec(), CREATE, {"command_id": command_id})
+    command = build_validated_command_draft(codec(), CREATE, {"command_id": command_id})
     assert (command.command_id, command.content["command_id"]) == (command_id, command_id)
 
 
@@ -45,14 +45,14 @@ def test_a_command_with_an_id_keeps_it():
 )
 def test_what_is_no_command_is_refused(type, content, version, words):
     with pytest.raises(Undecodable, match=words):
-        draft_command(codec(), type, content, version)
+        build_validated_command_draft(codec(), type, content, version)
 
 
 def ordered(**fields: str) -> object:
     """Return the content of a command of orders whose fields a person has typed."""
     typed = {"order_id": str(uuid4()), "product": "7", **fields}
-    orders = Codec(catalogue([ORDER]))
-    return draft_command(orders, "order.AddLine", typed, typed=typed.keys()).content
+    orders = MessageCodec(build_message_catalogue([ORDER]))
+    return build_validated_command_draft(orders, "order.AddLine", typed, typed=typed.keys()).content
 
 
 def test_what_a_person_types_is_converted_where_the_schema_wants_no_text():
@@ -69,7 +69,7 @@ def test_what_cannot_be_converted_is_refused_in_the_schema_s_words(quantity):
 def test_a_person_types_numbers_behind_send():
     fields = (f"order_id={uuid4()}", "product=7", "quantity=3")
     sent = _command_from_arguments(
-        Codec(catalogue([ORDER])), "order.AddLine", fields, None, 1
+        MessageCodec(build_message_catalogue([ORDER])), "order.AddLine", fields, None, 1
     ).content
     assert (sent["quantity"], sent["product"]) == (3, "7")
 
@@ -77,22 +77,26 @@ def test_a_person_types_numbers_behind_send():
 def test_what_is_given_as_json_is_sent_as_it_is():
     fields = (f"order_id={uuid4()}", "product=tea", 'quantity:="3"')
     with pytest.raises(ClickException, match="quantity: Not an integer"):
-        _command_from_arguments(Codec(catalogue([ORDER])), "order.AddLine", fields, None, 1)
+        _command_from_arguments(
+            MessageCodec(build_message_catalogue([ORDER])), "order.AddLine", fields, None, 1
+        )
 
 
 def test_what_a_file_says_is_taken_as_it_is():
     content = {"order_id": str(uuid4()), "product": "tea", "quantity": "3"}
     with pytest.raises(Undecodable, match="quantity: Not an integer"):
-        draft_command(Codec(catalogue([ORDER])), "order.AddLine", content)
+        build_validated_command_draft(
+            MessageCodec(build_message_catalogue([ORDER])), "order.AddLine", content
+        )
 
 
 def test_what_the_class_of_a_command_refuses_is_no_command(monkeypatch):
     def refuse(*arguments: object) -> None:
         raise ValueError("the moon is full")
 
-    monkeypatch.setattr(Codec, "decode", refuse)
+    monkeypatch.setattr(MessageCodec, "decode", refuse)
     with pytest.raises(Undecodable, match="can make no command of it: the moon is full"):
-        draft_command(codec(), CREATE, {})
+        build_validated_command_draft(codec(), CREATE, {})
 
 
 @pytest.mark.parametrize(
@@ -107,7 +111,7 @@ AGGREGATE = uuid4()
 
 
 @pytest.fixture
-def event() -> Message:
+def event() -> ReceivedMessage:
     headers = {"aggregate-id": str(AGGREGATE)}
     return message("thing.Updated", {}, correlation_id="order-7", headers=headers)
 
@@ -151,7 +155,7 @@ class FakePublisher:
         self._is_taken = broker.is_taken
         broker.publisher = self
 
-    def consume_direct_replies(self, hear: Callable[[Message], None]) -> None:
+    def consume_direct_replies(self, hear: Callable[[ReceivedMessage], None]) -> None:
         self.hear = hear
 
     def publish(self, *arguments: Any) -> PublishStatus:
@@ -163,7 +167,7 @@ class FakePublisher:
         assert condition()
 
 
-def outcome(command_id: str) -> Message:
+def outcome(command_id: str) -> ReceivedMessage:
     return message("thing.Created", {})._replace(headers={"causation-id": command_id})
 
 
@@ -174,9 +178,9 @@ def broker(monkeypatch: pytest.MonkeyPatch) -> SimpleNamespace:
 
 
 def test_a_command_is_open_until_its_outcome_comes_which_is_told_once(broker):
-    answers: list[tuple[CommandDraft, Message]] = []
+    answers: list[tuple[CommandDraft, ReceivedMessage]] = []
     sender = CommandSender(broker, "q", lambda *_: None, lambda *answer: answers.append(answer))
-    sender.send(command := draft_command(codec(), CREATE, {}))
+    sender.send(command := build_validated_command_draft(codec(), CREATE, {}))
     broker.publisher.hear(outcome("a stranger's"))
     assert (list(sender.pending_commands), answers) == ([command.command_id], [])
     for _ in range(2):  # as of one that was sent twice
@@ -189,5 +193,5 @@ def test_where_no_outcome_can_come_the_broker_s_word_is_the_last(broker, is_take
     broker.is_taken, settled = is_taken, list[Any]()
     answered = (lambda *_: None) if wants_outcomes else None
     sender = CommandSender(broker, "q", lambda *word: settled.append(word), answered)
-    sender.send(command := draft_command(codec(), CREATE, {}))
+    sender.send(command := build_validated_command_draft(codec(), CREATE, {}))
     assert (sender.pending_commands, settled) == ({}, [(command, is_taken)])

@@ -9,7 +9,7 @@ import pytest
 
 from domain.messages import Command
 from persistence.engine.database import Database
-from persistence.messages.dead_letters import MAX_BODY_BYTES, dead_letters
+from persistence.messages.dead_letters import TRUNCATED_BODY_BYTES, dead_letters
 from persistence.messages.inbox import inbox
 from persistence.messages.retries import retries
 from persistence.unit_of_work import UnitOfWork
@@ -231,7 +231,7 @@ def test_a_command_that_failed_is_replayed_however_large_it_is(scenario, monkeyp
     scenario.bug = False
     scenario.processor.apply([read(CREATE, thing)])
     scenario.bug = True
-    content = update(thing["thing_id"], "x" * 2 * MAX_BODY_BYTES)
+    content = update(thing["thing_id"], "x" * 2 * TRUNCATED_BODY_BYTES)
     scenario.processor.apply([read(UPDATE, content)])
     scenario.processor.apply(scenario.due())
     scenario.replay()

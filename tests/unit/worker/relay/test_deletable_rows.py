@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 from persistence.messages.models import OutgoingMessage
 from persistence.outbox_rows import OutboxRow
 from worker.amqp.publisher import PublishStatus
-from worker.relay.outbox_source import deletable_event_ids
+from worker.relay.outbox_source import deletable_outbox_event_ids
 
 A, B = UUID(int=1), UUID(int=2)
 MESSAGE = OutgoingMessage("t", "{}", "m", "c", 0, {})
@@ -29,7 +29,7 @@ def gone(rows: list[OutboxRow], confirmed: set[int]) -> list[int]:
         sending = PublishStatus("events", "t", "m")
         sending.confirmed = number in confirmed
         sent.append((row, sending))
-    return deletable_event_ids(sent)
+    return deletable_outbox_event_ids(sent)
 
 
 def test_what_is_confirmed_may_go():

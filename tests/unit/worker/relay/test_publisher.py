@@ -9,25 +9,39 @@ import pytest
 from structlog.testing import capture_logs
 
 from persistence.engine.errors import DatabaseUnavailable
-from persistence.engine.queries import MAX_PAGE_BYTES
+from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
 from persistence.messages.models import OutgoingMessage
-from persistence.messages.outbox import EVENT_KIND, REPLY_KIND
+from persistence.messages.outbox import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY
 from persistence.outbox_rows import OutboxRow
 from tests.support.component import settings
 from worker.amqp.publisher import PublishStatus
 from worker.amqp.reply_codes import OUTAGE_REPLY_CODES
 from worker.relay import outbox_source
 from worker.relay import publisher as module
-from worker.relay.policy import EVENT_POLICY, MAX_INTERNAL_ERRORS_IN_A_ROW, REPLY_POLICY
-from worker.relay.publisher import MAX_BATCH_SIZE, MAX_PAUSE_SECONDS, BatchPublisher
+from worker.relay.policy import (
+    EVENT_PUBLISHING_POLICY,
+    MAX_BROKER_INTERNAL_ERRORS_IN_A_ROW,
+    REPLY_PUBLISHING_POLICY,
+)
+from worker.relay.publisher import (
+    MAX_PUBLISH_BACKOFF_SECONDS,
+    MAX_PUBLISH_BATCH_SIZE,
+    BatchPublisher,
+)
 from worker.runtime.exceptions import BrokerUnavailable, Unsendable
 from worker.runtime.metrics import Metrics
 from worker.runtime.tracing import Tracing
 
 MESSAGE = OutgoingMessage("t", "{}", "m", "c", 0, {})
 ROWS_FAULTS = [311, 406, 501, 502, 540, 541]
-SOURCES = {EVENT_KIND: outbox_source.event_source, REPLY_KIND: outbox_source.reply_source}
-POLICIES = {EVENT_KIND: EVENT_POLICY, REPLY_KIND: REPLY_POLICY}
+SOURCES = {
+    MESSAGE_KIND_EVENT: outbox_source.create_event_outbox_source,
+    MESSAGE_KIND_REPLY: outbox_source.create_reply_outbox_source,
+}
+POLICIES = {
+    MESSAGE_KIND_EVENT: EVENT_PUBLISHING_POLICY,
+    MESSAGE_KIND_REPLY: REPLY_PUBLISHING_POLICY,
+}
 
 
 class FakeSession:
@@ -39,7 +53,9 @@ class FakeSession:
 
     def read_oldest(self, limit: int, kind: str) -> list[OutboxRow]:
         self.asked.append(limit)
-        return [row for row in self.rows if (row.reply_to is None) == (kind == EVENT_KIND)][:limit]
+        return [row for row in self.rows if (row.reply_to is None) == (kind == MESSAGE_KIND_EVENT)][
+            :limit
+        ]
 
     def delete_outbox(self, ids: Any) -> None:
         gone = set(ids)
@@ -177,15 +193,15 @@ def make_harness(monkeypatch: pytest.MonkeyPatch) -> Callable[[str], PublisherHa
 
 @pytest.fixture
 def events(make_harness) -> PublisherHarness:
-    return make_harness(EVENT_KIND)
+    return make_harness(MESSAGE_KIND_EVENT)
 
 
 @pytest.fixture
 def replies(make_harness) -> PublisherHarness:
-    return make_harness(REPLY_KIND)
+    return make_harness(MESSAGE_KIND_REPLY)
 
 
-@pytest.fixture(params=[EVENT_KIND, REPLY_KIND])
+@pytest.fixture(params=[MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY])
 def any_kind(request: pytest.FixtureRequest, make_harness) -> PublisherHarness:
     return make_harness(request.param)
 
@@ -240,8 +256,8 @@ def test_replies_look_for_replies_only(replies):
     ("waiting", "more"),
     [
         ([event(1)], False),
-        ([*map(event, range(MAX_BATCH_SIZE))], True),
-        ([event(1, body="x" * MAX_PAGE_BYTES)], True),
+        ([*map(event, range(MAX_PUBLISH_BATCH_SIZE))], True),
+        ([event(1, body="x" * MAX_QUERY_PAGE_BYTES)], True),
     ],
     ids=["a few", "many", "a large one"],
 )
@@ -306,7 +322,7 @@ def test_pauses_grow_to_some_seconds(events):
         pauses.append(events.pause)
         events.pass_by(10)
     assert pauses[0] < pauses[3] < pauses[6]
-    assert max(pauses) <= 1.2 * MAX_PAUSE_SECONDS
+    assert max(pauses) <= 1.2 * MAX_PUBLISH_BACKOFF_SECONDS
 
 
 def test_an_event_behind_a_refused_one_of_its_aggregate_comes_again(events):
@@ -321,7 +337,7 @@ def test_a_refused_reply_is_dropped(replies):
     assert (replies.session.left, replies.pause) == ([], 0)
 
 
-@pytest.mark.parametrize("kind", [EVENT_KIND, REPLY_KIND])
+@pytest.mark.parametrize("kind", [MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY])
 def test_what_nobody_takes_is_dropped_and_counted(make_harness, kind):
     make_harness = make_harness(kind)
     make_harness.store(*rows(make_harness, 1, 2))
@@ -368,7 +384,7 @@ def test_batches_stop_growing(events):
     for number in range(20):
         events.store(event(number))
         events.send()
-    assert max(events.session.asked) == MAX_BATCH_SIZE
+    assert max(events.session.asked) == MAX_PUBLISH_BATCH_SIZE
 
 
 def test_what_amqp_cannot_carry_is_set_aside_at_once(any_kind):
@@ -490,7 +506,7 @@ def test_where_the_broker_fails_at_all_it_is_sent_little_is_set_aside(events):
     events.store(*map(event, range(1, 100)))
     while events.pause == 0:
         events.end(541)
-    assert len(events.given_up) == MAX_INTERNAL_ERRORS_IN_A_ROW
+    assert len(events.given_up) == MAX_BROKER_INTERNAL_ERRORS_IN_A_ROW
     events.pass_by(60)
     events.send()
     assert (events.publisher._internal_errors_in_a_row, events.pause) == (0, 0)
@@ -565,5 +581,7 @@ def test_a_database_that_goes_while_rows_are_deleted_ends_the_term_as_that(any_k
 
 def test_connections_that_are_lost_before_anything_is_sent_are_opened_slowly(any_kind):
     for _ in range(2):
-        any_kind.publisher._recover(any_kind.session, BrokerUnavailable("INTERNAL_ERROR", 541))
+        any_kind.publisher._recover_from_lost_channel(
+            any_kind.session, BrokerUnavailable("INTERNAL_ERROR", 541)
+        )
     assert any_kind.pause > 0 or any_kind.main.lost

@@ -12,10 +12,10 @@ from persistence.engine.database import Database
 from persistence.engine.errors import LockTimeout, StatementRefused, TransactionConflict
 from tests.support.component import component
 from worker.relay import relay as module
-from worker.relay.relay import Relay
+from worker.relay.relay import OutboxRelay
 from worker.runtime import health, pause, stop
 from worker.runtime.exceptions import StopRequested
-from worker.runtime.health import Health
+from worker.runtime.health import ProcessHealth
 from worker.runtime.stop import StopFlag
 
 
@@ -40,8 +40,8 @@ class RelayHarness:
         for part in (module, stop, pause, health):
             monkeypatch.setattr(part, "monotonic", lambda: self.now)
         monkeypatch.setattr(pause, "sleep", self.pass_by)
-        self.health = Health(database, 30)
-        self.relay = Relay(component(database), StopFlag(1), self.health)
+        self.health = ProcessHealth(database, 30)
+        self.relay = OutboxRelay(component(database), StopFlag(1), self.health)
         self.publisher = FakePublisher()
         self.relay._publishers = [self.publisher]
         self.waits: list[float] = []
@@ -72,7 +72,7 @@ class RelayHarness:
 
     def turn(self) -> None:
         with self.relay._pause.polling_connection(self.waits.append):
-            self.relay._take_turns(self.session)
+            self.relay._run_publishers_then_wait(self.session)
 
     def pass_by(self, seconds: float) -> None:
         self.now += seconds
@@ -84,11 +84,11 @@ def harness(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> RelayHarness:
 
 
 def test_a_publisher_looks_only_for_news_of_its_own_kind(harness):
-    harness.relay._note_possible_notification()
+    harness.relay._flag_notifications_for_check()
     harness.notifications = {"reply"}
     harness.turn()
     assert harness.publisher.told == 0
-    harness.relay._note_possible_notification()
+    harness.relay._flag_notifications_for_check()
     harness.notifications = {"reply", "event"}
     harness.turn()
     assert harness.publisher.told == 1
@@ -108,7 +108,7 @@ def test_a_notified_publisher_has_its_turn_without_another_wait(harness):
     harness.publisher.wake_up = lambda: steps.append("woken")
     harness.publisher.take_turn = lambda session: steps.append("turn")
     harness.notifications = {"event"}
-    harness.relay._note_possible_notification()
+    harness.relay._flag_notifications_for_check()
     harness.turn()
     assert steps == ["woken", "turn"]
 
@@ -120,7 +120,7 @@ def test_where_nothing_was_asked_and_nothing_came_the_driver_is_left_alone(harne
 
 def test_what_the_descriptor_tells_is_taken(harness):
     harness.notifications = {"event"}
-    harness.relay._note_possible_notification()
+    harness.relay._flag_notifications_for_check()
     harness.turn()
     assert (harness.taken, harness.publisher.told) == (1, 1)
 
@@ -172,7 +172,7 @@ def stand_by(harness: RelayHarness, *lowest: int | None) -> list[str | None]:
 
     harness.session.lowest_outbox_id = looked
     harness.lowest = [*lowest, None]
-    harness.relay._stand_by(harness.session)
+    harness.relay._wait_for_leadership(harness.session)
     return seen[1:]
 
 
@@ -196,7 +196,7 @@ def test_a_stop_is_seen_while_standing_by(harness):
     harness.lowest = [5] * 9
     harness.relay._stop.set()
     with pytest.raises(StopRequested):
-        harness.relay._stand_by(harness.session)
+        harness.relay._wait_for_leadership(harness.session)
 
 
 @pytest.mark.parametrize(

@@ -10,7 +10,11 @@ from sqlalchemy import event, text
 from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
-from persistence.operations.replays import OperationStore, SnapshotRequest, insert_operation
+from persistence.operations.replays import (
+    OperationStore,
+    SnapshotRequest,
+    insert_replay_or_snapshot_row,
+)
 from persistence.tables import operations
 from tests.sample.order_table import metadata
 from tests.support.component import rows
@@ -18,9 +22,9 @@ from tests.support.messages import message
 from tests.support.orders import orders_component
 from worker.amqp.publisher import PublishStatus
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import Decoder
+from worker.consumer.decoding import CommandMessageDecoder
 from worker.relay.snapshot_messages import SnapshotMessage
-from worker.relay.snapshot_source import SnapshotSource
+from worker.relay.snapshot_source import SnapshotMessageSource
 
 MAX_PAGES = 20
 UNUSED_SESSION: Any = None
@@ -33,13 +37,13 @@ class Shop:
         metadata.create_all(database.engine)
         self.database = database
         self.component = orders_component(database, lambda command, session: None)
-        self.source = SnapshotSource(self.component)
+        self.source = SnapshotMessageSource(self.component)
         self.published: list[SnapshotMessage] = []
         self.apply("Place", 1, 2, 3, 4)
         self.apply("Close", 1, 3)
 
     def apply(self, name: str, *numbers: int) -> None:
-        decoder = Decoder(self.component.codec, 10_000)
+        decoder = CommandMessageDecoder(self.component.codec, 10_000)
         bodies = [{"command_id": str(uuid4()), "order_id": str(UUID(int=n))} for n in numbers]
         batch = [decoder.decode(message(f"order.{name}", body)) for body in bodies]
         assert BatchProcessor(self.component).apply(batch) == {"applied": len(numbers)}
@@ -48,7 +52,7 @@ class Shop:
         row = SnapshotRequest("late", "c", {}).to_operation_row("tests", "ann", uuid4(), kinds)
         now = self.database.now()
         with self.database.engine.begin() as connection:
-            return insert_operation(connection, now, row)
+            return insert_replay_or_snapshot_row(connection, now, row)
 
     def publish_page(self, size: int = 1) -> None:
         page = self.source.read(UNUSED_SESSION, size)

@@ -12,7 +12,7 @@ from persistence.messages.dead_letters import dead_letters
 from persistence.messages.models import OutgoingMessage
 from persistence.messages.outbox import outbox
 from persistence.outbox_rows import OutboxRow
-from persistence.relay import RelaySession
+from persistence.relay import RelayDatabaseSession
 from tests.support.component import component, rows
 from worker.component import Component
 from worker.operations.replaying import replay_dead_letter
@@ -39,7 +39,7 @@ def stored(parts: Component, **to: Any) -> OutboxRow:
     with parts.unit_of_work() as unit:
         unit.outbox.add(EVENT, **to)
         unit.commit()
-    with RelaySession(parts.database, parts.settings.component_name) as session:
+    with RelayDatabaseSession(parts.database, parts.settings.component_name) as session:
         (row,) = [*session.read_oldest(2), *session.read_oldest(2, "reply")]
     return row
 
@@ -56,7 +56,7 @@ def test_what_is_set_aside_is_kept_whole_and_goes_back_as_it_was(database, parts
     assert (letter["body"], letter["command_id"]) == (EVENT.body.encode(), UUID(CAUSE))
     replay_dead_letter(parts, letter["id"], "ann")
     (again,) = rows(database, outbox)
-    with RelaySession(database, parts.settings.component_name) as session:
+    with RelayDatabaseSession(database, parts.settings.component_name) as session:
         (back,) = [*session.read_oldest(2), *session.read_oldest(2, "reply")]
     assert back == row._replace(id=again["id"])
     assert rows(database, dead_letters) == []

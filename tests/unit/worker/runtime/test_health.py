@@ -17,22 +17,22 @@ from tests.support.health import get
 from tests.support.waiting import wait_for
 from worker.runtime import health as health_module
 from worker.runtime import health_server as module
-from worker.runtime.health import Health
+from worker.runtime.health import ProcessHealth
 from worker.runtime.health_server import HealthServer
 
-NOW = 1000.0  # the monotonic clock of `Health` stands still at this value
+NOW = 1000.0  # the monotonic clock of `ProcessHealth` stands still at this value
 
 
 @pytest.fixture
-def health(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> Health:
+def health(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> ProcessHealth:
     monkeypatch.setattr(health_module, "monotonic", lambda: NOW)
-    health = Health(sqlite, 30)
+    health = ProcessHealth(sqlite, 30)
     health.set_serving(True)
     return health
 
 
 @contextmanager
-def serving(health: Health, host: str = "127.0.0.1") -> Iterator[HealthServer]:
+def serving(health: ProcessHealth, host: str = "127.0.0.1") -> Iterator[HealthServer]:
     with HealthServer(health, host, 0) as server:
         Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         yield server
@@ -40,7 +40,7 @@ def serving(health: Health, host: str = "127.0.0.1") -> Iterator[HealthServer]:
 
 
 @pytest.fixture
-def server(health: Health) -> Iterator[HealthServer]:
+def server(health: ProcessHealth) -> Iterator[HealthServer]:
     with serving(health) as server:
         yield server
 
@@ -89,7 +89,7 @@ def broker(**state: Any) -> Any:
     return SimpleNamespace(**{"is_open": True, "blocked": False, "last_received_at": NOW, **state})
 
 
-def value(health: Health, name: str) -> float | None:
+def value(health: ProcessHealth, name: str) -> float | None:
     labels = {"component": "component"}
     return health.metrics.registry.get_sample_value(f"component_{name}", labels)
 
@@ -204,7 +204,7 @@ def test_a_probe_gets_through_while_others_say_half_a_line(server, monkeypatch):
             half.sendall(b"GET /li")
         assert b" 200 " in said(server, b"GET /livez HTTP/1.1\r\n\r\n")  # the 201st
         wait_for(
-            lambda: descriptors() <= before + 200 + module.MAX_OPEN_CONNECTIONS,
+            lambda: descriptors() <= before + 200 + module.MAX_HEALTH_SERVER_CONNECTIONS,
             "an end of all but the last",
         )
     wait_for(lambda: descriptors() <= before, "the descriptors back")
@@ -230,7 +230,9 @@ def test_a_probe_of_life_gets_through_while_many_wait_for_the_database(server, h
         asking = [stack.enter_context(connect(server)) for _ in range(60)]
         for one in asking:
             one.sendall(b"GET /readyz HTTP/1.0\r\n\r\n")
-        wait_for(lambda: len(waiting) == module.MAX_OPEN_CONNECTIONS // 2, "those who wait")
+        wait_for(
+            lambda: len(waiting) == module.MAX_HEALTH_SERVER_CONNECTIONS // 2, "those who wait"
+        )
         assert b" 200 " in said(server, b"GET /livez HTTP/1.1\r\n\r\n")
         assert b" 503 " in said(server, b"GET /readyz HTTP/1.1\r\n\r\n")
     ready = b"GET /readyz HTTP/1.1\r\n\r\n"

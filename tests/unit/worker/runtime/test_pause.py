@@ -8,9 +8,9 @@ from worker.runtime import pause as module
 from worker.runtime import stop as stop_module
 from worker.runtime.backoff import OutageRetrier
 from worker.runtime.exceptions import BrokerUnavailable, StopRequested
-from worker.runtime.health import Health
+from worker.runtime.health import ProcessHealth
 from worker.runtime.outage import OutageTracker
-from worker.runtime.pause import MAX_WAIT_SECONDS, MainLoopWaiter
+from worker.runtime.pause import MAX_MAIN_LOOP_WAIT_SECONDS, MainLoopWaiter
 from worker.runtime.stop import StopFlag
 
 DRAIN = 5.0
@@ -26,7 +26,7 @@ class PauseHarness:
         monkeypatch.setattr(module, "monotonic", lambda: self.now)
         monkeypatch.setattr(stop_module, "monotonic", lambda: self.now)
         monkeypatch.setattr(module, "sleep", self.sleep)
-        self.health = health = Health(database, 30)
+        self.health = health = ProcessHealth(database, 30)
         health.last_tick_at = self.now
         monkeypatch.setattr(health, "tick", self.tick)
         self.stop = StopFlag(DRAIN)
@@ -57,13 +57,13 @@ def test_it_waits_as_long_as_it_is_asked_to(harness):
 
 def test_no_wait_is_longer_than_a_second_without_a_sign_of_life(harness):
     harness.pause(2.5)
-    assert (max(harness.waits), harness.ticks) == (MAX_WAIT_SECONDS, 3)
+    assert (max(harness.waits), harness.ticks) == (MAX_MAIN_LOOP_WAIT_SECONDS, 3)
 
 
 def test_between_slow_steps_it_serves_the_connection_without_waiting(harness):
     with harness.pause.polling_connection(harness.serve):
         for _ in range(25):
-            harness.now += MAX_WAIT_SECONDS / 10
+            harness.now += MAX_MAIN_LOOP_WAIT_SECONDS / 10
             harness.pause.keep_alive_if_due()
     assert (harness.served, harness.ticks) == ([0, 0], 2)
 
@@ -112,7 +112,7 @@ def test_with_a_connection_it_goes_on_until_the_time_to_drain_is_over(harness):
     harness.stop.set()
     with harness.pause.polling_connection(harness.serve), pytest.raises(StopRequested):
         harness.pause(60)
-    assert DRAIN <= harness.now - 1000 <= DRAIN + 2 * MAX_WAIT_SECONDS
+    assert DRAIN <= harness.now - 1000 <= DRAIN + 2 * MAX_MAIN_LOOP_WAIT_SECONDS
 
 
 def test_whoever_waits_hears_that_the_connection_is_lost(harness):

@@ -17,23 +17,25 @@ from persistence.engine.errors import DatabaseUnavailable, TransactionConflict
 from persistence.operations.processes import ProcessStatus, list_processes, read_hung_commands
 from tests.support.waiting import wait_for
 from worker.runtime import presence as module
-from worker.runtime.activity import Activity
-from worker.runtime.presence import StatusReporter
+from worker.runtime.activity import MainThreadActivity
+from worker.runtime.presence import ProcessStatusReporter
 
 COMMAND = UUID(int=7)
 
 
 @pytest.fixture
-def activity() -> Activity:
-    return Activity()
+def activity() -> MainThreadActivity:
+    return MainThreadActivity()
 
 
 @pytest.fixture
-def begin(database: Database, activity: Activity) -> Iterator[Callable[[], StatusReporter]]:
+def begin(
+    database: Database, activity: MainThreadActivity
+) -> Iterator[Callable[[], ProcessStatusReporter]]:
     """Let a process say what it does."""
     url = database.url.render_as_string(hide_password=False)
     with Database(url, module.STATUS_WRITE_TIMEOUT_SECONDS, connections=1) as own:
-        presence = StatusReporter(
+        presence = ProcessStatusReporter(
             own,
             "tests",
             "consumer",
@@ -42,7 +44,7 @@ def begin(database: Database, activity: Activity) -> Iterator[Callable[[], Statu
             lambda: {"active": 0} if activity.count_unacknowledged() else {},
         )
 
-        def start() -> StatusReporter:
+        def start() -> ProcessStatusReporter:
             presence.start()
             return presence
 
@@ -136,7 +138,7 @@ def test_a_database_that_does_not_answer_holds_up_nobody(database, begin, monkey
 
 
 def test_who_ends_a_process_does_not_wait_for_long(database, activity, monkeypatch):
-    presence = StatusReporter(database, "tests", "consumer", "consume-1", activity, dict)
+    presence = ProcessStatusReporter(database, "tests", "consumer", "consume-1", activity, dict)
     monkeypatch.setattr(module, "FINAL_WRITE_WAIT_SECONDS", 0.01)
     answer, asked, answered = Event(), Event(), Event()
 

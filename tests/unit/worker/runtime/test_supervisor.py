@@ -10,7 +10,7 @@ import pytest
 from structlog.testing import capture_logs
 
 from worker.runtime import supervisor as module
-from worker.runtime.supervisor import ChildProcess, supervise
+from worker.runtime.supervisor import ChildProcess, supervise_child_processes
 
 
 class FakeProcess:
@@ -159,17 +159,17 @@ def test_children_are_told_to_stop_and_the_worst_code_is_returned(harness, child
     other = ChildProcess("relay", ["relay"], {}, freeze_timeout_seconds=20)
     other.keep_running()
     harness.started[1].returncode = -9
-    assert supervise([child, other], stop=True, drain_timeout=1) == 9
+    assert supervise_child_processes([child, other], stop=True, drain_timeout=1) == 9
     assert harness.started[0].signals == [signal.SIGTERM]
 
 
 def test_children_that_stop_well_make_a_good_end(child):
-    assert supervise([child], stop=True, drain_timeout=1) == 0
+    assert supervise_child_processes([child], stop=True, drain_timeout=1) == 0
 
 
 def test_a_child_that_never_ran_needs_no_end(harness):
     assert (
-        supervise(
+        supervise_child_processes(
             [ChildProcess("relay", ["relay"], {}, freeze_timeout_seconds=20)],
             stop=True,
             drain_timeout=1,

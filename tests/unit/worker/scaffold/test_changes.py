@@ -5,9 +5,9 @@ from pathlib import Path
 import pytest
 
 from worker.runtime.exceptions import InvalidInput
-from worker.scaffold.aggregate_list import AggregatesSource
-from worker.scaffold.changes import apply_changes, print_changes
-from worker.scaffold.imports import read_source
+from worker.scaffold.aggregate_list import AggregatesModuleSourceCode
+from worker.scaffold.changes import apply_file_changes, print_planned_file_changes
+from worker.scaffold.imports import read_python_source_file
 from worker.scaffold.programs import format_with_ruff
 
 
@@ -29,7 +29,7 @@ def root(tmp_path: Path) -> Path:
 
 
 def test_files_are_created_edited_and_deleted(root):
-    apply_changes(root, {"new/deep/file.py": "new", "list.py": "after", "old/gone.py": None})
+    apply_file_changes(root, {"new/deep/file.py": "new", "list.py": "after", "old/gone.py": None})
     assert tree(root) == {
         "new": "folder",
         "new/deep": "folder",
@@ -39,7 +39,7 @@ def test_files_are_created_edited_and_deleted(root):
 
 
 def test_a_file_that_is_edited_keeps_its_rights(root):
-    apply_changes(root, {"list.py": "after"})
+    apply_file_changes(root, {"list.py": "after"})
     assert (root / "list.py").stat().st_mode & 0o777 == 0o640
 
 
@@ -47,7 +47,7 @@ def test_a_file_that_is_edited_keeps_its_rights(root):
 def test_a_file_that_is_edited_keeps_its_encoding_and_its_line_ends(root, mark):
     file = root / "list.py"
     file.write_bytes(mark + b"first = 1\r\n")
-    apply_changes(root, {"list.py": read_source(file) + "second = 'é'\n"})
+    apply_file_changes(root, {"list.py": read_python_source_file(file) + "second = 'é'\n"})
     e = "é".encode("latin-1" if b"latin" in mark else "utf-8")
     assert file.read_bytes() == mark + b"first = 1\r\nsecond = '" + e + b"'\r\n"
 
@@ -62,13 +62,13 @@ def test_a_folder_may_have_any_name(tmp_path):
 def test_a_folder_goes_with_its_last_file_and_what_python_has_compiled(root):
     (root / "old" / "__pycache__").mkdir()
     (root / "old" / "__pycache__" / "gone.pyc").write_text("")
-    apply_changes(root, {"old/gone.py": None})
+    apply_file_changes(root, {"old/gone.py": None})
     assert not (root / "old").exists()
 
 
 def test_a_folder_in_which_something_else_is_stays(root):
     (root / "old" / "mine.txt").write_text("mine")
-    apply_changes(root, {"old/gone.py": None})
+    apply_file_changes(root, {"old/gone.py": None})
     assert tree(root / "old") == {"mine.txt": "mine"}
 
 
@@ -82,12 +82,12 @@ def test_where_one_change_fails_none_is_left(root):
         "blocked/file.py": "cannot be",
     }
     with pytest.raises(OSError, match="blocked"):
-        apply_changes(root, changes)
+        apply_file_changes(root, changes)
     assert tree(root) == before | {"blocked": "no folder"}
 
 
 def test_what_will_be_done_is_shown_a_line_each(root, capsys):
-    print_changes(root, {"new.py": "new", "list.py": "after", "old/gone.py": None})
+    print_planned_file_changes(root, {"new.py": "new", "list.py": "after", "old/gone.py": None})
     lines = capsys.readouterr().out.splitlines()
     assert [line.split() for line in lines] == [
         ["create", "new.py"],
@@ -118,31 +118,33 @@ NEW = "Aggregate(commands=domain.box.commands)"
 
 
 def test_the_entries_are_known_by_their_packages():
-    assert [*AggregatesSource(SOURCE).entries_by_name] == ["entity", "order"]
+    assert [*AggregatesModuleSourceCode(SOURCE).entries_by_name] == ["entity", "order"]
 
 
 def test_an_entry_is_given_as_it_is_written():
-    entry = AggregatesSource(SOURCE).entries_by_name["entity"]
+    entry = AggregatesModuleSourceCode(SOURCE).entries_by_name["entity"]
     assert entry == 'Aggregate(name="ž", commands=domain.entity.commands)'
 
 
 def test_a_new_entry_is_the_last_one():
-    source = AggregatesSource(SOURCE).with_entry(NEW, "import domain.box.commands")
-    assert [*AggregatesSource(source).entries_by_name] == ["entity", "order", "box"]
+    source = AggregatesModuleSourceCode(SOURCE).with_entry(NEW, "import domain.box.commands")
+    assert [*AggregatesModuleSourceCode(source).entries_by_name] == ["entity", "order", "box"]
     assert "\nimport domain.box.commands\n" in source
     assert "# as ever" in source
 
 
 def test_an_entry_goes_with_its_imports_and_nothing_else_does():
-    source = AggregatesSource(SOURCE).without_entry("order")
-    assert [*AggregatesSource(source).entries_by_name] == ["entity"]
+    source = AggregatesModuleSourceCode(SOURCE).without_entry("order")
+    assert [*AggregatesModuleSourceCode(source).entries_by_name] == ["entity"]
     assert "order" not in source
     assert "# The first." in source
 
 
 def test_the_first_of_two_entries_can_go():
     assert [
-        *AggregatesSource(AggregatesSource(SOURCE).without_entry("entity")).entries_by_name
+        *AggregatesModuleSourceCode(
+            AggregatesModuleSourceCode(SOURCE).without_entry("entity")
+        ).entries_by_name
     ] == ["order"]
 
 
@@ -151,23 +153,31 @@ def test_the_first_of_two_entries_can_go():
     ["AGGREGATES = ()", "AGGREGATES: tuple[Aggregate, ...] = ()", "AGGREGATES = (\n)\n"],
 )
 def test_the_first_entry_can_be_put_into_an_empty_list(listed):
-    source = AggregatesSource(f"import worker\n\n{listed}").with_entry(
+    source = AggregatesModuleSourceCode(f"import worker\n\n{listed}").with_entry(
         NEW, "import domain.box.commands"
     )
-    assert [*AggregatesSource(source).entries_by_name] == ["box"]
+    assert [*AggregatesModuleSourceCode(source).entries_by_name] == ["box"]
 
 
 def test_an_entry_without_a_comma_behind_it_can_be_followed_and_can_go():
     source = "import a\n\nAGGREGATES = (Aggregate(domain.a.b), Aggregate(domain.c.d))"
-    assert [*AggregatesSource(AggregatesSource(source).with_entry(NEW, "")).entries_by_name] == [
+    assert [
+        *AggregatesModuleSourceCode(
+            AggregatesModuleSourceCode(source).with_entry(NEW, "")
+        ).entries_by_name
+    ] == [
         "a",
         "c",
         "box",
     ]
-    assert [*AggregatesSource(AggregatesSource(source).without_entry("c")).entries_by_name] == ["a"]
+    assert [
+        *AggregatesModuleSourceCode(
+            AggregatesModuleSourceCode(source).without_entry("c")
+        ).entries_by_name
+    ] == ["a"]
 
 
 @pytest.mark.parametrize("listed", ["AGGREGATES = [Aggregate()]", "AGGREGATES = made()", "A = ()"])
 def test_a_list_of_another_form_is_left_alone(listed):
     with pytest.raises(InvalidInput, match="has no `AGGREGATES = "):
-        AggregatesSource(listed)
+        AggregatesModuleSourceCode(listed)

@@ -14,7 +14,7 @@ from tests.support import command_line, installed
 from tests.support.project import PYTHON, ROOT
 from tests.support.tls_servers import rights
 from worker.cli import scaffolding
-from worker.cli.errors import expected_error_message
+from worker.cli.errors import message_for_user_fixable_error
 from worker.scaffold import new_project, requirement
 from worker.scaffold.programs import run_program
 
@@ -63,7 +63,7 @@ def test_a_name_that_cannot_work_is_refused_in_a_sentence(folder, name, sentence
 
 def test_a_folder_that_is_there_stays_as_it_is(folder):
     (folder / "shop").mkdir()
-    told = expected_error_message(worker("init", "shop").exception)
+    told = message_for_user_fixable_error(worker("init", "shop").exception)
     assert f"{folder / 'shop'} already exists" in told
     assert [*(folder / "shop").iterdir()] == []
 
@@ -81,7 +81,7 @@ def test_a_project_needs_the_very_commit_that_is_installed(folder, monkeypatch):
     def source(**given):
         told.clear()
         told.update(given)
-        return requirement.find_download_url()
+        return requirement.find_pip_install_url()
 
     vcs = {"vcs": "git", "commit_id": "abc"}
     assert source(url="https://a.test/d", vcs_info=vcs) == "git+https://a.test/d@abc"
@@ -221,7 +221,7 @@ def test_its_packages_are_those_that_are_tried_with_the_component():
     tried, (run, dev) = (
         packages(ROOT / "requirements-dev.lock"),
         [
-            packages(new_project.TEMPLATE_FOLDER / f"requirements{kind}.lock")
+            packages(new_project.PROJECT_TEMPLATE_FOLDER / f"requirements{kind}.lock")
             for kind in ("", "-dev")
         ],
     )
@@ -260,13 +260,13 @@ def test_its_processes_have_the_rights_of_our_own_and_no_more(folder):
 def test_its_images_are_those_of_our_own_files():
     ours, theirs = (
         yaml.safe_load((place / "docker-compose.yml").read_text())["services"]
-        for place in (ROOT, new_project.TEMPLATE_FOLDER)
+        for place in (ROOT, new_project.PROJECT_TEMPLATE_FOLDER)
     )
     for service in ("broker", "database"):
         assert theirs[service]["image"] == ours[service]["image"]
         assert theirs[service]["healthcheck"] == ours[service]["healthcheck"]
     python = [
         set(re.findall(r"^FROM python:([\d.]+)", (place / "Dockerfile").read_text(), re.MULTILINE))
-        for place in (ROOT, new_project.TEMPLATE_FOLDER)
+        for place in (ROOT, new_project.PROJECT_TEMPLATE_FOLDER)
     ]
     assert python[0] == python[1]

@@ -4,17 +4,17 @@ import pytest
 
 from worker.runtime.exceptions import InvalidInput
 from worker.scaffold.names import (
-    Name,
-    check_not_reserved,
-    clashing_identifiers,
-    parse_name,
-    replace_sample_name,
+    NameSpellings,
+    check_not_python_keyword_or_builtin,
+    identifiers_clashing_after_rename,
+    parse_name_spellings,
+    replace_sample_aggregate_name,
 )
 
 
 @pytest.mark.parametrize("text", ["shopping-cart", "shopping_cart", "ShoppingCart", "shoppingCart"])
 def test_two_words_are_one_name_however_they_are_written(text):
-    name = parse_name(text)
+    name = parse_name_spellings(text)
     forms = "shopping_cart", "ShoppingCart", "shopping_carts"
     assert (name.package, name.class_name, name.table) == forms
 
@@ -30,8 +30,8 @@ def test_two_words_are_one_name_however_they_are_written(text):
     ],
 )
 def test_a_name_becomes_a_package_and_a_class(text, package, class_name):
-    name = parse_name(text)
-    check_not_reserved(name)
+    name = parse_name_spellings(text)
+    check_not_python_keyword_or_builtin(name)
     assert (name.package, name.class_name) == (package, class_name)
 
 
@@ -51,7 +51,7 @@ def test_a_name_becomes_a_package_and_a_class(text, package, class_name):
     ],
 )
 def test_a_table_is_named_by_the_plural(text, table):
-    assert parse_name(text).table == table
+    assert parse_name_spellings(text).table == table
 
 
 @pytest.mark.parametrize(
@@ -59,24 +59,24 @@ def test_a_table_is_named_by_the_plural(text, table):
 )
 def test_what_is_no_word_is_refused_with_an_example(text):
     with pytest.raises(InvalidInput, match=r"is not a valid name. Use words of ASCII letters"):
-        parse_name(text)
+        parse_name_spellings(text)
 
 
 @pytest.mark.parametrize("text", ["class", "import", "match", "type", "None", "none", "list"])
 def test_a_word_of_python_s_own_is_refused(text):
     with pytest.raises(InvalidInput, match=r"a Python keyword or built-in. Choose another name"):
-        check_not_reserved(parse_name(text))
+        check_not_python_keyword_or_builtin(parse_name_spellings(text))
 
 
 def test_an_exception_of_python_s_own_is_refused_as_a_class():
     with pytest.raises(InvalidInput, match="Warning is a Python keyword or built-in"):
-        check_not_reserved(parse_name("warning"))
+        check_not_python_keyword_or_builtin(parse_name_spellings("warning"))
 
 
 def test_a_name_that_makes_names_too_long_for_a_database_is_refused():
-    parse_name("a" * 30)
+    parse_name_spellings("a" * 30)
     with pytest.raises(InvalidInput, match=r"too long. Use at most 30"):
-        parse_name("a" * 31)
+        parse_name_spellings("a" * 31)
 
 
 @pytest.mark.parametrize(
@@ -91,16 +91,23 @@ def test_a_name_that_makes_names_too_long_for_a_database_is_refused():
     ],
 )
 def test_the_name_of_the_sample_is_replaced_in_each_of_its_forms(text, expected):
-    assert replace_sample_name(text, Name("shopping_cart")) == expected
+    assert replace_sample_aggregate_name(text, NameSpellings("shopping_cart")) == expected
 
 
 def test_a_name_that_holds_the_sample_s_is_put_in_once():
     assert (
-        replace_sample_name("entity = entities", Name("entity_group"))
+        replace_sample_aggregate_name("entity = entities", NameSpellings("entity_group"))
         == "entity_group = entity_groups"
     )
 
 
 def test_an_identifier_that_would_stand_for_two_things_is_found():
-    assert clashing_identifiers("class Entity(Event): ...", Name("event")) == {"Event"}
-    assert clashing_identifiers("class Entity(Event): ...  # account", Name("account")) == set()
+    assert identifiers_clashing_after_rename(
+        "class Entity(Event): ...", NameSpellings("event")
+    ) == {"Event"}
+    assert (
+        identifiers_clashing_after_rename(
+            "class Entity(Event): ...  # account", NameSpellings("account")
+        )
+        == set()
+    )

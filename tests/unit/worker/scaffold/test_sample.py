@@ -6,11 +6,11 @@ import re
 import pytest
 
 from worker.scaffold import creation, sample
-from worker.scaffold.aggregate_list import AggregatesSource
-from worker.scaffold.layout import INSTALL_FOLDER, aggregates_file
-from worker.scaffold.names import Name
+from worker.scaffold.aggregate_list import AggregatesModuleSourceCode
+from worker.scaffold.layout import INSTALL_FOLDER, aggregates_module_path
+from worker.scaffold.names import NameSpellings
 
-CART = Name("shopping_cart")
+CART = NameSpellings("shopping_cart")
 
 
 @pytest.mark.parametrize(
@@ -31,31 +31,39 @@ CART = Name("shopping_cart")
     ],
 )
 def test_a_name_that_something_else_has_is_refused(package, obstacle):
-    assert any(found.startswith(obstacle) for found in creation.name_conflicts(Name(package)))
+    assert any(
+        found.startswith(obstacle)
+        for found in creation.find_aggregate_name_conflicts(NameSpellings(package))
+    )
 
 
 @pytest.mark.parametrize("package", ["account", "shopping_cart", "handlers", "entity_group", "box"])
 def test_nothing_stands_in_the_way_of_a_good_name(package):
     is_taken = (
         package
-        in AggregatesSource((INSTALL_FOLDER / aggregates_file()).read_text()).entries_by_name
+        in AggregatesModuleSourceCode(
+            (INSTALL_FOLDER / aggregates_module_path()).read_text()
+        ).entries_by_name
     )  # by a team
-    assert all(is_taken and o.endswith("exists") for o in creation.name_conflicts(Name(package)))
+    assert all(
+        is_taken and o.endswith("exists")
+        for o in creation.find_aggregate_name_conflicts(NameSpellings(package))
+    )
 
 
 def test_nothing_of_the_sample_s_name_is_left_in_what_is_made():
-    for path, text in sample.render_templates(CART).items():
+    for path, text in sample.render_aggregate_templates(CART).items():
         assert not re.search("entit(y|ies)", path)
         assert not re.search("(?<!id)entit(y|ies)", text, re.IGNORECASE)
 
 
 def test_nothing_that_is_made_calls_itself_a_sample():
-    for text in sample.render_templates(CART).values():
+    for text in sample.render_aggregate_templates(CART).values():
         assert "sample" not in text.lower()
 
 
 def test_a_generated_aggregate_does_not_get_the_old_name_of_the_handler():
-    source = sample.render_templates(CART)["domain/shopping_cart.py"]
+    source = sample.render_aggregate_templates(CART)["domain/shopping_cart.py"]
     assert "class ShoppingCartHandler(CommandHandler[ShoppingCart]):" in source
     assert "CommandHandler =" not in source
     assert "#" not in source
