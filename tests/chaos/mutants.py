@@ -122,7 +122,7 @@ def delete_past_a_nack() -> None:
     mutate(publisher.BatchPublisher, "_publish_next_batch", in_large_batches)
     mutate(
         outbox_source,
-        "deletable",
+        "deletable_outbox_event_ids",
         lambda sent: [row.id for row, sending in sent if sending.confirmed],
     )
 
@@ -143,7 +143,7 @@ def inbox_without_condition() -> None:
             tuple(name for name in key if not name.startswith(EXPECTED_OLD_VALUE_KEY_PREFIX)),
         )
 
-    mutate(Inbox, "changed", property(in_any_state))
+    mutate(Inbox, "pending_updates", property(in_any_state))
     # Else it would hear before it writes that its connection, and with it the command, has gone.
     mutate(MainLoopWaiter, "keep_alive_if_due", lambda self: None)
 

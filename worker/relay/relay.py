@@ -120,7 +120,9 @@ class OutboxRelay:
 
     def _publish_as_leader(self, session: RelayDatabaseSession) -> None:
         self._health.set_serving(False)  # until we are connected
-        broker = self._settings.open_broker("relay", alive=self._pause.report_alive_and_check_stop)
+        broker = self._settings.open_broker(
+            "relay", while_waiting=self._pause.report_alive_and_check_stop
+        )
         with broker.close_on_error():
             self._topology.declare(broker)
         with self._pause.polling_connection(broker.step), broker, ExitStack() as stack:

@@ -44,9 +44,8 @@ def format_with_ruff(root: Path, texts: Mapping[str, str]) -> dict[str, str]:
         for command in _RUFF_COMMANDS:
             result = run_program(folder, sys.executable, "-m", "ruff", *command, *options, ".")
             if result.returncode:
-                raise InvalidInput(
-                    f"ruff cannot format the generated files: {result.stderr.strip()}."
-                )
+                problem = (result.stderr or result.stdout).strip()
+                raise InvalidInput(f"ruff cannot format the generated files: {problem}.")
         return {path: (folder / path).read_text() for path in texts}
 
 

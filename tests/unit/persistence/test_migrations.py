@@ -507,14 +507,14 @@ def test_the_worker_warns_of_a_newer_database(program, sqlite):
 _MIGRATE = """
 import sys
 from pathlib import Path
-from persistence.schema.history import History
+from persistence.schema.history import MigrationHistory
 from persistence.schema import migrating
 from persistence.engine import sessions
 from persistence.engine.database import Database
 from persistence.schema.migrating import migrate
 if sys.argv[1:]:
     sessions.IDLE_SESSION_TIMEOUT_SECONDS = float(sys.argv[2])
-    history = History((*History().folders, Path(sys.argv[1])))
+    history = MigrationHistory((*MigrationHistory().folders, Path(sys.argv[1])))
     migrating.histories = lambda: [history]
 print("ready", flush=True)
 for url in sys.stdin:

@@ -80,7 +80,7 @@ def test_a_lost_lock_is_taken_again_unless_another_consumer_has_it(postgresql, m
 
 
 class Listener:
-    """The listener for due commands, on a real session. This object stands in for the broker's loop."""
+    """The listener for due commands, on a real session. Stands in for the broker's loop."""
 
     def __init__(self, database: Database, lock: ActiveConsumerLock) -> None:
         self.database = database

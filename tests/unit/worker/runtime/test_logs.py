@@ -62,7 +62,7 @@ warnings.warn("beware", stacklevel=1)
 sys.stderr.write("raw\\n")
 output.flush_output()
 with open(sys.argv[1] if sys.argv[1:] else os.environ["MARK"], "w") as mark:
-    mark.write(str(output.count_dropped_lines()))
+    mark.write(str(output.count_dropped_output_lines()))
 """
 
 
@@ -122,8 +122,8 @@ def test_a_pipe_that_nobody_reads_stops_nobody(tmp_path: Path) -> None:
 def test_stacks_that_nobody_reads_stop_nobody() -> None:
     script = """
 import signal
-from worker.runtime.stack_dumps import show_stacks_on_signals
-show_stacks_on_signals()
+from worker.runtime.stack_dumps import install_stack_dump_signal_handlers
+install_stack_dump_signal_handlers()
 for _ in range(1_000):
     signal.raise_signal(signal.SIGUSR1)
 """
@@ -143,7 +143,7 @@ def test_a_handler_that_takes_standard_error_away_ends_nobody(misdeed: str) -> N
 def test_when_lines_can_be_written_again_the_log_says_how_many_were_lost() -> None:
     reader, writer = os.pipe()
     script = """
-output.MAX_BUFFERED_BYTES = 100_000
+output.MAX_BUFFERED_OUTPUT_BYTES = 100_000
 for number in range(5_000):
     log.info("x" * 100, number=number)
 print("go", flush=True)

@@ -150,9 +150,9 @@ import os, re, signal, sys, threading
 from types import SimpleNamespace
 from worker.runtime.stop import StopFlag
 from worker.runtime import watchdog
-from worker.runtime.activity import Activity
+from worker.runtime.activity import MainThreadActivity
 from time import monotonic
-health = SimpleNamespace(is_serving=True, last_tick_at=monotonic(), activity=Activity())
+health = SimpleNamespace(is_serving=True, last_tick_at=monotonic(), activity=MainThreadActivity())
 stop = StopFlag(0)
 stop.install_signal_handlers()
 presence = SimpleNamespace(lower_crash_counts=lambda: None)
@@ -179,7 +179,7 @@ def test_a_process_in_which_no_thread_gets_a_turn_is_ended_with_its_stacks():
     soon = (
         "from worker.runtime import watchdog\n"
         "watchdog.FALLBACK_KILL_DELAY_SECONDS = 0\n"
-        "watchdog.MULTICORE_MARGIN_CPU_SECONDS = 0\n"
+        "watchdog.CPU_TIMER_MULTICORE_MARGIN_SECONDS = 0\n"
     )
     result = interpreter.script(
         soon + PROCESS.format(work="re.match('(a|a)*$', 'a' * 100 + 'b')"), environment()
