@@ -40,6 +40,10 @@ _COLUMN_TYPE_BY_FIELD_TYPE: dict[Any, Any] = {
     UUID: sa.Uuid,
 }
 
+# These are not kept in `Table.info`, which Alembic would write into migrations.
+_aggregate_of_table: dict[sa.Table, tuple[str, "Mapping"]] = {}
+_unclaimed_table_names: set[str] = set()
+
 
 @dataclass(frozen=True)
 class Mapping:
@@ -159,7 +163,8 @@ def table(name: str) -> sa.Table:
     Raises:
         MappingError: A table of this name exists already.
     """
-    if name in metadata.tables and metadata.tables[name].info.pop("is_shared", False):
+    if name in _unclaimed_table_names:
+        _unclaimed_table_names.remove(name)
         return metadata.tables[name]
     if name in metadata.tables:
         raise MappingError(
@@ -171,19 +176,20 @@ def table(name: str) -> sa.Table:
 
 def register_aggregate_mapping(name: str, mapping: Mapping) -> None:
     """Record that a mapping stores the aggregates of this name. Migrations need to know it."""
-    mapping.table.info["aggregate"] = (name, mapping)
+    _aggregate_of_table[mapping.table] = (name, mapping)
 
 
 def aggregate_mappings() -> dict[str, Mapping]:
     """Return the mapping of each registered kind of aggregate, by the name of that kind."""
     tables = metadata.tables.values()
-    return dict(table.info["aggregate"] for table in tables if "aggregate" in table.info)
+    return dict(_aggregate_of_table[table] for table in tables if table in _aggregate_of_table)
 
 
 def get_or_create_aggregate_table(name: str) -> sa.Table:
     """Return the derived table of this name, which its aggregate may claim before or after."""
     if name not in metadata.tables:
-        table(name).info["is_shared"] = True
+        table(name)
+        _unclaimed_table_names.add(name)
     return metadata.tables[name]
 
 
