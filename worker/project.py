@@ -1,4 +1,4 @@
-"""Finds the module that lists the aggregates: that of a project, or else the component's own."""
+"""Functions that find and import the module that defines the `AGGREGATES` tuple."""
 
 from importlib import import_module
 from types import ModuleType

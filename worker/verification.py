@@ -26,7 +26,7 @@ PROBLEM_UNKNOWN_STORED_FIELDS = "unknown-parts"
 def verify_all_stored_aggregates(
     aggregate: Aggregate, database: Database
 ) -> Iterator[AggregatePageCheckResult]:
-    """Load every stored aggregate of one kind, and yield the result of each page."""
+    """Check that all stored aggregates of one type can be loaded; yield the problems by page."""
     aggregate.mapping.apply()
     return verify_stored_aggregates_by_page(database, aggregate.mapping.dto, aggregate.aggregate)
 

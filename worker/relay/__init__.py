@@ -1,1 +1,1 @@
-"""The process that publishes messages."""
+"""The relay process, which publishes events, replies and snapshots to RabbitMQ."""

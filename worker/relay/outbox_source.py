@@ -21,7 +21,7 @@ DeletableOutboxRowsSelector = Callable[
 
 
 class OutboxSource:
-    """The outbox rows of one kind, in the order of their ids. Implements `Source`."""
+    """Reads events or replies from the outbox for a publisher, and deletes the published rows."""
 
     def __init__(
         self, kind: str, rule: DeletableOutboxRowsSelector, component: Component, metrics: Metrics
@@ -57,11 +57,11 @@ class OutboxSource:
         self.request_read()
 
     def close(self) -> None:
-        """Do nothing: the outbox is read on the relay's session."""
+        """Do nothing: this outbox reader has no database connection of its own to close."""
 
 
 def create_event_outbox_source(component: Component, metrics: Metrics) -> OutboxSource:
-    """Return the source of events. An event that the broker refuses is published again."""
+    """Create the reader of the outbox's events. Events that the broker nacks are sent again."""
 
     def settle_events(
         sent: SentMessagesWithStatus[OutboxRow],
@@ -81,7 +81,7 @@ def create_event_outbox_source(component: Component, metrics: Metrics) -> Outbox
 
 
 def create_reply_outbox_source(component: Component, metrics: Metrics) -> OutboxSource:
-    """Return the source of replies. A reply is dropped if its queue is missing or full."""
+    """Create the reader of the outbox's replies. A reply to a missing or full queue is dropped."""
 
     def settle_replies(
         sent: SentMessagesWithStatus[OutboxRow],

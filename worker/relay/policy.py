@@ -1,4 +1,4 @@
-"""How the publishing of events, replies and snapshots differs."""
+"""Defines the relay's publishing settings for each kind of message: event, reply and snapshot."""
 
 from dataclasses import dataclass
 from logging import ERROR, WARNING

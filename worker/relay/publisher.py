@@ -1,4 +1,4 @@
-"""Publishes the messages of one source in batches, and handles the broker's errors."""
+"""Publishes events, replies or snapshots in batches, and handles the broker's errors."""
 
 from collections.abc import Hashable, Sequence
 from math import inf
@@ -28,7 +28,7 @@ UNDELIVERED_LOG_INTERVAL_SECONDS = 60.0
 
 
 class BatchPublisher(Generic[Item]):
-    """Publishes one batch at a time, and hands the broker's answers back to the source.
+    """Publishes one kind of message to RabbitMQ in batches, and records the broker's confirms.
 
     No method waits for the broker, and the relay calls its publishers in turn. So a full queue or a
     lost connection delays only one kind of message.
@@ -80,29 +80,32 @@ class BatchPublisher(Generic[Item]):
 
     @property
     def awaits_confirms(self) -> bool:
-        """Whether a batch has been published and is not settled yet."""
+        """Whether a published batch still waits for the broker's confirms to be recorded."""
         return bool(self._sent)
 
     @property
     def next_turn_at(self) -> float:
-        """The `monotonic` time of the next turn, unless the broker sends something before."""
+        """The `monotonic` time when the next batch is due; infinite while awaiting the broker."""
         if self._sent or self._is_channel_opening:
             return inf
         return max(self._source.next_read_at, self._resume_at)
 
     def begin_term(self, main: Broker) -> None:
-        """Begin a term, the time in which this relay is the leader."""
+        """Prepare to publish, now that this relay is the leader and has a broker connection."""
         self._main = main
         if self._policy.uses_event_exchange:
             self._broker = main
         self._source.request_read()
 
     def wake_up(self) -> None:
-        """Note that the outbox may have new rows of this kind."""
+        """Tell this publisher that the outbox may have new messages for it to read."""
         self._source.wake_up()
 
     def take_turn(self, session: RelayDatabaseSession) -> bool:
-        """Settle the last batch and publish the next; return whether the session may be used."""
+        """Record the broker's confirms of the last batch, and publish the next batch if it is due.
+
+        Return whether this call may have run a query on the database session.
+        """
         has_settled = self.settle_if_answered(session)
         if monotonic() < self.next_turn_at:
             return has_settled
@@ -110,7 +113,10 @@ class BatchPublisher(Generic[Item]):
         return True
 
     def settle_if_answered(self, session: RelayDatabaseSession) -> bool:
-        """Settle the batch if the broker has answered it or closed the channel; tell if so."""
+        """Record a published batch's result once the broker has answered or closed the channel.
+
+        Return whether either has happened.
+        """
         if error := self._channel_or_connection_error:
             self._recover_from_lost_channel(session, error)
             return True
@@ -128,7 +134,7 @@ class BatchPublisher(Generic[Item]):
         return True
 
     def end_term(self, session: RelayDatabaseSession) -> None:
-        """Settle the confirmed messages, and close the connections."""
+        """Record confirmed messages and close the connections, as this relay stops leading."""
         try:
             if error := self._channel_or_connection_error:
                 self._recover_from_lost_channel(session, error)
@@ -230,7 +236,7 @@ class BatchPublisher(Generic[Item]):
     def _record_broker_answers(
         self, session: RelayDatabaseSession, sent: SentMessagesWithStatus[Item]
     ) -> BatchPublishResult:
-        """Hand the answers to the source, and count them."""
+        """Record which messages the broker has confirmed or returned, and update the metrics."""
         settled = self._source.settle(session, sent, monotonic() - self._sent_at)
         self._metrics.published.labels(self.kind).inc(settled.confirmed)
         if settled.undelivered:
@@ -256,7 +262,7 @@ class BatchPublisher(Generic[Item]):
     def _recover_from_lost_channel(
         self, session: RelayDatabaseSession, error: BrokerUnavailable
     ) -> None:
-        """Settle the confirmed messages, and find out whether a message has caused the loss."""
+        """Handle a lost AMQP channel: record the confirms, and check if a message caused it."""
         sent = self._sent
         had_channel = self._channel is not None
         self._sent = []
@@ -277,7 +283,7 @@ class BatchPublisher(Generic[Item]):
                 self._suspect_or_give_up_message(item, error)
 
     def _suspect_or_give_up_message(self, item: Item, error: BrokerUnavailable) -> None:
-        """Note that the channel was closed for this message alone; give it up the second time."""
+        """Suspect a message that made the broker close the channel; give it up the second time."""
         if self._suspect_id != item.id:
             self._suspect_id = item.id
             return
@@ -301,7 +307,7 @@ class BatchPublisher(Generic[Item]):
             self._log_and_back_off("messages wait for the broker", str(error))
 
     def _log_and_back_off(self, log_event: str, reason: str) -> None:
-        """Try again after a backoff, and log each new reason once."""
+        """Schedule the next publishing attempt after a backoff, and log each new error once."""
         if self._logged_reasons.add_if_new(f"{log_event}: {reason}"):
             log.warning(log_event, kind=self.kind, error=reason)
         jitter = uniform(1, 1.2)  # noqa: S311 - no secret

@@ -75,7 +75,11 @@ class OutboxRelay:
         )
 
     def run(self) -> None:
-        """Relay until the stop flag is set. Raises `SchemaOutdated` at the start."""
+        """Check the database schema, then publish the outbox until the stop flag is set.
+
+        Raises:
+            SchemaOutdated: The schema is outdated when the relay starts.
+        """
         with suppress(StopRequested):  # a stop was requested during a wait
             self._patience_with_database(lambda: require_schema(self._component.database))
             while not self._stop:
@@ -83,7 +87,10 @@ class OutboxRelay:
         log.info("stopped")
 
     def _stand_by_then_lead(self) -> float:
-        """Stand by, then lead until a connection is lost; return how long to wait after that."""
+        """Wait to become the leading relay, then publish until a stop or a lost connection.
+
+        Return the seconds to wait before trying again.
+        """
         database, name = self._component.database, self._settings.component_name
         pause = uniform(0.2, 1)  # noqa: S311 - relays should not return together
         try:
@@ -144,7 +151,7 @@ class OutboxRelay:
                     publisher.settle_if_answered(session)
 
     def _run_publishers_then_wait(self, session: RelayDatabaseSession) -> None:
-        """Give each publisher a turn, then wait for the broker, a notification or a timer."""
+        """Run each publisher once, then wait for the broker, a database notification or a timer."""
         self._wake_publishers(session)
         for publisher in self._publishers:
             self._pause.keep_alive_if_due()

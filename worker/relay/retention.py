@@ -20,7 +20,7 @@ PURGE_RETRY_SECONDS = 3600.0  # after an error, or after a doubt about the clock
 
 
 def retention_days_by_table(settings: Settings) -> dict[PurgeRule, float]:
-    """Return the retention of each table that has one, apart from the inbox."""
+    """Return the days for which rows are kept, for each purged table other than the inbox."""
     days = {
         DEAD_LETTER_PURGE_RULE: settings.dead_letter_retention_days,
         AUDIT_PURGE_RULE: settings.audit_retention_days,
@@ -60,7 +60,10 @@ class ExpiredRowPurger:
         self._doubt_logged_at: float | None = None
 
     def purge(self, session: RelayDatabaseSession) -> float:
-        """Delete a batch of each table, of the inbox on `session`; return the seconds to wait."""
+        """Delete a batch of expired rows from each table; return the seconds to the next purge.
+
+        Only the inbox is purged on `session`.
+        """
         doubt = session.check_clock_before_purge(self._inbox_days)
         if doubt is None:
             self._doubt_logged_at = None
@@ -72,7 +75,7 @@ class ExpiredRowPurger:
         return 0 if inbox_has_more or others_have_more else PURGE_INTERVAL_SECONDS
 
     def close(self) -> None:
-        """Close the session for the other tables, which may be broken."""
+        """Close the database session that purges tables other than the inbox, ignoring errors."""
         session = self._session
         self._session = None
         if session:
@@ -91,7 +94,7 @@ class ExpiredRowPurger:
             log.error("old commands are not forgotten for now", reason=doubt.reason)
 
     def _purge_tables_except_inbox(self) -> bool:
-        """Delete a batch of each table that is due; tell whether there may be more."""
+        """Delete some expired rows from each due table but the inbox; return if more may remain."""
         any_has_more = False
         due = [old_rows for old_rows, due_at in self._due_at.items() if monotonic() >= due_at]
         for old_rows in due:

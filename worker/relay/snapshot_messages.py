@@ -18,7 +18,7 @@ _REMOVED_AGGREGATE_EVENT_SCHEMA = EventSchema()
 
 
 class SnapshotMessage(NamedTuple):
-    """A message for the queue that has asked for the snapshot. Implements `Publishable`."""
+    """One message of a snapshot, with the name of the subscriber's queue that receives it."""
 
     reply_to: str
     message: OutgoingMessage
@@ -43,7 +43,7 @@ class SnapshotMessageBuilder:
     def of_stored(
         self, aggregate: Aggregate, aggregate_id: UUID, state: Mapping[str, Any]
     ) -> SnapshotMessage:
-        """Build the message with an aggregate's state. A project's classes may raise anything."""
+        """Build the snapshot message with an aggregate's state. Project code may raise anything."""
         assert aggregate.snapshot_class  # Otherwise the snapshot would not have begun.
         version = state["version"]
         values = {name: state[name] for name in aggregate.view.__dataclass_fields__}
@@ -54,7 +54,7 @@ class SnapshotMessageBuilder:
         return self._build_message(event, self._codec.encode(event), headers)
 
     def of_removed(self, kind: str, aggregate_id: UUID, version: int) -> SnapshotMessage:
-        """Build the message that tells the last version of a removed aggregate."""
+        """Build the snapshot message that reports a removed aggregate and its last version."""
         event = Snapshot(**self._command_and_event_ids((kind, aggregate_id, version)))
         encoded = (
             f"{kind}.Snapshot",

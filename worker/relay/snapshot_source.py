@@ -31,14 +31,14 @@ SKIPPED_SNAPSHOT_PAGE_PAUSE_SECONDS = 0.05  # after a page of which nothing coul
 
 
 class _SnapshotPage(NamedTuple):
-    """The messages for some aggregates of one kind, and the ids of those that have none."""
+    """One page of a snapshot: a message for each aggregate, and the ids of skipped aggregates."""
 
     messages: dict[UUID, SnapshotMessage]
     skipped: list[UUID]
 
 
 class SnapshotMessageSource:
-    """Supplies a page of each running snapshot in turn, with pauses. Implements `Source`.
+    """Reads the messages of running snapshots for the relay to publish, one page at a time.
 
     The progress is stored when the broker has confirmed a page, so a restart repeats one page at
     most. The source has a database connection of its own, whose errors do not end the relay's term.
@@ -134,7 +134,7 @@ class SnapshotMessageSource:
     def _read_page(
         self, builder: SnapshotMessageBuilder, progress: SnapshotProgress, limit: int
     ) -> _SnapshotPage:
-        """Read the next aggregates, and skip those that cannot be loaded or encoded."""
+        """Build a snapshot's next page, skipping aggregates that fail to load or encode."""
         kind = progress.remaining_kinds[0]
         aggregate = self._aggregates[kind]
         name = self._component.settings.component_name
@@ -179,7 +179,7 @@ class SnapshotMessageSource:
             self._logged_errors.clear()
 
     def _postpone_snapshot(self, error: Exception) -> None:
-        """Leave the current snapshot out for a while; the others may not need its table."""
+        """Postpone the current snapshot after a database error, so that other snapshots go on."""
         self._postponed_until[self._operation_id] = monotonic() + SNAPSHOT_RETRY_DELAY_SECONDS
         self._log_database_error_once(error)
 
@@ -198,7 +198,7 @@ class SnapshotMessageSource:
 
 
 def _snapshot_progress_to_columns(progress: SnapshotProgress) -> dict[str, Any]:
-    """Return the columns of the table `operations` that record this progress."""
+    """Convert a snapshot's progress to column values for its row in the table `operations`."""
     sent = sum(progress.counts.values())
     skipped = sum(progress.skipped.values())
     return {

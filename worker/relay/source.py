@@ -13,7 +13,7 @@ class PublishableMessage(Protocol):
 
     @property
     def id(self) -> Hashable:
-        """A value that is the same each time this message is read."""
+        """The identifier of the message, which stays the same each time the message is read."""
 
     @property
     def reply_to(self) -> str | None:
@@ -33,7 +33,7 @@ SentMessagesWithStatus = list[
 
 
 class BatchPublishResult(NamedTuple):
-    """The result of a published batch.
+    """The numbers of confirmed, undelivered and refused messages in a published batch.
 
     Attributes:
         confirmed: The number of messages that the broker has confirmed.
@@ -53,16 +53,16 @@ class RelayMessageSource(Protocol[Item]):
 
     @property
     def next_read_at(self) -> float:
-        """The `monotonic` time at which `read` is due; infinite if it waits for `wake_up`."""
+        """The `monotonic` time at which to read messages again; infinite until a wake-up call."""
 
     def wake_up(self) -> None:
-        """Note that the outbox may have new rows of this kind."""
+        """Tell this message reader that the outbox may have new rows for it."""
 
     def request_read(self) -> None:
         """Make `read` due at once, because the last batch was not published completely."""
 
     def read(self, session: RelayDatabaseSession, limit: int) -> Sequence[Item]:
-        """Return the next messages. They are returned again until `settle` has recorded them."""
+        """Return the next messages to publish. They repeat until they are recorded as published."""
 
     def settle(
         self, session: RelayDatabaseSession, sent: SentMessagesWithStatus[Item], seconds: float
@@ -73,4 +73,4 @@ class RelayMessageSource(Protocol[Item]):
         """Record that a message can never be published, so that it is not read again."""
 
     def close(self) -> None:
-        """Close the source's own connections. The next `read` opens them again."""
+        """Close this message reader's own database connections. The next read reopens them."""

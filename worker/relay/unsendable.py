@@ -42,7 +42,7 @@ def give_up_message(component: Component, row: OutboxRow, kind: str, reason: str
 def return_dead_letter_to_outbox(
     unit: UnitOfWork, type: str, body: bytes, properties: dict[str, Any]
 ) -> None:
-    """Add the message of such a dead letter to the outbox again."""
+    """Put an event or reply that became an unsendable dead letter back into the outbox."""
     message = models.OutgoingMessage.from_stored(
         {**properties, "type": type, "body": body.decode()}
     )

@@ -16,7 +16,7 @@ class Backoff:
     def __init__(
         self, initial_seconds: float, max_seconds: float, jitter_seconds: float = 0.0
     ) -> None:
-        """Up to `jitter_seconds` are added at random, so that processes do not retry in step."""
+        """Create an exponential backoff. Random jitter keeps processes from retrying in step."""
         self._initial_seconds = initial_seconds
         self._max_seconds = max_seconds
         self._jitter_seconds = jitter_seconds
@@ -29,7 +29,7 @@ class Backoff:
         return delay + uniform(0, self._jitter_seconds)  # noqa: S311 - not used for security
 
     def reset(self) -> None:
-        """Go back to the initial delay."""
+        """Reset the retry delay to its initial value."""
         self._next_delay_seconds = self._initial_seconds
 
 
@@ -69,7 +69,7 @@ class OutageRetrier(Backoff):
         return self._outage.seconds
 
     def record_failure(self, error: Exception) -> None:
-        """Record a failed attempt. The first one starts the outage."""
+        """Record a failed attempt to reach a service. The first failure starts an outage."""
         self._outage.record_failure(error)
 
     def record_recovery(self) -> None:

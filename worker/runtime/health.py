@@ -87,7 +87,7 @@ class ProcessHealth:
         self._database_outage = OutageTracker("the database", "is not usable", "is usable again")
 
     def tick(self) -> None:
-        """Record that the main loop is running, and log the summary if it is due."""
+        """Record that the main loop is running, and log the throughput summary if it is due."""
         self.last_tick_at = monotonic()
         self.metrics.summary.log_if_due()
 
@@ -98,7 +98,7 @@ class ProcessHealth:
         self._is_standby = False
 
     def set_standby(self, *, connected: bool = False) -> None:
-        """Record that another process is the active one.
+        """Mark this process as a standby, because another consumer or relay is the active one.
 
         A standby is ready without a broker connection. Pass `connected` if it keeps one.
         """

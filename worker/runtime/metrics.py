@@ -49,7 +49,7 @@ class Metrics(Collector):
     """
 
     def __init__(self, component: str = "component", types: Collection[str] = ()) -> None:
-        """`types` are the command types that the component knows."""
+        """Create a process's Prometheus metrics, with a label for each command type in `types`."""
         self._inner_registry = CollectorRegistry()  # `collect` adds the component label to these.
         self.registry = CollectorRegistry()
         self.registry.register(self)
@@ -108,7 +108,7 @@ class Metrics(Collector):
         return counter
 
     def count_commands(self, command_type: str | None, result: str, count: int) -> None:
-        """Count commands of one type that ended with one result."""
+        """Add `count` to the Prometheus counter of commands with this type and result."""
         if command_type not in self._command_types:
             command_type = UNKNOWN_COMMAND_TYPE_LABEL
         self._commands_counter.labels(command_type, result).inc(count)
@@ -159,7 +159,7 @@ class CommandLatencyHistogram(Collector):
         self._total_seconds = 0.0
 
     def observe(self, age_seconds: float, count: int) -> None:
-        """Record `count` commands of the same age."""
+        """Add `count` commands to the latency histogram, each `age_seconds` old at its commit."""
         self._bucket_counts[bisect_left(_COMMAND_AGE_BUCKETS_SECONDS, age_seconds)] += count
         self._total_seconds += age_seconds * count
 

@@ -25,7 +25,7 @@ class OutageTracker:
     def __init__(
         self, service: str, down_text: str = "is away", recovered_text: str = "is back"
     ) -> None:
-        """Log events consist of `service` and one of the texts, as in `the broker is away`."""
+        """Create an outage tracker that logs `service` and a text, as in `the broker is away`."""
         self._service = service
         self._down_text = down_text
         self._recovered_text = recovered_text
@@ -38,7 +38,7 @@ class OutageTracker:
         return monotonic() - self._started_at if self._logged_errors else 0.0
 
     def record_failure(self, error: Exception) -> None:
-        """Record a failure. The first one starts the outage."""
+        """Record that the service has failed, which starts an outage; log each new error."""
         if self._logged_errors:
             event = f"{self._service} still {self._down_text}"
         else:
@@ -48,7 +48,7 @@ class OutageTracker:
             log.warning(event, error=str(error))
 
     def record_recovery(self) -> None:
-        """Record a success, which ends the outage if there is one."""
+        """Record that the service works again: end its outage, if any, and log the duration."""
         if self._logged_errors:
             log.info(f"{self._service} {self._recovered_text}", seconds=round(self.seconds, 1))
             self._logged_errors.clear()

@@ -57,7 +57,7 @@ class MainLoopWaiter:
         wait(max(0.0, min(timeout_seconds, MAX_MAIN_LOOP_WAIT_SECONDS)))
 
     def keep_alive_if_due(self) -> None:
-        """Poll the connection if a second has passed. Call this between slow steps of work."""
+        """Keep the broker connection alive between slow steps, by polling it once a second."""
         if monotonic() - self._health.last_tick_at > MAX_MAIN_LOOP_WAIT_SECONDS:
             self.wait_for_data(0)
 

@@ -65,7 +65,7 @@ class ProcessStatusReporter(Thread):
         activity: MainThreadActivity,
         read_states: Callable[[], Mapping[str, float]],
     ) -> None:
-        """Create the thread, without starting it.
+        """Create the thread that writes this process's status to the database; do not start it.
 
         Args:
             database: A database handle with one connection, used only by this object.
@@ -123,7 +123,7 @@ class ProcessStatusReporter(Thread):
         self._write_before_exit(lambda: self._activity.crash_counts.lower_counts(self._database))
 
     def _write_before_exit(self, write: Callable[[], None]) -> None:
-        """Run a write in a new thread, so that an unresponsive database cannot prevent the exit."""
+        """Run a database write in a thread with a timeout, so that it cannot block the exit."""
         thread = Thread(target=self._write_to_database_or_log, args=[write], daemon=True)
         with suppress(RuntimeError):  # The system cannot start another thread.
             thread.start()
@@ -176,7 +176,7 @@ class ProcessStatusReporter(Thread):
         self._last_report_at = now
 
     def _find_reporting_gaps(self, now: float) -> list[_PastProcessState]:
-        """Return the time since the last report as a past state, if this report is late.
+        """Return the gap before a late status report as a period of outage or of being frozen.
 
         A database outage or a frozen process can only be reported afterwards.
         """

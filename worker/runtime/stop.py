@@ -24,7 +24,7 @@ class StopFlag:
     """
 
     def __init__(self, drain_timeout: float, supervisor: int | None = None) -> None:
-        """Create a flag that is not set.
+        """Create the flag that tells the process to shut down, initially not set.
 
         Args:
             drain_timeout: The seconds allowed for finishing delivered messages after a stop.
@@ -63,7 +63,7 @@ class StopFlag:
 
     @contextmanager
     def holding_messages(self) -> Iterator[None]:
-        """Allow the block the drain timeout after a stop. Outside it, a stop applies at once."""
+        """Mark a `with` block as holding unacknowledged messages, so a stop waits for the drain."""
         self.holds_messages = True
         try:
             yield

@@ -23,12 +23,12 @@ class ThroughputSummary(Counter[str]):
         self._busy_seconds += seconds
 
     def log_if_due(self) -> None:
-        """Log the summary if its period has lasted a minute."""
+        """Log the throughput summary if messages have been counted for a minute."""
         if self and monotonic() - self._period_started_at >= THROUGHPUT_LOG_INTERVAL_SECONDS:
             self.log_and_reset()
 
     def log_and_reset(self) -> None:
-        """Log the summary, unless it is empty, and reset the counts."""
+        """Log the throughput summary, unless it is empty, and reset the message counts."""
         if self:
             seconds = monotonic() - self._period_started_at
             per_second = self.total() / max(seconds, 0.001)

@@ -31,7 +31,7 @@ class _DurationParamType(click.ParamType[Any]):
             self.fail(f"{value} is out of the range of times.", parameter, context)
 
     def _parse_time(self, text: str) -> datetime:
-        """Parse text that is not a duration. Raises `ValueError` unless a subclass accepts it."""
+        """Reject an absolute time with `ValueError`. Subclasses override this to parse one."""
         raise ValueError(text)
 
 

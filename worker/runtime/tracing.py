@@ -46,10 +46,10 @@ SpanAttributes = Mapping[str, str | int]
 
 
 class Tracing:
-    """Creates the spans of one process. A message gets its own only if its trace is sampled."""
+    """Creates OpenTelemetry spans for batches, and for single messages whose trace is sampled."""
 
     def __init__(self, provider: "TracerProvider | None" = None) -> None:
-        """Without a provider, tracing is disabled."""
+        """Create the OpenTelemetry tracer of a process. Without a provider, tracing is disabled."""
         self.is_enabled = provider is not None
         self._is_in_command_span = False
         self._provider = provider

@@ -56,7 +56,7 @@ class Watchdog:
             os.set_blocking(self.liveness_pipe_fd, False)
 
     def start(self) -> None:
-        """Start the thread, and prepare the CPU timer that exits if the thread cannot run."""
+        """Start the watchdog thread, and set up a CPU timer that exits if the thread cannot run."""
         # No thread runs while a C function holds the GIL, so the timer's SIGPROF must end the
         # process. Its handler is `_exit`, because PID 1 of a container ignores the default action.
         libc = ctypes.CDLL(None)

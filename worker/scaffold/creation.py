@@ -46,7 +46,7 @@ def generate_aggregate_files(name: NameSpellings) -> dict[str, str]:
 
 
 def find_aggregate_name_conflicts(name: NameSpellings) -> Iterator[str]:
-    """Describe each file, table or identifier that prevents a new aggregate with this name."""
+    """Yield a message for each file, table or identifier that a new aggregate clashes with."""
     for path in sample.possible_aggregate_file_paths(name):
         # A module and a package of the same name would hide each other.
         alternative = path.removesuffix(".py") if path.endswith(".py") else f"{path}.py"

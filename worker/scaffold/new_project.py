@@ -49,7 +49,7 @@ def check_project_name(name: NameSpellings, parent_folder: Path) -> None:
 
 
 def _describe_project_name_conflict(package: str) -> str | None:
-    """Describe the folder, package or command that would hide a project of this name, if any."""
+    """Return which folder, package or command already has a new project's name, or None."""
     if package in ("build", "dist"):
         return "a folder that build tools create"
     if package == "ddd_component":

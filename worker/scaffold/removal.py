@@ -112,7 +112,7 @@ def _find_registered_aggregate(name: NameSpellings) -> Aggregate:
 def _check_aggregate_has_no_dependents(
     name: NameSpellings, aggregate: Aggregate, tables: Sequence[Any], importing_files: Sequence[str]
 ) -> None:
-    """Refuse the removal if production code, another table or another aggregate depends on it."""
+    """Refuse to remove an aggregate that production code, a table or another aggregate needs."""
     # Imports in tests and examples do not prevent the removal. The user is told to update them.
     package = project.project_package_name()
     production_folders = {package} if package else {*AGGREGATE_LAYER_PACKAGES, "worker"}
@@ -130,7 +130,7 @@ def _check_aggregate_has_no_dependents(
 def _check_aggregate_has_no_stored_data(
     name: NameSpellings, aggregate: Aggregate, tables: Sequence[Any], database: Database
 ) -> None:
-    """Refuse the removal if the database still has rows or messages of the aggregate."""
+    """Refuse to remove an aggregate if the database still has its rows or messages."""
     message_types = [schema.type for schema in aggregate.schemas]
     leftovers = remaining_data.describe_remaining_aggregate_data(database, tables, message_types)
     if leftovers:

@@ -60,7 +60,7 @@ def sample_path_for_aggregate(sample_path: str, name: names.NameSpellings) -> st
 
 
 def adapt_sample_text_to_aggregate(text: str, name: names.NameSpellings) -> str:
-    """Adapt a text of the sample to another aggregate, and to the project's package and name."""
+    """Rewrite the sample aggregate's source text with a new aggregate's and project's names."""
     package = project.project_package_name()
     if package:
         component_name = getattr(load_aggregates_module(), "NAME", "component")
@@ -72,7 +72,7 @@ def adapt_sample_text_to_aggregate(text: str, name: names.NameSpellings) -> str:
 
 
 def read_aggregate_templates() -> dict[str, str]:
-    """Return the text of each template by its path, with the placeholder scenario appended.
+    """Read the template files for a new aggregate, by path, with a placeholder test appended.
 
     Raises:
         InvalidInput: A file of the sample is missing.

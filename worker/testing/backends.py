@@ -40,7 +40,7 @@ class MemoryBackend:
         self._committed: DTOsByAggregateType = defaultdict(dict)
 
     def views(self, kind: Aggregate) -> Views[Any]:
-        """Return a reader for the committed aggregates of one kind."""
+        """Return a reader of read-only views of the committed aggregates of one type."""
         return InMemoryViewReader(kind.view, kind.name, self._committed)
 
     @contextmanager
@@ -69,7 +69,7 @@ class SQLBackend:
         self._reader = reader
 
     def views(self, kind: Aggregate) -> Views[Any]:
-        """Return a reader for the committed aggregates of one kind."""
+        """Return a reader of read-only views of the committed aggregates of one type."""
         return kind.views(self._reader)
 
     @contextmanager

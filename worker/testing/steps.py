@@ -8,7 +8,7 @@ from worker.testing.scenarios import World
 
 @then(parsers.parse('the outcome is "{name}"'))
 def the_outcome_is(world: World, name: str) -> None:
-    """Check the class name of the latest outcome."""
+    """Assert that the last accepted command's first event has this class name (a BDD step)."""
     assert type(world.outcomes[-1]).__name__ == name
 
 
