@@ -83,7 +83,7 @@ class Component:
         return f"Only users in ALLOWED_SENDERS may send commands; your user_id is {user!r}."
 
     def aggregate_for(self, command: Command | None) -> Aggregate | None:
-        """Find the aggregate that handles a command.
+        """Return the definition of the aggregate whose handler takes a given command object.
 
         Args:
             command: The command, or None for a message that could not be decoded.

@@ -1,4 +1,4 @@
-"""Builds the component from the entries of `AGGREGATES`. No part of the component imports this."""
+"""The composition root: builds the `Component` from the project's aggregate definitions."""
 
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
@@ -75,7 +75,7 @@ def check_aggregate_classes(settings: Settings) -> None:
 
 
 def import_aggregate_definitions() -> tuple[Aggregate, ...]:
-    """Return the entries of the module that the environment variable `AGGREGATES` names.
+    """Import the project's aggregate definitions from the module named by `$AGGREGATES`.
 
     Raises:
         SettingsError: The module does not exist, or has no tuple `AGGREGATES`.
@@ -91,7 +91,7 @@ def import_aggregate_definitions() -> tuple[Aggregate, ...]:
 
 
 def build_message_catalogue(aggregates: Sequence[Aggregate]) -> MessageSchemaCatalogue:
-    """Return the catalogue of the component's own messages and those of the aggregates.
+    """Build and validate the catalogue of schemas of all built-in and aggregate messages.
 
     Raises:
         CatalogueError: Messages, schemas and handlers do not fit each other.
@@ -106,7 +106,7 @@ def build_message_catalogue(aggregates: Sequence[Aggregate]) -> MessageSchemaCat
 
 
 def _rekey_events_of_other_aggregates(entries: Sequence[Aggregate]) -> tuple[Aggregate, ...]:
-    """Make each handler publish another aggregate's events with the key of that aggregate's entry.
+    """Make handlers that publish another aggregate's events use that aggregate's id field name.
 
     A handler copies those events from the other handler's class, before any entry has named a key.
     """

@@ -1,4 +1,4 @@
-"""Checks, made at the start, that the entries of `AGGREGATES` and their parts fit together."""
+"""Startup checks that a project's aggregate definitions, handlers and schemas are consistent."""
 
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
@@ -26,7 +26,7 @@ from worker.runtime.exceptions import SettingsError
 def check_aggregate_definitions(
     entries: Sequence[Aggregate], catalogue: MessageSchemaCatalogue
 ) -> None:
-    """Check the entries against each other, and against the schemas of their messages.
+    """Validate the aggregate definitions against each other and against their message schemas.
 
     Raises:
         CatalogueError: A schema, handler, key or event is missing, duplicated or inconsistent.
@@ -46,7 +46,7 @@ def check_aggregate_definitions(
 
 
 def check_handler_dependencies(entry: Aggregate, dependencies: Mapping[str, Any]) -> None:
-    """Raise `SettingsError` unless the handler takes a repository and exactly these arguments."""
+    """Raise `SettingsError` unless a handler's constructor fits its configured dependencies."""
     try:
         signature(entry.handler).bind(None, **dependencies)
     except TypeError as error:
@@ -65,7 +65,7 @@ def check_handler_dependencies(entry: Aggregate, dependencies: Mapping[str, Any]
 def _describe_definition_mistakes(
     entries: Sequence[Aggregate], catalogue: MessageSchemaCatalogue
 ) -> Iterator[str]:
-    """Describe each mistake, in an order that is the same at every start."""
+    """Yield an error message for each mistake in the aggregate definitions, in a stable order."""
     for entry in entries:
         for message in (*sorted_command_classes(entry.handler), *entry.handler.events):
             if message not in catalogue.by_class:
@@ -94,7 +94,7 @@ def _describe_definition_mistakes(
 
 
 def _describe_non_dataclass_events(entry: Aggregate) -> Iterator[str]:
-    """Describe each domain event that lacks the `dataclass` decorator."""
+    """Yield an error message for each domain event class that lacks the `dataclass` decorator."""
     event_base = getattr(entry.aggregate, "Event", None)
     events = [cls for cls in nested_classes(entry.aggregate) if event_base in cls.__mro__[1:]]
     common_bases = {base for event in events for base in event.__mro__[1:]}
@@ -105,7 +105,7 @@ def _describe_non_dataclass_events(entry: Aggregate) -> Iterator[str]:
 
 
 def _describe_missing_command_id_fields(entry: Aggregate) -> Iterator[str]:
-    """Describe each command that lacks the first key, and each further key that none has."""
+    """Yield an error message for each declared aggregate id field that command classes lack."""
     commands = sorted_command_classes(entry.handler)
     key = entry.keys[0]
     further_keys = [*entry.keys[1:], *entry.others]
@@ -118,7 +118,7 @@ def _describe_missing_command_id_fields(entry: Aggregate) -> Iterator[str]:
 
 
 def _describe_invalid_public_events(entry: Aggregate) -> Iterator[str]:
-    """Describe each public event that is not a domain event with exactly one added id field."""
+    """Yield an error message for each public event that is not a domain event plus one id field."""
     for event in entry.handler.events:
         domain_event = domain_event_of(event)
         id_fields = candidate_aggregate_id_fields(event)
@@ -139,7 +139,7 @@ def _describe_invalid_public_events(entry: Aggregate) -> Iterator[str]:
 
 
 def _require_uuid_aggregate_id(entry: Aggregate) -> None:
-    """Raise `DefinitionError` unless the id of an entry's DTO is a UUID."""
+    """Raise `DefinitionError` unless the `id` field of an aggregate's DTO is a UUID."""
     dto = entry.mapping.dto
     if is_compatible_with_type(field_type_or_any(dto, "id"), UUID):
         return
@@ -152,7 +152,7 @@ def _require_uuid_aggregate_id(entry: Aggregate) -> None:
 
 
 def _require_uuid_key_field(command: type[Command], key: str, schema: MessageSchema) -> None:
-    """Refuse a key whose values are not UUIDs, because they cannot be locked or looked up."""
+    """Raise `DefinitionError` if a command's field that holds an aggregate id is not a UUID."""
     wire_field = _schema_field_for_attribute(schema, key)
     if isinstance(wire_field, fields.Uuid):
         return  # an explicit schema takes precedence over the annotation
@@ -172,7 +172,7 @@ def _require_uuid_key_field(command: type[Command], key: str, schema: MessageSch
 
 
 def _check_timestamp_type(command: type[Command], schema: MessageSchema) -> None:
-    """Refuse a field `timestamp` that would get a datetime although it declares another type."""
+    """Raise `DefinitionError` if a command's reserved field `timestamp` is not typed `datetime`."""
     is_read_as_datetime = isinstance(
         _schema_field_for_attribute(schema, "timestamp"), fields.Timestamp
     )

@@ -13,7 +13,7 @@ _JSON_LINES_FORMAT_HINT = "Give one JSON object per line"
 
 
 def require_json_lines(lines: Iterator[NumberedLine]) -> Iterator[NumberedLine]:
-    """Pass the lines on, unless the first ones show that the input has another format.
+    """Yield the input lines unchanged, unless they begin a JSON array or multi-line object.
 
     Otherwise each line of such input would get an error of its own, and a line that happens to be
     a whole object, such as the last element of an array, would be sent.

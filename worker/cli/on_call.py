@@ -1,4 +1,4 @@
-"""`processes` and `handover`: shows the activity of the processes, and recent incidents."""
+"""The CLI commands `processes` and `handover`: show process activity and recent incidents."""
 
 from datetime import datetime, timedelta
 

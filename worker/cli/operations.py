@@ -88,7 +88,7 @@ def show_replay_or_snapshot_progress() -> Iterator[ReplayProgressCallback]:
 
 
 class _ProgressReporter:
-    """Shows an operation's progress as a bar on a terminal, or else as one line for each batch."""
+    """Shows a replay's or snapshot's progress: a bar on a terminal, else one line per batch."""
 
     def __init__(self, update_bar: printing.ProgressBarUpdateCallback) -> None:
         self._update_bar = update_bar
@@ -104,7 +104,7 @@ class _ProgressReporter:
         raise KeyboardInterrupt
 
     def report(self, operation: replays.Operation, idle_seconds: float) -> None:
-        """Show the operation's current counts, and warn once if it stops making progress.
+        """Show a replay's or snapshot's counts, and warn once if it stops making progress.
 
         Raises:
             StopRequested: The user has pressed Ctrl-C.

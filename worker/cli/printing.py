@@ -53,7 +53,7 @@ def print_items_as_table_or_json(
 
 
 def _build_terminal_table(items: Sequence[dict[str, Any]], columns: Sequence[str]) -> Table:
-    """Build a table with one line for each item. Long texts are truncated, but ids never are."""
+    """Build a terminal table with one row per item. Long texts are truncated, but never ids."""
     table = Table(
         box=None, pad_edge=False, padding=(0, COLUMN_GAP_CHARACTERS, 0, 0), header_style="dim"
     )

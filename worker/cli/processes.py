@@ -86,7 +86,7 @@ def _assign_health_ports(settings: Settings, child_names: Sequence[str]) -> dict
 
 
 def _check_configuration(settings: Settings) -> None:
-    """Raise the configuration errors that would make every child process exit at each start.
+    """Check the project, database schema and broker queues before starting child processes.
 
     An unreachable database or broker is not an error: the child processes wait for it.
     """
@@ -198,7 +198,7 @@ def run_console() -> None:
 
 
 def run_development(trial: bool) -> None:
-    """Run `dev`. With `--trial`, only check the saved code and migrate the database."""
+    """Run the development server, or with `--trial` only check the code and migrate."""
     if trial:
         # First, so that invalid code cannot migrate the database.
         compose(load_settings_and_logging())
@@ -212,7 +212,7 @@ def run_development(trial: bool) -> None:
 
 @contextmanager
 def _explain_bind_error(setting_prefix: str, host: str, port: int) -> Iterator[None]:
-    """Turn a failure to listen on an address into an error that names the two settings."""
+    """Turn a socket bind error into a `SettingsError` that names the host and port settings."""
     try:
         yield
     except (OSError, UnicodeError) as error:  # a malformed host name raises UnicodeError

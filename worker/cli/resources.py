@@ -1,4 +1,4 @@
-"""Provides the settings, the database and the operator actions that a command works with."""
+"""Helpers that load the settings, and open the database and operator actions, for CLI commands."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager

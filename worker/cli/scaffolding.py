@@ -1,4 +1,4 @@
-"""The commands that write source files: `init`, `new` and `remove`."""
+"""The CLI commands that generate or delete a project's source files: `init`, `new` and `remove`."""
 
 import sys
 from pathlib import Path
@@ -59,7 +59,7 @@ def _is_interactive() -> bool:
 
 
 def _prompt_for_git_repository_url() -> str | None:
-    """Ask for the repository of ddd-component, but only if standard input is a terminal."""
+    """Prompt for the git URL of ddd-component, but only if standard input is a terminal."""
     if not _is_interactive():
         return None
     question = f"Which git repository has {DISTRIBUTION_NAME}? URL, or Enter to skip"
@@ -75,7 +75,7 @@ def _prompt_for_git_repository_url() -> str | None:
 
 
 def new_migration(text: str, dry_run: bool) -> None:
-    """Write a migration that makes the tables match the classes. `text` is its description."""
+    """Generate a migration file, described by `text`, that fits the tables to the aggregates."""
     root = project_root_folder()
     settings = load_settings_and_logging()
     check_aggregate_classes(settings)
@@ -110,7 +110,7 @@ def new_aggregate(name: str, dry_run: bool) -> None:
 def _format_and_write_generated_files(
     root: Path, texts: dict[str, str], next_steps: str, dry_run: bool
 ) -> None:
-    """Format the generated files and list them. Unless this is a dry run, write them."""
+    """Format generated source files, print their paths, and write them unless this is a dry run."""
     changes = format_with_ruff(root, texts)
     print_planned_file_changes(root, changes)
     if dry_run:
@@ -121,7 +121,7 @@ def _format_and_write_generated_files(
 
 
 def remove_aggregate(name: str, dry_run: bool) -> None:
-    """Delete an aggregate's files and entry, after the user has confirmed it."""
+    """Delete an aggregate's source files and `AGGREGATES` entry, after the user confirms."""
     aggregate_name = parse_name_spellings(name)
     root = project_root_folder()
     settings = load_settings_and_logging()

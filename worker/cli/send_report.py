@@ -69,14 +69,14 @@ class SendResultPrinter:
         self._report_failed_input_line(command.line, QUEUE_FULL_MESSAGE)
 
     def add_outcome(self, command: CommandDraft, outcome: ReceivedMessage) -> None:
-        """Report the outcome message that has arrived for a command."""
+        """Count and print the outcome message that tells how a sent command ended."""
         self._counts_by_result[outcome.type or "?"] += 1
         if is_rejection_or_failure(outcome):
             self.failure_count += 1
         self._print_result(command, outcome)
 
     def add_timeout(self, command_count: int, timeout_seconds: float) -> None:
-        """Report the commands that had no outcome within the timeout."""
+        """Count sent commands whose outcome did not arrive in time as failures, and print why."""
         self.failure_count += command_count
         _print_error(
             f"No outcome within {timeout_seconds:g} s for"
@@ -88,7 +88,7 @@ class SendResultPrinter:
         )
 
     def print_totals(self) -> None:
-        """Print the counts by result to standard error, apart from the output for programs."""
+        """Print to standard error how many commands were sent, rejected, invalid and so on."""
         _print_error(f"{self}.")
 
     def _print_result(self, command: CommandDraft, outcome: ReceivedMessage | None = None) -> None:

@@ -126,7 +126,7 @@ def _wait_for_confirms_and_outcomes(
     timeout_seconds: float,
     after_poll: Callable[[], None],
 ) -> None:
-    """Wait for all confirms and requested outcomes. Each outcome restarts the timeout."""
+    """Wait for the broker's confirms and the sent commands' outcomes, or report a timeout."""
     sender.finish()
     pending_count = len(sender.pending_commands)
     deadline = monotonic() + timeout_seconds

@@ -1,4 +1,4 @@
-"""Access to the options that many commands share: `--as`, `--json` and `--yes`."""
+"""Functions that read the options shared by many CLI commands: `--as`, `--json` and `--yes`."""
 
 from typing import Any
 
@@ -6,7 +6,7 @@ import click
 
 
 def get_shared_cli_option_value(name: str) -> Any:
-    """Return the value of one of the `SHARED_OPTIONS`, or None if the running command lacks it."""
+    """Return a shared CLI option's value, such as `--yes`, or None if the command lacks it."""
     context = click.get_current_context(silent=True)
     if context is None:
         return None

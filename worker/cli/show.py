@@ -15,7 +15,7 @@ from worker.composition import compose
 
 
 def show_aggregate(type_words: tuple[str, ...], aggregate_id: UUID) -> None:
-    """Print the query handler's view of the aggregate with this id."""
+    """Print the current state of one aggregate, read by id through its query handler."""
     component = compose(load_settings_and_logging())
     aggregates_by_type = {aggregate.name: aggregate for aggregate in component.aggregates}
     aggregate_type = _resolve_aggregate_type(type_words, aggregates_by_type)

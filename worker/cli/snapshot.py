@@ -13,7 +13,7 @@ from worker.runtime.exceptions import StopRequested
 
 
 def send_snapshot(queue: str, aggregates: tuple[str, ...]) -> None:
-    """Request a snapshot, and show its progress until it ends or the user presses Ctrl-C."""
+    """Have the aggregates' current state sent to a queue, and show the progress until it ends."""
     with open_operator_actions() as actions:
         operation_id = actions.snapshot(queue, aggregates)
         operations = replays.OperationStore(*actions.scope)
@@ -31,7 +31,7 @@ def send_snapshot(queue: str, aggregates: tuple[str, ...]) -> None:
 
 
 def _wait_for_snapshot(operations: replays.OperationStore, operation_id: int) -> None:
-    """Poll a snapshot and show its progress for as long as it is running."""
+    """Poll the database until a snapshot has been sent or stopped, and show its progress."""
     sent_count = 0
     last_progress_at = monotonic()
     with show_replay_or_snapshot_progress() as report_progress:

@@ -49,7 +49,7 @@ def verify_stored_aggregates(names: tuple[str, ...]) -> None:
 
 
 def warn_about_invalid_stored_aggregates(database: Database) -> None:
-    """Check stored aggregates for a few seconds, and log a warning for each kind of problem."""
+    """Spot-check that stored aggregates fit their classes, and log each kind of problem."""
     try:
         warnings = spot_check_stored_aggregates(import_aggregate_definitions(), database)
     except PersistenceError as error:
@@ -66,7 +66,7 @@ def warn_about_invalid_stored_aggregates(database: Database) -> None:
 def _select_aggregate_types_by_name(
     aggregates: Sequence[Aggregate], names: Sequence[str]
 ) -> list[Aggregate]:
-    """Return the aggregates with these names, or all if there is no name."""
+    """Return the aggregate definitions with the given names, or all if no name is given."""
     known_names = [aggregate.name for aggregate in aggregates]
     for name in names:
         if name not in known_names:
@@ -96,6 +96,6 @@ class _AggregateProblemPrinter:
         self._is_empty = False
 
     def finish(self) -> None:
-        """Close the JSON array, if the output is one."""
+        """Print the closing bracket of the list of problems, if the output is a JSON array."""
         if self._is_json_array:
             click.echo("[]" if self._is_empty else "\n]")

@@ -44,7 +44,7 @@ def list_waiting_commands(type: str | None, since: timedelta | None, limit: int)
 
 
 def list_waiting_causes(type: str | None, since: timedelta | None, limit: int) -> None:
-    """Print the causes for which commands wait, most frequent first."""
+    """Print the waiting commands grouped by their reason for waiting, largest group first."""
     with open_read_only_database() as (database, component_name):
         causes = WaitingCommands(database, component_name, type, since).causes()
     items = [cause._asdict() for cause in causes[:limit]]
@@ -78,7 +78,7 @@ class _WaitingCommandSelection:
         return {"cause": self.cause, "type": self.type, "since": self.since}
 
     def find_ids(self, actions: OperatorActions) -> list[UUID]:
-        """Return the given ids without duplicates, or the ids that match the filters."""
+        """Return the ids of the selected waiting commands: those given, or those that match."""
         if self.ids:
             return list(dict.fromkeys(self.ids))
         return WaitingCommands(*actions.scope, self.type, self.since).ids(self.cause)
@@ -142,7 +142,7 @@ def _explain_unchanged_commands(
 def _print_changed_command_count(
     template: str, changed_count: int, problems: Sequence[str]
 ) -> None:
-    """Print how many commands were changed, and then fail if there are problems."""
+    """Print how many waiting commands were changed, then raise a CLI error for any problems."""
     click.echo(template.format(format_count_with_noun(changed_count, "command")))
     if problems:
         raise click.ClickException(" ".join(problems))

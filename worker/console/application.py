@@ -86,7 +86,7 @@ async def _handle_request(route: ConsoleRoute, starlette_request: Request) -> Re
 
 
 async def run_slow_handler(state: ConsoleState, handler: Callable[[], Response]) -> Response:
-    """Run a slow handler once a search slot is free. A waiting request occupies no thread."""
+    """Run a slow request handler in a thread, limited by a semaphore; 503 if too many wait."""
     if state.pending_searches >= MAX_PENDING_SEARCHES:
         raise RequestError(503, "Too many searches go on: try again soon.")
     state.pending_searches += 1

@@ -53,7 +53,7 @@ class Authenticator:
         self._reload_tokens_file_if_changed()
 
     def user_for_token(self, secret: str) -> ConsoleAccessToken | None:
-        """Return the user with this secret, or None if the secret is unknown or expired."""
+        """Return the console user with this access token, or None if it is unknown or expired."""
         now = datetime.now(UTC)
         encoded_secret = secret.encode(errors="surrogatepass")
         user = None
@@ -100,7 +100,7 @@ class Authenticator:
         self._sessions.pop(session_id, None)
 
     def _user_for_dev_session(self, session_id: str) -> ConsoleAccessToken | None:
-        """Return the user for a session id that was derived from their token under `dev`."""
+        """Return the user of a development-mode session, whose id is a hash of their token."""
         tokens_by_id = {
             _derive_dev_session_id_from_token(token.secret): token
             for token in self._current_tokens()
@@ -111,12 +111,12 @@ class Authenticator:
         return None
 
     def _current_tokens(self) -> tuple[ConsoleAccessToken, ...]:
-        """Return the tokens of the settings and of the latest version of the tokens file."""
+        """Return all console access tokens: from the settings and the up-to-date tokens file."""
         self._reload_tokens_file_if_changed()
         return self._settings.tokens + self._file_tokens
 
     def _reload_tokens_file_if_changed(self) -> None:
-        """Read the tokens file if it has changed. While it is invalid, none of its tokens works."""
+        """Reload the access tokens file if it changed. If it is invalid, drop all its tokens."""
         path = self._settings.tokens_file
         if not path:
             return

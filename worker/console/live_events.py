@@ -21,7 +21,7 @@ THREAD_JOIN_TIMEOUT_SECONDS = 5.0
 
 @dataclass(eq=False)
 class LiveEventPageBuffer:
-    """The filter and the event buffer of one open page of live events.
+    """The filter and the buffer of unsent events for one browser tab that watches live events.
 
     Attributes:
         types: The event types to keep. Empty for all types.
@@ -70,7 +70,7 @@ class LiveEventFeed:
         self.thread: Thread | None = None
 
     def add_listener(self, listener: LiveEventPageBuffer) -> bool:
-        """Add a listener. Return False if there are too many listeners, or the feed is closed."""
+        """Subscribe a browser page to live events. Return False if the feed is full or closed."""
         with self._lock:
             if len(self._listeners) >= MAX_LIVE_EVENT_LISTENERS or self.closed.is_set():
                 return False
@@ -81,7 +81,7 @@ class LiveEventFeed:
         return True
 
     def remove_listener(self, listener: LiveEventPageBuffer) -> None:
-        """Stop passing events to a listener."""
+        """Unsubscribe a browser page from the feed of live events."""
         with self._lock:
             self._listeners = self._listeners - {listener}
 

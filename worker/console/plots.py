@@ -1,4 +1,4 @@
-"""Turns samples into the SVG line plots of the overview page."""
+"""Turns metrics samples into the SVG line plots of the web console's overview page."""
 
 from collections.abc import Sequence
 from math import floor, log10
@@ -38,7 +38,7 @@ def build_plots(samples: list[MetricsSample]) -> list[Plot]:
 
 
 def _commands_per_second_series(samples: list[MetricsSample], result: str) -> PlotSeries:
-    """Return the commands per second with one result, with gaps for database outages."""
+    """Return a time series of commands per second that ended with one result, such as `applied`."""
     return [None if sample.database_error else sample.rates.get(result, 0.0) for sample in samples]
 
 

@@ -24,7 +24,7 @@ REDACTED_AUDIT_PARAMETERS = ("text", "old", "new", "cause")
 
 @dataclass(frozen=True)
 class Redactor:
-    """Prepares data for one user, and removes message content unless that user may see it."""
+    """Removes message content from data shown in the console, unless the user may see bodies."""
 
     may_see_bodies: bool
 
@@ -54,7 +54,7 @@ class Redactor:
         return message.partition(":")[0]
 
     def redact_finding(self, finding: CheckFinding) -> dict[str, str]:
-        """Return a doctor's finding as a dictionary, redacted for the user and without secrets."""
+        """Return a health check result as a dictionary, redacted and with secrets masked."""
         if not self.may_see_bodies:
             finding = finding.redacted()
         return {name: mask_secrets(text) for name, text in finding.to_dict().items()}

@@ -132,14 +132,14 @@ class ConsoleRequest(Request):
             raise RequestError(422, "No database keeps such characters.")
 
     def field(self, name: str) -> str | None:
-        """Return the first non-empty value of a field, or None. Forms also send empty fields."""
+        """Return the first non-empty value of a form or query field of the request, or None."""
         return next(iter(self._non_empty_field_values(name)), None)
 
     def _non_empty_field_values(self, name: str) -> list[str]:
         return [value for field_name, value in self.fields if field_name == name and value]
 
     def parse_field_list(self, name: str, field_type: click.ParamType[T]) -> list[T]:
-        """Parse all values of a repeated field, by the same rules as a command-line option."""
+        """Convert all values of a repeated request field with a click parameter type."""
         try:
             return [
                 field_type.convert(value, None, None)
@@ -149,7 +149,7 @@ class ConsoleRequest(Request):
             raise invalid_field_error(name, str(error)) from error
 
     def parse_field(self, name: str, field_type: click.ParamType[T]) -> T | None:
-        """Parse a field, or return None if it is empty. Raises `RequestError` if it is invalid."""
+        """Convert a request field to a type: None if empty, `RequestError` if invalid."""
         return next(iter(self.parse_field_list(name, field_type)), None)
 
     def parse_filter_field(self, name: str, field_type: click.ParamType[T]) -> T | None:
@@ -167,7 +167,7 @@ class ConsoleRequest(Request):
             return None
 
     def parse_int_field(self, name: str, minimum: int = 0) -> int | None:
-        """Parse an integer field, or return None if it is empty."""
+        """Parse a form or query field as an integer, or return None if it is empty."""
         return self.parse_field(name, click.IntRange(minimum, MAX_DATABASE_INTEGER))
 
     def id_from_path(self) -> int:
@@ -194,7 +194,7 @@ class ConsoleRequest(Request):
     # The audit log
 
     def audited_actions(self) -> OperatorActions:
-        """Return the operator actions, which write the user's name to the audit log."""
+        """Return the object that replays, purges and cancels, audited under this user's name."""
         return OperatorActions(
             self.app_state.component, self.actor_name, self.app_state.read_database
         )
@@ -292,7 +292,7 @@ class ConsoleRequest(Request):
         return Response(html, status, media_type="text/html")
 
     def redirect_or_json(self, location: str, **result: Any) -> Response:
-        """Finish an action: send its result to a JSON client, or redirect a browser."""
+        """Respond to a POST with its result as JSON, or with a redirect for a browser."""
         if self.wants_json:
             return Response(json_text(result, indent=2), media_type=JSON_MEDIA_TYPE)
         return RedirectResponse(location, 303)

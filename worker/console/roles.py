@@ -1,4 +1,4 @@
-"""The roles that a console token can grant."""
+"""Constants for the roles (permissions) that an access token of the web console can grant."""
 
 ROLE_READ = "read"  # View the pages, without the content of messages.
 ROLE_VIEW_MESSAGE_BODIES = (

@@ -118,7 +118,7 @@ class MetricsSampler(Thread):
         self.database_down_since: datetime | None = None
 
     def run(self) -> None:
-        """Take samples at the regular interval, and on request, until the sampler is closed."""
+        """Sample the metrics at a fixed interval, and on request, until the thread is stopped."""
         next_due_at = 0.0
         with self._database:
             while not self._closed.is_set():
@@ -134,7 +134,7 @@ class MetricsSampler(Thread):
             self._disconnect_from_broker()
 
     def refresh_if_stale(self) -> None:
-        """Request a new sample if the latest is too old, and wait briefly for it."""
+        """Request a new metrics sample if the latest is too old, and wait briefly for it."""
         if (
             self.is_alive()
             and self.latest
@@ -178,7 +178,7 @@ class MetricsSampler(Thread):
         self.latest = sample
 
     def _extend_day_history_if_due(self, sample: MetricsSample) -> None:
-        """Add a point to the day's plots if the previous point is old enough."""
+        """Append a metrics sample to the 24-hour history if its last point is old enough."""
         step = timedelta(seconds=SAMPLE_INTERVAL_SECONDS * SAMPLES_PER_DAY_PLOT_POINT)
         if self.last_day and sample.at - self.last_day[-1].at < step:
             return
@@ -207,7 +207,7 @@ class MetricsSampler(Thread):
             history.appendleft(MetricsSample(at, rates, dead=dead_letter_count))
 
     def _measure_database(self, report: DoctorReport, sample: MetricsSample) -> None:
-        """Add the database's measurements to the sample, and its findings to the report."""
+        """Read command rates and backlog sizes from the database, and record its health checks."""
         name = self._settings.component_name
         groups = DeadLetterGroups(self._database, name)
         interval = SAMPLE_INTERVAL_SECONDS
@@ -238,7 +238,7 @@ class MetricsSampler(Thread):
             sample.database_error = mask_secrets(str(error))
 
     def _measure_broker(self, report: DoctorReport, sample: MetricsSample) -> None:
-        """Add the broker's measurements to the sample, and its findings to the report."""
+        """Read the command queue's counts from the broker, and record its health checks."""
         settings = self._settings
         try:
             self._broker = self._broker or settings.open_broker("console")
@@ -264,7 +264,7 @@ class MetricsSampler(Thread):
             sample.held = status.unacknowledged
 
     def _read_queue_status(self, queue: QueueOrExchangeStatus) -> QueueStatus | None:
-        """Read the queue's counts. After the management API fails, do without it for a while."""
+        """Read a queue's message counts, skipping the management API for a while if it fails."""
         if monotonic() >= self._retry_management_at:
             try:
                 return read_queue_status(queue, self._management)

@@ -14,7 +14,7 @@ FORM_FIELD_PREFIX = "field."
 
 
 def form_fields_for_schema(schema: JsonSchema, id_name: str = "command_id") -> list[dict[str, Any]]:
-    """Describe a form field for each property of a command's JSON Schema.
+    """Return the template data of an HTML form field for each property of a command's schema.
 
     The command id, whose property is named `id_name`, gets no field, because it is generated.
     """
@@ -27,7 +27,7 @@ def form_fields_for_schema(schema: JsonSchema, id_name: str = "command_id") -> l
 
 
 def _describe_form_field(name: str, schema: JsonSchema, *, is_required: bool) -> dict[str, Any]:
-    """Describe the form field for one property. Its `kind` is `choice`, `text` or `json`."""
+    """Return the template data of the HTML form field for one JSON Schema property."""
     types = _non_null_json_schema_types(schema)
     choices = _enum_choices_as_text(schema)
     if choices:

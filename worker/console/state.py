@@ -88,7 +88,7 @@ class ConsoleState:
         return viewed_at is not None and monotonic() - viewed_at < REPEATED_VIEW_SECONDS
 
     def remember_view(self, user_name: str, url: str) -> None:
-        """Note that a user views a URL now, and drop the notes that have expired."""
+        """Record when a user viewed a URL, to avoid repeated audit entries; drop old records."""
         now = monotonic()
         recent_views = {
             view: viewed_at

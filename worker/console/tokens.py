@@ -38,7 +38,7 @@ class ConsoleAccessToken:
 
 
 def read_tokens_file(path: str) -> tuple[ConsoleAccessToken, ...]:
-    """Parse a file with lines of the form `NAME ROLE,ROLE SECRET [EXPIRY]`.
+    """Read console access tokens from a file with lines `NAME ROLE,ROLE SECRET [EXPIRY]`.
 
     The secrets are registered for masking, so that logs never show them.
 
@@ -92,7 +92,7 @@ def _parse_token_line(line: str) -> ConsoleAccessToken:
 
 
 def _parse_expiry(text: str) -> datetime:
-    """Parse an ISO 8601 time. A time without a zone is taken as UTC."""
+    """Parse an access token's ISO 8601 expiry time. A time without a zone is taken as UTC."""
     try:
         expires_at = datetime.fromisoformat(text)
     except ValueError:

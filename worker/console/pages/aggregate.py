@@ -46,7 +46,7 @@ def show_aggregate(request: ConsoleRequest) -> Response:
 def _read_aggregate_view_fields(
     state: ConsoleState, type_name: str, aggregate_id: UUID
 ) -> dict[str, Any] | None:
-    """Return the fields that the aggregate's query handler gives, or None if it finds nothing."""
+    """Return an aggregate's current state as a dictionary, or None if it does not exist."""
     with state.component.read_database() as database:
         try:
             view = state.component.queries(type_name, database).get(aggregate_id)

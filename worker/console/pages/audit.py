@@ -1,4 +1,4 @@
-"""The page of the audit log."""
+"""The request handler for the web console's page that lists the audit log."""
 
 from dataclasses import replace
 

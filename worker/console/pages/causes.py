@@ -36,7 +36,7 @@ def list_dead_letter_causes(request: ConsoleRequest) -> Response:
 
 
 def show_dead_letter_cause(request: ConsoleRequest) -> Response:
-    """Show one group of dead letters: its trend, aggregates, senders and latest letters."""
+    """Render the page of dead letters with one cause: trend, aggregates, senders and examples."""
     state = request.app_state
     group_id = request.path_params["id"]
     group = state.dead_letter_groups.find(group_id)

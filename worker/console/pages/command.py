@@ -40,7 +40,7 @@ def _look_up_command(request: ConsoleRequest, search_text: str) -> dict[str, Any
 
 
 def _without_message_content(redactor: Redactor, result: dict[str, Any]) -> dict[str, Any]:
-    """Reduce the result of a command search to the parts that need no role `bodies`."""
+    """Redact a command search result for a user who may not see message bodies."""
     redacted = dict(result)
     if result["waiting"]:
         error = redactor.redact_reason(result["waiting"]["error"])

@@ -94,7 +94,7 @@ def export_dead_letters(request: ConsoleRequest) -> Response:
 
 
 async def stream_in_chunks(lines: Iterator[str], search_slots: Semaphore) -> AsyncIterator[str]:
-    """Yield the lines of a blocking iterator in chunks, each read in a thread and a search slot."""
+    """Yield a blocking iterator's lines in chunks, each read in a thread under a semaphore."""
 
     def read_chunk() -> list[str]:
         return list(islice(lines, EXPORT_CHUNK_LINES))

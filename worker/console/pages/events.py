@@ -82,7 +82,7 @@ async def _generate_updates(
 
 
 def _take_buffered_events(listener: LiveEventPageBuffer, *, may_see_bodies: bool) -> dict[str, Any]:
-    """Empty a listener's buffer into one update for the browser.
+    """Remove a page's buffered live events, and return them as one update for the browser.
 
     The update is empty if there is neither an event nor a broker error to report.
     """

@@ -21,7 +21,7 @@ FILTER_FIELD_TYPES: dict[str, click.ParamType[Any]] = {
 
 
 class DeadLetterFilter(NamedTuple):
-    """The dead letters that a request selects.
+    """The dead-letter filter of an HTTP request, both parsed and as the user typed it.
 
     Attributes:
         selection: The parsed filter, for database queries.

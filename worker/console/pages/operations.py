@@ -72,7 +72,7 @@ def stop_replay_or_snapshot(request: ConsoleRequest) -> Response:
 
 
 def _redact_operation(redactor: Redactor, operation: Operation) -> Operation:
-    """Return an operation without the search terms and error details that the user may not see."""
+    """Return a replay or snapshot record without the details that the user may not see."""
     reason = operation.reason and redactor.redact_details(operation.reason)
     selection = redactor.redact_parameters(operation.selection)
     return replace(operation, selection=selection, reason=reason)

@@ -95,7 +95,7 @@ def _example_publisher_code_by_language(
 def _find_command_type_description(
     request: ConsoleRequest, command_type: str
 ) -> CommandTypeDescription:
-    """Return the description of a command type. Raises `RequestError` if the type is unknown."""
+    """Return the AsyncAPI description of a command type, or raise `RequestError` if unknown."""
     entry = _command_descriptions_by_type(request).get(command_type)
     if not entry:
         raise RequestError(422, "There is no command of this type.")
@@ -103,7 +103,7 @@ def _find_command_type_description(
 
 
 def _command_descriptions_by_type(request: ConsoleRequest) -> dict[str, CommandTypeDescription]:
-    """Return the description of each command type, in schema version 1, the default for senders."""
+    """Return the AsyncAPI description of schema version 1 of each command, by command type."""
     catalogue = request.app_state.catalogue
     return {
         entry["name"]: entry

@@ -22,7 +22,7 @@ STALE_SAMPLE_SECONDS = 60.0  # If the latest sample is older, the component's st
 
 
 def show_overview(request: ConsoleRequest) -> Response:
-    """Show the current findings and measurements, with plots of the last hour or day."""
+    """Render the overview page: health checks, metrics, and plots of the last hour or day."""
     sampler = request.app_state.sampler
     span = request.field("span") or "hour"
     if span not in ("hour", "day"):
@@ -77,7 +77,7 @@ def show_doctor_report(request: ConsoleRequest) -> Response:
 
 
 def _latest_health_findings(request: ConsoleRequest) -> list[dict[str, Any]]:
-    """Return the findings of the latest sample, worst first, each with its first appearance.
+    """Return the latest health check results, worst first, each with the time it first appeared.
 
     If the sampler has stopped taking samples, a finding about that comes first.
     """
@@ -98,7 +98,7 @@ def _latest_health_findings(request: ConsoleRequest) -> list[dict[str, Any]]:
 
 
 def _redact_metrics_sample(redactor: Redactor, sample: MetricsSample) -> MetricsSample:
-    """Return a sample with its failure reasons redacted, because they may quote message bodies."""
+    """Return a metrics sample with its failure reasons, which may quote messages, redacted."""
     if sample.work is None:
         return sample
     causes = [redactor.redact_group(group) for group in sample.work.causes]
