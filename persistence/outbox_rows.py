@@ -33,7 +33,7 @@ class OutboxRow(NamedTuple):
 
 
 def _select_oldest_outbox_rows(is_of_kind: sa.ColumnElement[bool]) -> sa.Select[Any]:
-    """Select the first rows above the parameter `mark`, with the columns of `OutboxRow`."""
+    """Build a SELECT of the oldest outbox events or replies with an id above the `mark` value."""
     query = select_size_limited_first_page(
         outbox, outbox.c.id, is_of_kind, outbox.c.id > sa.bindparam("mark")
     )

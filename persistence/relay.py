@@ -41,13 +41,13 @@ class RelayDatabaseSession(LockHoldingConnection):
         self.listen(relay_lock_and_channel_name(self._component))
 
     def take_notified_kinds(self) -> set[str]:
-        """Return the kinds of messages (event, reply) that were notified since the last call."""
+        """Return the outbox message kinds (event, reply) sent by NOTIFY since the last call."""
         return {kind for payload in self.notifications() for kind in payload.split()}
 
     def read_oldest(
         self, limit: int, kind: str = MESSAGE_KIND_EVENT
     ) -> Sequence[outbox_rows.OutboxRow]:
-        """Return the oldest events or replies: at most `limit`, and about `MAX_PAGE_BYTES`."""
+        """Read the outbox's oldest events or replies: up to `limit`, and about `MAX_PAGE_BYTES`."""
         query = outbox_rows.SELECT_OLDEST_OUTBOX_ROWS_BY_KIND[kind]
         rows = self._outbox_marks[kind].read_and_advance(
             lambda mark: self._query(query, limit=limit, mark=mark)
@@ -116,7 +116,7 @@ class RelayDatabaseSession(LockHoldingConnection):
         return None
 
     def purge(self, rule: retention.PurgeRule, days: float) -> int:
-        """Delete up to `rule.limit` rows that are older than `days`, and return their number."""
+        """Delete a batch of rows older than `days` from a purge rule's table; return the count."""
         mark = self._purge_marks.setdefault(rule, TableScanStartPosition(rule.initial_mark))
         statements = rule.statements
         if self._database.is_postgresql and rule.on_postgresql:

@@ -72,7 +72,7 @@ def small_table_purge_rule(time_column: sa.Column[Any]) -> PurgeRule:
 
 
 def select_expired_ids(table: sa.Table, time_column: sa.Column[Any]) -> sa.Select[Any]:
-    """Select the ids of the expired rows among a component's first rows after the mark."""
+    """Build a SELECT of the ids of the next rows to purge, whose retention period has passed."""
     # Ids rise roughly with time, so the query need not read more rows than it may delete.
     conditions = table.c.component == sa.bindparam("own"), table.c.id > sa.bindparam("since")
     query = (
@@ -83,7 +83,7 @@ def select_expired_ids(table: sa.Table, time_column: sa.Column[Any]) -> sa.Selec
 
 
 class WrongClockSuspicion(NamedTuple):
-    """A reason to suspect the clock, and so not to delete expired commands now.
+    """A sign that the system clock is wrong, which postpones the purge of old inbox rows.
 
     Attributes:
         reason: The explanation for the log.

@@ -1,4 +1,4 @@
-"""Bring the counts of finished replays up to date. `worker.api` offers the same, and more."""
+"""Exports `settle_all`, which updates the result counts of finished dead-letter replays."""
 
 from persistence.operations import replays as _replays
 

@@ -159,7 +159,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         return self._identity_maps[dto_class]
 
     def command(self) -> AbstractContextManager[None]:
-        """Begin a command.
+        """Begin one command of the batch, so that its changes can be undone without the others'.
 
         Returns:
             A context manager that undoes the command's changes if its block raises.
@@ -235,7 +235,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         return read_wait_list_heads(self._transaction, self._component, keys, ignored_row_ids, now)
 
     def lost_parts(self) -> list[DroppedJsonKeys]:
-        """Return the stored parts of value objects that the written changes have dropped."""
+        """Return the JSON keys of stored value objects that this transaction has dropped."""
         return [
             lost
             for identity_map in self._identity_maps.values()
@@ -276,7 +276,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
                 step()
 
     def _yield_batch_write_steps(self) -> Iterator[Callable[[], None]]:
-        """Yield the functions that write the batch. Call each before taking the next."""
+        """Yield functions that write the batch's changes to the database; call each in turn."""
         yield self._defer_small_update_to_message_writes
         for identity_map in self._identity_maps.values():
             yield identity_map.write
@@ -314,7 +314,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             self._combined_update = used_maps[0].take_small_update()
 
     def _run_write_step_or_repeat_batch(self, step: Callable[[], None], table: Table) -> None:
-        """Run a step. If PostgreSQL refuses it because of a rule, have the batch repeated."""
+        """Run a database write; if a table's PostgreSQL rule forbids it, have the batch redone."""
         try:
             step()
         except NotSupportedError as error:
@@ -327,7 +327,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
 
 
 class _UndoOnError(AbstractContextManager[None]):
-    """Calls `undo` if its block raises. A class, because `contextmanager` is much slower."""
+    """A context manager that calls `undo` if its block raises; faster than `contextmanager`."""
 
     def __init__(self, undo: Callable[[Exception], None]) -> None:
         self._undo_in_memory = undo
@@ -355,7 +355,7 @@ def _rejection_from_database_error(error: Exception) -> errors.PersistenceError 
 
 @contextmanager
 def _translate_write_errors() -> Iterator[None]:
-    """Translate every exception of a write into a `PersistenceError`."""
+    """Re-raise every exception of a block that writes to the database as a `PersistenceError`."""
     with translate_driver_errors():
         try:
             yield

@@ -116,7 +116,7 @@ def derive_missing_schemas_and_fields(
     names: Mapping[type[Any], str],
     published: Mapping[type[Any], MessageClass],
 ) -> tuple[SchemaClass, ...]:
-    """Complete a project's own schemas, and derive the missing ones from the message classes.
+    """Add omitted fields to a project's message schemas, and derive missing schemas from classes.
 
     Only the newest version of a message gets the fields of the class that its schema omits.
 

@@ -16,7 +16,7 @@ _COMPUTED_FIELD_TYPES = (fields.Constant, fields.Function, fields.Method)  # the
 
 
 def check_schema_matches_message_class(schema: CommandSchema | EventSchema) -> None:
-    """Check that a schema matches its class, and that its fields produce valid JSON.
+    """Check that a message schema matches its dataclass, and that its fields produce valid JSON.
 
     The fields of a schema with hooks or an upcaster are not compared with the class, because these
     may rename, add or remove fields.

@@ -145,7 +145,7 @@ class JsonSchemaConverter(OpenAPIConverter):
         return result
 
     def schema2jsonschema(self, schema: Schema) -> JsonObject:
-        """Return the JSON Schema of an object. That of an event allows additional properties."""
+        """Convert a marshmallow schema to JSON Schema. That of an event allows extra properties."""
         title = self._dotted_title(schema)
         outer_title = self._enclosing_title
         self._enclosing_title = title

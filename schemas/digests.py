@@ -51,7 +51,7 @@ def command_digest(
 
 
 def digests_of_int_and_float_spellings(type: str, content: Mapping[str, Any]) -> Iterator[str]:
-    """Yield the digests that the content would have with its whole numbers written as 7 or 7.0.
+    """Yield the hashes that a command's body would have with whole numbers written as 7 or 7.0.
 
     A sender may write 7 in the repeat of a command that had 7.0. All numbers under the same key are
     assumed to be written alike. If there are too many keys to try each combination, only two

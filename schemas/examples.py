@@ -14,7 +14,7 @@ _EXAMPLE_NUMBER = 7
 def example_message_bodies(
     schema: JsonObject, definitions: dict[str, JsonObject]
 ) -> list[JsonObject]:
-    """Return a body with all fields and, if it differs, a body with only the required ones.
+    """Return example message bodies: one with all fields, and one with only the required ones.
 
     The list is empty if a field has no example, as a project's custom field may.
 
@@ -65,7 +65,7 @@ def _example_value_for_json_schema(  # noqa: PLR0911 - one return for each kind 
 
 
 def _scalar_example(schema: JsonObject) -> Any:
-    """Make up a boolean, number or string for a marshmallow field, which has no example."""
+    """Return an example boolean, number or string for a JSON Schema that gives no example."""
     types = schema.get("type", "anything")
     json_type = types if isinstance(types, str) else types[0]
     if json_type == "boolean":
@@ -79,7 +79,7 @@ def _scalar_example(schema: JsonObject) -> Any:
 
 
 def _distinct_examples(schema: JsonObject, example: Any, count: int) -> list[Any]:
-    """Return `count` different values of a schema; raise `LookupError` if too few are known."""
+    """Return `count` distinct example values for a JSON Schema, or raise `LookupError`."""
     values: list[Any] = []
     if "enum" in schema:
         values = schema["enum"]

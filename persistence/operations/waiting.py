@@ -61,7 +61,7 @@ class WaitingCommand(NamedTuple):
 
 
 class WaitingCommandGroup(NamedTuple):
-    """The waiting commands with one type, one reason, and one error apart from ids and numbers.
+    """A summary of the waiting commands that share a message type, a reason and a similar error.
 
     Attributes:
         id: The hash of the cause.
@@ -99,7 +99,7 @@ class WaitingCommands:
     def due_next(
         self, limit: int, *, skip: int = 0, containing: str | None = None
     ) -> list[WaitingCommand]:
-        """Return the commands that are due next, in that order. Large bodies are left empty.
+        """Return the waiting commands that are due next, in order. Large bodies are left empty.
 
         Args:
             limit: The maximum number of commands.
@@ -113,7 +113,7 @@ class WaitingCommands:
         return self._fetch_waiting_commands(query.where(retries.c.id.in_(row_ids)))
 
     def longest_wait_seconds(self) -> float | None:
-        """Return the longest waiting time in seconds, ignoring commands that wait for a date."""
+        """Return the seconds that the oldest command has waited, ignoring those sent for a date."""
         query = self._select_joined_with_inbox(func.min(inbox.c.recorded_at)).where(
             waiting.is_not_waiting_for_date
         )
@@ -180,7 +180,7 @@ class WaitingCommands:
         )
 
     def reschedule(self, command_ids: Sequence[UUID], to: datetime | None = None) -> set[UUID]:
-        """Make commands due at the given time, or now. Return the ids of those that were changed.
+        """Make waiting commands due at the given time, or now. Return the changed commands' ids.
 
         A command that waits for its turn is not changed, because it would lose its position. One
         that waits for a lock can be made due now, but not postponed. One that a consumer is
@@ -223,7 +223,7 @@ class WaitingCommands:
         return moved_ids
 
     def _row_ids_mentioning(self, text: str) -> Iterator[int]:
-        """Yield the rows with this text in the body or as correlation id, the first due first."""
+        """Yield row ids of waiting commands with the text in their body or as correlation id."""
         search = ColumnTextSearch(text, [retries.c.body])
         is_correlated = retries.c.properties["correlation_id"].as_string() == text
         query = self._select_joined_with_inbox(
@@ -248,7 +248,7 @@ class WaitingCommands:
         return query
 
     def _select_commands(self, body: ColumnElement[Any]) -> Select[Any]:
-        """Select the columns of a listed waiting command, with this expression as its body."""
+        """Build the SELECT for the fields of `WaitingCommand`, with the given body expression."""
         return self._select_joined_with_inbox(
             retries.c.command_id,
             retries.c.attempt,

@@ -1,4 +1,4 @@
-"""Collect the facts by which doctor and console judge whether a component keeps up."""
+"""Read a component's backlog, failures, locks and processes, for `doctor` and the console."""
 
 from collections import Counter
 from dataclasses import dataclass
@@ -61,7 +61,7 @@ _SELECT_LATEST_RETRY_ERRORS = (
 
 @dataclass(frozen=True)
 class WorkStatus:
-    """The state of a component's work at one moment.
+    """A report on a component's backlog, failures, locks and processes at one moment.
 
     Ages are in seconds by the database's clock, and None if there is no such row.
 
@@ -113,7 +113,7 @@ class WorkStatus:
 
 
 def read_work_status(database: Database, component: str) -> WorkStatus:
-    """Read the present state of a component's work. May raise `PersistenceError`."""
+    """Query a component's backlog, failures, locks and processes. May raise `PersistenceError`."""
     counts = read_backlog(database, component)
     now = database.now()
     parameters = {

@@ -1,1 +1,1 @@
-"""The tables as a whole: migrations, and whether the database fits."""
+"""Modules that write and apply migrations, and check the database schema against the code."""

@@ -1,4 +1,4 @@
-"""Checks that the pending migrations of a project only add, so that `dev` may apply them."""
+"""Checks that pending migrations change or drop no data, so the `dev` command may apply them."""
 
 import re
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""Descriptions of column types: the format of a number, and the content of a text."""
+"""Functions that classify and compare column types by numeric range or kind of text content."""
 
 from dataclasses import dataclass, is_dataclass
 from enum import Enum
@@ -19,7 +19,7 @@ ColumnType = TypeEngine[Any]
 
 @dataclass(frozen=True)
 class NumberFormat:
-    """The exact numbers that a column holds: `lowest` to `highest` units of 10 ** -`places`."""
+    """The range and scale of a number column: `lowest` to `highest` units of 10 ** -`places`."""
 
     places: int
     lowest: int
@@ -34,7 +34,7 @@ class NumberFormat:
         return cls(0, -(2 ** (bits - 1)), 2 ** (bits - 1) - 1)
 
     def includes(self, other: "NumberFormat") -> bool:
-        """Tell whether every number of the other format fits this one."""
+        """Tell whether this number format's range and decimal places cover those of another."""
         if other.places > self.places:
             return False
         factor: int = 10 ** (self.places - other.places)
@@ -42,7 +42,7 @@ class NumberFormat:
 
 
 def number_format(column_type: ColumnType) -> NumberFormat | None:
-    """Return the format of an integer or fixed-point type, and None for any other type."""
+    """Return the range and scale of an integer or fixed-point column type, or else None."""
     match unwrap_type_decorators(column_type):
         case ScaledIntegerDecimalType(digits=digits, places=places):
             return NumberFormat.of_decimal(digits, places)
@@ -58,7 +58,7 @@ def number_format(column_type: ColumnType) -> NumberFormat | None:
 
 
 def exact_format(column_type: ColumnType) -> NumberFormat | None:
-    """Return the format of a type that both databases store exactly: an integer or `ExactDecimal`.
+    """Return the range and scale of an integer or `ExactDecimal` column type, or else None.
 
     A plain `Numeric` is none of these, because SQLite stores it as a float.
     """
@@ -70,7 +70,7 @@ def exact_format(column_type: ColumnType) -> NumberFormat | None:
 
 
 def column_type_on_sqlite(column_type: ColumnType) -> ColumnType:
-    """Return the type by which SQLite stores such a column."""
+    """Return the SQLAlchemy type that a column of the given type has on SQLite."""
     stored = unwrap_type_decorators(column_type)
     return stored._variant_mapping.get("sqlite", stored)
 
@@ -92,7 +92,7 @@ class TextOf(sa.Text):
 
 
 def content_kind_of_text_column(column_type: ColumnType) -> str | None:
-    """Return the note that `TextOf` has for this type, or None if the content is not known."""
+    """Return what a text column holds, such as "str", "enum" or "object"; None if unknown."""
     if isinstance(column_type, TextOf):
         return column_type.content
     if isinstance(column_type, ValueObject):
@@ -103,7 +103,7 @@ def content_kind_of_text_column(column_type: ColumnType) -> str | None:
 
 
 def _describe_column_type(hint: Any) -> str:
-    """Describe a stored type without class names, so that renaming a class changes nothing."""
+    """Return a label such as `list[object]` for a type annotation, without any class names."""
     kind = parse_annotation(hint).type
     origin = get_origin(kind)
     arguments = get_args(kind)
@@ -135,7 +135,7 @@ def column_types_differ(declared: ColumnType, wanted: ColumnType) -> bool:
 
 
 def require_python_type(column_type: ColumnType, value: object) -> None:
-    """Raise `TypeError` for a value that an integer or text column would coerce, or keep as it is.
+    """Raise `TypeError` if a value for an integer or text column has the wrong Python type.
 
     SQLite stores 1.5 in an integer column. The other column types check their values themselves.
     """
@@ -146,6 +146,6 @@ def require_python_type(column_type: ColumnType, value: object) -> None:
 
 
 def is_value_loaded_unchanged(column_type: ColumnType, written: object, loaded: object) -> bool:
-    """Tell whether a value was loaded as it was written."""
+    """Tell whether a value read back from a database column equals the one that was written."""
     # A dataclass need not define `==`, and `ValueObject` refuses what it cannot store exactly.
     return isinstance(column_type, ValueObject) or written == loaded

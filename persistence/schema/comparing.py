@@ -40,7 +40,7 @@ class SchemaComparison:
 
 
 def compare_with_migrations(database: Database) -> SchemaComparison:
-    """Compare the tables with a scratch database, so that the result is the same everywhere.
+    """Compare the tables in the code with those that the migrations create in a scratch database.
 
     Args:
         database: Used instead if it is a PostgreSQL database and a migration only runs there.
@@ -108,7 +108,7 @@ def _alembic_operation_sort_key(operation: ops.MigrateOperation) -> str:
 
 
 def _add_expression_indexes(operations: ops.UpgradeOps, scratch: sa.Connection) -> None:
-    """Add the new indexes on expressions, which Alembic does not compare on SQLite."""
+    """Append a CREATE INDEX operation for each new expression index, which Alembic overlooks."""
     known = set(scratch.scalars(sa.text("SELECT name FROM sqlite_master WHERE type = 'index'")))
     known |= {
         one.index_name
@@ -143,7 +143,7 @@ def _compare_declared_column_type(
 def _compare_sqlite_decimal_places(
     context: MigrationContext, old_column: object, new_column: object, old: Any, new: ColumnType
 ) -> bool | None:
-    """Compare numbers on SQLite by their places, as far as they are recorded; None: ask Alembic."""
+    """Tell Alembic whether a SQLite column's decimal places changed; None lets Alembic decide."""
     wanted = exact_format(new)
     if context.dialect.name != "sqlite" or wanted is None or not isinstance(old, sa.BigInteger):
         return None

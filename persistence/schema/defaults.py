@@ -1,4 +1,4 @@
-"""The default of a new field, as the value that existing rows get."""
+"""Functions that derive, from a field's default, the value of a new column in existing rows."""
 
 import sys
 from collections.abc import Callable
@@ -101,13 +101,13 @@ def default_for_old_rows(column: sa.Column[Any]) -> ConstantDefault | ComputedDe
 
 
 def assume_local_time_zone(column_type: ColumnType, value: Any) -> Any:
-    """Return a default as its column reads it: a time without a zone is local time."""
+    """Add the local time zone to a naive datetime for a timestamp column; keep other values."""
     is_time = isinstance(column_type, Timestamp) and isinstance(value, datetime)
     return value.astimezone() if is_time and value.tzinfo is None else value
 
 
 def _call_and_detect_clock_use(factory: DefaultValueFactory) -> tuple[Any, bool]:
-    """Call a factory, and tell whether it read the clock.
+    """Call a field's default factory; return its value, and whether it read the clock.
 
     Comparing results cannot tell: `date.today` returns the same value all day.
     """

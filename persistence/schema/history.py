@@ -103,7 +103,7 @@ class MigrationHistory:
         return name[:MAX_REVISION_ID_CHARACTERS].rstrip("_")
 
     def ancestors_of(self, revisions: Collection[str]) -> set[str]:
-        """Return the ids of all migrations that must be applied before one of these."""
+        """Return the ids of all migrations that must be applied before the given revisions."""
         ancestors: set[str] = set()
         for migration in self.script.walk_revisions():  # the newest first
             if migration.revision in revisions or migration.revision in ancestors:

@@ -49,7 +49,7 @@ _SELECT_BLOCKING_SESSIONS = text("""
 
 
 def _ignore_blocking_session(**_session: object) -> None:
-    """Report nothing about a session that blocks a migration."""
+    """Do nothing: the default callback for a database session that blocks a migration."""
 
 
 def check_migrations_applied(database: Database) -> bool:
@@ -139,7 +139,7 @@ def apply_migrations(
 
 @contextmanager
 def _translate_migration_errors() -> Iterator[None]:
-    """Translate the errors of Alembic and of the database driver."""
+    """Re-raise the block's Alembic and database driver errors as this package's exceptions."""
     try:
         with translate_driver_errors():
             yield
@@ -161,7 +161,7 @@ def _report_sessions_blocking_migration(
 
 
 def _move_revisions_to_project_table(connection: Connection) -> None:
-    """Move the revisions of a clone that has become a project to the project's version table."""
+    """Move a project's revision ids from the shared Alembic version table to the project's own."""
     component, *projects = histories()
     for project in projects:
         moved = tuple(component.applied_heads(connection) & project.project_revisions)

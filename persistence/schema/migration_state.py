@@ -16,7 +16,7 @@ _REMOVED_REVISION_ID_PATTERN = re.compile(r"000[3-8]|c01[12]")
 
 
 class MigrationState:
-    """The progress of one database through one history of migrations.
+    """Which migrations of one Alembic history a database has applied, and which it still lacks.
 
     Attributes:
         current: The revision ids in the database's version table.

@@ -1,4 +1,4 @@
-"""The check that no column of the database would change the numbers of its class."""
+"""Checks that no database column would round or rescale the numbers of its mapped class."""
 
 import logging
 from collections.abc import Iterator
@@ -37,7 +37,7 @@ def check_columns_keep_numbers_exact(database: Database) -> None:
 
 
 def install_number_column_check(database: Database) -> None:
-    """Run the check before the first transaction, and on SQLite again after each schema change.
+    """Make the first transaction check for columns that round numbers; on SQLite, also after DDL.
 
     On SQLite, a migration that changes places multiplies the stored integers. A process that went
     on with its old class would read and write wrong amounts.
@@ -129,7 +129,7 @@ def _column_type_from_migrations(table: str, column: str) -> ColumnType | None:
 def _all_column_types_from_migrations(
     folders: tuple[Path, ...],
 ) -> dict[tuple[str, str], ColumnType]:
-    """Replay the migrations once. `folders`, where they are, is the key of the cache."""
+    """Return each column's type as the migrations declare it. `folders` is only the cache key."""
     try:
         with migrated_scratch_database() as scratch:
             return {

@@ -1,4 +1,4 @@
-"""The code of a new migration: Alembic's operations, and steps that keep stored values right."""
+"""Generates the code of a new migration: Alembic's operations, and steps that preserve data."""
 
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
@@ -31,7 +31,7 @@ _COLUMNS_OF_EVERY_AGGREGATE = {"id", "version"}
 
 @dataclass
 class _MigrationFunctionBody:
-    """The lines of `upgrade` or `downgrade` that stand before and after Alembic's operations."""
+    """The source lines of a migration function that go before and after Alembic's operations."""
 
     before: list[str] = field(default_factory=list)
     after: list[str] = field(default_factory=list)
@@ -41,7 +41,7 @@ class _MigrationFunctionBody:
 
 
 def plan_upgrade_and_downgrade_lines(comparison: SchemaComparison) -> tuple[list[str], list[str]]:
-    """Return the lines of `upgrade` and `downgrade`. The comparison's operations are changed."""
+    """Generate the source lines of a migration's `upgrade` and `downgrade`; alters `comparison`."""
     operations = comparison.operations
     up = _MigrationFunctionBody()
     down = _MigrationFunctionBody()
@@ -63,13 +63,13 @@ def plan_upgrade_and_downgrade_lines(comparison: SchemaComparison) -> tuple[list
 
 
 def format_comment_lines(text: str, *code: str) -> list[str]:
-    """Return a comment as lines, with lines of suggested code below it."""
+    """Wrap text into Python `#` comment lines, followed by commented-out suggested code."""
     lines = [f"# {line}" for line in wrap(text, _COMMENT_WIDTH)]
     return lines + [f"#     {line}" for line in code]
 
 
 def _plan_new_column(operation: ops.AddColumnOp, up: _MigrationFunctionBody) -> None:
-    """Give existing rows the field's default. Without one, stop if there are any rows."""
+    """Plan how a migration fills a new column in old rows; stop it if no default exists."""
     column = operation.column
     if column.server_default is not None:
         return
@@ -92,7 +92,7 @@ def _plan_new_column(operation: ops.AddColumnOp, up: _MigrationFunctionBody) -> 
 
 
 def _matching_sql_default(sample: object) -> str | None:
-    """Return the member of `SqlDefault` that computes what the field's factory does, if any."""
+    """Name the SQL default (random UUID, now) that matches a sample value, or return None."""
     if isinstance(sample, UUID) and sample.version == 4:
         return "RANDOM_UUID"
     if isinstance(sample, datetime):
@@ -112,7 +112,7 @@ def _render_set_not_null_step(names: str, column_type: ColumnType) -> list[str]:
 def _plan_changed_column(
     operation: ops.AlterColumnOp, up: _MigrationFunctionBody, down: _MigrationFunctionBody
 ) -> None:
-    """Take changes of type and nullability away from Alembic, which would cast the values."""
+    """Replace Alembic's change of a column's type or nullability by steps that preserve values."""
     names = f'"{operation.table_name}", "{operation.column_name}"'
     old: Any = operation.existing_type
     new: Any = operation.modify_type or old
@@ -146,7 +146,7 @@ def _render_column_type_change(names: str, old: ColumnType, new: ColumnType) -> 
 def _plan_stop_if_column_renamed(
     operations: ops.UpgradeOps, up: _MigrationFunctionBody, down: _MigrationFunctionBody
 ) -> None:
-    """Stop before a column with values is dropped from a table that also gets a new one."""
+    """Add a step that stops the migration if a dropped column with data may be a renamed one."""
     added = [
         one for one in flatten_alembic_operations(operations) if isinstance(one, ops.AddColumnOp)
     ]
@@ -175,7 +175,7 @@ def _plan_stop_if_column_renamed(
 def _plan_stop_if_table_renamed(
     comparison: SchemaComparison, up: _MigrationFunctionBody, down: _MigrationFunctionBody
 ) -> None:
-    """Stop if a table is created while a similar one, which nothing uses any more, has rows."""
+    """Add a step that stops the migration if an unused table has rows and may have been renamed."""
     created = [one for one in comparison.operations.ops if isinstance(one, ops.CreateTableOp)]
     names = {mapping.table.name: name for name, mapping in aggregate_mappings().items()}
     for old, old_columns in comparison.unused_tables.items():

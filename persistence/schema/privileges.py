@@ -74,7 +74,7 @@ class ExcessAndMissingGrants:
 
 
 def find_wrong_privileges(database: Database) -> ExcessAndMissingGrants:
-    """Compare the privileges of all roles with the intended ones. Any user may do this.
+    """Return the excess and missing PostgreSQL grants on the audit log and the version tables.
 
     Args:
         database: A migrated PostgreSQL database.
@@ -151,7 +151,7 @@ def _excess_grants_on_table(
 
 
 def _find_worker_database_roles(connection: sa.Connection) -> set[str]:
-    """Return the roles that may add to the audit, or delete from the outbox as the relay does."""
+    """Return the workers' PostgreSQL roles: those that may add audit or delete outbox rows."""
     roles = set(connection.scalars(_WRITE_ALL_DATA_MEMBERS_QUERY))
     for table, privilege in (("audit", "INSERT"), ("outbox", "DELETE")):
         grants = connection.execute(_TABLE_GRANTS_QUERY, {"name": table})

@@ -13,7 +13,7 @@ from persistence.tables import dead_letters, outbox, retries
 def describe_remaining_aggregate_data(
     database: Database, tables: Sequence[sa.Table], types: Collection[str]
 ) -> list[str]:
-    """Describe each kind of data that an aggregate still has, such as "rows in orders".
+    """List the kinds of data still stored for an aggregate type, such as "rows in orders".
 
     Args:
         database: The database to search.

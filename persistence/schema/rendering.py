@@ -1,4 +1,4 @@
-"""Python source for the types and operations in a migration file."""
+"""Functions that render column types and Alembic operations as source for a migration file."""
 
 from typing import Any, Literal
 
@@ -40,7 +40,7 @@ class DialectSpecificColumnDefault(sa.DefaultClause):
 
 
 def render_item(kind: str, item: object, context: AutogenContext) -> str | Literal[False]:
-    """Write a type without the project's classes, which a migration outlives.
+    """Render a column type or default as migration source that imports no class of the project.
 
     This is Alembic's hook of the same name: False leaves the item to Alembic.
     """
@@ -64,14 +64,14 @@ def render_item(kind: str, item: object, context: AutogenContext) -> str | Liter
 def _render_item_with_text_of_type(
     kind: str, item: object, context: AutogenContext
 ) -> str | Literal[False]:
-    """Write an item for a project's migration, in which a text column records what it holds."""
+    """Render a column type or default as migration source, with `TextOf` for text columns."""
     if isinstance(item, sa.types.TypeEngine) and (content := content_kind_of_text_column(item)):
         return f'steps.TextOf("{content}")'
     return render_item(kind, item, context)
 
 
 def render_column_type(column_type: ColumnType) -> str:
-    """Return the expression for a type in a migration."""
+    """Return the Python source code that declares a column type in a migration file."""
     options = {
         "sqlalchemy_module_prefix": "sa.",
         "user_module_prefix": None,
@@ -96,7 +96,7 @@ def render_alembic_operations(operations: AlembicOperations) -> list[str]:
 
 
 def flatten_alembic_operations(operation: Any) -> list[Any]:
-    """Return the single operations in a container of operations."""
+    """Flatten nested containers of Alembic operations into a list of single operations."""
     if isinstance(operation, ops.OpContainer):
         return [single for inner in operation.ops for single in flatten_alembic_operations(inner)]
     return [operation]

@@ -10,7 +10,7 @@ import re
 
 
 def is_on_component_migration_branch(revision: str) -> bool:
-    """Tell whether a migration is on the component's own branch, as c013 is."""
+    """Tell whether a revision id is like c013, the form of the component's later migrations."""
     return bool(re.fullmatch(r"c\d{3}", revision))
 
 

@@ -67,7 +67,7 @@ def _map_columns_to_creating_migration() -> dict[str, Script]:
 
 
 def _track_created_and_dropped_columns(creators: dict[str, Script], migration: Script) -> None:
-    """Add the tables and columns that a migration's source creates, and remove those it drops."""
+    """Record which tables and columns a migration's source creates; forget those it drops."""
     _, _, after_signature = Path(migration.path).read_text().partition("def upgrade(")
     upgrade_source, _, _ = after_signature.partition("\ndef ")
     table = ""

@@ -58,7 +58,7 @@ class SchemaDifferences:
         self._upgrade, self._downgrade = plan_upgrade_and_downgrade_lines(comparison)
 
     def migration(self, text: str) -> dict[str, str]:
-        """Return the source of the migration that removes the differences, by its path."""
+        """Return the path and source code of a migration that makes the schema match the code."""
         migration = NextMigration(text)
         return {migration.path: migration.source(text, self._upgrade, self._downgrade)}
 
@@ -75,7 +75,7 @@ def _describe_alembic_operation(operation: Any) -> str:
 
 
 class NextMigration:
-    """The migration that follows the project's newest one.
+    """The name, parent revision and source code of a project's next migration file.
 
     Args:
         words: The description from which its name is made.
@@ -110,7 +110,7 @@ class NextMigration:
         return self.source(f"Drop the table {tables[0]}", drop, create)
 
     def source(self, message: str, upgrade: list[str], downgrade: list[str]) -> str:
-        """Return the text of the file, given the lines of its two functions."""
+        """Render a migration file's source from the lines of its `upgrade` and `downgrade`."""
         if any(re.search(r"\bdrop_(table|column)\(", line) for line in upgrade):
             upgrade = [*format_comment_lines(_DROP_COLUMN_OR_TABLE_WARNING), *upgrade]
         with NamedTemporaryFile() as draft:

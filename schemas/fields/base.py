@@ -1,4 +1,4 @@
-"""The base class of all fields, including a project's custom ones."""
+"""The base class of all message schema fields, including a project's custom ones."""
 
 from abc import ABC, abstractmethod
 from typing import Any, TypeVar
@@ -96,7 +96,7 @@ class Field(fields.Field[T], ABC):
         return self.to_wire(value)
 
     def write_null(self) -> Any:
-        """Convert None to its JSON form.
+        """Serialize None as JSON `null`, or raise if this field does not allow None.
 
         Returns:
             None, which is encoded as `null`.
@@ -123,7 +123,7 @@ class Field(fields.Field[T], ABC):
         """
 
     def json_schema(self) -> dict[str, Any]:
-        """Describe the values that `from_wire` accepts, for the catalogue.
+        """Return the JSON Schema of the values that this field accepts in incoming commands.
 
         Returns:
             A JSON Schema (draft-07) with `examples`. The default allows any value.
@@ -131,7 +131,7 @@ class Field(fields.Field[T], ABC):
         return {}
 
     def written_schema(self) -> dict[str, Any]:
-        """Describe the values that `to_wire` returns, for the catalogue.
+        """Return the JSON Schema of the values that this field writes in published events.
 
         Returns:
             The result of `json_schema`, without any limits that apply to commands only.

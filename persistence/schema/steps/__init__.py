@@ -1,4 +1,4 @@
-"""Steps for migrations that keep stored values right, on SQLite and PostgreSQL alike.
+"""Helper functions for migrations that preserve stored values, on SQLite and PostgreSQL alike.
 
 A step either does all of its work or raises `MigrationStopped`, which rolls the migration back.
 Migration files import this package, so its names and their behaviour do not change.

@@ -1,4 +1,4 @@
-"""Changing the definition of one column, while everything else about its table stays."""
+"""Migration helpers that change one column's type, default or nullability, and nothing else."""
 
 import re
 from dataclasses import dataclass, replace
@@ -24,14 +24,14 @@ class SqlDefault(Enum):
     RANDOM_UUID = "lower(hex(randomblob(16)))", "gen_random_uuid()"
 
     def sql(self) -> str:
-        """Return the expression for the database that is being migrated."""
+        """Return this column default's SQL expression in the dialect of the migrated database."""
         on_sqlite, on_postgresql = self.value
         return str(on_sqlite if is_sqlite() else on_postgresql)
 
 
 @dataclass(frozen=True)
 class ColumnDefinition:
-    """The parts of a column's definition that a step can change. `type` and `default` are SQL."""
+    """A column's SQL type, nullability and SQL default, which a migration step can change."""
 
     type: str
     nullable: bool
@@ -83,7 +83,7 @@ def redefine_column(
 
 
 def _rebuild_sqlite_table(table: str, column: str, new: ColumnDefinition, values: str) -> None:
-    """Create the table again from its own SQL, and copy the rows.
+    """Change a SQLite column by recreating its table from edited CREATE SQL and copying the rows.
 
     Alembic's batch mode rebuilds a table from its reflection instead. That loses triggers and
     indexes on expressions, and it casts values: the text 2026-01-31 becomes the date 2026.
@@ -143,7 +143,7 @@ def _replace_column_in_create_sql(
 
 
 def _find_column_span_in_sql(create_table: str, column: str) -> tuple[int, int]:
-    """Return where a column's definition starts, after its name, and where it ends."""
+    """Return the start and end offsets of a column's type and constraints in CREATE TABLE."""
     depth, start, end, previous = 0, None, 0, ""
     for match in _SQL_TOKEN_PATTERN.finditer(create_table):
         token = match[0]

@@ -1,4 +1,4 @@
-"""The steps that give existing rows a value for a new or newly required field."""
+"""Migration steps that give existing rows a value for a new or newly required column."""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -45,7 +45,7 @@ def fill_with_class_default(
     nullable: bool,
     sql_default: SqlDefault | None = None,
 ) -> None:
-    """Fill a new column by calling its field's `default_factory_of_column` for each row.
+    """Fill a new column in a migration by calling its field's `default_factory` for each row.
 
     This is for factories whose results differ, such as `uuid4`. The class is looked up when the
     migration runs, and only if the table has rows.

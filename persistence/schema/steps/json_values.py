@@ -1,4 +1,4 @@
-"""The step that rewrites the JSON of stored value objects."""
+"""The migration step that rewrites the JSON of stored value objects."""
 
 import json
 from collections.abc import Callable
@@ -48,7 +48,7 @@ def rewrite_json(table: str, column: str, change: Callable[[Any], Any]) -> None:
 
 
 def _json_text_in_class_field_order(text: str, column_type: ValueObject[Any]) -> str:
-    """Return the text that the class writes for this JSON, if it has exactly the same parts.
+    """Reorder the keys of stored JSON as its value object class writes them, if the data is equal.
 
     SQL compares value objects as text, and a renamed part has moved to the end of its object.
     """

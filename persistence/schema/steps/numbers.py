@@ -1,4 +1,4 @@
-"""The step that converts between integers and decimals, and between digits and places."""
+"""The migration step that changes an integer or decimal column's type, precision or scale."""
 
 import re
 from dataclasses import replace
@@ -71,7 +71,7 @@ def change_number(table: str, column: str, *, old: ColumnType, new: ColumnType) 
 
 
 def _sqlite_value_does_not_fit_sql(name: str, factor: Fraction, new: NumberFormat) -> str:
-    """Return the condition for values that do not fit, without a product that could overflow."""
+    """Return a SQLite condition that matches numbers which the new type would round or not hold."""
     limits = NumberFormat.of_integer(64)
     lowest = max(ceil(new.lowest / factor), limits.lowest)
     highest = min(floor(new.highest / factor), limits.highest)
@@ -89,7 +89,7 @@ def _postgresql_value_does_not_fit_sql(name: str, new: NumberFormat) -> str:
 def _rescale_column_default(
     default: str | None, factor: Fraction, new: NumberFormat, place: str
 ) -> str | None:
-    """Return the SQL of the new default. `factor` turns the old one into units of the new type."""
+    """Convert a column's SQL default to a new number type; return None if it does not fit."""
     if default is None:
         return None
     constant = _SQL_NUMBER_LITERAL_PATTERN.fullmatch(default)

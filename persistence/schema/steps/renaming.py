@@ -1,4 +1,4 @@
-"""The steps that keep data from being lost when a field or an aggregate is renamed."""
+"""Migration steps that keep data from being lost when a field or an aggregate is renamed."""
 
 import sqlalchemy as sa
 from alembic import op
@@ -15,7 +15,7 @@ _removed_aggregates_table = sa.table("removed", sa.column("aggregate_type", sa.T
 
 
 def stop_if_values(table: str, column: str) -> None:
-    """Stop if a column that may have been renamed still exists and has values.
+    """Stop the migration if a column that it would drop, but may have been renamed, has values.
 
     Args:
         table: The name of the table.
@@ -35,7 +35,7 @@ def stop_if_values(table: str, column: str) -> None:
 
 
 def stop_if_rows(table: str) -> None:
-    """Stop if the table of an aggregate that may have been renamed still has data.
+    """Stop the migration if the table of an aggregate that may have been renamed still has data.
 
     Args:
         table: The name of the table that no aggregate uses any more.
@@ -57,7 +57,7 @@ def stop_if_rows(table: str) -> None:
 
 
 def rename_aggregate(old: str, new: str) -> None:
-    """Move the last versions of removed aggregates to the aggregate's new name.
+    """Rename an aggregate type in the table that keeps the last versions of removed aggregates.
 
     Without them, an aggregate that is created again would repeat version numbers. The aggregate's
     own table is renamed by `op.rename_table`.
@@ -74,6 +74,6 @@ def rename_aggregate(old: str, new: str) -> None:
 
 
 def _removed_aggregate_types_for_table(table: str) -> list[str]:
-    """Return the names in `removed` from which this table name follows."""
+    """Return the type names of removed aggregates whose plural is the given table name."""
     names = op.get_bind().scalars(sa.select(_removed_aggregates_table.c.aggregate_type).distinct())
     return [name for name in names if plural(name) == table]

@@ -1,4 +1,4 @@
-"""The step that changes the type of a column by a function that a person writes."""
+"""The migration step that changes a column's type, converting values with a Python function."""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -71,6 +71,6 @@ def convert_column(
 
 
 def with_timezone_aware_type(column_type: ColumnType) -> ColumnType:
-    """Return the type by which to read and write values: SQLite alone would drop a time zone."""
+    """Replace a zoned `DateTime` column type by `Timestamp`, so that SQLite keeps the time zone."""
     is_timestamp = isinstance(column_type, sa.DateTime) and column_type.timezone
     return Timestamp() if is_timestamp else column_type

@@ -18,7 +18,7 @@ PrimaryKeyValues = tuple[Any, ...]  # The primary key of a row.
 
 
 class MigrationStopped(Exception):
-    """A step cannot go on without changing or losing a value. The message says what to do."""
+    """A migration step would change or lose a stored value. The message says what to do."""
 
 
 def is_sqlite() -> bool:
@@ -35,7 +35,7 @@ def run_sql(statement: str) -> sa.CursorResult[Any]:
 
 
 def lock_table_against_writes(table: str) -> None:
-    """Keep workers from writing until the migration ends. On SQLite, the transaction does that."""
+    """Lock a PostgreSQL table against writes until the migration ends. SQLite needs no lock."""
     if not is_sqlite():
         run_sql(f"LOCK TABLE {quote_sql_identifier(table)} IN EXCLUSIVE MODE")
 
@@ -97,14 +97,14 @@ def recompute_column_values(
 def _primary_key_in_condition(
     keys: Sequence[sa.ColumnClause[Any]], ordered: list[PrimaryKeyValues]
 ) -> sa.ColumnElement[bool]:
-    """Match these keys. Without the range, SQLite scans the table for a key of several columns."""
+    """Build a WHERE condition for the given primary keys, with a range to avoid a SQLite scan."""
     key = sa.tuple_(*keys)
     in_range = (key >= sa.tuple_(*ordered[0])) & (key <= sa.tuple_(*ordered[-1]))
     return in_range & key.in_(ordered)
 
 
 def _read_values_by_primary_key(query: sa.Executable) -> dict[PrimaryKeyValues, Any]:
-    """Return the last column of each row, by the columns before it."""
+    """Run a query, and map each row's primary key (leading columns) to its value (last column)."""
     return {tuple(row[:-1]): row[-1] for row in op.get_bind().execute(query)}
 
 
