@@ -1,4 +1,4 @@
-"""Derives the parts that an aggregate's entry leaves out: table, schemas and snapshot class."""
+"""Functions that generate an aggregate's default table, message schemas and snapshot class."""
 
 import sys
 from collections.abc import Iterable, Mapping, Sequence
@@ -30,19 +30,19 @@ EventClassReplacements = Mapping[type[Event], type[Event]]
 
 
 def sorted_command_classes(handler: CommandHandlerClass) -> list[type[Command]]:
-    """Return the commands of a handler in an order that is the same at every start."""
+    """Return the command classes that a command handler accepts, sorted by qualified name."""
     return sorted(handler.commands(), key=qualified_class_name)
 
 
 def command_module_of_handler(handler: CommandHandlerClass) -> ModuleType:
-    """Return the module of a handler's commands, or that of the handler if it has none."""
+    """Return the module that defines a handler's command classes, or else the handler's module."""
     commands = sorted_command_classes(handler)
     defining_class = commands[0] if commands else handler
     return sys.modules[defining_class.__module__]
 
 
 def command_classes_in_module(module: ModuleType) -> list[type[Command]]:
-    """Return the commands that a module defines, in their order; imported ones are left out."""
+    """Return the command classes that a module defines, in source order, without imported ones."""
     classes = (value for value in vars(module).values() if isinstance(value, type))
     commands = (cls for cls in classes if issubclass(cls, Command))
     return [command for command in commands if command.__module__ == module.__name__]
@@ -95,7 +95,7 @@ def event_classes_with_aggregate_id(
 def subclass_handler_with_other_events(
     handler: CommandHandlerClass, replacements: EventClassReplacements
 ) -> CommandHandlerClass:
-    """Return a subclass of a handler that publishes other events, or the handler if none differs.
+    """Subclass a command handler to replace its event classes. Return it as is if none changes.
 
     The handler itself is never changed, so that one entry cannot affect another.
     """
@@ -113,7 +113,7 @@ def subclass_handler_with_other_events(
 def public_event_classes_of_aggregate(
     handler: CommandHandlerClass, aggregate: type[Any]
 ) -> list[type[Event]]:
-    """Return the public events for the domain events inside an aggregate, in their order."""
+    """Return the public event class for each domain event class nested in an aggregate class."""
     public = _public_events_by_domain_event(handler.events)
     return [public[cls] for cls in nested_classes(aggregate) if cls in public]
 
@@ -125,7 +125,7 @@ def derive_missing_message_schemas(
     handler: CommandHandlerClass,
     replacements: EventClassReplacements,
 ) -> tuple[SchemaClass, ...]:
-    """Complete the schemas that an entry lists, and derive one for every other message.
+    """Complete an aggregate's explicit message schemas, and generate those that are missing.
 
     Args:
         name: The name of the aggregate, with which the type of each message begins.
@@ -149,7 +149,7 @@ def derive_missing_message_schemas(
 
 @cache
 def build_snapshot_message_class(view: Any, name: str) -> type[Snapshot]:
-    """Build the message that carries the fields of a view to a subscriber.
+    """Build a `Snapshot` message class with the fields of an aggregate's view dataclass.
 
     Raises:
         SettingsError: The view has a field with a name that every event uses.

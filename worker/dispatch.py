@@ -97,7 +97,7 @@ class CommandDispatcher:
         return self._repositories[aggregate.name].version(aggregate.key(command))
 
     def handle(self, command: Command) -> list[Event]:
-        """Run the command's handler, and return its events. The first event is the outcome.
+        """Run a command's handler, and return its events. The first reports the command's outcome.
 
         Raises:
             DomainError: The domain rejected the command.

@@ -21,19 +21,19 @@ class EnvVariableReader(Env):
         return default if value is None else value
 
     def read_parsed(self, name: str, default: str, parse: Callable[[str], T]) -> T:
-        """Read a variable and convert it with `parse`. A `ValueError` gets the variable's name."""
+        """Read an environment variable and convert it with `parse`. Errors name the variable."""
         text = self.str(name, default)
         with environment.naming_env_var_in_errors(name):
             return parse(text)
 
     def one_of(self, choices: tuple[str, ...], name: str, default: str) -> str:
-        """Read a variable that must be one of the choices, in any case; return it in lower case."""
+        """Read an environment variable that must be one of `choices`; return it in lower case."""
         check_choice = validate.OneOf(choices)
         value = self.str(name, default, validate=lambda text: check_choice(text.lower()))
         return value.lower()
 
     def optional(self, name: str, parse: Callable[[str], T]) -> T | None:
-        """Read a variable and convert it with `parse`, or return None if it is unset."""
+        """Read an environment variable and convert it with `parse`, or return None if unset."""
         if environment.read_env_var(name) is None:
             return None
         return self.read_parsed(name, "", parse)

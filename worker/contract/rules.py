@@ -12,7 +12,7 @@ SEVERITY_LEVELS = (SEVERITY_ERROR, SEVERITY_WARNING, SEVERITY_INFO)  # in the or
 
 
 class CompatibilityRule(NamedTuple):
-    """One kind of change of the contract, with its consequence and its remedy.
+    """A rule that rates one kind of change to the message schemas, with its impact and remedy.
 
     Attributes:
         id: The name of the rule, such as `command-field-removed`.
@@ -30,7 +30,7 @@ class CompatibilityRule(NamedTuple):
 
 
 def _load_compatibility_rules() -> Iterator[CompatibilityRule]:
-    """Yield the rules of rules.toml. A rule without a remedy gets that of its group."""
+    """Yield the schema compatibility rules of rules.toml. A remedy defaults to its group's."""
     groups_by_level = tomllib.loads(Path(__file__).with_name("rules.toml").read_text())
     for level, groups in groups_by_level.items():
         for group in groups:

@@ -1,4 +1,4 @@
-"""Chooses addresses for broker, health endpoints and console that are the same at each start."""
+"""Chooses the ports of `worker dev` (broker, health, console), the same ones at each start."""
 
 import os
 import secrets
@@ -45,7 +45,7 @@ def _is_stale_broker_url(amqp_url: str, usual_port: int) -> bool:
 
 
 def stable_ports(purpose: str) -> list[int]:
-    """Return candidate ports, in an order that depends only on the purpose and the directory."""
+    """Return pseudo-random TCP ports to try, the same for each purpose and working directory."""
     generator = Random(f"{Path.cwd()} {purpose}")  # noqa: S311 - ports are not secrets
     return generator.sample(ports.CANDIDATE_PORT_RANGE, ports.CANDIDATE_PORT_COUNT)
 

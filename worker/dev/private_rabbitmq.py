@@ -63,7 +63,7 @@ class IsolatedRabbitMQNode:
     """A RabbitMQ node with its own data folder, ports and epmd, listening on loopback only."""
 
     def __init__(self, folder: Path, port: int, *, has_management: bool = False) -> None:
-        """Configure the node without starting it.
+        """Configure a private RabbitMQ node without starting it.
 
         Args:
             folder: The folder for the node's configuration, data and logs.
@@ -101,7 +101,7 @@ class IsolatedRabbitMQNode:
         return f"node-{self._distribution_port}@localhost"
 
     def start_epmd(self) -> ServerProcess:
-        """Start Erlang's port mapper for this node, and wait until it listens."""
+        """Start epmd, Erlang's port mapper, for this RabbitMQ node, and wait until it listens."""
         self._folder.mkdir(parents=True, exist_ok=True)
         log = self._folder / "epmd.log"
         arguments = [find_epmd(), "-port", str(self._epmd_port), "-address", LOOPBACK]

@@ -178,7 +178,7 @@ def run_program(
 
 
 def run_worker_command(environment: Mapping[str, str], *arguments: str) -> str:
-    """Run a command of the worker, such as `migrate`, and return its standard output.
+    """Run a `worker` subcommand, such as `migrate`, in a subprocess, and return its stdout.
 
     Raises:
         ServerFailed: The command timed out, or failed. The message is its last line of errors.
@@ -208,7 +208,7 @@ def run_worker_command(environment: Mapping[str, str], *arguments: str) -> str:
 def start_worker_process(
     command: str, environment: Mapping[str, str], log: Path | None = None
 ) -> ServerProcess:
-    """Start a long-running command of the worker. It shuts down when this process exits."""
+    """Start a `worker` subcommand as a child process that gets SIGTERM when this process exits."""
     return ServerProcess(
         [*WORKER_COMMAND_LINE, command], log, environment, stop_signal=signal.SIGTERM
     )

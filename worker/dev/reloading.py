@@ -63,7 +63,7 @@ class CodeChangeReloader:
         readiness_urls: Sequence[str],
         welcome: RenderableType,
     ) -> None:
-        """Store the configuration without starting anything.
+        """Configure the automatic restart of the worker and the console, without starting them.
 
         Args:
             saved_files: The result of `watch_saved_files`. Reading it paces all polling.
@@ -81,7 +81,7 @@ class CodeChangeReloader:
         self._console: ServerProcess | None = None
 
     def run(self) -> None:
-        """Keep the component running until `KeyboardInterrupt` is raised.
+        """Run the worker and the console, restarting them on code changes, until Ctrl-C.
 
         Raises:
             ServerFailed: A start failed that no change had caused, such as the first start. After

@@ -59,7 +59,7 @@ def _build_service_urls_panel(settings: Settings, console_url: str, readiness_ur
 
 
 def example_shell_lines(environment: Mapping[str, str], *aggregates: Aggregate) -> Iterator[str]:
-    """Yield shell commands that try out the first aggregate from another terminal."""
+    """Yield example shell commands that send to and inspect the project's first aggregate."""
     yield from _shell_export_lines(environment)
     python = sys.executable.removeprefix(f"{Path.cwd()}/")
     program = cli_program_name().replace("python ", f"{python} ")
@@ -98,7 +98,7 @@ def _required_field_placeholders(schema: type[CommandSchema]) -> list[str]:
 
 
 def _mask_configured_password(variable_name: str, value: str) -> str:
-    """Mask a password that the user has configured. Those of `guest` and of `dev` stay visible."""
+    """Mask the password in a URL that the user has configured, unless it is `guest:guest`."""
     is_set_by_user = variable_name in os.environ or f"{variable_name}_FILE" in os.environ
     if is_set_by_user and "//guest:guest@" not in value:
         return mask_secrets(value)

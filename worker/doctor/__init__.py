@@ -48,7 +48,7 @@ from worker.settings import Settings
 
 
 def examine(settings: Settings) -> DoctorReport:
-    """Run all checks and return their report.
+    """Run all `worker doctor` checks (settings, broker, database, processes); return the report.
 
     If the broker or the database is unavailable, the other checks still run.
     """

@@ -27,7 +27,7 @@ _REMEDY_BY_CONNECTION_ERROR = {
 
 
 def explain_broker_error(settings: Settings, error: BrokerUnavailable) -> CheckFinding:
-    """Create the finding for a failed connection to RabbitMQ."""
+    """Return the `doctor` check result, with a remedy, for a failed connection to RabbitMQ."""
     node = parse_first_amqp_url(settings.amqp_url)
     remedy = _connection_error_advice_template(error).format(
         user=node.user, vhost=node.vhost, grant=rabbitmqctl_set_permissions_command(settings)

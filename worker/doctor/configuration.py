@@ -1,4 +1,4 @@
-"""Checks of the settings and of the configured aggregates."""
+"""The `worker doctor` checks of the settings and of the configured aggregates."""
 
 from persistence.engine.errors import MappingError
 from schemas.errors import CatalogueError
@@ -9,7 +9,7 @@ from worker.settings import Settings
 
 
 def explain_settings_error(error: SettingsError) -> CheckFinding:
-    """Create the finding for an environment variable with an invalid value."""
+    """Return the failed `doctor` check result for an environment variable with an invalid value."""
     return SETTINGS_CHECK_SUBJECT.wrong(f"{str(error).rstrip('.')}.", "Correct this variable.")
 
 

@@ -26,7 +26,7 @@ MAX_CLOCK_SKEW_SECONDS = 5.0
 def explain_database_error(
     database: Database, error: errors.PersistenceError, queue: QueueStatus | None
 ) -> CheckFinding:
-    """Create the finding for a database that is unreachable, slow or wrongly set up."""
+    """Return the `doctor` check result for an unreachable, slow or misconfigured database."""
     if isinstance(error, errors.UnsuitableDatabase):
         remedy = error.remedy or "Let DATABASE_URL name a file that we may write, in a folder too"
         return DATABASE_CHECK_SUBJECT.wrong(

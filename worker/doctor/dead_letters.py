@@ -1,4 +1,4 @@
-"""Findings about failed commands: those that will be retried, and dead letters."""
+"""The `worker doctor` checks of failed commands: those to be retried, and dead letters."""
 
 from textwrap import shorten
 
@@ -76,7 +76,7 @@ def build_dead_letter_group_warning(group: DeadLetterGroup, work: WorkStatus) ->
 def _warning_with_reason(
     *, summary: str, reason: str, remedy: str, page: str, affected_commands: int
 ) -> CheckFinding:
-    """Create a warning that quotes a failure reason, with a redacted form that omits it.
+    """Create a `doctor` warning that quotes a command's error, and a redacted text without it.
 
     The reason may contain text from message bodies. The summary must not.
     """

@@ -9,7 +9,7 @@ from worker.doctor.findings import DATABASE_CHECK_SUBJECT, CheckFinding, Finding
 
 
 def check_postgres_failover_setup(database: Database) -> FindingIterator:
-    """Examine the URL and the standbys of a PostgreSQL server. Raises a `PersistenceError`."""
+    """Check that a PostgreSQL failover would lose no commits. May raise `PersistenceError`."""
     if may_connect_to_standby(database.url):
         yield DATABASE_CHECK_SUBJECT.warning(
             "DATABASE_URL names several hosts, and connects to the first that answers, even if"
@@ -22,7 +22,7 @@ def check_postgres_failover_setup(database: Database) -> FindingIterator:
 
 
 def check_standby_has_all_commits(replication: PostgresReplicationStatus) -> CheckFinding:
-    """Check that a standby has every committed transaction."""
+    """Check that PostgreSQL's replication, if any, is synchronous and has enough standbys."""
     setting = replication.synchronous
     confirming = setting.among(replication.standbys + replication.other_receivers)
     if len(confirming) < setting.required:

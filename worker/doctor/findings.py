@@ -1,4 +1,4 @@
-"""Findings: the results of the doctor's checks, and the subjects that group them."""
+"""The types for the results of `worker doctor` checks, and for the system parts they concern."""
 
 from collections.abc import Hashable, Iterator
 from typing import NamedTuple
@@ -12,7 +12,7 @@ FINDING_STATES_WORST_FIRST = (FINDING_WRONG, FINDING_UNKNOWN, FINDING_WARNING, F
 
 
 class CheckFinding(NamedTuple):
-    """The result of one check.
+    """The result of one `worker doctor` check: its severity, a description and a remedy.
 
     Attributes:
         subject: The part of the system that was checked, such as `broker`.
@@ -39,7 +39,7 @@ class CheckFinding(NamedTuple):
         return self.subject, self.state, self.page or self.remedy
 
     def to_dict(self) -> dict[str, str]:
-        """Return the finding as a dictionary for JSON output and templates."""
+        """Return this check result as a dictionary for JSON output and templates."""
         return {
             "subject": self.subject,
             "state": self.state,
@@ -49,7 +49,7 @@ class CheckFinding(NamedTuple):
         }
 
     def redacted(self) -> "CheckFinding":
-        """Return a copy with no text from message bodies in its sentence."""
+        """Return a copy of this check result whose description quotes no message bodies."""
         return self._replace(sentence=self.redacted_sentence or self.sentence)
 
 
@@ -57,10 +57,10 @@ FindingIterator = Iterator[CheckFinding]
 
 
 class CheckSubject(str):
-    """The name of a checked part of the system, with methods that create findings about it."""
+    """A string such as `broker` that names what `doctor` checks, and creates its check results."""
 
     def ok(self, sentence: str) -> CheckFinding:
-        """Create a finding for a check that passed."""
+        """Create a check result with the state `ok`, for a `doctor` check that passed."""
         return CheckFinding(self, FINDING_OK, sentence)
 
     def warning(
@@ -72,7 +72,7 @@ class CheckSubject(str):
         page: str = "",
         affected_commands: int = 0,
     ) -> CheckFinding:
-        """Create a finding for a problem that puts no guarantee at risk."""
+        """Create a check result with the state `warning`, for a problem that is not critical."""
         return CheckFinding(
             self, FINDING_WARNING, sentence, remedy, redacted_sentence, page, affected_commands
         )
@@ -80,13 +80,13 @@ class CheckSubject(str):
     def wrong(
         self, sentence: str, remedy: str, *, page: str = "", affected_commands: int = 0
     ) -> CheckFinding:
-        """Create a finding for a problem that breaks a guarantee, now or later."""
+        """Create a check result with the state `wrong`, for a problem that must be fixed."""
         return CheckFinding(
             self, FINDING_WRONG, sentence, remedy, page=page, affected_commands=affected_commands
         )
 
     def unknown(self, sentence: str, remedy: str) -> CheckFinding:
-        """Create a finding for a check that could not be made."""
+        """Create a check result with the state `unknown`, for a check that could not run."""
         return CheckFinding(self, FINDING_UNKNOWN, sentence, remedy)
 
 

@@ -1,4 +1,4 @@
-"""Findings about commands that are blocked by database locks."""
+"""Builds the `worker doctor` warning about commands that are blocked by database locks."""
 
 from persistence.operations.lock_waits import LockHolder
 from persistence.operations.work_status import WorkStatus
@@ -9,7 +9,7 @@ MAX_LOCK_HOLDERS_SHOWN = 3
 
 
 def describe_lock_holders(work: WorkStatus) -> str:
-    """Return a sentence for each of the first database sessions that hold blocking locks."""
+    """Return a text that names up to three database sessions whose locks block commands."""
     holders = work.holders[:MAX_LOCK_HOLDERS_SHOWN]
     return " ".join(_describe_lock_holder(holder, work) for holder in holders)
 
@@ -22,7 +22,7 @@ def _describe_lock_holder(holder: LockHolder, work: WorkStatus) -> str:
 
 
 def build_lock_blocked_commands_warning(work: WorkStatus) -> CheckFinding:
-    """Create the warning about commands that wait for a database lock. There must be some."""
+    """Create the `doctor` warning about commands blocked by a database lock. One must exist."""
     command_count = sum(wait_list.commands for wait_list in work.locked)
     blocked_since = min(wait_list.since for wait_list in work.locked)
     sentence = (

@@ -42,7 +42,7 @@ def _find_nearly_exhausted_sequences(database: Database) -> list[CheckFinding]:
 
 
 def _find_lagging_sequences(database: Database) -> list[CheckFinding]:
-    """Report each sequence that is lower than the largest number in its table."""
+    """Report each PostgreSQL sequence whose value is below the largest number in its column."""
     return [
         DATABASE_CHECK_SUBJECT.wrong(
             f"{sequence} is at {last_value:,}, and its table has numbers up to {largest:,}: events"

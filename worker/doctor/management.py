@@ -1,4 +1,4 @@
-"""The doctor's access to the management API of RabbitMQ."""
+"""Functions with which `worker doctor` connects to and queries RabbitMQ's management API."""
 
 from http import HTTPStatus
 from typing import Any
@@ -11,7 +11,7 @@ from worker.settings import Settings
 
 
 def connect_to_management_api(settings: Settings) -> tuple[ManagementClient | None, CheckFinding]:
-    """Try the management API, and return its client with a finding about the attempt.
+    """Connect to RabbitMQ's management API. Return the client and a `doctor` check result.
 
     The client is None if the API does not answer or refuses the login.
     """

@@ -32,7 +32,7 @@ def check_rabbitmq_permissions(broker: Broker, settings: Settings) -> FindingIte
 
 
 def _find_missing_permissions(broker: Broker, settings: Settings) -> Iterator[tuple[str, str]]:
-    """Yield each permission that the user lacks, with the queue or exchange that needs it."""
+    """Yield each RabbitMQ permission that the user lacks, with the queue or exchange concerned."""
     for declaration in declarations.queue_and_exchange_declarations(settings):
         if settings.declare and not topology.may_configure(broker, declaration):
             yield "configure", str(declaration)

@@ -131,7 +131,7 @@ def _examine_queue_policy(
 def _find_policy_key_risk(
     queue: QueueDetails, key: str, value: Any, risks: dict[str, QueuePolicyRisk]
 ) -> QueuePolicyRisk | None:
-    """Return the risk of one policy key with this value, or None if it is harmless."""
+    """Return the harm that one RabbitMQ policy key and value does to a queue, or None if none."""
     if key in ("max-length", "max-length-bytes"):
         if queue["arguments"].get("x-overflow") == "reject-publish":
             return QueuePolicyRisk(

@@ -9,7 +9,7 @@ from worker.doctor.findings import DATABASE_CHECK_SUBJECT, FindingIterator
 
 
 def check_audit_and_schema_privileges(database: Database) -> FindingIterator:
-    """Check which roles can change the audit and the schema version; PostgreSQL only."""
+    """Check the PostgreSQL roles' privileges on the audit log and the schema version table."""
     deviations = find_wrong_privileges(database)
     remedy = f"Run `{cli_program_name()} migrate` as the owner of the tables."
     if deviations.excess:
@@ -29,7 +29,7 @@ def check_audit_and_schema_privileges(database: Database) -> FindingIterator:
 
 
 def _describe_grants(grants: list[Grant], verb: str) -> str:
-    """Return a list such as `ann has DELETE, UPDATE on audit; bob has DELETE on audit`."""
+    """Format SQL grants as text, such as `ann has DELETE on audit; bob has UPDATE on audit`."""
     privileges: dict[tuple[str, str], list[str]] = defaultdict(list)
     for grant in grants:
         privileges[grant.role, grant.target].append(grant.privilege)

@@ -84,7 +84,7 @@ def _count_possible_own_consumers(processes: Sequence[ProcessStatus], settings: 
 
 
 def _consumers_waiting_to_take_over(processes: Sequence[ProcessStatus]) -> list[ProcessStatus]:
-    """Return the consumers that hold the lock and wait for the previous one to leave the queue."""
+    """Return consumers that hold the active-consumer lock while the previous one still consumes."""
     return [
         process
         for process in processes

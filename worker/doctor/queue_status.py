@@ -1,4 +1,4 @@
-"""The message and consumer counts of the command queue."""
+"""Reads the message and consumer counts of the command queue from RabbitMQ."""
 
 from typing import NamedTuple
 
@@ -9,7 +9,7 @@ from worker.runtime.units import format_count_with_noun
 
 
 class QueueStatus(NamedTuple):
-    """The broker's counts for the command queue.
+    """The numbers of messages and consumers that RabbitMQ reports for the command queue.
 
     Attributes:
         ready: The number of messages that have not been delivered yet.
@@ -25,7 +25,7 @@ class QueueStatus(NamedTuple):
     nodes_down: tuple[str, ...] | None = None
 
     def describe_backlog(self, reported_unacknowledged: int = 0) -> str:
-        """Return a phrase such as `at least 3 commands wait`.
+        """Return the queue's backlog as a phrase, such as `at least 3 commands wait`.
 
         Args:
             reported_unacknowledged: The number of messages that the consumers themselves report
@@ -42,7 +42,7 @@ class QueueStatus(NamedTuple):
 def read_queue_status(
     queue: QueueOrExchangeStatus, management: ManagementClient | None
 ) -> QueueStatus | None:
-    """Return the counts of a queue, or None if the queue is missing or may not be inspected.
+    """Return a queue's message and consumer counts, or None if it is missing or inaccessible.
 
     Raises:
         ManagementApiError: The management API failed.

@@ -1,4 +1,4 @@
-"""The doctor's report: all findings in order, with a summary and an exit code."""
+"""The report of `worker doctor`: all check results by severity, a summary and an exit code."""
 
 from collections import Counter
 from collections.abc import Iterable
@@ -22,7 +22,7 @@ from worker.runtime.units import format_count_with_noun
 
 
 class DoctorReport:
-    """Collects the findings of one run of the doctor's checks.
+    """Collects the check results of one run of `worker doctor`.
 
     Attributes:
         missing_declarations: The queues and exchanges that do not exist on the broker.
@@ -36,12 +36,12 @@ class DoctorReport:
 
     @property
     def findings(self) -> list[CheckFinding]:
-        """The findings, worst first: sorted by state, then affected commands, then subject."""
+        """The check results, worst first: by severity, then affected commands, then subject."""
         return sorted(self._findings, key=_severity_sort_key)
 
     @property
     def summary(self) -> str:
-        """A sentence that gives the number of findings in each state."""
+        """A sentence that counts the check results by severity, such as `1 wrong, 9 ok`."""
         counts = Counter(finding.state for finding in self._findings)
         if set(counts) <= {FINDING_OK}:
             return f"All is well: {counts[FINDING_OK]} things were examined."
@@ -66,7 +66,7 @@ class DoctorReport:
         return 0
 
     def add_findings(self, subject: CheckSubject, findings: Iterable[CheckFinding]) -> None:
-        """Add the findings of a check, and turn an exception in the check into a finding.
+        """Add a check's results to the report. If the check raises, add an `unknown` result.
 
         The findings that the check yielded before the exception are kept.
         """
@@ -78,7 +78,7 @@ class DoctorReport:
 
 
 def _severity_sort_key(finding: CheckFinding) -> tuple[int, int, int]:
-    """Return the sort key that puts the most severe finding first."""
+    """Return the sort key that puts the most severe `doctor` check result first."""
     return (
         FINDING_STATES_WORST_FIRST.index(finding.state),
         -finding.affected_commands,
@@ -87,7 +87,7 @@ def _severity_sort_key(finding: CheckFinding) -> tuple[int, int, int]:
 
 
 def _explain_aborted_check(subject: CheckSubject, error: Exception) -> CheckFinding:
-    """Create the finding for a check that raised an exception."""
+    """Return an `unknown` check result for a `doctor` check that raised an exception."""
     if isinstance(error, BrokerUnavailable | PersistenceError):
         reason = str(error)
         remedy = "Run it again; if it stays, see that server's log."

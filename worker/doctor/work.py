@@ -58,7 +58,7 @@ def check_processes_and_backlogs(
 def _check_backlog_delay(
     *, summary: str, delay_label: str, delay_seconds: float | None, process_role: str
 ) -> CheckFinding:
-    """Report a backlog, as an error if its oldest entry is delayed for too long."""
+    """Return a check result for a backlog: an error if its oldest entry is over a minute late."""
     if not delay_seconds or delay_seconds <= MAX_BACKLOG_DELAY_SECONDS:
         return BACKLOG_CHECK_SUBJECT.ok(f"{summary}.")
     return BACKLOG_CHECK_SUBJECT.wrong(

@@ -44,7 +44,7 @@ BEST_EFFORT_AUDIT_TIMEOUT_SECONDS = 2.0  # for the audit entry of an action that
 
 
 class OperatorActions:
-    """The actions of one operator on a component. Each is audited before it runs.
+    """Runs and audits an operator's actions, such as replaying dead letters or erasing data.
 
     Args:
         component: The component to act on.
@@ -149,7 +149,7 @@ class OperatorActions:
         watch: ReplayProgressCallback,
         rate: float | None = None,
     ) -> tuple[int, Replay]:
-        """Record the start of a replay. Return its operation id, and the replay to `finish`.
+        """Record the start of a dead-letter replay. Return its id and the `Replay` to `finish`.
 
         Args:
             selection: The criteria by which the dead letters were selected, for the audit log.
@@ -174,7 +174,7 @@ class OperatorActions:
         yield from purge_in_batches(*self.scope, selection)
 
     def export(self, selection: DeadLetterSelection) -> Iterator[str]:
-        """Return dead letters as lines of JSON, complete and unmasked. They stay stored."""
+        """Export the selected dead letters as unmasked JSON Lines, without deleting them."""
         self.record("dead export", **selection.described())
         return (f"{to_json_line(letter)}\n" for letter in self.letters.walk(selection))
 
@@ -217,7 +217,7 @@ class OperatorActions:
         return [command_id for command_id in ids if command_id not in moved_ids]
 
     def cancel(self, ids: Sequence[UUID], **filters: object) -> list[UUID]:
-        """End waiting commands as failed, in batches. Return the ids that were not waiting.
+        """Cancel waiting commands, marking them as failed. Return the ids that were not waiting.
 
         The `filters` by which the ids were selected are only recorded in the audit log.
         """
@@ -276,7 +276,7 @@ class OperatorActions:
 def dead_letter_selection_from_options(
     database: Database, ids: tuple[int, ...] = (), **options: Any
 ) -> DeadLetterSelection:
-    """Build a dead-letter selection from options. Durations count back from the database's time."""
+    """Build a dead-letter filter from CLI options. Durations count back from database time."""
     # An empty text is probably an unset shell variable, and would select every dead letter.
     if options["text"] == "":
         raise click.UsageError("--text is empty.")
@@ -289,7 +289,7 @@ def dead_letter_selection_from_options(
 def audit_if_database_reachable(
     settings: Settings, action: str, parameters: dict[str, Any], actor: str
 ) -> None:
-    """Audit an action that needs no database. If the database fails or is slow, only log that."""
+    """Try to write an audit log entry. If the database fails or is slow, only log the failure."""
     with Database(settings.database_url, BEST_EFFORT_AUDIT_TIMEOUT_SECONDS) as database:
         if is_missing_sqlite_file(database):
             return
@@ -303,7 +303,7 @@ def audit_if_database_reachable(
 
 
 def _changed_field_names(old_body: bytes, new_body: bytes) -> list[str]:
-    """Return the fields that the new body adds or changes, except for `command_id`."""
+    """Return the JSON keys that a corrected body adds or changes, except `command_id`."""
     try:
         old_fields = parse_json_body(old_body)
     except Undecodable:

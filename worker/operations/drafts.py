@@ -1,4 +1,4 @@
-"""Validate a command that an operator has entered, before it is sent."""
+"""Functions that validate a command typed in by an operator, before it is sent to the queue."""
 
 import json
 from collections.abc import Collection

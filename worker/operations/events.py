@@ -1,4 +1,4 @@
-"""Filter events and outcomes, and convert them for display."""
+"""Functions that filter event and outcome messages, and convert them to dicts for display."""
 
 from collections.abc import Collection
 from typing import Any

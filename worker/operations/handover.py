@@ -30,7 +30,7 @@ _PROCESSES_PAGE_URL_PATH = "/processes"
 
 
 class HandoverIncident(NamedTuple):
-    """One line of a handover report.
+    """One incident in the on-call handover report, such as an outage or an operator's action.
 
     Attributes:
         at: When the incident began.
@@ -91,13 +91,13 @@ def list_incidents(database: Database, component: str, since: datetime) -> list[
 def _dead_letter_group_to_incident(
     group: DeadLetterGroup, kind: str, details: str
 ) -> HandoverIncident:
-    """Describe a group of dead letters as an incident."""
+    """Convert a group of dead letters to an entry of the on-call handover report."""
     description = format_count_with_noun(group.count, "dead letter") + details
     return HandoverIncident(group.first_at, kind, description, f"/groups/{group.id}", group.reason)
 
 
 def _audit_entry_to_incident(entry: AuditEntry) -> HandoverIncident:
-    """Describe an operator's action as an incident."""
+    """Convert an audit log entry to an entry of the on-call handover report."""
     parts = [f"{entry.actor} ran `{entry.action}`"]
     for name in _AUDIT_PARAMETERS_IN_HANDOVER:
         if name in entry.parameters:
@@ -106,7 +106,7 @@ def _audit_entry_to_incident(entry: AuditEntry) -> HandoverIncident:
 
 
 def _process_start_and_end_incidents(process: ProcessStatus) -> Iterator[HandoverIncident]:
-    """Yield the start of a process and, if it has ended, its shutdown or crash."""
+    """Yield handover report entries for a process's start and, if it ended, its stop or crash."""
     description = f"{process} started, release {process.release}"
     yield HandoverIncident(process.began_at, "process", description, _PROCESSES_PAGE_URL_PATH)
     if process.has_stopped:
@@ -123,7 +123,7 @@ def _process_start_and_end_incidents(process: ProcessStatus) -> Iterator[Handove
 def _outage_incidents(
     recent_processes: Sequence[ProcessStatus], since: datetime
 ) -> Iterator[HandoverIncident]:
-    """Yield the outages of the processes. Overlapping ones with the same condition are merged."""
+    """Yield a handover report entry for each process outage, merging like ones that overlap."""
     outages = sorted(
         outage for process in recent_processes for outage in _outages_of_process(process)
     )

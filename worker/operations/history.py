@@ -120,7 +120,7 @@ def _contains_text_ignoring_uuids(text: str, *values: str | bytes) -> bool:
 def _search_dead_letters(
     reader: DeadLetterReader, text: str, uuid: UUID | None
 ) -> list[DeadLetterView]:
-    """Return the recent dead letters that contain the text. `uuid` is the text, if it is a UUID."""
+    """Return the recent dead letters that contain a search text, which may be a UUID."""
     letters = reader.newest(
         DeadLetterSelection(text=text, after=reader.last_id() - MAX_SEARCHED_ROWS),
         MAX_ITEMS_PER_REPORT_LIST,
@@ -158,7 +158,7 @@ def _search_waiting_commands(
 def _search_ended_commands(
     commands: CommandReader, letters: Sequence[DeadLetterView], text: str, uuid: UUID | None
 ) -> list[CommandStatus]:
-    """Return the commands with the text in their outcome, and those of the given dead letters."""
+    """Find finished commands whose outcome contains a text, or that left these dead letters."""
     matches = {}
     for command in commands.search_outcomes(MAX_ITEMS_PER_REPORT_LIST, text, is_id=bool(uuid)):
         if uuid or _outcome_contains_text(command, text):

@@ -41,7 +41,7 @@ def to_json_line(letter: DeadLetterView) -> str:
 
 
 def from_json_line(line: str) -> DeadLetterView:
-    """Parse one line of an export.
+    """Parse one JSON line written by `worker dead export` into a dead letter.
 
     Args:
         line: A JSON object, as `to_json_line` returns it.

@@ -18,7 +18,7 @@ MAX_LISTED_SENDERS = 5
 
 @dataclass
 class ReplayPreview:
-    """The result of a replay's dry run.
+    """The result of a dry run of a dead-letter replay: how many can be sent, and why others not.
 
     Attributes:
         readable: The number of dead letters that can be decoded and sent.
@@ -32,7 +32,7 @@ class ReplayPreview:
 
 
 class DeadLetterImpact(NamedTuple):
-    """The aggregates and senders that some dead letters affect.
+    """Counts of the aggregates and senders that a set of dead letters affects.
 
     Attributes:
         aggregates: The number of affected aggregates.

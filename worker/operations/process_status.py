@@ -1,4 +1,4 @@
-"""Describe a consumer or relay process for the command line and the console."""
+"""Functions that convert the status of a consumer or relay process to a dict for display."""
 
 from typing import Any
 
@@ -11,7 +11,7 @@ from persistence.operations.processes import (
 
 
 def describe_process(process: ProcessStatus) -> dict[str, Any]:
-    """Return a process as a dict for display, with its condition (`doing`) and its `seconds`."""
+    """Return a worker process's status as a dict for display, with its activity and duration."""
     condition, seconds = _process_state_and_duration(process)
     return {
         "id": process.id,
@@ -30,7 +30,7 @@ def describe_process(process: ProcessStatus) -> dict[str, Any]:
 
 
 def _process_state_and_duration(process: ProcessStatus) -> tuple[str, float | None]:
-    """Return the state or the trouble of a process, and its duration in seconds if known."""
+    """Return a worker process's current problem or else its state, and for how many seconds."""
     if process.state in (PROCESS_STATE_STOPPED, PROCESS_STATE_GONE):
         return process.state, process.silent
     trouble = process.trouble

@@ -13,7 +13,7 @@ AggregateKeyLookup = Callable[[Sequence[int]], Mapping[int, Hashable]]
 def plan_replay_batches(
     letter_ids: Sequence[int], look_up_keys: AggregateKeyLookup, batch_sizes: Iterable[int]
 ) -> Iterator[list[int]]:
-    """Yield the ids in order, in batches that have at most one dead letter of each aggregate.
+    """Split dead-letter ids into ordered batches with at most one dead letter of each aggregate.
 
     A replay waits for each batch before it sends the next one. The commands of an aggregate are
     therefore applied in order, whichever consumers take them.

@@ -77,7 +77,7 @@ class Replay:
         self.left: dict[int, str] = {}
 
     def run(self, actor: str, selection: dict[str, Any]) -> Operation:
-        """Run the whole replay: `begin`, and then `finish`.
+        """Record the start of the replay, send its dead letters again, and wait for the results.
 
         Args:
             actor: The name of the person or program that starts the replay.
@@ -93,7 +93,7 @@ class Replay:
         return self.finish()
 
     def begin(self, actor: str, selection: dict[str, Any]) -> int:
-        """Record the replay as running. Nothing is sent until `finish` is called.
+        """Record the dead-letter replay as running. Nothing is sent until `finish` is called.
 
         Args:
             actor: The name of the person or program that starts the replay.
@@ -109,7 +109,7 @@ class Replay:
         return self._operation_id
 
     def finish(self) -> Operation:
-        """Send batches until all are sent, a known failure recurs, or the replay is cancelled.
+        """Resend the dead letters in batches until done, cancelled, or an earlier error recurs.
 
         Batches that were sent are never taken back.
 
@@ -149,7 +149,7 @@ class Replay:
         return message
 
     def _send_batches(self) -> str | None:
-        """Send the batches one after another. Return the cause if a known failure stops them."""
+        """Resend dead letters batch by batch. If an earlier error recurs, return its group's id."""
         started_at = monotonic()
         letter_count = 0
         # Each command gets one attempt: it has had its retries, and the operator is waiting.
@@ -176,7 +176,7 @@ class Replay:
         return None
 
     def _batch_sizes(self) -> Iterator[int]:
-        """Yield the growing batch sizes without end. No batch exceeds the rate per second."""
+        """Yield growing batch sizes for a replay forever, capped by its rate limit per second."""
         max_size = REPLAY_BATCH_SIZES[-1]
         if self._max_per_second:
             max_size = max(1, int(self._max_per_second))
@@ -191,7 +191,7 @@ class Replay:
         }
 
     def _wait_for_batch_results(self) -> str | None:
-        """Wait until all sent commands have ended. Return the cause if a known failure recurred."""
+        """Wait for the replayed commands to end. If a known error recurs, return its group id."""
         recurring_cause = None
         poll_interval = MIN_REPLAY_RESULT_POLL_SECONDS
         last_change_at = monotonic()
@@ -216,7 +216,7 @@ class Replay:
                 last_keepalive_at = monotonic()
 
     def _record_causes_and_find_repeat(self, results: Sequence[Any]) -> str | None:
-        """Add the causes of failed commands to the known ones. Return one that was known before."""
+        """Remember the error groups of failed replayed commands. Return one seen before, if any."""
         recurring_cause = None
         for result in results:
             if result.status == FAILED and result.failure:

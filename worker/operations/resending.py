@@ -42,7 +42,7 @@ class DeadLetterResender:
     skip_reasons: dict[int, str] = field(default_factory=dict)
 
     def send(self, letter_ids: Sequence[int]) -> list[ReplayedCommand]:
-        """Send dead letters together or, after a collision, one by one. Return the commands."""
+        """Resend dead letters in one transaction, or singly on a conflict. Return the commands."""
         try:
             return self._send_in_one_transaction(letter_ids)
         except ConcurrentWrite:
@@ -82,7 +82,7 @@ class DeadLetterResender:
     def _correct_and_decode(
         self, letter: DeadLetterView
     ) -> tuple[DeadLetterView, DecodedMessage | None]:
-        """Return the dead letter as it will be sent, and its command if it holds one."""
+        """Apply the corrected body, if any, to a dead letter. Return it and its decoded command."""
         if self.corrected_body is None:
             return letter, decode_for_replay(self.component, letter)
         return with_corrected_body(self.component, letter, self.corrected_body)

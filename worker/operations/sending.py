@@ -97,7 +97,7 @@ class CommandSender:
         return self._publisher.publish("", self._queue, body, properties)
 
     def _publish_and_check_user_id(self, command: CommandDraft) -> PublishStatus:
-        """Publish the first command. If the broker refuses its `user_id`, omit that from now on.
+        """Publish a command, and if the broker refuses its `user_id`, omit that from now on.
 
         After a login with a token, the broker may know the user by another name than the URL has.
         """
@@ -114,7 +114,7 @@ class CommandSender:
         return publication
 
     def _call_confirm_callbacks(self) -> None:
-        """Call `on_confirm` for the oldest commands, up to the first without a broker's answer."""
+        """Call `on_confirm`, in sending order, for the commands that the broker acked or nacked."""
         while self._unconfirmed:
             command, publication = self._unconfirmed[0]
             if not (publication.confirmed or publication.nacked):

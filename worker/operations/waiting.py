@@ -1,4 +1,4 @@
-"""Describe and cancel waiting commands."""
+"""Functions that display and cancel waiting commands, which are stored to be applied later."""
 
 from collections.abc import Sequence
 from contextlib import suppress
@@ -27,7 +27,7 @@ def describe_waiting_command(component: Component, row: WaitingCommand) -> dict[
 
 
 def explain_failed_cancel_or_reschedule(row: WaitingCommand | None) -> str:
-    """Explain why a command was not rescheduled or cancelled, in words that follow its id."""
+    """Return a phrase that says why a waiting command could not be rescheduled or cancelled."""
     if row is None:
         return "does not wait (any more)"
     if row.reason == WAITS_FOR_TURN:
@@ -54,7 +54,7 @@ def cancel_waiting_command(component: Component, command_id: UUID) -> bool:
 def cancel_commands_in_one_transaction(
     component: Component, command_ids: Sequence[UUID]
 ) -> set[UUID]:
-    """Cancel commands in one transaction. Return the ids of those that were waiting."""
+    """Cancel waiting commands in one transaction. Return the ids of those that were cancelled."""
     cancelled_ids = set()
     with component.unit_of_work() as unit:
         handlers = BuiltinCommandHandlers(unit, component, CommandResultRecorder(unit, component))

@@ -54,7 +54,7 @@ def render_catalogue_page(
 
 
 def snippets(message: JsonObject, queue: str) -> dict[str, str]:
-    """Return the examples of a command by tab: its full JSON body, and programs that send it.
+    """Return a command's example JSON body and the programs that send it, by their tab's title.
 
     The programs send only the required fields. The result is empty if the command has no example.
     """

@@ -1,4 +1,4 @@
-"""Template filters that describe the fields of a JSON Schema in the tables of the page."""
+"""Jinja filters that turn JSON Schemas into the field tables of the HTML message catalogue."""
 
 from collections.abc import Iterator
 
@@ -18,7 +18,7 @@ _UNIT_BY_SCHEMA_LIMIT_SUFFIX = {"Length": "characters", "Items": "items", "Prope
 
 
 def for_any_message(schema: JsonObject) -> JsonObject:
-    """Generalize the schema of one message's headers or properties, by removing its type names."""
+    """Copy a JSON Schema, making its `type` and `aggregate-type` fields accept any string."""
     properties = dict(schema["properties"])
     for name, description in _GENERIC_HEADER_DESCRIPTIONS.items():
         if name in properties:
@@ -27,7 +27,7 @@ def for_any_message(schema: JsonObject) -> JsonObject:
 
 
 def field_rows(schema: JsonObject, prefix: str = "") -> Iterator[tuple[str, JsonObject, bool]]:
-    """Yield each field's path, such as `lines[].price`, its schema, and whether it is required."""
+    """Yield `(path, schema, is_required)` for each field of a JSON Schema, nested ones too."""
     for name, field in schema.get("properties", {}).items():
         path = f"{prefix}{name}"
         yield path, field, name in schema.get("required", ())
@@ -43,7 +43,7 @@ def field_rows(schema: JsonObject, prefix: str = "") -> Iterator[tuple[str, Json
 
 
 def type_label(schema: JsonObject) -> str:
-    """Describe the type of a JSON Schema in words, such as `list: UUID`."""
+    """Return a readable label for the type of a JSON Schema, such as `list: UUID`."""
     referenced = reference_name(schema)
     if referenced:
         return f"object ({referenced})"
@@ -63,7 +63,7 @@ def type_label(schema: JsonObject) -> str:
 
 
 def limit_labels(schema: JsonObject) -> Iterator[str]:
-    """Describe the limits and the default of a JSON Schema, such as `at most 80 characters`."""
+    """Yield labels for a JSON Schema's limits and default, such as `at most 80 characters`."""
     if "enum" in schema:
         yield "one of " + ", ".join(str(value) for value in schema["enum"] if value is not None)
     if "x-places" in schema:
@@ -85,7 +85,7 @@ def types_of(schema: JsonObject) -> list[str]:
 
 
 def _number_range_labels(schema: JsonObject) -> Iterator[str]:
-    """Yield the range of a number, unless it is merely that of an integer of 64 bits."""
+    """Yield a label such as `1 to 9` for a numeric JSON Schema, omitting the bounds of int64."""
     if "number" in types_of(schema):
         if schema.keys() & {"minimum", "maximum"}:
             yield _format_range(schema.get("minimum"), schema.get("maximum"))

@@ -1,4 +1,4 @@
-"""Template filters that format descriptions and source code."""
+"""Jinja filters that format descriptions and example code for the HTML message catalogue."""
 
 import re
 
