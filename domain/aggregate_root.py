@@ -5,7 +5,7 @@ from uuid import UUID
 
 
 class HasID(Protocol):
-    """An object with an `id`. A command handler requires nothing else of an aggregate."""
+    """The protocol of an aggregate: a command handler requires only that it has an `id`."""
 
     @property
     def id(self) -> UUID:

@@ -167,7 +167,7 @@ def is_compatible_with_type(hint: Any, expected: type[Any]) -> bool:
 
 
 def unresolvable_type_error(place: str, error: BaseException) -> DefinitionError:
-    """Build the error for the annotation of `place`, whose evaluation raised `error`."""
+    """Build the `DefinitionError` for a type annotation that cannot be evaluated, with a remedy."""
     remedy = "Correct the annotation."
     if isinstance(error, NameError):
         remedy = "Import or define it at the top level of the module, not under `TYPE_CHECKING`."
@@ -180,12 +180,12 @@ def dataclass_field_has_default(field: Field[Any]) -> bool:
 
 
 def qualified_class_name(cls: type[Any]) -> str:
-    """Return the name of a class with that of its module, for use in messages."""
+    """Return the dotted name of a class, `module.ClassName`, for use in error messages."""
     return f"{cls.__module__}.{cls.__qualname__}"
 
 
 def _iter_annotation_layers(hint: Any) -> Iterator[Any]:
-    """Yield the annotation, then each annotation that it wraps, down to the plain type."""
+    """Yield a type annotation, then the type inside each `NewType`, `Annotated` and `| None`."""
     try:
         hint = expand_type_aliases(hint)
     except Exception as error:  # the value of an alias is an expression, too

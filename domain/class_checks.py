@@ -1,4 +1,4 @@
-"""Checks of single classes of a project: handlers, commands, events and DTOs.
+"""Functions that validate the definition of one handler, command, event or DTO class.
 
 Each check raises `DefinitionError` for the first mistake that it finds.
 """
@@ -30,7 +30,7 @@ _NOT_AN_EVENT_HINT = "If this class is not an event, derive the events from an i
 
 
 def check_command_handler_methods(handler: type[Any]) -> None:
-    """Check that the methods under `@handles` can be called, and that each command has one."""
+    """Check that each `@handles` method is synchronous and the only one for a `Command` class."""
     method_names: dict[type[Command], str] = {}
     methods = methods_decorated_with_handles(handler)
     for name, method in methods.items():
@@ -67,7 +67,7 @@ def check_command_class(command: type[Command]) -> None:
 
 
 def check_public_event_class(event: object, handler: type[Any]) -> None:
-    """Check that an item of a handler's `events` can be created from its domain event."""
+    """Check that a public event class can be constructed from the domain event that it extends."""
     if not is_public_event(event):
         raise DefinitionError(
             f"{qualified_class_name(handler)}.events lists {event!r}, which does not extend"
@@ -82,7 +82,7 @@ def check_public_event_class(event: object, handler: type[Any]) -> None:
 
 
 def check_dto_is_trackable(dto: type[Any]) -> None:
-    """Check that the repository can set and track the attributes of a DTO."""
+    """Check that a DTO class is not frozen and has no slots, so that the repository can set it."""
     parameters = getattr(dto, "__dataclass_params__", None)
     if parameters is not None and parameters.frozen:
         raise DefinitionError(
@@ -117,7 +117,7 @@ def check_is_dataclass(cls: type[Any]) -> None:
 
 
 def describe_field_type(cls: type[Any], name: str) -> str:
-    """Return the beginning of a message, such as `shop.Open.account_id has the type int`."""
+    """Return `<class>.<field> has the type <type>`, as the beginning of an error message."""
     plain = parse_annotation(field_type_or_any(cls, name)).type
     type_name = plain.__name__ if isinstance(plain, type) else repr(plain)
     return f"{qualified_class_name(cls)}.{name} has the type {type_name}"
@@ -133,7 +133,7 @@ def _inheritance_depth(cls: type[Any], attribute: str) -> int:
 
 
 def _check_has_dataclass_decorator(cls: type[Any]) -> None:
-    """Find fields that are lost because a subclass of a dataclass lacks its own `@dataclass`."""
+    """Raise `DefinitionError` if a dataclass's subclass declares fields but lacks `@dataclass`."""
     for name, annotation in get_annotations(cls).items():
         if name in cls.__dataclass_fields__ or "ClassVar" in str(annotation):
             continue

@@ -64,7 +64,7 @@ class HandlesDecorator(Protocol[C_co]):
     """For type checkers: the decorator that `handles` returns for one class of commands."""
 
     def __call__(self, method: MethodAcceptingCommand[C_co, P, R], /) -> Callable[P, R]:
-        """Mark the method, and return it with its signature unchanged."""
+        """Mark a method as the handler of a command class, and return it unchanged."""
 
 
 def handles(command: type[C]) -> HandlesDecorator[C]:
@@ -211,7 +211,7 @@ class CommandHandler(Generic[A]):
     def saved(
         self, aggregate: HasID, *domain_events: object, repository: Repository[Any] | None = None
     ) -> Change:
-        """Build the change that stores a new or modified aggregate.
+        """Build the `Change` that a handler method returns to store a new or modified aggregate.
 
         Args:
             aggregate: The aggregate to store.
@@ -227,7 +227,7 @@ class CommandHandler(Generic[A]):
     def removed(
         self, aggregate: HasID, *domain_events: object, repository: Repository[Any] | None = None
     ) -> Change:
-        """Build the change that deletes an aggregate.
+        """Build the `Change` that a handler method returns to delete an aggregate.
 
         The aggregate must be registered with `removable=True`.
 
@@ -243,7 +243,7 @@ class CommandHandler(Generic[A]):
         return Change((repository or self.repository).remove, aggregate, domain_events)
 
     def _save_aggregate_and_events(self, change: Change, command: Command) -> list[Event]:
-        """Store the aggregate with the public events of the change, and return these events."""
+        """Turn domain events into public events, store them with the aggregate, return them."""
         events = []
         for domain_event in change.domain_events:
             factory = self._event_factories.get(type(domain_event))

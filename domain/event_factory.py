@@ -10,7 +10,7 @@ from domain.public_events import candidate_aggregate_id_fields, domain_event_of
 
 
 class PublicEventFactory:
-    """Creates the public events of one class. It inspects the classes once, in its constructor.
+    """A factory that builds public events of one class from domain events, adding the ids.
 
     Args:
         public_event: The class of the events to create.

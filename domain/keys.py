@@ -23,7 +23,7 @@ class KeyNotFound(DefinitionError):
 
 
 def default_id_field_name(aggregate_name: str) -> str:
-    """Return `bank_account_id` for `BankAccount`, `bank_account` or `bank-account`."""
+    """Derive the id field's name from an aggregate's name: `BankAccount` -> `bank_account_id`."""
     words = re.sub(r"(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])|\W+", "_", aggregate_name)
     return f"{words.lower()}_id"
 
@@ -79,7 +79,7 @@ def find_aggregate_id_field(
 
 @dataclass(frozen=True)
 class _AggregateIdFieldFinder:
-    """The names and types from which the key of an aggregate is found."""
+    """Infers from field names and types which field of the commands holds the aggregate's id."""
 
     commands: list[TypesByFieldName]
     conventional_names: list[str]
@@ -88,7 +88,7 @@ class _AggregateIdFieldFinder:
     other_kinds: Collection[str]
 
     def best_marked_fields(self) -> list[str]:
-        """Return the shared fields with both the id's type and the key's name, or else either."""
+        """Return shared command fields with the aggregate id's type and name, or else either."""
         typed = [name for name in self._shared_field_names() if self._has_id_type(name)]
         named = [
             name for name in self._shared_field_names() if self._has_conventional_id_name(name)
@@ -101,7 +101,7 @@ class _AggregateIdFieldFinder:
         return typed + named
 
     def first_shared_uuid(self) -> str | None:
-        """Return the first shared UUID field, if it is the same one in every command."""
+        """Return the first UUID field that all commands share, if it is first in each."""
         shared = self._shared_field_names()
         first_uuid_fields = set()
         for command in self.commands:
@@ -112,7 +112,7 @@ class _AggregateIdFieldFinder:
         return first_uuid_fields.pop() if len(first_uuid_fields) == 1 else None
 
     def points_to_another_key(self, unmarked: str) -> bool:
-        """Tell whether the classes suggest another key than this field, which is merely a UUID."""
+        """Tell whether the aggregate's id is probably in another command field than this one."""
         if all(any(map(self._has_id_type_or_name, command)) for command in self.commands):
             return True
         is_another_id = (
@@ -123,7 +123,7 @@ class _AggregateIdFieldFinder:
         return is_another_id and len(self.candidates()) > 1
 
     def candidates(self) -> list[str]:
-        """Return the fields that could be the key, sorted by name, for an error message."""
+        """Return the sorted names of the command fields that could hold the aggregate's id."""
         shared = {
             name
             for name in self._shared_field_names()

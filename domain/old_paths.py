@@ -15,7 +15,7 @@ ModuleNamespaceFactory = Callable[[], Mapping[str, object]]
 
 
 class _LegacyModuleImportHook(MetaPathFinder, Loader):
-    """An import hook that builds the modules of the registered old paths."""
+    """An import hook that builds modules for the import paths of earlier releases."""
 
     def __init__(self) -> None:
         self.contents: dict[str, ModuleNamespaceFactory] = {}
@@ -24,7 +24,7 @@ class _LegacyModuleImportHook(MetaPathFinder, Loader):
     def find_spec(
         self, name: str, path: Sequence[str] | None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
-        """Find an old module or its parent package, and leave every other import to Python."""
+        """Return the import spec of a legacy module path or its parent package, or None."""
         if name not in self.contents and name not in self.parents:
             return None
         spec = PathFinder.find_spec(name, path)
@@ -37,7 +37,7 @@ class _LegacyModuleImportHook(MetaPathFinder, Loader):
         return spec
 
     def exec_module(self, module: ModuleType) -> None:
-        """Fill an old module with today's objects."""
+        """Fill the module of a legacy import path with the objects that its names now refer to."""
         vars(module).update(self.contents[module.__name__]())
 
 
@@ -45,7 +45,7 @@ _LEGACY_IMPORT_HOOK = _LegacyModuleImportHook()
 
 
 def register_legacy_import_paths(contents: Mapping[str, ModuleNamespaceFactory]) -> None:
-    """Make these module paths importable. A module's content is built when it is first imported."""
+    """Make module paths of earlier releases importable. Each is built at its first import."""
     _LEGACY_IMPORT_HOOK.contents.update(contents)
     for name in contents:
         parent, _, _ = name.rpartition(".")

@@ -1,4 +1,4 @@
-"""The modules of the sample aggregate from the time when it was a package of several files."""
+"""Keeps the former submodules of the sample aggregate, `domain.entity.*`, importable."""
 
 from dataclasses import make_dataclass
 from importlib import import_module
@@ -9,7 +9,7 @@ from domain.old_paths import ModuleNamespaceFactory
 
 
 def _import_sample_entity_module() -> ModuleType:
-    """Import the sample on demand, because a clone may have removed it."""
+    """Import the sample aggregate's module on demand, because a project may have deleted it."""
     return import_module("domain.entity")
 
 
@@ -18,7 +18,7 @@ def _sample_module_exports(*names: str) -> dict[str, object]:
 
 
 def _legacy_events_module_exports() -> dict[str, object]:
-    """Return the public events, which the sample's handler now generates."""
+    """Return the content of the legacy module `domain.entity.events`: event classes, by name."""
     sample = _import_sample_entity_module()
     events: dict[str, object] = {event.__name__: event for event in sample.CommandHandler.events}
     return events | _sample_module_exports("Entity", "EntityID")

@@ -28,7 +28,7 @@ _GENERATED_FROM_ATTRIBUTE_NAME = (
 
 
 class _GeneratedEventOrigin(NamedTuple):
-    """The handler for which a public event was generated."""
+    """A generated event class's origin: its aggregate, and whether the handler had commands."""
 
     aggregate: type[Any]
     has_commands: bool
@@ -143,7 +143,7 @@ def _domain_event_classes_of(
 
 
 def _is_handwritten_public_event(event: type[Event], nested: list[type[Any]]) -> bool:
-    """Tell whether the project defines this public event itself, for this aggregate's event.
+    """Tell whether a public event class is handwritten and extends an event of this aggregate.
 
     A domain event outside any class counts as an event of this aggregate.
     """
@@ -155,7 +155,7 @@ def _is_handwritten_public_event(event: type[Event], nested: list[type[Any]]) ->
 
 
 def _infer_aggregate_id_field(aggregate: type[Any], commands: Collection[type[Command]]) -> str:
-    """Return the name of the aggregate's id field, for a handler that is used unregistered.
+    """Infer the name of the aggregate's id field from a handler's commands, or use a default.
 
     That happens in unit tests. An unknown DTO or key is no error here: the aggregate's entry may
     name both, and reports them if it does not.

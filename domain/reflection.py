@@ -1,4 +1,4 @@
-"""Finds the classes that belong to a command handler: its aggregate, the DTO, the methods."""
+"""Functions that find a command handler's aggregate class, DTO class and `@handles` methods."""
 
 from inspect import get_annotations, getmembers
 from typing import Any, get_args

@@ -137,7 +137,7 @@ class SingleTableIdentityMap(IdentityMap[D]):
         return dict(zip(self._column_keys.values(), self._field_values(dto), strict=True))
 
     def _values_to_update(self, entry: TrackedAggregate[D]) -> dict[str, Any]:
-        """Return the values for an UPDATE, preserving stored data that the class cannot hold."""
+        """Return an aggregate's UPDATE values, keeping stored data that its DTO cannot hold."""
         values = self._column_values(entry.dto)
         is_recreated = entry.removed is not None
         if is_recreated or not (self._originals or self._oversized_by_id):

@@ -71,12 +71,12 @@ class RemovedAggregateVersionStore:
     def versions(
         self, ids: Iterable[UUID], statement: Any = _SELECT_REMOVED_VERSIONS
     ) -> dict[UUID, int]:
-        """Return the last version of each of these aggregates that was removed."""
+        """Read the last version number of each removed aggregate among the given ids."""
         rows = self._transaction.execute(statement, {**self._scope, "ids": list(ids)})
         return {row.aggregate_id: row.version for row in rows}
 
     def replace(self, created: Mapping[UUID, int], deleted: Mapping[UUID, int]) -> None:
-        """Add the versions of the deleted aggregates, and delete those of the created ones.
+        """Update the table `removed`: add the deleted aggregates, and drop the recreated ones.
 
         Raises:
             ConcurrentWrite: The stored version of a created aggregate has changed since it was
@@ -106,7 +106,7 @@ class EventWithAggregateVersion(NamedTuple):
 
 @dataclass(slots=True, eq=False)
 class TrackedAggregate(Generic[D]):
-    """The state of one aggregate id within a transaction.
+    """An entry of the identity map: one aggregate's current, stored and undo state in a batch.
 
     Attributes:
         key: The id of the aggregate.
@@ -139,7 +139,7 @@ class TrackedAggregate(Generic[D]):
 
 @dataclass(eq=False)
 class IdentityMap(ABC, Generic[D]):
-    """Holds the DTOs of one type that a batch uses. Their rows stay locked until it ends."""
+    """An identity map: caches the DTOs of one type that a transaction has loaded and locked."""
 
     _transaction: Transaction
     _dto_class: type[D]
@@ -234,7 +234,7 @@ class IdentityMap(ABC, Generic[D]):
         return True
 
     def undo_command(self, *, to_savepoint: bool = False) -> None:
-        """Restore the state in memory to that at `begin_command`.
+        """Undo the current command's changes to the aggregates that are loaded in memory.
 
         Args:
             to_savepoint: Whether the database has rolled back to the command's savepoint.
@@ -263,7 +263,7 @@ class IdentityMap(ABC, Generic[D]):
         return bool(self._tracked)
 
     def take_small_update(self) -> TableRowsToWrite | None:
-        """Hand the changes to the caller if they are one small UPDATE; `write` then omits them."""
+        """Return changed rows if they fit one small UPDATE, and mark them written; else None."""
         return None
 
     def write(self) -> None:
@@ -342,7 +342,7 @@ class IdentityMap(ABC, Generic[D]):
         return entry
 
     def _get_entry_and_save_undo_state(self, aggregate_id: UUID) -> TrackedAggregate[D]:
-        """Return an aggregate's entry, and save its undo state at a command's first use."""
+        """Return an aggregate's identity map entry, saving its undo state once per command."""
         entry = self._tracked.get(aggregate_id)
         if entry is None:
             if aggregate_id not in self._unloadable:
@@ -368,7 +368,7 @@ class IdentityMap(ABC, Generic[D]):
         """Lock and load the aggregates that exist. Without `wait`, skip the locked ones."""
 
     def _existing_ids(self, ids: Iterable[UUID]) -> set[UUID]:
-        """Return the ids that have a row, whether it is locked or not."""
+        """Return those of the given aggregate ids that exist in the table, locked or not."""
         key = aggregate_id_column(self._dto_class)
         query = (
             select(key).where(ColumnInListCondition(key)).execution_options(of_unit_of_work=True)
@@ -376,11 +376,11 @@ class IdentityMap(ABC, Generic[D]):
         return set(self._transaction.execute(query, {"ids": list(ids)}).scalars())
 
     def _copy_dto_state_for_undo(self, dto: D) -> tuple[Any, ...]:
-        """Return a copy of the DTO's values, for `_restore_state`."""
+        """Return a copy of a DTO's field values, from which a failed command can be undone."""
         return ()
 
     def _restore_state(self, dto: D, state: tuple[Any, ...]) -> None:
-        """Reset the DTO to captured values. A subclass that reloads instead does nothing."""
+        """Reset a DTO's fields to their values from before the command, unless it is reloaded."""
 
     def _set_version(self, dto: D, version: int) -> None:
         dto.version = version
@@ -405,7 +405,7 @@ def aggregate_id_column(dto_class: type[Any]) -> Any:
 def read_page_of_aggregate_ids(
     connection: Connection, dto_class: type[Any], after: UUID | None, limit: int
 ) -> Sequence[UUID]:
-    """Return the ids of the stored aggregates that follow `after`, in their order."""
+    """Read one page of stored aggregate ids in ascending order, starting after the id `after`."""
     key = aggregate_id_column(dto_class)
     query = select(key).order_by(key).limit(limit)
     if after is not None:

@@ -1,4 +1,4 @@
-"""Loading aggregates so that a row which cannot be loaded costs only its own aggregate."""
+"""Loads aggregates in bulk, so that one unreadable row does not fail the other aggregates."""
 
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass
@@ -30,7 +30,7 @@ class AggregateLoadFailure:
 
     @property
     def place(self) -> str:
-        """The table and the field, without any stored value."""
+        """The location that failed to load, as `table.field` or `table`, without any value."""
         return f"{self.table}.{self.field}" if self.field else self.table
 
     @property
@@ -75,7 +75,7 @@ class FaultTolerantAggregateLoader(Generic[T]):
     fields: Collection[str] | None = None
 
     def load(self, ids: Sequence[UUID]) -> LoadedAggregatesAndFailures[T]:
-        """Load the aggregates. Errors of the database itself are raised."""
+        """Load aggregates by id; return them and the unreadable ones. Raise database errors."""
         try:
             return LoadedAggregatesAndFailures(self.load_all(ids), {})
         except ERRORS_RAISED_BY_USER_CLASSES as error:
@@ -100,7 +100,7 @@ class FaultTolerantAggregateLoader(Generic[T]):
         return result
 
     def _find_failing_fields(self, ids: Sequence[UUID]) -> dict[UUID, AggregateLoadFailure]:
-        """Read each field with a query of its own; return the first failure of each aggregate."""
+        """Find each aggregate's first field that cannot be loaded, with one query per field."""
         failures: dict[UUID, AggregateLoadFailure] = {}
         with Session(self.connection, join_transaction_mode="rollback_only") as session:
             for probe in _single_field_queries_for_dto(sa.inspect(self.dto_class)):
@@ -118,7 +118,7 @@ def table_name_of_mapped_class(dto_class: type[Any]) -> str:
 
 
 class _SingleFieldQuery(NamedTuple):
-    """A query for the aggregate's id and one field. `root_field` leads to it from the DTO."""
+    """A SELECT of the aggregate's id and one field, used to find the field that fails to load."""
 
     table: str
     field: str
@@ -142,7 +142,7 @@ def _find_rows_with_unreadable_field(
 
 @cache
 def _single_field_queries_for_dto(dto_mapper: Mapper[Any]) -> list[_SingleFieldQuery]:
-    """Return a probe for each field of the DTO, of its subclasses and of its parts."""
+    """Build one SELECT per field of a DTO, its subclasses and children, to find unreadable ones."""
     probes: list[_SingleFieldQuery] = []
     for mapper in dto_mapper.self_and_descendants:
         root = aliased(mapper, flat=True)
@@ -161,7 +161,7 @@ def _single_field_queries_for_entity(
     root_field: str | None,
     visited: set[Mapper[Any]],
 ) -> Iterator[_SingleFieldQuery]:
-    """Yield probes for an entity that `query` has joined, and for the entities related to it."""
+    """Yield one SELECT per field of a joined ORM entity, and of the entities related to it."""
     table = table_name_of_mapped_class(mapper.class_)
     for name, attribute in mapper.column_attrs.items():
         guarded = sa.type_coerce(
@@ -189,7 +189,7 @@ class _UnreadableColumnValue(NamedTuple):
 
 
 class _ReadErrorCapturingColumnType(sa.TypeDecorator[Any]):
-    """Reads like the wrapped type, but returns an `_UnreadableColumnValue` instead of raising."""
+    """A column type wrapper that returns a conversion error as the value, instead of raising it."""
 
     impl = sa.types.NullType
     cache_ok = False

@@ -1,4 +1,4 @@
-"""Connects the value checks to the columns of a DTO, for bulk statements and for the ORM."""
+"""Sets up the validation of a DTO's column values before bulk or ORM writes."""
 
 from functools import cache
 from typing import Any
@@ -13,7 +13,7 @@ from persistence.engine.value_checks import enable_column_value_check, get_value
 
 @cache
 def enable_value_checks_before_write(dto_class: type[Any]) -> None:
-    """Have each value of a mapped DTO, and of its parts, checked before it is written."""
+    """Register checks that validate each column of a DTO and its child objects before a write."""
     for mapper in walk_mappers(sa.inspect(dto_class), set()):
         for name, column in mapped_columns(mapper):
             enable_column_value_check(column, f"{qualified_class_name(mapper.class_)}.{name}")

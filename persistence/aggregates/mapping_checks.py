@@ -1,4 +1,4 @@
-"""Checks, made at the start, that a DTO fits its tables."""
+"""Startup checks that the fields of a DTO class match the columns of its tables."""
 
 from collections.abc import Iterator
 from dataclasses import fields, is_dataclass
@@ -95,7 +95,7 @@ def mapped_columns(mapper: Mapper[Any]) -> Iterator[tuple[str, sa.Column[Any]]]:
 
 
 def walk_mappers(mapper: Mapper[Any], seen: set[Mapper[Any]]) -> Iterator[Mapper[Any]]:
-    """Yield the mapper, and recursively those of its parts and subclasses, except `seen`.
+    """Yield an ORM mapper and, recursively, those of its related classes and subclasses, once.
 
     Raises:
         MappingError: A relationship cannot be loaded together with its aggregate.

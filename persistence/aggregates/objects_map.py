@@ -122,13 +122,13 @@ class ORMIdentityMap(IdentityMap[D]):
 def load_dtos_with_child_objects(
     session: Session, dto_class: type[D], ids: Sequence[UUID]
 ) -> dict[UUID, D]:
-    """Return the DTOs with these ids, each with all its parts."""
+    """Load DTOs by id through the ORM session, each with all its child objects."""
     dtos = session.scalars(_select_with_child_objects(inspect(dto_class)), {"ids": ids}).unique()
     return {dto.id: dto for dto in dtos}
 
 
 def _dto_may_differ_from_stored_row(dto: Any) -> bool:
-    """Tell whether a DTO or one of its parts may differ from its stored row."""
+    """Tell whether a DTO or one of its child objects may differ from its stored row."""
     return dto is not None and any(
         state.modified or not state.persistent or any(_untracked_mutable_attributes(state))
         for state in orm_states_of_dto_and_children(dto)
@@ -136,7 +136,7 @@ def _dto_may_differ_from_stored_row(dto: Any) -> bool:
 
 
 def orm_states_of_dto_and_children(dto: Any) -> Iterator[InstanceState[Any]]:
-    """Yield the ORM's state of the DTO, and that of each of its parts."""
+    """Yield the SQLAlchemy `InstanceState` of a DTO, and that of each of its child objects."""
     state: InstanceState[Any] = inspect(dto)
     yield state
     for _, _, part, _ in state.mapper.cascade_iterator("save-update", state):
@@ -158,7 +158,7 @@ def _dto_class_and_child_classes(dto_class: type[Any]) -> frozenset[type[Any]]:
 
 @cache
 def _select_with_child_objects(mapper: Mapper[Any]) -> Select[Any]:
-    """Build the query that loads aggregates with all parts, and refreshes loaded objects."""
+    """Build the SELECT that loads or refreshes aggregates by id, with all their child objects."""
     options: list[Any] = [selectinload("*"), undefer("*")]
     if subclasses := [submapper.class_ for submapper in mapper.self_and_descendants][1:]:
         options.append(selectin_polymorphic(mapper, subclasses))

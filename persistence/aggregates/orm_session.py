@@ -39,7 +39,7 @@ class UnitOfWorkSession(Session):
             event.listen(self, name, self._on_object_attached)
 
     def begin_command(self) -> None:
-        """Reset `may_have_changed` for the next command."""
+        """Reset the flag that says the current command may have written through the session."""
         self.may_have_changed = self._has_untracked_objects
 
     def get_bind(self, *_: Any, **__: Any) -> Connection:
@@ -68,7 +68,7 @@ class UnitOfWorkSession(Session):
     def _check_and_track_statement(
         self, connection: Any, cursor: Any, sql: str, *rest: Any
     ) -> None:
-        """Refuse a session-wide SET, and note statements that a handler runs itself."""
+        """Raise for a SQL SET without LOCAL; flag a handler's own SQL as a possible write."""
         if _SESSION_WIDE_SET_PATTERN.match(sql):
             raise RuntimeError(
                 f"The setting would also apply to later commands: use SET LOCAL in {sql!r}."

@@ -22,7 +22,7 @@ from persistence.tables import removed
 
 
 class SnapshotPage(NamedTuple):
-    """Consecutive aggregates of one kind, by id. An empty page marks the end.
+    """One page of a snapshot: aggregates of one kind, ordered by id. An empty page marks the end.
 
     Attributes:
         states: The requested fields and the version of each stored aggregate.
@@ -37,7 +37,7 @@ class SnapshotPage(NamedTuple):
 
 @dataclass(frozen=True)
 class SnapshotPageReader:
-    """Reads the aggregates of one kind.
+    """Reads the stored and removed aggregates of one kind for a snapshot, page by page.
 
     An aggregate moves between its own table and the table `removed`. A page reads both at one
     point in time, so it finds each aggregate of its range of ids exactly once.
@@ -50,7 +50,7 @@ class SnapshotPageReader:
     fields: Sequence[str]
 
     def read(self, after: UUID | None, limit: int) -> SnapshotPage:
-        """Return the aggregates that follow an id.
+        """Read the next page of a snapshot: the stored and removed aggregates after a given id.
 
         Raises:
             PersistenceError: The database fails, or one of the two tables is locked.

@@ -1,4 +1,4 @@
-"""Keeps the stored parts of value objects that the present classes do not know."""
+"""Preserves keys in the stored JSON of value objects that the current classes do not declare."""
 
 from collections.abc import Mapping
 from functools import cache
@@ -15,7 +15,7 @@ OriginalJsonByField = dict[str, OriginalStoredJson]  # by the name of the field
 
 
 class DroppedJsonKeys(NamedTuple):
-    """Stored parts, such as `address.zip`, that were dropped because their value was changed."""
+    """A record of unknown JSON keys, such as `address.zip`, lost when their value was changed."""
 
     table: str
     aggregate_id: UUID
@@ -25,7 +25,7 @@ class DroppedJsonKeys(NamedTuple):
 def original_json_by_field(
     dto: Any, recorded: Mapping[int, OriginalStoredJson]
 ) -> OriginalJsonByField:
-    """Return the originals of an object's fields; `recorded` comes from `recording_originals`."""
+    """Return the JSON that was recorded when a DTO's value objects were loaded, by field name."""
     values = vars(dto)
     return {
         name: recorded[id(values[name])]
@@ -37,7 +37,7 @@ def original_json_by_field(
 def merge_fields_with_stored_json(
     dto: Any, aggregate_id: UUID, originals: OriginalJsonByField, lost: list[DroppedJsonKeys]
 ) -> dict[str, PreEncodedJsonText | None]:
-    """Return the values to store for these fields, and add the parts that they lose to `lost`."""
+    """Merge a DTO's value objects with their stored JSON, by field; add dropped keys to `lost`."""
     values = {}
     for name, original in originals.items():
         merge = original.merge(name, getattr(dto, name))

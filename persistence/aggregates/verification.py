@@ -1,4 +1,4 @@
-"""Checks that the stored aggregates fit the present classes."""
+"""Functions that verify that all stored aggregates can be loaded by the current classes."""
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
@@ -27,7 +27,7 @@ AGGREGATES_PER_PAGE = 500
 
 
 class UnknownStoredJsonKeys(NamedTuple):
-    """The stored parts of one field, such as `address.zip`, that its class does not know."""
+    """A report of keys in a field's stored JSON, such as `address.zip`, that its class lacks."""
 
     table: str
     aggregate_id: UUID

@@ -39,7 +39,7 @@ class Choice(sa.TypeDecorator[E]):
         self.members = members
 
     def process_bind_param(self, value: E | None, dialect: sa.Dialect) -> str | None:
-        """Convert a member to its value. Raise `TypeError` for any other object."""
+        """Convert an enum member to the string to store. Raise `TypeError` for any other object."""
         if value is None:
             return None
         if not isinstance(value, self.members):
@@ -47,12 +47,12 @@ class Choice(sa.TypeDecorator[E]):
         return str(value.value)
 
     def process_result_value(self, value: Any, dialect: sa.Dialect) -> E | None:
-        """Convert a stored value to its member. Raise `ValueError` if there is none."""
+        """Convert a stored string to its enum member. Raise `ValueError` if there is none."""
         return None if value is None else self.members(value)
 
 
 class LiteralText(sa.TypeDecorator[str]):
-    """One of the texts of a `Literal`. Other values are refused when written and when read.
+    """A column type for the strings of a `Literal`. It refuses other values on write and on read.
 
     Args:
         values: The allowed texts, such as `("small", "large")`.
@@ -75,7 +75,7 @@ class LiteralText(sa.TypeDecorator[str]):
         return f"LiteralText({self.values!r})"
 
     def coerce_compared_value(self, op: Any, value: Any) -> sa.types.TypeEngine[Any]:
-        """Compare with any text, so that a query can use a pattern or look for a removed value."""
+        """Treat a value compared with this column as plain text, so that SQL may use any string."""
         return sa.Text()
 
     def process_bind_param(self, value: str | None, dialect: sa.Dialect) -> str | None:

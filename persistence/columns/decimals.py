@@ -106,7 +106,7 @@ class ExactDecimal(sa.TypeDecorator[Decimal]):
     def process_bind_param(
         self, value: Decimal | int | None, dialect: sa.Dialect
     ) -> Decimal | int | None:
-        """Convert a number for the database. Raise `ValueError` if it does not fit."""
+        """Convert a `Decimal` for storage (an integer on SQLite). Raise if it does not fit."""
         if value is None:
             return None
         if not isinstance(value, Decimal | int) or isinstance(value, bool):

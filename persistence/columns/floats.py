@@ -7,7 +7,7 @@ import sqlalchemy as sa
 
 
 class FiniteFloat(sa.TypeDecorator[float]):
-    """A finite `float`, stored with all of its 64 bits.
+    """A column type that stores a finite `float` with all of its 64 bits.
 
     NaN and the infinities are refused: SQLite would store NaN as NULL, and JSON has neither.
     """

@@ -1,6 +1,6 @@
 """Conversion of value objects to JSON values and back, without changing any value.
 
-A form converts the values of one Python type. Both directions are strict: a value that would not
+A converter handles one Python type. Both directions are strict: a value that would not
 come back equal is refused, and so is stored JSON that the type could only approximate.
 """
 
@@ -38,18 +38,18 @@ class JsonConverter(ABC):
 
     @abstractmethod
     def write(self, value: Any) -> Any:
-        """Return the JSON value. Raise `TypeError` or `ValueError` if it would not be exact."""
+        """Convert a Python value to JSON data. Raise `TypeError` or `ValueError` if lossy."""
 
     @abstractmethod
     def read(self, stored: Any) -> Any:
-        """Return the Python value. The constructor of a dataclass may raise any exception."""
+        """Convert stored JSON data to a Python value. Its constructor may raise any exception."""
 
     def unknown_parts(self, stored: Any, path: str) -> Iterator[str]:
-        """Yield the path, such as `address.zip`, of each stored part that has no field."""
+        """Yield the path, such as `address.zip`, of each stored JSON key that the class lacks."""
         return iter(())
 
     def merge(self, stored: Any, loaded: Any, current: Any) -> Any:
-        """Return the JSON value to store, in which all unchanged values are as they were stored.
+        """Merge a value's new JSON with its stored JSON, keeping unchanged parts as stored.
 
         Args:
             stored: The JSON value in the table.
@@ -68,7 +68,7 @@ class JsonConverter(ABC):
 
 @dataclass(frozen=True)
 class ScalarJsonConverter(JsonConverter):
-    """A value without parts, such as a number or a date."""
+    """A JSON converter for a scalar value, such as a number or a date."""
 
     python_type: type
     to_json: Callable[[Any], Any]
@@ -84,7 +84,7 @@ class ScalarJsonConverter(JsonConverter):
 
 @dataclass(frozen=True)
 class OptionalJsonConverter(JsonConverter):
-    """A value that may be `None`."""
+    """A JSON converter for an optional value: it passes `None` through, and delegates the rest."""
 
     inner: JsonConverter
 
@@ -103,7 +103,7 @@ class OptionalJsonConverter(JsonConverter):
 
 
 class DataclassJsonConverter(JsonConverter):
-    """A dataclass, stored as an object with the arguments of its constructor."""
+    """A JSON converter that stores a dataclass as an object of its constructor's arguments."""
 
     def __init__(self, dataclass_type: type[Any], parts: Mapping[str, JsonConverter]) -> None:
         self._class = dataclass_type
@@ -154,7 +154,7 @@ class DataclassJsonConverter(JsonConverter):
 
 @dataclass(frozen=True)
 class CollectionJsonConverter(JsonConverter):
-    """A collection of values of one type, stored as an array."""
+    """A JSON converter that stores a collection of values of one type as an array."""
 
     python_type: type
     item: JsonConverter
@@ -173,7 +173,7 @@ class CollectionJsonConverter(JsonConverter):
 
 
 class SequenceJsonConverter(CollectionJsonConverter):
-    """A tuple or a list."""
+    """A JSON converter that stores a tuple or a list as an array, in order."""
 
     def _merge_with_stored(self, stored: Any, loaded: Any, current: Any) -> Any:
         origins = match_indexes_of_equal_items(
@@ -206,7 +206,7 @@ def match_indexes_of_equal_items(before: Sequence[str], after: Sequence[str]) ->
 def _index_pairs_of_unmoved_items(
     before: Sequence[str], after: Sequence[str]
 ) -> Iterator[tuple[int, int]]:
-    """Yield index pairs of the common prefix, then of equal items at one distance from the end."""
+    """Yield index pairs of equal items of two lists, matched from the start, then from the end."""
     shorter = min(len(before), len(after))
     prefix = 0
     while prefix < shorter and before[prefix] == after[prefix]:
@@ -220,7 +220,7 @@ def _index_pairs_of_unmoved_items(
 
 
 class SetJsonConverter(CollectionJsonConverter):
-    """A set or a frozenset. Its items are sorted, so that equal sets have equal text."""
+    """A JSON converter that stores a set as a sorted array, so that equal sets have equal text."""
 
     def write(self, value: Any) -> Any:
         return sorted(super().write(value), key=encode_compact_json)
@@ -239,7 +239,7 @@ class SetJsonConverter(CollectionJsonConverter):
 
 @dataclass(frozen=True)
 class DictJsonConverter(JsonConverter):
-    """A dictionary with text keys, stored as an object."""
+    """A JSON converter that stores a dictionary with string keys as an object."""
 
     item: JsonConverter
 

@@ -1,4 +1,4 @@
-"""The Python types that a value object may contain, and the JSON form of each."""
+"""Builds the JSON converter for each Python type that a value object may contain."""
 
 import enum
 import inspect
@@ -39,12 +39,12 @@ _SUPPORTED_TYPES_DESCRIPTION = (
 
 
 def json_converter_for_type(annotation: Any) -> JsonConverter:
-    """Return the form of a type. Raise `TypeError` if its values cannot be stored exactly."""
+    """Return the JSON converter for a type. Raise `TypeError` if it cannot be stored exactly."""
     return _build_json_converter(parse_annotation(annotation), enclosing=())
 
 
 def _build_json_converter(kind: ParsedAnnotation, enclosing: tuple[type, ...]) -> JsonConverter:
-    """Return the form of a type that is used inside the dataclasses `enclosing`."""
+    """Build the JSON converter for a type that is nested inside the dataclasses `enclosing`."""
     form = _scalar_json_converter(kind) or _composite_json_converter(kind.type, enclosing)
     if form is None:
         raise TypeError(
@@ -194,7 +194,7 @@ def _json_string_converter(
 
 
 class _FloatJsonConverter(JsonConverter):
-    """A finite float. As in annotations, an int is accepted too, if a float holds it exactly."""
+    """A JSON converter for finite floats. It also accepts an int that a float holds exactly."""
 
     def write(self, value: Any) -> float:
         if type(value) not in (float, int):

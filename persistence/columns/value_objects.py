@@ -66,13 +66,13 @@ class ValueObject(sa.TypeDecorator[T]):
 
 @dataclass(frozen=True)
 class PreEncodedJsonText:
-    """JSON text that a `ValueObject` column stores as it is."""
+    """A wrapper for already encoded JSON text, which a `ValueObject` column stores unchanged."""
 
     text: str
 
 
 class JsonMergeResult(NamedTuple):
-    """The value to store in a column, and the paths of the stored parts that it no longer has."""
+    """The result of merging new with stored JSON: the text to store, and the dropped keys."""
 
     value: PreEncodedJsonText | None
     lost_parts: list[str]
@@ -80,7 +80,7 @@ class JsonMergeResult(NamedTuple):
 
 @dataclass(frozen=True)
 class OriginalStoredJson:
-    """The stored JSON of a value that its class would write differently.
+    """The JSON from which a value object was loaded, kept if its class would write it differently.
 
     Another release has stored it: with parts that the class does not know, for example.
     """
@@ -91,11 +91,11 @@ class OriginalStoredJson:
     written_at_load: Any
 
     def unknown_parts(self, field: str) -> list[str]:
-        """Return the paths of the stored parts that the class does not know."""
+        """Return the sorted paths of the stored JSON keys that the value's class lacks."""
         return sorted(set(self.form.unknown_parts(self.stored, field)))
 
     def merge(self, field: str, value: object) -> JsonMergeResult:
-        """Combine the field's present value with the stored form of its unchanged parts."""
+        """Merge a field's value into its stored JSON; return the text and the dropped keys."""
         if value is None:
             return JsonMergeResult(None, self.unknown_parts(field))
         merged = self.form.merge(self.stored, self.written_at_load, self.form.write(value))

@@ -60,7 +60,7 @@ def read_env_var(name: str) -> str | None:
 
 
 def _validate_env_var_syntax(value: str) -> str:
-    """Return the value, or raise `ValueError` if it has quotes, a comment or outer whitespace.
+    """Return an environment variable's value; raise if it has quotes, a comment or outer spaces.
 
     A shell removes these, but Docker's env files, Kubernetes and systemd each keep some of them,
     and a queue name with quotes would name another queue. Whitespace around a URL is stripped,

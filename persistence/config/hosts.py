@@ -1,4 +1,4 @@
-"""URLs that name several hosts of PostgreSQL: their checks, and the order of the attempts."""
+"""Validates PostgreSQL URLs with several hosts, and puts the last known primary first."""
 
 from collections.abc import Mapping
 from ipaddress import ip_address
@@ -30,7 +30,7 @@ def libpq_options_from_url(url: URL) -> LibpqOptions:
 
 
 def check_database_url_hosts(url: URL) -> None:
-    """Raise `ValueError` for hosts, or a choice among them, with which no connection can work."""
+    """Raise `ValueError` if a PostgreSQL URL has a malformed host or `target_session_attrs`."""
     options = libpq_options_from_url(url)
     if not all(_is_valid_host(host) for host in _split_comma_separated_option(options, "host")):
         raise ValueError(
@@ -54,7 +54,7 @@ def has_several_hosts(options: LibpqOptions) -> bool:
 
 
 def with_last_primary_host_first(options: LibpqOptions) -> dict[str, Any]:
-    """Return the options with the host at which the primary was last found as the first one.
+    """Return libpq's options with the hosts reordered, so that the last known primary is first.
 
     A failed machine does not refuse connections. If it stayed first in the list, every new
     connection would wait for its timeout for as long as it is down.
@@ -72,7 +72,7 @@ def with_last_primary_host_first(options: LibpqOptions) -> dict[str, Any]:
 
 
 def remember_primary_database_host(options: LibpqOptions, host: str, port: str) -> None:
-    """Note the host to which these options have led, for `with_last_primary_host_first`."""
+    """Remember which of a URL's PostgreSQL hosts is the primary, to try it first next time."""
     if not (has_several_hosts(options) and _requires_primary_server(options)):
         return
     has_port = (host, port) in _host_port_pairs(options)
@@ -101,7 +101,7 @@ def _split_comma_separated_option(options: LibpqOptions, name: str) -> list[str]
 
 
 def _is_valid_host(host: str) -> bool:
-    """Tell whether this can be a name, an address or a socket; a port must have been split off."""
+    """Tell whether a string can be a host name, an IP address or a Unix socket, without a port."""
     if host.startswith(_UNIX_SOCKET_HOST_PREFIXES) or not {":", "["} & set(host):
         return True
     try:

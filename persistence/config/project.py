@@ -24,13 +24,13 @@ def import_aggregates_module() -> ModuleType | None:
 
 
 def project_package_name() -> str | None:
-    """Return the name of the project's top-level package, or None in a clone."""
+    """Return the project's top-level package name, or None if the project is a framework clone."""
     name, _, _ = (aggregates_module_name_from_env() or "").partition(".")
     return name if name and name not in _FRAMEWORK_PACKAGE_NAMES else None
 
 
 def migrations_folder() -> Path | None:
-    """Return the folder of the project's migrations. In a clone, they stand beside ours."""
+    """Return the folder of the project's own migrations, or None if it has no separate one."""
     if project_package_name() is None:
         return None
     folder: Path | None = getattr(import_aggregates_module(), "MIGRATIONS", None)

@@ -4,7 +4,7 @@ from collections.abc import Callable
 
 
 class ReloadableUrl(str):
-    """A URL from a file, as it was at startup.
+    """A string that holds a URL read from a file at startup, and can read that file again.
 
     Attributes:
         reload: Reads the file again and returns its URL. May raise `ValueError`.

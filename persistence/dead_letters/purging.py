@@ -1,4 +1,4 @@
-"""Earlier names that programs may still import. New programs use `worker.api`."""
+"""Re-exports dead-letter names for backward compatibility. New programs use `worker.api`."""
 
 from persistence.operations.purging import purge_in_batches as bites
 

@@ -161,5 +161,5 @@ class InsertBuffer:
 
     @property
     def pending_inserts(self) -> TableRowsToWrite:
-        """The collected rows, ready to be inserted."""
+        """The buffered new rows of this batch, with the table to insert them into."""
         return TableRowsToWrite(self._table, self._rows)

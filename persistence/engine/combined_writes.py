@@ -26,7 +26,7 @@ def plan_combined_database_writes(
     channel: str,
     payload: str,
 ) -> Iterator[Callable[[], None]]:
-    """Yield functions that execute the writes when they are called in order.
+    """Yield functions that run a batch's database writes in few statements; call them in order.
 
     On PostgreSQL, all small writes share one statement. Large inserts come last. No update or
     delete sees a row that these writes insert.
@@ -64,7 +64,7 @@ def _execute_writes_combined_if_possible(
     channel: str,
     payload: str,
 ) -> None:
-    """Execute the writes: as one statement on PostgreSQL, and one by one on SQLite."""
+    """Run small database writes: as one statement with NOTIFY on PostgreSQL, singly on SQLite."""
     changes = [
         _build_write_statement_for_rows(*write) if isinstance(write, TableRowsToWrite) else write
         for write in writes
@@ -99,7 +99,7 @@ def _combine_statements_as_ctes(
 def _build_write_statement_for_rows(
     table: sa.Table, rows: Sequence[RowValuesByColumn], key: tuple[str, ...]
 ) -> WriteStatementWithCallback:
-    """Build the statement that writes these rows, with a check that none was skipped."""
+    """Build the INSERT or UPDATE for rows, with a callback that checks the written row count."""
     statement = _write_statement_returning_ones(table, tuple(rows[0]), key)
     parameters = row_encoding.encode_rows_as_json_parameter(table, rows)
 

@@ -106,7 +106,7 @@ class Database(AbstractContextManager["Database"]):
         self.engine.dispose()
 
     def read(self, query: sa.Executable, values: Mapping[str, Any] | None = None) -> Sequence[Any]:
-        """Return the rows of a query. Raises a `PersistenceError`."""
+        """Execute a SQL query and return all its rows. A failure raises `PersistenceError`."""
         with translate_driver_errors(), self.engine.connect() as connection:
             return connection.execute(query, values).all()
 
@@ -147,7 +147,7 @@ class Database(AbstractContextManager["Database"]):
         return self.now()
 
     def _count_error_and_drop_bad_connection(self, context: sa.ExceptionContext) -> None:
-        """Mark and count a driver's error, and discard the connection if it may be unusable."""
+        """Count a database error, tag it as ours, and discard the connection if it is broken."""
         error = context.sqlalchemy_exception
         if not isinstance(error, sa.exc.DBAPIError):
             return
@@ -226,7 +226,7 @@ class Transaction(AbstractContextManager["Transaction"]):
         return self.connection.execute(statement, values)
 
     def read(self, query: sa.Executable, values: Mapping[str, Any]) -> Sequence[Any]:
-        """Return the rows of a query. Raises a `PersistenceError`."""
+        """Execute a SQL query and return all its rows. A failure raises `PersistenceError`."""
         with translate_driver_errors():
             return self.connection.execute(query, values).all()
 

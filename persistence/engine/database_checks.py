@@ -13,7 +13,7 @@ _BAD_SQLITE_FILE_HINT = "Correct DATABASE_URL, or the file that it names."
 
 
 def check_database_is_supported(database: Database) -> None:
-    """Check the server's version, and the pooler or the SQLite file.
+    """Check the database's version, and that its connection pooler or SQLite file is usable.
 
     Call it once at startup, and only in processes that write: a replica allows no locks or writes.
 
@@ -67,7 +67,7 @@ def _check_minimum_database_version(connection: sa.Connection) -> None:
 
 
 def _check_postgresql_version_and_pooler(database: Database) -> None:
-    """Check the version, and that no pooler shares server sessions between connections.
+    """Check PostgreSQL's version, and that no pooler shares server sessions between connections.
 
     The test takes a lock on one connection and opens a transaction on another. The first connection
     must still have its server session and its lock afterwards.
