@@ -1,4 +1,4 @@
-"""The module `schemas.entity`, from the time when the sample's schemas were written by hand."""
+"""Keeps the removed module `schemas.entity` importable, by deriving the sample's schemas."""
 
 from importlib import import_module
 
@@ -6,7 +6,7 @@ from domain.old_paths import ModuleNamespaceFactory
 
 
 def _derive_legacy_sample_schemas() -> dict[str, object]:
-    """Derive the schemas that the module had. A clone may have removed the sample."""
+    """Derive the sample aggregate's schemas, as the namespace of the removed `schemas.entity`."""
     from schemas.catalogue import derive_missing_schemas_and_fields  # noqa: PLC0415 - importing `schemas` stays cheap
 
     sample = import_module("domain.entity")

@@ -1,4 +1,4 @@
-"""The running component: its processes, settings and command line.
+"""The package that runs a component: its consumer and relay processes, settings and CLI.
 
 Only this package imports pika.
 """

@@ -41,7 +41,7 @@ def main() -> None:
 
 
 def _install_startup_signal_handlers() -> None:
-    """Handle signals during the imports: process 1 of a container ignores unhandled signals."""
+    """Install signal handlers for the startup, since a container's PID 1 ignores unhandled ones."""
     # The parent process may have blocked signals or ignored SIGCHLD, and both are inherited.
     signal.pthread_sigmask(signal.SIG_SETMASK, ())
     signal.signal(signal.SIGCHLD, signal.SIG_DFL)
@@ -54,7 +54,7 @@ def _install_startup_signal_handlers() -> None:
 
 
 def _exit_on_signal(signal_number: int, frame: FrameType | None) -> None:
-    """Exit at once: with status 0 for a service, and with the signal's status for other commands.
+    """Handle a stop signal at startup: exit with 0 for a service, else with 128 plus the signal.
 
     A service has taken no message yet, so it stops cleanly. Any other command has not done its job.
     """

@@ -151,7 +151,7 @@ class Aggregate:
         return aggregate_id
 
     def referenced_aggregates(self, command: Command) -> Iterable[AggregateKindAndId]:
-        """List all aggregates that a command refers to by `keys` and `others`.
+        """Yield the kind and id of each aggregate that a command's id fields refer to.
 
         Args:
             command: A command that this entry's handler accepts.

@@ -1,4 +1,4 @@
-"""Fields that hold several values of one field: lists, sets and mappings."""
+"""Marshmallow field classes for lists, sets and mappings whose items all have one type."""
 
 import dataclasses
 import enum
@@ -42,18 +42,18 @@ class ContainerField(Field[Any]):
         self.inner._bind_to_schema(field_name, self)
 
     def json_schema(self) -> dict[str, Any]:
-        """Describe the array or object, with the limits on its size."""
+        """Return the JSON Schema of an array or object, with its minimum and maximum size."""
         limits = {f"min{self._size_keyword_suffix}": self._min_items} if self._min_items else {}
         if self._max_items is not None:
             limits[f"max{self._size_keyword_suffix}"] = self._max_items
         return {**self.written_schema(), **limits}
 
     def written_schema(self) -> dict[str, Any]:
-        """Describe the array or object without limits, which apply to commands only."""
+        """Return the JSON Schema of an array or object in an event, which has no size limits."""
         return {"type": self._json_type}
 
     def _deserialize_items(self, count: int, items: Iterable[tuple[Any, Any]]) -> dict[Any, Any]:
-        """Return the items by index or key; raise `ValidationError` for a wrong count or item."""
+        """Deserialize a container's items into a dict; raise for a wrong count or invalid items."""
         if count < self._min_items or (self._max_items is not None and count > self._max_items):
             upper_limit = "or more" if self._max_items is None else f"to {self._max_items}"
             raise self.refusal(f"Has {count} items: {self._min_items} {upper_limit} are allowed.")
@@ -70,7 +70,7 @@ class ContainerField(Field[Any]):
 
 
 class List(ContainerField):
-    """A JSON array of values of one field.
+    """A schema field for a JSON array whose items all have one type.
 
     Args:
         inner: The field of each item.
@@ -102,7 +102,7 @@ class List(ContainerField):
 
 
 class Set(List):
-    """A JSON array of distinct values. It is read in any order, and written in ascending order.
+    """A schema field for a set: a JSON array, read in any order and written in ascending order.
 
     An array with two equal items is refused, because one of them would be dropped.
 
@@ -120,7 +120,7 @@ class Set(List):
         super().__init__(inner, read_as=read_as, **options)
 
     def written_schema(self) -> dict[str, Any]:
-        """Describe an array of unique items."""
+        """Return the JSON Schema of an array of unique items."""
         return {**super().written_schema(), "uniqueItems": True}
 
     def to_wire(self, value: Any) -> list[Any]:
@@ -162,7 +162,7 @@ def set_item_sort_key(item: object) -> tuple[Any, ...]:
 
 
 class Mapping(ContainerField):
-    """A JSON object with arbitrary string keys, whose values all have one type. It is a `dict`.
+    """A schema field for a `dict`: a JSON object with any string keys and values of one type.
 
     Args:
         inner: The field of each value.
@@ -177,7 +177,7 @@ class Mapping(ContainerField):
     _key_field = Text()
 
     def json_schema(self) -> dict[str, Any]:
-        """Describe an object with storable keys, with the limits on its size."""
+        """Return the JSON Schema of an object of limited size, with keys that can be stored."""
         return {**super().json_schema(), "propertyNames": {"pattern": STORABLE_TEXT_PATTERN}}
 
     def to_wire(self, value: dict[str, Any]) -> dict[str, Any]:

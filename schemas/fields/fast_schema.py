@@ -121,7 +121,7 @@ class FastMarshmallowSchema(Schema):
 
 
 def _field_can_bypass_marshmallow(field: fields.Field[Any]) -> bool:
-    """Tell whether a field can be called directly: it has no default, alias or overridden step."""
+    """Tell whether a field can bypass marshmallow: it has no default, alias or custom method."""
     return (
         isinstance(field, Field)
         and all(

@@ -1,4 +1,4 @@
-"""Fields for numbers and booleans, limited to the values that PostgreSQL and SQLite can store."""
+"""Marshmallow fields for numbers and booleans, limited to values that the database can store."""
 
 import decimal
 import re
@@ -16,7 +16,7 @@ MAX_DECIMAL_DIGITS = 18  # every number of 18 digits fits into an integer of 64 
 
 
 class Integer(Field[int]):
-    """An `int`, as a JSON number. A whole number with a fraction, such as `7.0`, is accepted too.
+    """A schema field for an `int`, as a JSON number. A whole float such as `7.0` is accepted too.
 
     Args:
         min: The lowest value. Defaults to that of a signed integer of 64 bits.
@@ -34,18 +34,18 @@ class Integer(Field[int]):
         self.invalid = f"Not an integer from {min} to {max}, such as {self._example}."
 
     def json_schema(self) -> dict[str, Any]:
-        """Describe an integer within the limits."""
+        """Return the JSON Schema of an integer field, with its minimum and maximum."""
         limits = {"minimum": self._min, "maximum": self._max}
         return {"type": "integer", **limits, "examples": [self._example]}
 
     def to_wire(self, value: int) -> int:
-        """Return an `int` within the limits. Other types, including `bool`, are refused."""
+        """Return an outgoing value if it is an `int` (not `bool`) in the field's range."""
         if type(value) is not int or not self._min <= value <= self._max:
             raise self.unwritable()
         return value
 
     def from_wire(self, value: Any) -> int:
-        """Accept a whole number within the limits, and return it as an `int`."""
+        """Check that a received JSON number is whole and in the field's range; return an `int`."""
         # Many programs have only floats, and write 7 as 7.0.
         number = json_numbers.to_int_if_whole(value)
         if type(number) is not int or not self._min <= number <= self._max:
@@ -54,7 +54,7 @@ class Integer(Field[int]):
 
 
 class Float(Field[float]):
-    """A finite floating-point number of 64 bits, as a JSON number.
+    """A schema field for a finite floating-point number of 64 bits, as a JSON number.
 
     A number with more digits than a float holds is refused, not rounded.
 
@@ -81,17 +81,17 @@ class Float(Field[float]):
         self.invalid = f"Not a finite number that a float holds{limits}, such as {self._example}."
 
     def json_schema(self) -> dict[str, Any]:
-        """Describe a number within the limits."""
+        """Return the JSON Schema of a float field, with its minimum and maximum if it has any."""
         return {"type": "number", **self._limits, "examples": [self._example]}
 
     def to_wire(self, value: float) -> float:
-        """Return a float within the limits; convert an `int` that a float holds exactly."""
+        """Serialize a number as a float; raise if it is out of range or would be rounded."""
         if not self._is_in_range(value) or float(value) != value:
             raise self.unwritable()
         return float(value)
 
     def from_wire(self, value: Any) -> float:
-        """Accept a number within the limits that becomes a float without losing digits."""
+        """Convert a received JSON number to a float; raise if out of range or inexact."""
         if not self._is_in_range(value):
             raise self.refusal()
         number = float(value)
@@ -112,7 +112,7 @@ class Float(Field[float]):
 
 
 class Decimal(Field[decimal.Decimal]):
-    """An exact `decimal.Decimal`, as a JSON string such as `"12.50"`.
+    """A schema field for an exact `decimal.Decimal`, as a JSON string such as `"12.50"`.
 
     A JSON number is refused, because many programs round them. A sender may write fewer decimal
     places; events have all of them.
@@ -165,7 +165,7 @@ class Decimal(Field[decimal.Decimal]):
         )
 
     def json_schema(self) -> dict[str, Any]:
-        """Describe a string with a pattern that enforces the limits and the places."""
+        """Return the JSON Schema of a decimal string, with a regex for its range and precision."""
         return {
             "type": "string",
             "pattern": self._pattern.pattern,
@@ -176,7 +176,7 @@ class Decimal(Field[decimal.Decimal]):
         }
 
     def to_wire(self, value: decimal.Decimal) -> str:
-        """Format a decimal with all its places. One that would be rounded is refused."""
+        """Format a decimal as a fixed-point string; raise if out of range or inexact."""
         try:
             exact = value.quantize(self._smallest_unit, context=self._exact_context)
             fits = self._min <= exact <= self._max
@@ -187,7 +187,7 @@ class Decimal(Field[decimal.Decimal]):
         return format(exact if exact else abs(exact), "f")  # write -0 as 0
 
     def from_wire(self, value: Any) -> decimal.Decimal:
-        """Parse a decimal within the limits from a string."""
+        """Parse a `Decimal` from a received string; raise if its range or precision is wrong."""
         if not isinstance(value, str) or not self._pattern.fullmatch(value):
             raise self.refusal()
         number = decimal.Decimal(value)
@@ -195,7 +195,7 @@ class Decimal(Field[decimal.Decimal]):
 
 
 class Boolean(Field[bool]):
-    """A `bool`, as JSON `true` or `false`. Numbers and strings are refused.
+    """A schema field for a `bool`, as JSON `true` or `false`. Numbers and strings are refused.
 
     Args:
         **options: The options of a marshmallow field.
@@ -204,17 +204,17 @@ class Boolean(Field[bool]):
     invalid = "Not a boolean: true or false."
 
     def json_schema(self) -> dict[str, Any]:
-        """Describe a JSON boolean."""
+        """Return the JSON Schema of a boolean field."""
         return {"type": "boolean", "examples": [True]}
 
     def to_wire(self, value: bool) -> bool:
-        """Return a `bool`. Other types are refused."""
+        """Check that an outgoing value is a `bool`, and return it unchanged."""
         if not isinstance(value, bool):
             raise self.unwritable()
         return value
 
     def from_wire(self, value: Any) -> bool:
-        """Accept JSON `true` or `false`."""
+        """Check that a received JSON value is `true` or `false`, and return it."""
         if not isinstance(value, bool):
             raise self.refusal()
         return value

@@ -30,7 +30,7 @@ S = TypeVar("S", bound="FastMarshmallowSchema")
 
 
 class PartSchema(FastMarshmallowSchema):
-    """The JSON form of a dataclass inside a message, such as a line of an order.
+    """The base class for the schema of a dataclass nested in a message, such as an order item.
 
     Declare only the fields that need a special form: the others are derived from the dataclass. Use
     the schema in a `Nested` field.
@@ -51,7 +51,7 @@ class PartSchema(FastMarshmallowSchema):
 
 
 class Nested(Field[Any]):
-    """A dataclass, as a JSON object.
+    """A schema field for a nested dataclass, as a JSON object.
 
     Args:
         schema: The schema class of the dataclass.
@@ -81,7 +81,7 @@ class Nested(Field[Any]):
         return self.schema.write(value)
 
     def _refuse_subclass_with_extra_fields(self, subclass: type[Any]) -> None:
-        """Raise `ValueError` if a subclass of the part has fields that would not be written."""
+        """Raise `ValueError` if a nested dataclass's subclass adds fields that JSON omits."""
         known = {field.attribute or name for name, field in self.schema.fields.items()}
         known.update(field.name for field in dataclasses.fields(self.schema.part))
         added = [field.name for field in dataclasses.fields(subclass) if field.name not in known]
@@ -224,7 +224,7 @@ def _create_schema_field_with_limits(kind: ParsedAnnotation, options: dict[str, 
 def _schema_field_for_container_type(
     container: type[Any], arguments: tuple[Any, ...], options: dict[str, Any]
 ) -> Field[Any]:
-    """Return the field of `container[arguments]`; raise `TypeError` if there is none."""
+    """Create the schema field for a dict, tuple, list or set annotation, or raise `TypeError`."""
     if container is dict and len(arguments) == 2 and arguments[0] is str:
         return Mapping(_derive_schema_field_for_type(parse_annotation(arguments[1])), **options)
     if container is tuple and arguments[1:] == (...,):
@@ -245,7 +245,7 @@ def _schema_field_for_container_type(
 
 
 def _field_values_are_hashable(field: fields.Field[Any]) -> bool:
-    """Tell whether the values that a derived field reads can be items of a set."""
+    """Tell whether a schema field deserializes to hashable values, which can be items of a set."""
     if isinstance(field, List):
         return field.read_as in (tuple, frozenset) and _field_values_are_hashable(field.inner)
     if isinstance(field, Nested):

@@ -14,7 +14,7 @@ _FIELD_TYPES_THAT_MAY_ROUND = (fields.Integer, fields.Float, fields.Decimal, fie
 
 
 def make_field_refuse_rounding(field: fields.Field[Any]) -> None:
-    """Make this field instance raise `ValueError` instead of writing a value inexactly."""
+    """Patch a marshmallow field to raise `ValueError` instead of rounding a value that it dumps."""
     if type(field) not in _FIELD_TYPES_THAT_MAY_ROUND or "_serialize" in vars(field):
         return
     serialize = field._serialize

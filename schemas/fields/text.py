@@ -1,4 +1,4 @@
-"""Fields whose JSON form is a string: texts, UUIDs, enumerations, dates and timestamps."""
+"""Marshmallow fields whose JSON form is a string: texts, UUIDs, enums, dates and timestamps."""
 
 import enum
 import re
@@ -46,7 +46,7 @@ def _invalid_choice_message(values: Iterable[str]) -> str:
 
 
 class Text(Field[str]):
-    """A `str`, as a JSON string. NUL and lone surrogates are refused, as they cannot be stored.
+    """A schema field for a `str`. NUL and lone surrogates are refused, as they cannot be stored.
 
     Args:
         min_length: The smallest number of code points that a command may have.
@@ -68,19 +68,19 @@ class Text(Field[str]):
         self._max_length = max_length
 
     def json_schema(self) -> dict[str, Any]:
-        """Describe a storable string within the limits of length."""
+        """Return the JSON Schema of a string of limited length, without NUL or lone surrogates."""
         limits: dict[str, Any] = {"minLength": self._min_length} if self._min_length else {}
         if self._max_length is not None:
             limits["maxLength"] = self._max_length
         return {**self.written_schema(), "pattern": STORABLE_TEXT_PATTERN, **limits}
 
     def written_schema(self) -> dict[str, Any]:
-        """Describe any string: the limits apply to commands only."""
+        """Return the JSON Schema of a string in an event, which has no length limits."""
         example = "hello"[: self._max_length].ljust(self._min_length, "!")
         return {"type": "string", "examples": [example]}
 
     def to_wire(self, value: str) -> str:
-        """Return the string; convert a string enum, a date, a time or a UUID to one."""
+        """Serialize a `str`, string enum, date, time or UUID as a JSON string."""
         # Neither length nor characters are checked: an outcome may quote any text from a sender.
         return value if isinstance(value, str) else self._convert_to_text(value)
 
@@ -95,7 +95,7 @@ class Text(Field[str]):
         raise self.unwritable()
 
     def from_wire(self, value: Any) -> str:
-        """Accept a storable string within the limits of length."""
+        """Check a received string for its length, NUL and lone surrogates, and return it."""
         if not isinstance(value, str):
             raise self.refusal()
         # Skip the search for plain ASCII: it takes 3 ns a character, or 60 us for 20 kB.
@@ -114,7 +114,7 @@ class Text(Field[str]):
 
 
 class Uuid(Field[UUID]):
-    """A `UUID`, as a JSON string of 36 characters with hyphens, in upper or lower case.
+    """A schema field for a `UUID`, as a string of 36 characters with hyphens, in either case.
 
     Args:
         **options: The options of a marshmallow field.
@@ -123,7 +123,7 @@ class Uuid(Field[UUID]):
     invalid = "Not a valid UUID, such as 7d444840-9dc0-11d1-b245-5ffdce74fad2."
 
     def json_schema(self) -> dict[str, Any]:
-        """Describe a string of the format `uuid`."""
+        """Return the JSON Schema of a UUID string."""
         # Fields of the same name get the same example, so that the examples refer to each other.
         example = str(uuid5(NAMESPACE_OID, self.name or ""))
         return _string_format_schema("uuid", _UUID_PATTERN, example)
@@ -136,7 +136,7 @@ class Uuid(Field[UUID]):
         return text
 
     def to_json(self, value: UUID) -> UUID | str:
-        """Leave a `UUID` object to the JSON encoder, which formats it faster."""
+        """Return a `UUID` unchanged for the JSON encoder, which is faster; format other values."""
         return value if type(value) is UUID else self.to_wire(value)
 
     def from_wire(self, value: Any) -> UUID:
@@ -147,7 +147,7 @@ class Uuid(Field[UUID]):
 
 
 class Enum(Field[E]):
-    """A member of an `enum.Enum`, as a JSON string with its value. Its name is not published.
+    """A schema field for an `enum.Enum`. The JSON string is a member's value, not its name.
 
     Args:
         members: The class of the enumeration. All its values must be strings.
@@ -170,18 +170,18 @@ class Enum(Field[E]):
         self.invalid = _invalid_choice_message(self._members_by_value)
 
     def json_schema(self) -> dict[str, Any]:
-        """Describe a string that is the value of a member."""
+        """Return the JSON Schema of a string that must be one of an enum's values."""
         values = list(self._members_by_value)
         return {"type": "string", "enum": values, "examples": values[:1]}
 
     def to_wire(self, value: E) -> str:
-        """Return the value of a member of the enumeration."""
+        """Serialize an enum member as its string value; raise for any other object."""
         if not isinstance(value, self._enum_class):
             raise self.unwritable()
         return str(value.value)
 
     def from_wire(self, value: Any) -> E:
-        """Look up the member of the enumeration that has this value."""
+        """Convert a received string to the enum member with that value; raise if there is none."""
         member = self._members_by_value.get(value) if isinstance(value, str) else None
         if member is None:
             raise self.refusal()
@@ -189,7 +189,7 @@ class Enum(Field[E]):
 
 
 class Literal(Field[str]):
-    """One of a fixed set of texts, as in `typing.Literal["small", "large"]`.
+    """A schema field for one of a fixed set of strings, as in `typing.Literal["small", "large"]`.
 
     Args:
         values: The allowed texts, such as `("small", "large")`.
@@ -208,25 +208,25 @@ class Literal(Field[str]):
         self.invalid = _invalid_choice_message(listed)
 
     def json_schema(self) -> dict[str, Any]:
-        """Describe a string that is one of the allowed texts."""
+        """Return the JSON Schema of a string that must be one of a `Literal`'s choices."""
         values = list(self._allowed)
         return {"type": "string", "enum": values, "examples": values[:1]}
 
     def to_wire(self, value: str) -> str:
-        """Return one of the allowed texts as a plain string."""
+        """Check that an outgoing value is one of a `Literal`'s choices; return it as a `str`."""
         if not isinstance(value, str) or value not in self._allowed:
             raise self.unwritable()
         return self._allowed[value]
 
     def from_wire(self, value: Any) -> str:
-        """Accept one of the allowed texts."""
+        """Check that a received string is one of a `Literal`'s choices, and return it."""
         if not isinstance(value, str) or value not in self._allowed:
             raise self.refusal()
         return value
 
 
 class Date(Field[date]):
-    """A `date`, as a JSON string in the form of ISO 8601, such as `"2026-01-31"`.
+    """A schema field for a `date`, as an ISO 8601 string such as `"2026-01-31"`.
 
     Args:
         **options: The options of a marshmallow field.
@@ -235,7 +235,7 @@ class Date(Field[date]):
     invalid = "Not a valid date, such as 2026-01-31."
 
     def json_schema(self) -> dict[str, Any]:
-        """Describe a string of the format `date`."""
+        """Return the JSON Schema of a `YYYY-MM-DD` date string."""
         return _string_format_schema("date", _DATE_PATTERN, "2026-01-31")
 
     def to_wire(self, value: date) -> str:
@@ -255,7 +255,7 @@ class Date(Field[date]):
 
 
 class Timestamp(Field[datetime]):
-    """A `datetime` with a time zone, as an RFC 3339 string such as `"2026-01-31T12:00:00Z"`.
+    """A schema field for an aware `datetime`, as an RFC 3339 string like `"2026-01-31T12:00:00Z"`.
 
     A time without an offset is refused. Digits beyond microseconds are ignored, and a leap second
     is read as the second after it.
@@ -267,7 +267,7 @@ class Timestamp(Field[datetime]):
     invalid = "Not a valid RFC 3339 date-time, such as 2026-01-31T12:00:00Z."
 
     def json_schema(self) -> dict[str, Any]:
-        """Describe a string of the format `date-time`."""
+        """Return the JSON Schema of an RFC 3339 date-time string."""
         return _string_format_schema("date-time", _RFC_3339_PATTERN, "2026-01-31T12:00:00Z")
 
     def to_wire(self, value: datetime) -> str:

@@ -42,7 +42,7 @@ class Broker(AbstractContextManager["Broker"]):
         primary: "Broker | None" = None,
         while_waiting: Callable[[], None] = lambda: None,
     ) -> None:
-        """Connect to the broker.
+        """Open a connection to RabbitMQ, with its own I/O loop or sharing another connection's.
 
         Args:
             url: The AMQP URL, or the comma-separated URLs of a cluster's nodes.
@@ -144,11 +144,11 @@ class Broker(AbstractContextManager["Broker"]):
         self._loop.remove_timeout(timer)
 
     def flush(self) -> None:
-        """Pass buffered frames to the transport now, instead of at the next poll."""
+        """Write the buffered AMQP frames to the socket now, instead of at the next I/O poll."""
         self._connection.flush()
 
     def watch(self, fileno: int, on_readable: Callable[[], None]) -> None:
-        """Add a file descriptor to the I/O loop. When it is readable, call back and end a poll."""
+        """Register a file descriptor with the I/O loop, and a callback for when it is readable."""
         self._loop.add_handler(fileno, lambda *_: on_readable(), IOLoop.READ)
 
     def unwatch(self, fileno: int) -> None:
@@ -184,7 +184,7 @@ class Broker(AbstractContextManager["Broker"]):
     def call_on_temporary_channel(
         self, method: str, *, before: Callable[[Channel], None] | None = None, **arguments: Any
     ) -> Any:
-        """Call the named method on a temporary channel, and return the broker's reply.
+        """Call a pika channel method by name on a temporary channel; return the broker's reply.
 
         If the broker refuses, this raises `BrokerUnavailable` with the reply code, and the
         connection remains usable. `before` is called with the channel ahead of the method.
@@ -242,7 +242,7 @@ class Broker(AbstractContextManager["Broker"]):
             self._run_io_loop_once(0)
 
     def _poll_until(self, condition: Callable[[], object], description: str) -> None:
-        """Poll until the condition is true. Raises `BrokerUnavailable` if that takes too long."""
+        """Run the AMQP I/O loop until a condition is true; raise `BrokerUnavailable` on timeout."""
         deadline = monotonic() + self._reply_timeout_seconds
         while not condition():
             if monotonic() > deadline:

@@ -33,7 +33,7 @@ class BrokerSettings:
 
 
 class QueueOrExchangeDeclaration(NamedTuple):
-    """The name and arguments of a queue or exchange, and the arguments of earlier releases."""
+    """A record of how to declare a queue or exchange: its name, current and legacy arguments."""
 
     kind: str  # `queue` or `exchange`
     name: str

@@ -39,7 +39,7 @@ class Intake:
     def __init__(
         self, broker: Broker, queue: str, prefetch: int, priority_headers: Sequence[str] = ()
     ) -> None:
-        """Subscribe, and wait until the broker has accepted the subscription.
+        """Start consuming a RabbitMQ queue, and wait until the broker has accepted the consumer.
 
         The full prefetch applies from the start. RabbitMQ puts requeued messages behind those that
         were requeued earlier, so a consumer that takes only some and dies would change the order.
@@ -68,12 +68,12 @@ class Intake:
         self._consumer_tag: str | None = reply.consumer_tag
 
     def __len__(self) -> int:
-        """Return the number of buffered deliveries that `take` has not returned yet."""
+        """Return the number of received messages that have not been taken for processing yet."""
         return len(self._not_yet_taken)
 
     @property
     def held(self) -> int:
-        """The number of unacknowledged deliveries, including unread ones. Thread-safe."""
+        """The number of unacknowledged deliveries, with those still in the socket. Thread-safe."""
         consumer_tag = self._consumer_tag  # Read once: the main thread may set it to None.
         count = len(self._unacknowledged)
         if consumer_tag:
@@ -101,7 +101,7 @@ class Intake:
         return taken
 
     def acknowledge(self, tags: Sequence[int]) -> None:
-        """Acknowledge deliveries. Those older than every remaining one share a single frame."""
+        """Acknowledge deliveries to RabbitMQ by tag, with one `multiple` ack where possible."""
         tags = sorted(tags)
         for tag in tags:
             self.unacknowledged_bytes -= self._unacknowledged.pop(tag).message.size
@@ -121,7 +121,7 @@ class Intake:
             sleep(seconds)
 
     def stop(self, *, cancel: bool = True) -> None:
-        """Ignore further deliveries. Earlier ones can still be acknowledged.
+        """Stop taking messages from the queue. Those already received can still be acknowledged.
 
         With `cancel`, other consumers get the following messages at once. Without it, those return
         to their position in the queue when the connection is dropped.

@@ -27,7 +27,7 @@ class ManagementClient:
     """
 
     def __init__(self, settings: BrokerSettings) -> None:
-        """Use `MANAGEMENT_URL`, or else the default management port on the broker's host.
+        """Set up a RabbitMQ HTTP API client for `MANAGEMENT_URL`, or else for the broker's host.
 
         The credentials come from `MANAGEMENT_URL` if it has any, otherwise from `AMQP_URL`.
         """
@@ -41,11 +41,11 @@ class ManagementClient:
         self.address = re.sub("//.*@", "//", url).rstrip("/")
 
     def get_in_vhost(self, kind: str, name: str, *subpath: str) -> Any:
-        """Fetch a `queue` or an `exchange` of the component's virtual host, or a path below it."""
+        """Fetch the management API's JSON about a queue or exchange in the component's vhost."""
         return self.get(f"{kind}s", self._node.vhost, name, *subpath)
 
     def get(self, *path: str) -> Any:
-        """Fetch the JSON at a path below `/api/`. Raises `ManagementApiError` on any failure."""
+        """Fetch JSON from a path of RabbitMQ's management API, or raise `ManagementApiError`."""
         quoted_path = "/".join(quote(segment, safe="") for segment in path)
         request = Request(f"{self.address}/api/{quoted_path}")  # noqa: S310 - always HTTP or HTTPS
         # Unredirected, so that a redirect cannot send the password to another host.

@@ -40,7 +40,7 @@ def patch_pika_to_tolerate_bad_headers() -> None:
 def _tolerant_decode_properties(
     self: BasicProperties, encoded: bytes, offset: int = 0
 ) -> BasicProperties:
-    """Decode a message's properties. If that fails, keep only a marker header."""
+    """Decode a message's AMQP properties; on failure, keep only a header that says so."""
     try:
         _original_decode_properties(self, encoded, offset)
     except Exception:  # The flags or the lengths do not match the data.
@@ -52,7 +52,7 @@ def _tolerant_decode_properties(
 def _tolerant_decode_amqp_table(
     encoded: bytes, offset: int, *depth: int
 ) -> tuple[dict[Any, Any], int]:
-    """Decode an AMQP table, or substitute a marker. Also return the offset after the table."""
+    """Decode an AMQP table, or return an "unreadable" placeholder; also return its end offset."""
     try:
         return _original_pika_decode_table(encoded, offset, *depth)  # type: ignore[no-any-return]
     except Exception:  # The end of a bad value is unknown, so the whole table is skipped.
@@ -61,7 +61,7 @@ def _tolerant_decode_amqp_table(
 
 
 def _tolerant_decode_amqp_value(encoded: bytes, offset: int, *depth: int) -> tuple[Any, int]:
-    """Decode an AMQP field value, or substitute a marker. Also return the offset after it."""
+    """Decode an AMQP header value, or return an "unreadable" placeholder, with its end offset."""
     value_start = offset + 1
     float_format = _FLOAT_FORMAT_BY_TYPE_CODE.get(encoded[offset])
     if float_format:

@@ -19,7 +19,7 @@ CONFIRM_TIMEOUT_SECONDS = 60.0  # without any answer; does not run while the con
 
 
 class PublishStatus:
-    """The broker's answer to one published message. All flags are false until it arrives.
+    """Flags that record whether RabbitMQ has confirmed, nacked or returned a published message.
 
     Attributes:
         return_key: The exchange, routing key and message id, which identify a returned message.
@@ -38,7 +38,7 @@ class PublishStatus:
 
 
 class Publisher:
-    """Publishes on its own channel in confirm mode, and records the answer to each message.
+    """Publishes messages on its own AMQP channel, and tracks each one's confirm, nack or return.
 
     Answers arrive while the connection is polled. Only `wait` blocks.
 
@@ -48,7 +48,7 @@ class Publisher:
     """
 
     def __init__(self, broker: Broker) -> None:
-        """Start opening a channel on an open connection, without waiting for it."""
+        """Create a publisher, and start opening its AMQP channel without waiting for the broker."""
         self.ready = False
         self.error: BrokerUnavailable | None = None
         self._broker = broker
@@ -62,13 +62,13 @@ class Publisher:
 
     @property
     def pending(self) -> int:
-        """The number of published messages that the broker has not answered yet."""
+        """The number of published messages that the broker has neither confirmed nor nacked yet."""
         return len(self._unconfirmed)
 
     def publish(
         self, exchange: str, routing_key: str, body: bytes, properties: BasicProperties
     ) -> PublishStatus:
-        """Publish a message, and return an object that will receive the broker's answer.
+        """Publish a message, and return a status object that will record its confirm or nack.
 
         Raises `Unsendable`, with nothing sent, if the message cannot be encoded.
         """
@@ -92,7 +92,7 @@ class Publisher:
         consume_with_auto_ack(self._channel, DIRECT_REPLY_QUEUE, on_reply)
 
     def is_overdue(self) -> bool:
-        """Return whether the confirm timeout has expired. Progress since the last call restarts it.
+        """Return whether publisher confirms have timed out. Any publish or ack restarts the timer.
 
         A nack counts as progress, too.
         """
@@ -103,7 +103,7 @@ class Publisher:
         return monotonic() > self._confirm_deadline
 
     def wait(self, condition: Callable[[], object]) -> None:
-        """Poll the connection until the condition is true. Raises `BrokerUnavailable`."""
+        """Process publisher confirms until a condition is true, or raise `BrokerUnavailable`."""
         while not condition():
             if self.is_overdue():
                 raise BrokerUnavailable(f"no answer within {CONFIRM_TIMEOUT_SECONDS:g} s")
@@ -119,7 +119,7 @@ class Publisher:
         self.error = error
 
     def _on_confirm(self, frame: Any) -> None:
-        """Record an ack or a nack, which may cover all earlier messages too."""
+        """Mark published messages as confirmed or nacked when a publisher confirm arrives."""
         method = frame.method
         tag = method.delivery_tag
         if method.multiple:
@@ -134,7 +134,7 @@ class Publisher:
     def _on_return(
         self, channel: Channel, method: Any, properties: BasicProperties, body: bytes
     ) -> None:
-        """Mark the oldest matching unconfirmed message as unroutable."""
+        """Handle RabbitMQ's `basic.return`: mark the returned published message as unroutable."""
         # A return has no sequence number. But it arrives before its message's confirm, and the
         # broker returns messages in the order in which they were published.
         key = (method.exchange, method.routing_key, properties.message_id)

@@ -1,4 +1,4 @@
-"""The active consumer's token: an exclusive queue that serves as a lock on the broker.
+"""Takes the lock that marks the active consumer, by declaring an exclusive RabbitMQ queue.
 
 RabbitMQ deletes the queue, and so releases the lock, when the connection of its owner ends.
 """

@@ -66,14 +66,14 @@ class TopologyDeclarer:
     """
 
     def __init__(self, settings: BrokerSettings, used_kind: str) -> None:
-        """`used_kind` is the kind of object that the process uses: `queue` or `exchange`."""
+        """Store the broker settings, and whether a reconnect redeclares `queue` or `exchange`."""
         self._settings = settings
         self._used_kind = used_kind
         self._has_declared_once = False
         self._logged_errors = AlreadyLoggedErrors()
 
     def declare(self, broker: Broker) -> None:
-        """Declare the objects. Raises `BrokerUnavailable`, or at startup `TopologyMismatch`."""
+        """Declare the queues and exchange. A mismatch is fatal at startup, and later an outage."""
         kind = self._used_kind if self._has_declared_once else None
         try:
             declare(broker, self._settings, kind)
@@ -203,7 +203,7 @@ def declare_and_compare_arguments(
 def _find_declare_argument_mismatch(
     broker: Broker, declaration: QueueOrExchangeDeclaration, arguments: dict[str, Any]
 ) -> str | None:
-    """Declare with these arguments. Return the broker's error if they do not match, else None."""
+    """Declare a queue or exchange; return the broker's error if its arguments differ, or None."""
     try:
         _declare_queue_or_exchange(broker, declaration, arguments)
     except BrokerUnavailable as error:
@@ -225,7 +225,7 @@ def _declare_queue_or_exchange(
 
 
 def may_configure(broker: Broker, declaration: QueueOrExchangeDeclaration) -> bool:
-    """Test the configure permission, by declaring with an invalid argument."""
+    """Return whether the RabbitMQ user may configure a queue or exchange, without changing it."""
     invalid_arguments = _INVALID_ARGUMENTS_BY_KIND[declaration.kind]
     return _broker_permits_request(
         lambda: _declare_queue_or_exchange(broker, declaration, invalid_arguments)
@@ -233,7 +233,7 @@ def may_configure(broker: Broker, declaration: QueueOrExchangeDeclaration) -> bo
 
 
 def may_read(broker: Broker, queue: str) -> bool:
-    """Test the read permission, by subscribing with an invalid priority. No message is taken."""
+    """Return whether the RabbitMQ user may consume from a queue, without taking a message."""
 
     def subscribe() -> None:
         broker.call_on_temporary_channel(
@@ -247,7 +247,7 @@ def may_read(broker: Broker, queue: str) -> bool:
 
 
 def may_write(broker: Broker, exchange: str) -> bool:
-    """Test the write permission, by publishing in a transaction that is rolled back."""
+    """Return whether the RabbitMQ user may publish to an exchange, by a rolled-back publish."""
 
     def publish(channel: Channel) -> None:
         channel.tx_select()

@@ -143,7 +143,7 @@ def choose_reachable_broker_url(urls: str) -> str:
                 break
 
     def reload_node_url() -> str:
-        """Return the chosen node's current URL, or the first URL if that node was removed."""
+        """Reload the AMQP URLs; return that of the node in use, or the first if it is gone."""
         current_urls = split_amqp_urls(reload_url_if_from_file(urls))
         same_node = (
             url for url in current_urls if ParsedAmqpUrl(url).host_and_port == chosen.host_and_port

@@ -1,4 +1,4 @@
-"""Identifies the user of the command line for the audit log, and records their reads."""
+"""Identifies the CLI user for the audit log, and logs when they view the content of messages."""
 
 import sys
 

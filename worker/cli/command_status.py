@@ -1,4 +1,4 @@
-"""`command`: prints the state and the outcome of a command."""
+"""Implements the CLI command `command`, which prints a command message's state and outcome."""
 
 from typing import Any
 

@@ -47,7 +47,7 @@ _SPARKLINE_BARS = "▁▂▃▄▅▆▇█"
 
 
 def list_causes(limit: int, **filters: Any) -> None:
-    """Print the causes of the dead letters that match the filters, most frequent first."""
+    """Print the matching dead letters grouped by their cause of failure, largest group first."""
     with open_operator_actions(is_audited=False) as actions:
         selection = dead_letter_selection_from_options(actions.component.database, **filters)
         groups = actions.groups.largest(limit, selection)
@@ -59,7 +59,7 @@ def list_causes(limit: int, **filters: Any) -> None:
 
 
 def annotate_and_show_cause(group_id: str, **annotations: Any) -> None:
-    """Store the given note, owner or hold of a cause, and then print the cause."""
+    """Update the note, owner or alert hold of a group of dead letters, and print the group."""
     changes = {name: value for name, value in annotations.items() if value is not None}
     with open_operator_actions(is_audited=bool(changes)) as actions:
         if changes:
@@ -89,7 +89,7 @@ def annotate_and_show_cause(group_id: str, **annotations: Any) -> None:
 
 
 def _cause_fields_for_terminal(group: DeadLetterGroup) -> dict[str, Any]:
-    """Return the fields of a cause, with the summaries that only a terminal shows."""
+    """Return a dead-letter group's fields for a terminal, with a sparkline and summary texts."""
     trend = group.trend
     halved_trend = [sum(trend[start : start + 2]) for start in range(0, len(trend), 2)]
     cause = f"{group.reason} ({group.kind} {group.type or '-'})"

@@ -114,7 +114,7 @@ def _replay_in_batches(
     letter_ids: list[int],
     rate: float | None,
 ) -> None:
-    """Run a replay to its end. Exit with status 1 unless each command is applied or rejected."""
+    """Replay dead letters in batches; exit with status 1 unless all are applied or rejected."""
     if len(letter_ids) > 1:
         require_confirmation(f"Replay {format_count_with_noun(len(letter_ids), 'dead letter')}?")
     with show_replay_or_snapshot_progress() as report_progress:

@@ -43,7 +43,7 @@ _TEXT_STYLE_BY_FINDING_STATE = {
 
 
 def doctor(declarations_format: str | None) -> None:
-    """Run the checks and exit with their status, or print the broker declarations in a format."""
+    """Run the health checks and exit with their status, or print the required RabbitMQ topology."""
     missing_by_format: dict[str, str] = {}
     try:
         settings = load_settings_and_logging()
@@ -101,14 +101,14 @@ def _print_doctor_report_as_text(report: DoctorReport, missing_by_format: dict[s
 
 
 def _print_findings_lines(findings: Sequence[CheckFinding]) -> None:
-    """Print one line of plain text for each finding."""
+    """Print the result of each health check as one line of plain text."""
     for finding in findings:
         text = " ".join(map(format_with_secrets_masked, (finding.sentence, finding.remedy)))
         click.echo(f"{finding.state:8} {finding.subject:10} {text}".rstrip())
 
 
 def _print_findings_table(findings: Sequence[CheckFinding]) -> None:
-    """Print the problems as a table, followed by one line for all checks that passed."""
+    """Print the failed health checks as a table, and then one line for all that passed."""
     table = Table.grid("", "", Column(ratio=1), padding=(0, 2, 0, 0))
     passed_subjects = []
     for finding in findings:

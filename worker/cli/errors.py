@@ -1,4 +1,4 @@
-"""Turns the exception that ends a command into a short error message."""
+"""Turns the exception that ends a CLI command into a short error message."""
 
 import sys
 from sysconfig import get_path

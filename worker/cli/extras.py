@@ -19,7 +19,7 @@ OPTIONAL_PACKAGES = (
 
 @contextmanager
 def explain_missing_package_extra(extra: str) -> Iterator[None]:
-    """Wrap imports that need the packages of an extra, such as `console`.
+    """Turn a failed import in the `with` block into an error that names the pip extra to install.
 
     Raises:
         click.ClickException: The extra is not installed. The message says how to install it.

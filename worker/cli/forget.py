@@ -67,7 +67,7 @@ def erase_personal_data(text: str, dry_run: bool, wait_seconds: float) -> None:
 def _print_matching_row_counts(
     erasable_counts: Counter[str], aggregate_counts: Counter[str]
 ) -> None:
-    """Print the number of matching rows in each table, and how they will be treated."""
+    """Print how many rows of each table hold a person's data, and what erasing does to them."""
     for table, count in (erasable_counts | aggregate_counts).items():
         effect = _ERASURE_EFFECT_TEXT_BY_TABLE.get(table, _AGGREGATE_TABLE_NOT_ERASED_TEXT)
         click.echo(f"{table}: {count} ({effect})")

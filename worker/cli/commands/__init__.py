@@ -1,4 +1,4 @@
-"""The root of the command tree. This package declares commands, options and help texts.
+"""The package that declares the CLI's click commands, options and help texts, and its root.
 
 Each command names the function that implements it, which is imported only when the command runs.
 Nothing in this package may import a driver or a server, so that `--help` stays quick.

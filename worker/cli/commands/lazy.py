@@ -22,7 +22,7 @@ class OrderedCliGroup(click.Group):
 def lazy_cli_command(
     name: str, implementation: str, *, help: str, params: Sequence[click.Parameter] = ()
 ) -> click.Command:
-    """Declare a command without importing the function that implements it.
+    """Create a click command that imports the function implementing it only when it runs.
 
     Args:
         name: The name of the command on the command line.

@@ -1,4 +1,4 @@
-"""Declarations of the commands with which operators examine and use a running component."""
+"""Declares the CLI commands with which operators examine and use a running component."""
 
 import click
 from click import Argument, FloatRange, IntRange, Option

@@ -1,4 +1,4 @@
-"""Declarations of the options that several commands have."""
+"""The click options that several CLI commands share, such as `--json`, `--yes` and `--limit`."""
 
 from click import IntRange, Option
 

@@ -1,4 +1,4 @@
-"""Declarations of the commands that prepare a deployment and run its processes."""
+"""Declares the CLI commands that prepare a deployment and run its processes."""
 
 from click import Argument, IntRange, Option
 
