@@ -175,7 +175,7 @@ def table(name: str) -> sa.Table:
 
 
 def register_aggregate_mapping(name: str, mapping: Mapping) -> None:
-    """Record that a mapping stores the aggregates of this name. Migrations need to know it."""
+    """Register the table mapping of a kind of aggregate under its name, for migrations."""
     _aggregate_of_table[mapping.table] = (name, mapping)
 
 
@@ -186,7 +186,7 @@ def aggregate_mappings() -> dict[str, Mapping]:
 
 
 def get_or_create_aggregate_table(name: str) -> sa.Table:
-    """Return the derived table of this name, which its aggregate may claim before or after."""
+    """Return the aggregate table of this name, and add it to `metadata` if it is missing."""
     if name not in metadata.tables:
         table(name)
         _unclaimed_table_names.add(name)
@@ -194,7 +194,7 @@ def get_or_create_aggregate_table(name: str) -> sa.Table:
 
 
 def _column_for_field(name: str, kind: ParsedAnnotation) -> sa.Column[Any]:
-    """Build the column for a field. Raise `TypeError` if no type stores it exactly."""
+    """Build the SQL column for a DTO field. Raise `TypeError` if no type stores it exactly."""
     if name == "version":  # Every aggregate has this field.
         return sa.Column(name, sa.Integer, nullable=False)
     column_type: Any

@@ -1,4 +1,4 @@
-"""The module `persistence.entity.table`, from the time when the sample's table was hand-written."""
+"""Keeps the old import path `persistence.entity.table` of the sample aggregate working."""
 
 from importlib import import_module
 
@@ -6,7 +6,7 @@ from domain.old_paths import ModuleNamespaceFactory
 
 
 def _example_entity_table_and_mapping() -> dict[str, object]:
-    """Return the sample's table and its mapping. A clone may have removed the sample."""
+    """Return the sample aggregate's table and mapping. A project may have removed the sample."""
     from persistence import mapping  # noqa: PLC0415 - importing `persistence` stays cheap
 
     entities = mapping.get_or_create_aggregate_table("entities")

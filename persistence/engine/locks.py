@@ -42,7 +42,7 @@ class InterProcessLock(ABC):
 
     @abstractmethod
     def _try_acquire(self) -> bool:
-        """Take the lock if it is free, and tell whether it was."""
+        """Try once to take the inter-process lock, and return whether that succeeded."""
 
     @abstractmethod
     def is_held(self) -> bool:
@@ -54,7 +54,7 @@ class InterProcessLock(ABC):
 
     @abstractmethod
     def release(self) -> None:
-        """Release the lock."""
+        """Release the inter-process lock, so that another process can take it."""
 
 
 def create_inter_process_lock(
@@ -148,7 +148,7 @@ class LockHoldingConnection:
         self.close()
 
     def close(self) -> None:
-        """End the session, and release its locks."""
+        """Close the database connection, which releases all locks that it holds."""
         # Discard the connection instead of returning it to the pool. That releases its locks,
         # whatever state it is in.
         with translate_driver_errors():
@@ -177,7 +177,7 @@ class LockHoldingConnection:
             raise
 
     def acquire(self, name: str | None = None) -> bool:
-        """Take the named lock, by default the session's own. Return False if it is taken."""
+        """Try to take a named lock, by default the connection's own; return False if held."""
         name = name or self._name
         with self._translating_errors():
             if name not in self._locks:
@@ -205,21 +205,21 @@ class LockHoldingConnection:
             self._connection.execute(select(1))
 
     def listen(self, channel: str) -> None:
-        """Receive the notifications of a channel from now on. SQLite has none."""
+        """Start to LISTEN on a PostgreSQL notification channel. Do nothing on SQLite."""
         if self._database.is_postgresql:
             name = self._connection.dialect.identifier_preparer.quote_identifier(channel)
             with self._translating_errors():
                 self._connection.execute(text(f"LISTEN {name}"))
 
     def fileno(self) -> int | None:
-        """Return the descriptor that a notification makes readable; None for SQLite."""
+        """Return the socket descriptor that a PostgreSQL NOTIFY makes readable; None on SQLite."""
         if not self._database.is_postgresql:
             return None
         with self._translating_errors():
             return int(self._driver_connection().fileno())
 
     def notifications(self) -> list[str]:
-        """Return the payloads of the notifications since the last call, without waiting."""
+        """Return the payloads of the PostgreSQL notifications received since the last call."""
         if not self._database.is_postgresql:
             return []
         with self._translating_errors():

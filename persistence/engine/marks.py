@@ -21,14 +21,14 @@ Result = TypeVar("Result")
 
 
 class TableScanStartPosition(Generic[Value]):
-    """The position at which a query for the oldest rows starts. The caller advances `value`."""
+    """The id or time (`value`) at which a query for a table's oldest rows starts to scan."""
 
     def __init__(self, lowest: Value) -> None:
         self.value = self._lowest = lowest
         self._next_full_scan_at = 0.0
 
     def scan(self, read: Callable[[Value], Result]) -> Result:
-        """Call `read` with the mark, or with the lowest value if a full scan is due."""
+        """Run the query `read` from the saved position, or from the start if a full scan is due."""
         started_at = monotonic()
         if started_at < self._next_full_scan_at:
             return read(self.value)
@@ -41,7 +41,7 @@ class TableScanStartPosition(Generic[Value]):
 
 
 class LowWaterMark(TableScanStartPosition[int]):
-    """A mark that advances by itself, and stays below every id that is or will be in the table.
+    """A self-advancing scan start id, which stays below every present or future id of a table.
 
     A lower id may be committed after a higher one. So the mark rises to the lowest id found only
     after all transactions that were writing at that time have ended, and another query has found no
@@ -49,14 +49,14 @@ class LowWaterMark(TableScanStartPosition[int]):
     """
 
     def __init__(self, open_writers: Callable[[], set[str]]) -> None:
-        """Start at 0. `open_writers` returns the open transactions that write to the table."""
+        """Start the scan at id 0. `open_writers` lists the transactions that write to the table."""
         super().__init__(0)
         self._open_writers = open_writers
         self._candidate_mark: int | None = None
         self._awaited_writers: set[str] = set()
 
     def read_and_advance(self, read: Callable[[int], Sequence[Any]]) -> Sequence[Any]:
-        """Call `read` with the id to start above, adjust the mark, and return the rows.
+        """Fetch the rows above the low-water mark with `read`, and move the mark when it is safe.
 
         The rows must have an `id`, and be sorted by it.
         """

@@ -17,7 +17,7 @@ uuid_sort_key = attrgetter("int")
 
 
 class _IdArrayLiteral(UserDefinedType[Any]):
-    """Sends a list of ids as one array literal, which is faster than the driver's escaping."""
+    """A SQLAlchemy type that sends a list of ids as one array literal, for speed."""
 
     cache_ok = True
 
@@ -59,14 +59,14 @@ def _compile_as_any_array(
 
 
 def select_filtered_by_component(table: sa.Table, *columns: Any) -> sa.Select[Any]:
-    """Select columns from the rows of the component that the parameter `component` names."""
+    """Build a SELECT of these columns, filtered by the bind parameter `component`."""
     return sa.select(*columns).where(table.c.component == sa.bindparam("component"))
 
 
 def select_size_limited_first_page(
     table: sa.Table, order: sa.ColumnElement[Any], *conditions: sa.ColumnElement[bool]
 ) -> sa.Select[Any]:
-    """Select a component's first rows, up to `limit` rows and about `MAX_QUERY_PAGE_BYTES`.
+    """Build a SELECT of a component's first rows, limited in number and in total body size.
 
     The first row is always included, however large its body is.
     """

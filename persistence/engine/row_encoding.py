@@ -61,7 +61,7 @@ def build_bulk_write_from_json(
 def encode_rows_as_json_parameter(
     table: sa.Table, rows: Sequence[dict[str, Any]]
 ) -> dict[str, str]:
-    """Encode rows as the one parameter of a `build_bulk_write_from_json`.
+    """Encode rows as the single JSON bind parameter of a bulk INSERT or UPDATE.
 
     Raises:
         StatementRefused: A value cannot be encoded.
@@ -143,7 +143,7 @@ def _bind_processors(table: sa.Table, column_keys: tuple[str, ...]) -> dict[str,
 
 @cache
 def _postgresql_types_by_row_key(table: sa.Table) -> dict[str, TypeEngine[Any]]:
-    """Return the PostgreSQL type of each column, by its key and by its `was_` key."""
+    """Map each column's key, also with the old-value prefix `was_`, to its PostgreSQL type."""
     types = {column.key: column.type.dialect_impl(_POSTGRESQL_DIALECT) for column in table.columns}
     return {
         f"{EXPECTED_OLD_VALUE_KEY_PREFIX}{name}": type_ for name, type_ in types.items()
@@ -151,7 +151,7 @@ def _postgresql_types_by_row_key(table: sa.Table) -> dict[str, TypeEngine[Any]]:
 
 
 def column_for_row_key(table: sa.Table, name: str) -> sa.Column[Any]:
-    """Return the column that a key of a row refers to, with or without the prefix `was_`."""
+    """Return the table column for a key of a row dict, ignoring the old-value prefix `was_`."""
     return (
         table.c[name]
         if name in table.c
@@ -201,7 +201,7 @@ def has_no_bind_expressions(table: sa.Table) -> bool:
 
 @cache
 def omits_column_with_python_default(table: sa.Table, column_keys: tuple[str, ...]) -> bool:
-    """Tell whether the keys leave out a column whose default SQLAlchemy has to compute."""
+    """Tell whether the columns to insert omit one whose default is computed in Python."""
     return any(
         column.key not in column_keys and column.default is not None for column in table.columns
     )

@@ -95,7 +95,7 @@ def timeout_startup_options(deadline: float | None) -> str:
 def _check_encoding_and_set_up_session(
     session: "PostgresConnection", lock_timeout: float | None
 ) -> None:
-    """Check the encoding, and apply the required settings in one round trip."""
+    """Check that the database uses UTF-8, and apply the required PostgreSQL session settings."""
     encoding = session.info.parameter_status("server_encoding")
     if encoding != "UTF8":
         raise UnsuitableDatabase(
@@ -115,7 +115,7 @@ def _check_encoding_and_set_up_session(
 
 
 def _server_timeouts_for_deadline(deadline: float | None) -> dict[str, str]:
-    """Return the server's timeouts for a deadline, in milliseconds. 0 disables a timeout."""
+    """Derive PostgreSQL's timeout settings, in milliseconds, from the client's query deadline."""
     if deadline is None:
         timeouts = {
             "statement_timeout": 0.0,
@@ -215,7 +215,7 @@ def open_postgresql(
 
 
 def _connect_to_first_suitable_host(options: hosts.LibpqOptions) -> PostgresConnection:
-    """Connect to the first suitable host. The first line of an error has each host's reason."""
+    """Connect to the first suitable PostgreSQL host, or raise an error with each host's failure."""
     try:
         session = PostgresConnection.connect(**hosts.with_last_primary_host_first(options))
     except psycopg.OperationalError as error:

@@ -30,13 +30,13 @@ _log = logging.getLogger(__name__)
 
 
 class ColumnValueCheck(NamedTuple):
-    """The check of one column. `field` names the class and the field that the column stores."""
+    """A check that one column can store a value unchanged; `field` names its DTO field."""
 
     field: str
     convert: Callable[[Any], Any]
 
     def apply(self, value: object) -> object:
-        """Return the value to store. Raise `StatementRefused` if storing would change it."""
+        """Check and convert a column value. Raise `StatementRefused` if storing would alter it."""
         try:
             return None if value is None else self.convert(value)
         except (TypeError, ValueError) as error:
@@ -44,7 +44,7 @@ class ColumnValueCheck(NamedTuple):
 
 
 def enable_column_value_check(column: sa.Column[Any], field: str) -> None:
-    """Have the values of a column checked. `field` names its class and field in messages."""
+    """Mark a column so that values which it would store inexactly are refused before a write."""
     column.info = {
         **column.info,
         _COLUMN_INFO_KEY_FOR_DTO_FIELD: field,
@@ -55,7 +55,7 @@ def enable_column_value_check(column: sa.Column[Any], field: str) -> None:
 def check_rows_before_storing(
     table: sa.Table, rows: Sequence[dict[str, Any]], dialect_name: str
 ) -> Sequence[dict[str, Any]]:
-    """Return the rows to store. Raise `StatementRefused` if storing would change a value."""
+    """Check and convert rows for a write. Raise `StatementRefused` if a value would be altered."""
     checks = _value_checks_by_column_key(table, dialect_name)
     if not checks:
         return rows
@@ -66,7 +66,7 @@ def check_rows_before_storing(
 
 
 def get_value_check_of_column(column: sa.Column[Any], dialect_name: str) -> ColumnValueCheck | None:
-    """Return the check of a column, or None if it needs none."""
+    """Return the check that a column stores its values exactly, or None if it needs none."""
     return _value_checks_by_column_key(column.table, dialect_name).get(column.key)
 
 
@@ -136,7 +136,7 @@ def _check_text(value: object) -> str:
 
 
 def _check_text_length_and_padding(length: int, is_padded: bool, value: object) -> str:
-    """Check a text for PostgreSQL, which removes excess spaces, and pads a CHAR with spaces."""
+    """Refuse a text that PostgreSQL would truncate, or pad with spaces, to its column's length."""
     text = _check_text(value)
     if len(text) > length or (is_padded and len(text) < length):
         allowed = f"{'exactly' if is_padded else 'at most'} {length}"

@@ -44,14 +44,14 @@ def hash_dead_letter_cause(kind: str, type: str | None, reason: str, traceback: 
 
 
 def mask_variable_parts_of_reason(reason: str) -> str:
-    """Return the reason with `#` for each id, number and quoted part, or for a list of them."""
+    """Replace each id, number and quoted part in a failure message with `#`, for grouping."""
     return _REPEATED_PLACEHOLDER_PATTERN.sub(
         "#", _ID_NUMBER_OR_QUOTE_PATTERN.sub("#", reason[:_MAX_HASHED_REASON_LENGTH])
     )
 
 
 def innermost_project_frame(traceback: str) -> re.Match[str] | None:
-    """Return the line of the innermost frame that is not in a library."""
+    """Find the innermost frame of a traceback text that is project code, not a library."""
     frames = [
         frame
         for frame in _TRACEBACK_FRAME_PATTERN.finditer(traceback)

@@ -20,7 +20,7 @@ from persistence.tables import retries
 
 
 class CommandCrashCounts:
-    """Remembers which counts this process has raised. Methods may raise a `PersistenceError`.
+    """Tracks the crash counts that this process has raised. Methods may raise `PersistenceError`.
 
     They take the database as an argument, because a thread that ends the process on purpose lowers
     the counts on a connection of its own.
@@ -30,32 +30,32 @@ class CommandCrashCounts:
         self._raised: set[int] = set()
 
     def raise_counts(self, database: Database, row_ids: Iterable[int]) -> None:
-        """Raise the counts of these rows, but for rows that another transaction has locked."""
+        """Increment the crash counts of these waiting commands, skipping locked rows."""
         row_ids = set(row_ids)
         self._raised |= row_ids  # Before the statement: its answer may get lost.
         self._raised -= row_ids - _add_to_counts(database, row_ids, 1)
 
     def lower_counts(self, database: Database) -> None:
-        """Lower every count that was raised: this process has survived."""
+        """Undo this process's increments of commands' crash counts, because it did not crash."""
         row_ids = set(self._raised)
         if row_ids:
             _add_to_counts(database, row_ids, -1)
             self._raised -= row_ids
 
     def forget(self, row_ids: Iterable[int]) -> None:
-        """Forget rows that were deleted, and so have no count to lower."""
+        """Stop tracking the crash counts of waiting commands whose rows were deleted."""
         self._raised.difference_update(row_ids)
 
 
 def postpone_command_in_case_of_crash(database: Database, row_id: int, due_at: datetime) -> None:
-    """Make a row wait until `due_at` in case its next run crashes; its list waits with it."""
+    """Postpone a waiting command and its wait list to `due_at`, in case running it crashes."""
     parameters = {"ids": [row_id], "due": due_at, "last_place": database.increasing_microseconds()}
     with translate_driver_errors(), database.autocommit_connection() as connection:
         connection.execute(_build_crash_delay_update(database.is_postgresql), parameters)
 
 
 def _add_to_counts(database: Database, row_ids: Iterable[int], addend: int) -> set[int]:
-    """Change the counts, and return the ids of the rows that were changed."""
+    """Add `addend` to the crash counts of waiting commands; return the updated row ids."""
     parameters = {"ids": list(row_ids), "addend": addend}
     with translate_driver_errors(), database.autocommit_connection() as connection:
         return set(

@@ -39,7 +39,7 @@ DEAD_LETTER_KINDS = {
 
 @dataclass(frozen=True)
 class DeadLetterView:
-    """A dead letter to be shown. `body` may be cut; `body_bytes` is the size of the whole."""
+    """A stored dead letter, for display. `body` may be truncated; `body_bytes` is its full size."""
 
     id: int
     kind: str
@@ -61,7 +61,7 @@ class DeadLetterView:
 
 
 def dead_letter_view_from_row(row: Row[Any]) -> DeadLetterView:
-    """Return the dead letter in a row, masking secrets that an older release may have stored."""
+    """Convert a database row to a `DeadLetterView`, masking any secrets in its texts."""
     values = {name: value for name, value in row._mapping.items() if name != "component"}
     return DeadLetterView(**values | _without_secrets(row))
 
@@ -82,7 +82,7 @@ def _without_secrets(letter: Any) -> dict[str, Any]:
 
 
 def map_json_strings(value: Any, change: Callable[[str], str]) -> Any:
-    """Return a JSON value of any form with each of its texts changed; names and numbers stay."""
+    """Apply a function to every string in a nested JSON value, except the keys of objects."""
     if isinstance(value, str):
         return change(value)
     if isinstance(value, list):

@@ -38,7 +38,10 @@ _LOWEST_UUID = UUID(int=0)
 
 
 class BatchCandidateRow(NamedTuple):
-    """A row that may go into a batch. `shares_list`: it is dated, and not alone in its list."""
+    """A waiting command that may be put into the next batch, with the size of its body.
+
+    `shares_list` is true if it was scheduled for a date, and its wait list has other commands.
+    """
 
     row: WaitingCommandRow
     body_bytes: int
@@ -46,14 +49,14 @@ class BatchCandidateRow(NamedTuple):
 
 
 class DueRowEnqueueResult(NamedTuple):
-    """How many dated rows got a place, and the lists in which a locked row was in the way."""
+    """How many due scheduled commands joined their wait lists, and which lists a lock blocked."""
 
     row_count: int
     blocked_keys: set[UUID]
 
 
 class DueCommands:
-    """The waiting commands of a component. Each method may raise a `PersistenceError`."""
+    """Finds and reads a component's due waiting commands. Methods may raise `PersistenceError`."""
 
     def __init__(self, database: Database, component: str) -> None:
         self._database = database
@@ -62,7 +65,7 @@ class DueCommands:
         self._sweep_start = _LOWEST_UUID
 
     def continue_places(self) -> None:
-        """Have this process give out higher places than all stored ones, even if its clock lags."""
+        """Make new wait list positions exceed all stored ones, even if this host's clock lags."""
         ((last_place,),) = self._query_outside_transaction(_SELECT_MAX_WAIT_LIST_POSITION)
         self._database.increasing_microseconds(last_place or 0)
 
@@ -73,7 +76,7 @@ class DueCommands:
         skipped_keys: Collection[UUID] = (),
         skipped_row_ids: Collection[int] = (),
     ) -> list[BatchCandidateRow]:
-        """Return the rows that have been due for longest, leaving out some lists and rows."""
+        """Return the waiting commands that have been due longest, except skipped lists and rows."""
         parameters = {"own": self._component, "now": now, "limit": limit}
         parameters |= {"skipped_keys": list(skipped_keys), "skipped_ids": list(skipped_row_ids)}
         results = self._earliest_due_at.scan(
@@ -90,7 +93,7 @@ class DueCommands:
         ]
 
     def next_due_at(self, after: datetime, until: datetime) -> datetime | None:
-        """Return the first time in this period at which a row becomes due."""
+        """Return the earliest time in this period at which a waiting command becomes due."""
         ((due_at,),) = self._query_outside_transaction(
             _SELECT_NEXT_DUE_TIME, now=after, until=until
         )
@@ -99,7 +102,7 @@ class DueCommands:
     def first_in_lines(
         self, keys: Iterable[UUID], rows_per_list: int, now: datetime
     ) -> dict[UUID, list[BatchCandidateRow]]:
-        """Return the first rows that have a place in each of these lists, in their order."""
+        """Return the first waiting commands of each of these wait lists, in their order."""
         statement = _select_first_rows_of_wait_lists(self._database.is_postgresql)
         parameters = wait_lists.wait_list_query_parameters(self._component, keys, now)
         return _group_candidates_by_wait_list(
@@ -107,14 +110,14 @@ class DueCommands:
         )
 
     def messages(self, row_ids: Iterable[int]) -> dict[int, StoredCommand]:
-        """Return the messages of those of these rows that still exist."""
+        """Load the body and properties of these waiting commands, by row id, if they exist."""
         results = self._query_outside_transaction(_SELECT_MESSAGES_BY_ID, ids=list(row_ids))
         return {row_id: StoredCommand(body, properties) for row_id, body, properties in results}
 
     def place_dated_rows(
         self, keys: Collection[UUID], rows_per_list: int, now: datetime
     ) -> DueRowEnqueueResult:
-        """Give the first due dated rows of these lists places at the end of their lines.
+        """Append scheduled commands whose date has come to their aggregates' wait lists.
 
         Afterwards only the first row of such a list is due. So a long list neither hides other
         lists in the index of due rows, nor is it read again and again while it is blocked.
@@ -152,7 +155,7 @@ class DueCommands:
         return DueRowEnqueueResult(len(movable_ids), blocked_keys)
 
     def restart_stalled_lists(self) -> None:
-        """Make the first row due in some lists where it waits only for its turn; others next time.
+        """Check the next page of wait lists, and make any stalled first command due now.
 
         A transaction that ends a command does this for the next one. But it does not see a row that
         another transaction is adding at that moment, and skips a row that is locked.

@@ -24,7 +24,7 @@ _INBOX_PRIMARY_KEY_NAMES = [column.name for column in inbox.primary_key]
 
 
 class InboxEntry(NamedTuple):
-    """The record of one command: how it ended, or which attempt it waits for.
+    """The inbox row of one command: how it ended, or which attempt it waits for.
 
     `Inbox.read` leaves out the outcome, which can be large; `Inbox.outcome` returns it.
     `aggregate_id` is kept with an outcome whose headers name no aggregate, so that people find it.
@@ -51,7 +51,7 @@ class Inbox:
         self._recorded: set[UUID] = set()
 
     def read(self, command_ids: Iterable[UUID]) -> None:
-        """Read the entries of these commands."""
+        """Load the inbox entries of these commands into the transaction's cache."""
         parameters = {"component": self._component, "ids": list(command_ids)}
         self._cache_entries_from_rows(
             self._transaction.read(_SELECT_INBOX_ENTRIES_BY_ID, parameters)
@@ -60,7 +60,7 @@ class Inbox:
     def read_with_wait_lists(
         self, command_ids: Iterable[UUID], list_keys: Iterable[UUID], now: datetime
     ) -> set[UUID]:
-        """Read the entries and, in the same round trip, return the keys that have a wait list."""
+        """Load commands' inbox entries, and return which of the aggregates have a wait list."""
         statement = _select_inbox_and_wait_list_keys(self._transaction.is_postgresql)
         parameters = wait_list_query_parameters(self._component, list_keys, now) | {
             "ids": list(command_ids)
@@ -78,7 +78,7 @@ class Inbox:
         return self._entries.get(command_id) if command_id else None
 
     def outcome(self, entry: InboxEntry) -> OutgoingMessage | None:
-        """Return a known command's outcome. Raises `ConcurrentWrite` if its row has changed."""
+        """Return a command's outcome from the inbox. Raise `ConcurrentWrite` if its row changed."""
         if entry.outcome or entry.command_id in self._recorded:
             return entry.outcome
         rows = self._transaction.read(
@@ -103,7 +103,7 @@ class Inbox:
 
     @property
     def pending_updates(self) -> TableRowsToWrite:
-        """The rows of known commands, which must still be as they were read.
+        """The inbox rows to update, each on condition that it is unchanged since it was read.
 
         Two consumers can have the same retry if a connection is lost during a slow handler. Only
         the first may settle the attempt; the second is rolled back.
@@ -154,7 +154,7 @@ _SELECT_INBOX_ENTRIES_BY_ID = select_filtered_by_component(inbox, *_inbox_entry_
 
 @cache
 def _select_inbox_and_wait_list_keys(is_postgresql: bool) -> Executable:
-    """Return the query for inbox entries, and for rows that have only the key of a wait list."""
+    """Build one query for both inbox entries and the ids of aggregates that have a wait list."""
     nulls = (cast(null(), column.type).label(column.name) for column in _inbox_entry_columns[1:])
     return union_all(
         _SELECT_INBOX_ENTRIES_BY_ID, select_keys_with_wait_list(is_postgresql).add_columns(*nulls)

@@ -1,4 +1,4 @@
-"""Reads which waiting commands outside a batch are first in the wait lists that it touches."""
+"""Reads the first waiting command of each aggregate's wait list, ignoring the current batch."""
 
 from collections.abc import Iterable
 from datetime import datetime
@@ -19,7 +19,7 @@ from persistence.messages.retries import (
 
 
 class WaitListHead(NamedTuple):
-    """The first row of a wait list, and whether the list ends with dated rows."""
+    """The first command of a wait list, and whether the list has due scheduled commands."""
 
     first: WaitingCommandRow
     has_dated_rows: bool
@@ -32,7 +32,7 @@ def read_wait_list_heads(
     ignored_row_ids: Iterable[int],
     now: datetime,
 ) -> dict[UUID, WaitListHead]:
-    """Return the head of each list that has other rows than the ignored ones."""
+    """Return the first waiting command of each of these wait lists, apart from ignored rows."""
     parameters = wait_lists.wait_list_query_parameters(component, keys, now)
     parameters |= {"ignored": list(ignored_row_ids), "rows_per_list": 1}
     results = transaction.read(_select_wait_list_heads(transaction.is_postgresql), parameters)

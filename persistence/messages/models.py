@@ -1,4 +1,4 @@
-"""Messages in the form in which they are stored."""
+"""Data classes for stored messages: outgoing messages, received commands and dead letters."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
@@ -18,7 +18,7 @@ class OutgoingMessage(NamedTuple):
 
     @classmethod
     def from_stored(cls, stored: Mapping[str, Any]) -> Self:
-        """Return the message with these fields; others, from a newer release, are left out."""
+        """Build an outgoing message from its stored fields, ignoring unknown ones."""
         return cls(**{name: stored[name] for name in cls._fields})
 
 

@@ -1,4 +1,4 @@
-"""The ways in which a command can end, and its states in the inbox."""
+"""Constants for the results of a command (applied, rejected, ...) and its inbox statuses."""
 
 from typing import Final, Literal, get_args
 

@@ -1,4 +1,4 @@
-"""Waiting commands, each with its reason: a row stays until its attempt is settled."""
+"""Stores commands that wait for a retry, a lock, a date or an earlier command (`retries`)."""
 
 from collections.abc import Collection, Sequence
 from datetime import datetime, timedelta
@@ -50,7 +50,7 @@ ReplyAddress = list[str | None]
 
 
 def lock_rows_skipping_locked(*conditions: sa.ColumnElement[bool]) -> sa.ColumnElement[bool]:
-    """Select and lock those of these rows that no other transaction has locked."""
+    """Build a condition that picks waiting commands with FOR UPDATE SKIP LOCKED."""
     query = sa.select(retries.c.id).where(*conditions)
     return retries.c.id.in_(query.with_for_update(skip_locked=True))
 
@@ -81,11 +81,11 @@ class WaitingCommandRow(NamedTuple):
 
     @property
     def position(self) -> tuple[int, Any, int]:
-        """A value that sorts the rows of one wait list."""
+        """The sort key that orders the commands within one wait list."""
         return (0, self.place, self.id) if self.line else (1, self.due_at, self.id)
 
     def is_ready(self, now: datetime) -> bool:
-        """Tell whether it can run once it is first in its list and its aggregates are locked."""
+        """Tell whether this waiting command may run as soon as it is first in its wait list."""
         if self.due_at <= now or self.due_at == NEVER_DUE_TIMESTAMP:
             return True
         return self.reason == WAITS_FOR_LOCK and self.error is None and not self.starts
@@ -95,7 +95,7 @@ WAITING_COMMAND_COLUMNS = [retries.c[name] for name in WaitingCommandRow._fields
 
 
 def waiting_row_from_result(values: Sequence[Any]) -> WaitingCommandRow:
-    """Return the row from a result that begins with `WAITING_COMMAND_COLUMNS`."""
+    """Build a `WaitingCommandRow` from a query result that begins with its columns."""
     row_id, command_id, attempt, line, joins, place, reason, error, starts, due_at = values[:10]
     askers = values[10] or []
     return WaitingCommandRow(
@@ -104,17 +104,17 @@ def waiting_row_from_result(values: Sequence[Any]) -> WaitingCommandRow:
 
 
 def datetime_to_microseconds(moment: datetime) -> int:
-    """Return the place of a command that could be applied from this moment on."""
+    """Convert a time to Unix microseconds, which serve as a position in a wait list."""
     return int(moment.timestamp() * 1_000_000)
 
 
 def due_command_notify_channel(component: str) -> str:
-    """Return the PostgreSQL channel that tells the consumer of rows that have become due."""
+    """Return the name of the NOTIFY channel that tells the consumer that a command is due."""
     return f"{component}.waiting"
 
 
 class RowLockResult(NamedTuple):
-    """The reply addresses of each row that we locked, and the rows that others hold."""
+    """The result of locking waiting commands: their reply addresses, and rows held by others."""
 
     reply_addresses: dict[int, list[ReplyAddress]]
     held_by_others: set[int]
@@ -134,7 +134,7 @@ class WaitingCommandStore(InsertBuffer):
 
     @property
     def next_due_at(self) -> datetime | None:
-        """The earliest time at which a row is due because of this transaction, once written."""
+        """The earliest due time of the waiting commands that this transaction adds or changes."""
         if self._shortened_lines:
             return EARLIEST_TIME
         times = [row["due_at"] for row in self._rows] + [
@@ -174,7 +174,7 @@ class WaitingCommandStore(InsertBuffer):
         self._rows.append(row | {"line": line, "place": place, "joins": joins, "starts": starts})
 
     def delete_rows_of_command(self, command_id: UUID) -> None:
-        """Delete the rows of the command's attempts. The next one must be added after this."""
+        """Mark a command's waiting rows for deletion. Call this before adding its next attempt."""
         self._settled.add(command_id)
         for row in [row for row in self._rows if row["command_id"] == command_id]:
             self._rows.remove(row)
@@ -184,7 +184,7 @@ class WaitingCommandStore(InsertBuffer):
     def find(
         self, command_id: UUID, attempt: int, *, lock: bool = True
     ) -> tuple[WaitingCommandRow, StoredCommand] | None:
-        """Return the command that waits for this attempt. A row of this transaction has no id."""
+        """Find the waiting command for this id and attempt. A row not yet written has no row id."""
         for new in self._rows:
             if (new["command_id"], new["attempt"]) == (command_id, attempt):
                 new["askers"] = new["askers"] or []
@@ -198,7 +198,7 @@ class WaitingCommandStore(InsertBuffer):
         return None
 
     def lock(self, row_ids: Collection[int]) -> RowLockResult:
-        """Lock these rows, without waiting for any. A row that is gone is in neither result."""
+        """Lock waiting commands by row id without blocking, and report those that others hold."""
         rows = self._transaction.read(_LOCK_WAITING_COMMAND_ROWS, {"ids": list(row_ids)})
         for row_id, askers in rows:
             # The batch may share an earlier list.
@@ -210,7 +210,7 @@ class WaitingCommandStore(InsertBuffer):
         return RowLockResult(self._reply_addresses, {row.id for row in existing})
 
     def lock_commands(self, command_ids: Collection[UUID]) -> set[UUID]:
-        """Lock the rows of these commands without waiting; return the commands that others hold."""
+        """Lock waiting commands by command id without blocking; return those that others hold."""
         parameters = {"own": self._component, "ids": list(command_ids)}
         rows = self._transaction.read(_SELECT_ROW_IDS_OF_COMMANDS, parameters)
         held_by_others = self.lock([row.id for row in rows]).held_by_others
@@ -237,7 +237,10 @@ class WaitingCommandStore(InsertBuffer):
     def postpone(
         self, row_id: int, due_at: datetime, reason: str | None = None, error: str | None = None
     ) -> None:
-        """Have the same attempt made at `due_at`, in the same place. None changes no column."""
+        """Move a waiting command's due time to `due_at`, keeping its attempt and its position.
+
+        A `reason` or `error` of None leaves that column unchanged.
+        """
         error = error and mask_secrets(error)
         self._postponements.append(
             {"row": row_id, "due": due_at, "why": reason, "new_error": error}
@@ -245,7 +248,7 @@ class WaitingCommandStore(InsertBuffer):
 
     @property
     def changes(self) -> list[WriteStatementWithCallback]:
-        """The deletion of the rows of settled commands, which comes before new rows are added."""
+        """The DELETE statement for finished waiting commands, which runs before the inserts."""
         if not self._settled:
             return []
         parameters = {"own": self._component, "ids": list(self._settled)}
@@ -259,12 +262,12 @@ class WaitingCommandStore(InsertBuffer):
         self._shortened_lines.update(filter(None, lines))
 
     def write_postponements(self) -> None:
-        """Write the new times of the rows that were postponed."""
+        """Write the new due times of the postponed waiting commands to the database."""
         if self._postponements:
             self._transaction.execute(_POSTPONE_WAITING_COMMAND, self._postponements)
 
     def advance_wait_lists(self) -> None:
-        """Make the new first row of each list due, and notify the consumer."""
+        """Make the next command of each shortened wait list due, and notify the consumer."""
         transaction = self._transaction
         if self._shortened_lines:
             make_wait_list_heads_due(transaction, self._component, self._shortened_lines)
@@ -274,7 +277,7 @@ class WaitingCommandStore(InsertBuffer):
 
 
 def notify_consumer_of_due_command(connection: sa.Connection, component: str) -> None:
-    """Tell the consumer at the commit that a row has become due. On SQLite it polls instead."""
+    """Send a PostgreSQL NOTIFY to the consumer that a command is due. Do nothing on SQLite."""
     if connection.dialect.name == "postgresql":
         connection.execute(_PG_NOTIFY_STATEMENT, {"channel": due_command_notify_channel(component)})
 

@@ -1,7 +1,7 @@
-"""SQL that reads the beginning of many wait lists, with one index lookup for each.
+"""SQL builders that read the first commands of many wait lists, with one index lookup each.
 
 No statement here reads a whole list, so its cost does not depend on the number of waiting rows.
-`retries.WaitingRow` explains which rows form a list.
+`retries.WaitingCommandRow` explains which rows form a list.
 """
 
 from collections.abc import Callable, Iterable, Sequence
@@ -29,12 +29,12 @@ _retries_table_alias = retries.alias("in_list")
 def wait_list_query_parameters(
     component: str, keys: Iterable[UUID], now: datetime
 ) -> dict[str, Any]:
-    """Return the parameters that every statement of this module takes."""
+    """Return the bind parameters of every wait list query: component, aggregate ids and time."""
     return {"own": component, "list_keys": orjson.dumps(list(keys)).decode(), "now": now}
 
 
 def select_ids_in_wait_list(key: sa.ColumnElement[Any]) -> sa.Select[Any]:
-    """Select the first part of a list: the rows that have a place in it."""
+    """Build a SELECT of the ids of the commands queued in one aggregate's wait list, in order."""
     query = sa.select(_retries_table_alias.c.id).where(
         _retries_table_alias.c.component == _COMPONENT_BIND_PARAMETER,
         _retries_table_alias.c.line == key,
@@ -45,7 +45,7 @@ def select_ids_in_wait_list(key: sa.ColumnElement[Any]) -> sa.Select[Any]:
 
 
 def select_due_scheduled_ids(key: sa.ColumnElement[Any]) -> sa.Select[Any]:
-    """Select the second part of a list: the dated rows that are due."""
+    """Build a SELECT of the ids of one aggregate's scheduled commands whose date has come."""
     # COALESCE hides the component from the planner. It could else choose the index of all due rows,
     # and read all of them for each key.
     is_ours = sa.func.coalesce(
@@ -62,13 +62,13 @@ def select_due_scheduled_ids(key: sa.ColumnElement[Any]) -> sa.Select[Any]:
 
 
 def first_id_subquery(rows: sa.Select[Any], *, skip: int = 0) -> sa.ColumnElement[Any]:
-    """Return the id of the first of these rows, or NULL."""
+    """Build a scalar subquery for the first id that a query finds after `skip` rows, or NULL."""
     # Not EXISTS: PostgreSQL may turn that into a join that reads the whole table.
     return rows.limit(_SQL_LITERAL_ONE).offset(sa.literal_column(str(skip))).scalar_subquery()
 
 
 def limit_hidden_from_planner(parameter: str) -> sa.ColumnElement[Any]:
-    """Return a limit that the planner cannot see, so that it reads an index in order.
+    """Build a SQL LIMIT value that the query planner cannot see, so it reads an index in order.
 
     If it saw a limit above the number of rows that it expects, it would read all rows and sort
     them. Its expectation is far too low after a burst, until the table is analyzed.
@@ -79,7 +79,7 @@ def limit_hidden_from_planner(parameter: str) -> sa.ColumnElement[Any]:
 def _wait_list_keys_as_sql_table(
     is_postgresql: bool,
 ) -> tuple[sa.FromClause, sa.ColumnElement[Any]]:
-    """Return the parameter `list_keys` as a table, and its column with the type of the keys."""
+    """Expand the JSON bind parameter of aggregate ids into a SQL table and its UUID column."""
     text = sa.bindparam("list_keys", type_=sa.Text)
     if is_postgresql:
         as_json = sa.cast(text, sa.JSON)
@@ -90,7 +90,7 @@ def _wait_list_keys_as_sql_table(
 
 
 def select_keys_with_wait_list(is_postgresql: bool) -> sa.Select[Any]:
-    """Select those of the keys that have a wait list."""
+    """Build a SELECT of those of the given aggregate ids that have commands in a wait list."""
     table, key = _wait_list_keys_as_sql_table(is_postgresql)
     first = sa.func.coalesce(
         first_id_subquery(select_ids_in_wait_list(key)),
@@ -102,7 +102,7 @@ def select_keys_with_wait_list(is_postgresql: bool) -> sa.Select[Any]:
 def select_first_rows_per_wait_list(
     part: WaitListQueryBuilder, columns: Sequence[Any], *, is_postgresql: bool
 ) -> sa.Select[Any]:
-    """Select the first `rows_per_list` rows of one part of each list, in no particular order."""
+    """Build a SELECT of the first `rows_per_list` commands that `part` finds in each wait list."""
     table, key = _wait_list_keys_as_sql_table(is_postgresql)
     first_ids = part(key).limit(limit_hidden_from_planner("rows_per_list"))
     if not is_postgresql:
@@ -117,7 +117,7 @@ def select_first_rows_per_wait_list(
 def make_wait_list_heads_due(
     transaction: Transaction, component: str, keys: Iterable[UUID]
 ) -> None:
-    """Make the first row of each of these lists due, if it waits only for its turn."""
+    """Make the first command of each wait list due now, if it only waited for earlier commands."""
     parameters = wait_list_query_parameters(component, keys, transaction.database.now())
     statement = _build_update_making_heads_due(transaction.is_postgresql)
     transaction.execute(statement, parameters | {"rows_per_list": 1})
@@ -139,7 +139,7 @@ def _build_update_making_heads_due(is_postgresql: bool) -> sa.Update:
 
 
 def row_id_in_subquery(ids: sa.Select[Any], is_postgresql: bool) -> sa.ColumnElement[bool]:
-    """Return the condition for the rows that a query finds; they are looked up by their key."""
+    """Build the SQL condition that a waiting command's row id is among a subquery's results."""
     ids = ids.correlate(None)
     if is_postgresql:
         return retries.c.id == sa.any_(sa.func.array(ids.scalar_subquery()))
@@ -147,7 +147,7 @@ def row_id_in_subquery(ids: sa.Select[Any], is_postgresql: bool) -> sa.ColumnEle
 
 
 def select_wait_list_keys(limit: int) -> sa.Select[Any]:
-    """Select the keys of the lines from the parameter `start` on, skipping from one to the next."""
+    """Build a skip scan for the aggregate ids that have a wait list, from the id `start` on."""
 
     def first_key(condition: sa.ColumnElement[bool]) -> sa.ColumnElement[Any]:
         query = sa.select(_retries_table_alias.c.line).where(

@@ -141,7 +141,7 @@ class AuditLogReader:
     def newest(
         self, limit: int, before: int | None = None, excluded_action: str = ""
     ) -> list[AuditEntry]:
-        """Return one page of entries, newest first. `before` is the previous page's last id."""
+        """Return one page of audit entries, newest first, with ids below `before`."""
         query = self._query.where(audit.c.action != excluded_action)
         if before is not None:
             query = query.where(audit.c.id < before)
@@ -149,7 +149,7 @@ class AuditLogReader:
         return [AuditEntry(*row) for row in rows]
 
     def all(self) -> Iterator[AuditEntry]:
-        """Yield all entries, the oldest first."""
+        """Yield all matching audit log entries, the oldest first."""
         for page in read_query_in_pages(
             self._database, self._query, AUDIT_ENTRIES_PER_PAGE, audit.c.id
         ):

@@ -126,7 +126,7 @@ class CommandReader:
 
 
 def _select_inbox_newest_first(entries: Subquery) -> Select[Any]:
-    """Order inbox entries by time, and those of one batch by their aggregate's version."""
+    """Build a SELECT of inbox entries, newest first, with ties ordered by aggregate version."""
     outcome = entries.c.outcome
     version = func.coalesce(
         outcome[("headers", "new-version")].as_integer(),

@@ -32,7 +32,7 @@ _PERSONAL_DATA_TABLES = (
 
 
 class PersonalDataEraser:
-    """The rows that mention one person, who is identified by a text or an id.
+    """Finds, counts and erases the database rows that mention one person, given a text or an id.
 
     Rows are read in pages and compared in Python: no database knows every way to write a text, and
     this way no row is locked during the search. Every method may raise `PersistenceError`.
@@ -53,7 +53,7 @@ class PersonalDataEraser:
         self._search = PersonalDataSearch(text)
 
     def count(self, searched_tables: Iterable[sa.Table] = _PERSONAL_DATA_TABLES) -> Counter[str]:
-        """Count the matching rows by table name. Tables without a match are omitted."""
+        """Count the rows that mention the person, by table name; omit tables without any."""
         counts = Counter[str]()
         for table in searched_tables:
             for rows in self._matching_pages(table):
@@ -61,7 +61,7 @@ class PersonalDataEraser:
         return counts
 
     def count_in_aggregate_tables(self) -> Counter[str]:
-        """Count the matches in the aggregates' tables and in `removed`. `erase` keeps these."""
+        """Count the rows that mention the person in aggregate tables, which are never erased."""
         with translate_driver_errors(), self._read_database.engine.connect() as connection:
             existing_names = sa.inspect(connection).get_table_names()
         aggregate_tables = [
@@ -77,7 +77,7 @@ class PersonalDataEraser:
         return list(dict.fromkeys(UUID(text) for text in ids if text))
 
     def erase(self) -> None:
-        """Delete or redact the matching rows, except for waiting commands and unsent messages."""
+        """Delete or redact rows that mention the person, except waiting and unsent messages."""
         for table in (*_TABLES_ERASED_BY_DELETION, *_TABLES_ERASED_BY_REDACTION):
             for rows in self._matching_pages(table):
                 with translate_driver_errors(), self._database.engine.begin() as connection:
@@ -86,7 +86,7 @@ class PersonalDataEraser:
                         connection.execute(self._erasing_statement(table, row))
 
     def _erasing_statement(self, table: sa.Table, row: sa.Row[Any]) -> sa.Executable:
-        """Build the statement that deletes or redacts one matching row."""
+        """Build the SQL statement that deletes or redacts one row that holds personal data."""
         key = {"key_component": self._component, **row._asdict()}
         is_this_row = [column == key[f"key_{column.name}"] for column in table.primary_key]
         if table is inbox:
@@ -100,7 +100,7 @@ class PersonalDataEraser:
         return table.update().values(values).where(*is_this_row)
 
     def _matching_pages(self, table: sa.Table) -> Iterator[Sequence[sa.Row[Any]]]:
-        """Yield the matching rows of a table in pages.
+        """Yield, in pages, the rows of a table that mention the person whose data is erased.
 
         A row has the searched columns as text or bytes, and then the key columns as `key_NAME`.
         """
@@ -124,7 +124,7 @@ class PersonalDataEraser:
                 yield matches
 
     def _sql_conditions_for_search(self, table: sa.Table) -> list[sa.ColumnElement[bool]]:
-        """Return the conditions for the rows of a table that need to be searched."""
+        """Return the WHERE conditions for the rows of a table to search for personal data."""
         if table not in WORKER_TABLES:
             return []
         component: sa.ColumnElement[str] = table.c.component
@@ -143,7 +143,10 @@ class PersonalDataEraser:
             yield from streaming.execute(query).partitions()
 
     def _redacted_values(self, table: sa.Table, row: sa.Row[Any]) -> dict[str, Any]:
-        """Return the redacted value of each matching column. In JSON, only strings are redacted."""
+        """Return the redacted value of each column of a row that mentions the person.
+
+        In JSON, only strings are redacted.
+        """
         values = {}
         for column in table.c:
             if column.info != PERSONAL_DATA_COLUMN_MARKER:

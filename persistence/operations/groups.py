@@ -65,7 +65,10 @@ class DeadLetterGroup:
 
     @property
     def hold(self) -> str:
-        """The hold in words, such as `on hold, grown from 3`; empty if there is no hold."""
+        """A display text for the dead letter group's hold, such as `on hold, grown from 3`.
+
+        It is empty if the group is not on hold.
+        """
         if not self.on_hold:
             return ""
         description = "on hold"
@@ -140,7 +143,7 @@ class DeadLetterGroups:
         return self._database.read(query)
 
     def find(self, fingerprint: str) -> DeadLetterGroup | None:
-        """Look up one group.
+        """Look up one group of dead letters by the hash of their cause.
 
         Args:
             fingerprint: The id of the group.
@@ -151,7 +154,7 @@ class DeadLetterGroups:
         return next(iter(self.largest(1, DeadLetterSelection(group=fingerprint))), None)
 
     def held(self) -> list[DeadLetterGroup]:
-        """List the groups on hold.
+        """List the groups of dead letters that an operator has put on hold.
 
         Returns:
             Each group that is on hold and still has dead letters.
@@ -163,7 +166,7 @@ class DeadLetterGroups:
         return [group for group in groups if group]
 
     def annotate(self, fingerprint: str, **remarks: str | bool | int | datetime | None) -> None:
-        """Set the note, the owner or the hold of a group. They outlive its dead letters.
+        """Set the note, owner or hold of a dead letter group. They outlive its dead letters.
 
         Args:
             fingerprint: The id of the group.
@@ -256,7 +259,7 @@ def _select_letters_of_largest_groups(
 
 
 def _build_dead_letter_group(samples: Sequence[Any], trend: list[int]) -> DeadLetterGroup:
-    """Build a group from the rows of its newest dead letters, the newest first."""
+    """Build a `DeadLetterGroup` from the rows of its newest dead letters, the newest first."""
     newest = samples[0]
     return DeadLetterGroup(
         id=newest.fingerprint,

@@ -198,7 +198,7 @@ class DeadLetterReader:
 
 
 def replay_origin_header_for(letter: DeadLetterView) -> str:
-    """Return the header that keeps a replayed command's position in the order if it fails again."""
+    """Build the `retry-origin` header, which keeps a command's replay order if it fails again."""
     headers = letter.properties.get("headers")
     origin_header = headers.get(REPLAY_ORIGIN_HEADER) if isinstance(headers, dict) else None
     first_attempt_at, first_letter_id = _replay_order_sort_key(origin_header, letter)

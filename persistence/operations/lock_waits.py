@@ -75,7 +75,7 @@ class LockHolder(NamedTuple):
 
 
 class LockBlockedWaitList(NamedTuple):
-    """The number of an aggregate's waiting commands, the first of which waits for a lock."""
+    """An aggregate whose commands wait for a database lock, with their number and start time."""
 
     aggregate_id: UUID
     commands: int

@@ -127,7 +127,7 @@ class ProcessStatus(ProcessStatusReport):
 
     @property
     def state(self) -> str:
-        """`active`, `standby`, `stopped` or `gone`."""
+        """The state of the process: `active`, `standby`, `stopped` or `gone`."""
         if self.has_stopped:
             return PROCESS_STATE_STOPPED
         max_silent_seconds = (
@@ -139,7 +139,10 @@ class ProcessStatus(ProcessStatusReport):
 
     @property
     def trouble(self) -> ProcessConditionPeriod | None:
-        """The condition that keeps the process from working; `began` counts back from now."""
+        """The problem that keeps the process from working, such as a lost broker, or None.
+
+        Its `began` counts back from now.
+        """
         if self.silent > STATUS_OVERDUE_SECONDS and not self.has_stopped:
             return ProcessConditionPeriod(PROCESS_CONDITION_NOT_REPORTING, self.silent)
         for span in self.spans:
@@ -177,7 +180,7 @@ def mark_consumers_inactive(database: Database, component: str) -> None:
 def read_last_taken_queue_token(
     database: Database, component: str, names: Sequence[str]
 ) -> str | None:
-    """Return which of a queue's tokens the consumer took that subscribed last."""
+    """Return the name of the token (a lock in the broker) that the latest consumer took."""
     query = select_filtered_by_component(process_table, _process_table_columns.token).where(
         _process_table_columns.token.in_(names)
     )
@@ -187,7 +190,7 @@ def read_last_taken_queue_token(
 def record_taken_queue_token(
     database: Database, process_id: UUID, name: str, names: Sequence[str]
 ) -> None:
-    """Record that this consumer has taken `name`, one of its queue's tokens `names`."""
+    """Record which of a queue's tokens (locks in the broker) this consumer has taken."""
     is_own_row = _process_table_columns.id == process_id
     update = process_table.update().where(is_own_row | _process_table_columns.token.in_(names))
     database.write(update.values(token=case((is_own_row, name))))
@@ -264,7 +267,7 @@ def _write_status_file(path: Path, text: str, truncate_or_append_flag: int) -> N
 
 
 def _read_hung_commands_file(path: Path) -> set[UUID]:
-    """Return the command ids in the file, or an empty set if the file is missing or too old."""
+    """Read the ids of hung commands from a status file; none if it is missing or too old."""
     with translate_driver_errors():
         if not path.exists():
             return set()

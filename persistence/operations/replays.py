@@ -148,7 +148,7 @@ class OperationStore:
             return insert_replay_or_snapshot_row(connection, now, row)
 
     def update(self, operation_id: int, **values: Any) -> None:
-        """Change columns of an operation, and record that its process is still alive.
+        """Update the row of a replay or snapshot, and record that its process is still alive.
 
         Args:
             operation_id: The id of the operation.
@@ -186,7 +186,7 @@ class OperationStore:
         return bool(self._database.write(cancel.where(*_IS_RUNNING_SNAPSHOT)))
 
     def find(self, operation_id: int) -> Operation:
-        """Look up one operation.
+        """Look up one dead letter replay or snapshot by its id.
 
         Args:
             operation_id: The id of the operation.
@@ -203,7 +203,7 @@ class OperationStore:
         return found[0]
 
     def latest(self, limit: int, before: int | None = None) -> list[Operation]:
-        """Return one page of operations.
+        """Return one page of dead letter replays and snapshots, the newest first.
 
         Args:
             limit: The maximum number of operations.
@@ -257,7 +257,7 @@ class OperationStore:
 def insert_replay_or_snapshot_row(
     connection: Connection | Session, now: datetime, row: RowValuesByColumn
 ) -> int:
-    """Insert a running operation in the caller's transaction, and return its id."""
+    """Insert the row of a new replay or snapshot in the caller's transaction; return its id."""
     values = row | {"began_at": now, "seen_at": now, "state": states.RUNNING}
     insert = operations.insert().values(values).returning(operations.c.id)
     with translate_driver_errors():
@@ -267,7 +267,10 @@ def insert_replay_or_snapshot_row(
 def record_replayed_messages(
     session: Session, operation_id: int, messages: Collection[ReplayedCommand | None]
 ) -> None:
-    """Count messages as sent, in the transaction that sends them. None is an event or a reply."""
+    """Add messages to a replay's sent count, in the transaction that sends them.
+
+    None stands for an event or a reply.
+    """
     rows = [{"operation_id": operation_id, **command._asdict()} for command in messages if command]
     with translate_driver_errors():
         if rows:
@@ -338,7 +341,7 @@ def update_replay_counts(database: Database, component: str) -> None:
 
 
 def _operation_from_row(row: Any, abandoned_before: datetime) -> Operation:
-    """Convert a row. A running replay without an update since the given time is `broken off`."""
+    """Build an `Operation` from a row, and mark an abandoned replay as `broken off`."""
     values = {field.name: getattr(row, field.name) for field in fields(Operation)}
     # A replay dies with its process, whereas the next relay continues a snapshot.
     if row.state == states.RUNNING and row.snapshot is None and row.seen_at < abandoned_before:

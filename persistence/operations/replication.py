@@ -47,7 +47,7 @@ class SynchronousStandbys:
 
     @classmethod
     def parse(cls, setting: str) -> "SynchronousStandbys":
-        """Read any of the forms `a, b`, `2 (a, b)`, `FIRST 2 (a, b)` and `ANY 2 (a, b)`."""
+        """Parse `synchronous_standby_names`: `a, b`, `2 (a, b)`, `FIRST 2 (…)` or `ANY 2 (…)`."""
         with_count = _STANDBY_COUNT_AND_NAMES_PATTERN.fullmatch(setting)
         listed = with_count[2] if with_count else setting
         names = tuple(
@@ -59,7 +59,7 @@ class SynchronousStandbys:
         return cls(int(with_count[1]) if with_count else 1, names)
 
     def among(self, application_names: Iterable[str]) -> list[str]:
-        """Return the names that the setting lists. Like PostgreSQL, this ignores case."""
+        """Return those standby names that `synchronous_standby_names` lists, ignoring case."""
         listed = {name.lower() for name in self.names}
         return [
             name for name in application_names if listed & {name.lower(), STANDBY_NAME_WILDCARD}
@@ -68,7 +68,7 @@ class SynchronousStandbys:
 
 @dataclass(frozen=True)
 class PostgresReplicationStatus:
-    """The replication of a primary server.
+    """The replication status of a primary PostgreSQL server: its standbys and idle slots.
 
     Attributes:
         synchronous: The standbys for which commits wait.
@@ -84,7 +84,7 @@ class PostgresReplicationStatus:
 
 
 def read_replication_status(database: Database) -> PostgresReplicationStatus | None:
-    """Return the replication of a PostgreSQL server, or None if it is a standby itself.
+    """Read a PostgreSQL server's replication status, or return None if it is a standby itself.
 
     Raises:
         PersistenceError: The query failed.

@@ -116,7 +116,7 @@ class DeadLetterSelection:
         return conditions
 
     def described(self) -> dict[str, Any]:
-        """Summarise the criteria for the audit log.
+        """Return the criteria of this dead letter filter as a short dict for the audit log.
 
         Returns:
             The criteria that are given, by name. A long `text` is shortened. So is a long list of
@@ -171,7 +171,7 @@ class SelectedDeadLetters:
     def conditions(
         self, limit: int | None = None, *, descending: bool = False
     ) -> list[sa.ColumnElement[bool]]:
-        """Return SQL conditions for these dead letters. A text search runs now, and yields ids.
+        """Return WHERE conditions for the selected dead letters, running any text search first.
 
         Args:
             limit: The LIMIT of the caller's query. A text search stops after so many matches.
@@ -186,7 +186,7 @@ class SelectedDeadLetters:
         ]
 
     def count(self) -> int:
-        """Count these dead letters."""
+        """Count the dead letters that match the selection."""
         if self._searches:
             return sum(1 for _ in self._ids())
         query = sa.select(sa.func.count()).select_from(dead_letters).where(*self._sql_conditions)
@@ -216,7 +216,7 @@ class SelectedDeadLetters:
 
 
 def _text_searches_of_selection(selection: DeadLetterSelection) -> list[ColumnTextSearch]:
-    """Return the criteria of a selection that need a text search."""
+    """Build the text searches for the `aggregate` and `text` criteria of a dead letter filter."""
     searches = []
     if selection.aggregate is not None:
         # A command has its aggregate's id in the body, an event has it in the properties.

@@ -53,7 +53,10 @@ class SnapshotProgress(NamedTuple):
         )
 
     def to_stored(self) -> dict[str, Any]:
-        """Return the value of the column. To the previous release the current kind looks unsent."""
+        """Serialise a snapshot's progress as the JSON of the column `operations.snapshot`.
+
+        To the previous release, the current kind of aggregate looks unsent.
+        """
         counts = dict(self.counts)
         position = None
         if self.last_id is not None:
@@ -72,7 +75,7 @@ class SnapshotProgress(NamedTuple):
         }
 
     def after_page(self, sent: Sequence[UUID], skipped: Sequence[UUID]) -> Self:
-        """Return the progress after a page of aggregates. An empty page finishes the kind."""
+        """Return a snapshot's progress after a page of aggregates. An empty page ends the kind."""
         if not sent and not skipped:
             return self._replace(remaining_kinds=self.remaining_kinds[1:], last_id=None)
         kind = self.remaining_kinds[0]

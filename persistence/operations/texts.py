@@ -43,7 +43,7 @@ _DIGIT_GROUP_SEPARATOR = "[ ()./-]{0,9}"
 
 
 class TextSearch:
-    """A search for a text, which may be a part of a longer word or number."""
+    """A substring search that ignores case, Unicode normal form, encoding and JSON escapes."""
 
     def __init__(self, text: str) -> None:
         folded = _normalize_text_for_search(text)
@@ -81,7 +81,7 @@ class PersonalDataSearch(TextSearch):
     """
 
     def redact(self, value: Any) -> Any:
-        """Return a JSON value in which each string with a match is redacted."""
+        """Replace each string of a JSON value that mentions the person with a placeholder."""
         return map_json_strings(
             value, lambda text: REDACTION_PLACEHOLDER if self.is_in(text) else text
         )
@@ -111,7 +111,7 @@ class PersonalDataSearch(TextSearch):
 
 
 class ColumnTextSearch(NamedTuple):
-    """The requirement that at least one of some text or binary columns contains a text."""
+    """A search for the rows in which any of the given text or binary columns contains a text."""
 
     text: str
     columns: Sequence[sa.ColumnElement[Any]]
@@ -142,7 +142,7 @@ class ColumnTextSearch(NamedTuple):
     def matching_ids(
         self, database: Database, id_column: sa.Column[int], ids: Sequence[int]
     ) -> Iterator[int]:
-        """Yield the ids of the rows that match, in the given order. Rows are read in batches."""
+        """Yield the ids of the rows that contain the search text, in the given order."""
         search = TextSearch(self.text)
         query = sa.select(id_column, *self.columns)
         for batch in batch_ids_by_body_size(database, ids, id_column):
@@ -155,7 +155,7 @@ class ColumnTextSearch(NamedTuple):
 
 
 def _normalize_text_for_search(text: str) -> str:
-    """Remove the differences of case, of whitespace, and of equivalent characters."""
+    """Normalise a text for searching: fold case, collapse whitespace, unify quotes and dashes."""
     folded = text.casefold().translate(_EQUIVALENT_CHARACTERS)
     # Case folding turns the Turkish dotted capital I into an i with a second, combining dot.
     folded = folded.replace("i\N{COMBINING DOT ABOVE}", "i")
