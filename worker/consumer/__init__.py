@@ -1,1 +1,1 @@
-"""The process that applies commands."""
+"""The package of the consumer process, which takes commands from RabbitMQ and applies them."""

@@ -1,4 +1,4 @@
-"""The database locks that choose the active consumer, and the one that takes waiting commands."""
+"""The database locks that elect the active consumer, and the consumer that runs stored commands."""
 
 from contextlib import suppress
 from hashlib import sha256
@@ -48,11 +48,11 @@ class ActiveConsumerLock:
 
     @property
     def listening_session(self) -> LockHoldingConnection | None:
-        """The session that is notified of due commands, while this consumer takes them."""
+        """The database session that listens for due commands; None without the lock for them."""
         return self._session if self._has_waiting_lock else None
 
     def acquire(self) -> bool:
-        """Take the lock of the queue, or check that it is still held.
+        """Take the database lock that makes this the active consumer, or check that it is held.
 
         Returns:
             False if another consumer has it. The session stays open for the next attempt.
@@ -77,7 +77,7 @@ class ActiveConsumerLock:
         return True
 
     def acquire_waiting_commands(self) -> bool:
-        """Try to become the consumer that takes the waiting commands; tell whether this one is.
+        """Try to take the lock for running stored waiting commands; tell whether it is held.
 
         Raises:
             PersistenceError: The session is lost.
@@ -92,7 +92,7 @@ class ActiveConsumerLock:
         return self._has_waiting_lock
 
     def ensure_held(self) -> None:
-        """Check the lock of the queue if a check is due. Call this before each batch.
+        """Verify, at intervals, that the active consumer's lock is held. Call before each batch.
 
         After a short outage the lock is usually free. So a lost lock is requested again for one
         heartbeat, during which the consumer keeps its deliveries.
@@ -118,11 +118,11 @@ class ActiveConsumerLock:
             self._pause(LOCK_POLL_SECONDS)
 
     def request_check(self) -> None:
-        """Have the next `ensure_held` check the lock: the database has just failed."""
+        """Make the next `ensure_held` verify the consumer lock at once, after a database error."""
         self._next_check_at = 0.0
 
     def release(self) -> None:
-        """Close the session, which releases both locks."""
+        """Close the database session, releasing the queue lock and the waiting-commands lock."""
         session = self._session
         self._session = None
         self._has_queue_lock = False

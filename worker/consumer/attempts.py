@@ -1,4 +1,4 @@
-"""Numbers the attempts of a command, and spaces them in time."""
+"""Functions that number the attempts to apply a command, and compute the delay of a retry."""
 
 from collections.abc import Sequence
 from datetime import timedelta
@@ -35,7 +35,7 @@ class CommandAttempt(NamedTuple):
 
     @property
     def counted_attempts(self) -> int:
-        """The number of attempts that count, including this one."""
+        """The number of attempts that count towards `MAX_ATTEMPTS`, including this one."""
         return self.number - self.first + 1
 
     @property
@@ -53,7 +53,7 @@ class CommandAttempt(NamedTuple):
 
 
 def current_attempt(message: ReceivedMessage, entry: InboxEntry | None) -> CommandAttempt:
-    """Return the attempt that is being made now."""
+    """Return the number and history of a command's present attempt, from inbox and headers."""
     if entry is None:  # Then the headers do not count: a sender may have set them.
         return CommandAttempt(1, 1, [utc_now_iso()])
     first = message.headers.get(FIRST_COUNTED_ATTEMPT_HEADER)
@@ -67,7 +67,7 @@ def current_attempt(message: ReceivedMessage, entry: InboxEntry | None) -> Comma
 def uncounted_attempt_for_deferral(
     message: ReceivedMessage, entry: InboxEntry | None
 ) -> CommandAttempt:
-    """Return the attempt of a command that waits without having run. Nothing is used up."""
+    """Return the attempt record of a postponed command; it does not count to `MAX_ATTEMPTS`."""
     if entry is None:
         return CommandAttempt(1, 1, [])
     # It gets a new number all the same, so that a copy of its old row is recognized as one.
@@ -76,6 +76,6 @@ def uncounted_attempt_for_deferral(
 
 
 def retry_delay_after_attempts(tries: int, retry_delays: Sequence[float]) -> timedelta:
-    """Return the time until the next attempt. The last of the delays is repeated."""
+    """Return the delay before a command's next retry, with jitter. The last delay repeats."""
     seconds = retry_delays[min(tries, len(retry_delays)) - 1]
     return timedelta(seconds=seconds * uniform(1, MAX_JITTER_FACTOR))  # noqa: S311 - no secret

@@ -1,4 +1,4 @@
-"""The steps of one transaction, and the operations that take a batch of commands through them."""
+"""Applies, defers or dead-letters a batch of commands in one database transaction."""
 
 import gc
 from collections import Counter
@@ -38,7 +38,7 @@ CommandDecisionFunction = Callable[
 
 
 class BatchResult(Counter[str]):
-    """Counts the commands of a batch by their result.
+    """The result of one batch: a counter of its commands by result, and those left unsettled.
 
     Attributes:
         settled: The commands that were settled, each with its result.
@@ -71,7 +71,7 @@ class _UncommittedBatch(NamedTuple):
 
 
 class BatchProcessor:
-    """Takes batches through one transaction each: all of a batch is committed, or nothing.
+    """Processes each batch of commands in one transaction: all of it is committed, or nothing.
 
     Each operation returns the results of the commands, or raises a `PersistenceError`. Then nothing
     was committed, or it is unknown whether the commit succeeded, and the batch can be repeated. The
@@ -101,7 +101,7 @@ class BatchProcessor:
     def apply(
         self, batch: MessageBatch, lock_policy: BatchLockWaitPolicy = WAIT_FOR_LOCKS_POLICY
     ) -> BatchResult:
-        """Apply commands. One that fails is settled too, and does not affect the others."""
+        """Run the handlers of a batch of commands and commit. A failing one affects no other."""
         with (
             self._raise_crash_counts_while_running(batch),
             self._run_handlers_and_write_changes(batch, lock_policy) as (unit, written),
@@ -160,7 +160,7 @@ class BatchProcessor:
             return self._write_results_and_commit(unit, batch, decide)
 
     def lower_crash_counts(self) -> None:
-        """Lower the counts that are still raised because the database was unavailable."""
+        """Undo the precautionary increments of commands' crash counts that are still stored."""
         self._activity.crash_counts.lower_counts(self._component.database)
 
     # Transactions
@@ -220,7 +220,7 @@ class BatchProcessor:
         decide: CommandDecisionFunction,
         locked_by_others: Set[AggregateKindAndId],
     ) -> _UncommittedBatch:
-        """Do the steps that all operations share, from the locks of the rows to the write."""
+        """Lock the waiting rows, read the inbox, settle each command and write, without commit."""
         batch, locked_rows = self._lock_waiting_command_rows(unit, batch)
         # Read only after all locks, to see what their previous holders have committed.
         now = unit.now()
@@ -323,7 +323,7 @@ class BatchProcessor:
         locked_by_others: Set[AggregateKindAndId],
         now: datetime,
     ) -> AggregateWaitLists:
-        """Read the inbox and, with a second statement only if there are any, the wait lists."""
+        """Read a batch's inbox entries, and return the wait lists of its aggregates."""
         command_ids = {item.command_id for item in batch if item.command_id}
         keys = {key for item in batch if (key := wait_list_key(self._component, item))}
         rows = [item.row for item in batch if item.row]
@@ -336,7 +336,7 @@ class BatchProcessor:
     def _process_commands_until_deadline(
         self, batch: MessageBatch, settle: Callable[[DecodedMessage], CommandResult]
     ) -> list[tuple[DecodedMessage, CommandResult]]:
-        """Settle one command after the other, until the time of the batch is over."""
+        """Process a batch's commands in order until its time limit; return each with its result."""
         settled: list[tuple[DecodedMessage, CommandResult]] = []
         deadline = monotonic() + self._max_seconds
         tracing = self._component.tracing
@@ -365,7 +365,7 @@ class BatchProcessor:
         return settled
 
     def _commit(self, unit: UnitOfWork, written: _UncommittedBatch) -> BatchResult:
-        """Commit, and then write the log lines that a rollback would have made untrue."""
+        """Commit a batch's transaction, then log its failures and return its result."""
         unit.commit()
         self._activity.crash_counts.forget(written.deleted_row_ids)
         written.failures.write()
@@ -375,7 +375,10 @@ class BatchProcessor:
 
     @contextmanager
     def _raise_crash_counts_while_running(self, batch: MessageBatch) -> Iterator[None]:
-        """Keep the crash counts of the waiting commands raised while the block runs."""
+        """Increment the stored crash counts of waiting commands, and undo that after the block.
+
+        If the process dies inside the block, the increment stays and so records the crash.
+        """
         database = self._component.database
         rows = [item.row for item in batch if item.row]
         self.lower_crash_counts()

@@ -36,7 +36,7 @@ EARLY_FAILURE_FRACTION_OF_DB_TIMEOUT = 0.8
 
 
 class BatchLoop:
-    """Settles the commands of one subscription to the queue, and the waiting commands.
+    """Runs batches of commands, alternating between the queue and the stored waiting commands.
 
     Args:
         component: The component whose commands these are.
@@ -85,7 +85,7 @@ class BatchLoop:
 
     @property
     def seconds_until_work(self) -> float:
-        """The time for which the caller may wait for a message before the next `step`."""
+        """The seconds for which the consumer may sleep before another batch has to run."""
         policy = self._locks.policy()
         if self._from_waiting or self._queue_has_work(policy):
             return 0.0
@@ -104,12 +104,12 @@ class BatchLoop:
         return bool(self._from_queue or self._from_waiting)
 
     def stop(self) -> None:
-        """Take no more waiting commands. Those that were taken stay in the table."""
+        """Stop scheduling stored waiting commands, for a shutdown. They stay in their table."""
         self._scheduler.stop()
         self._from_waiting.clear()
 
     def step(self) -> BatchResult:
-        """Run the next batch. The result is empty if there was none, or if it is to be repeated.
+        """Run the next batch of commands. The result is empty if none ran or it must be repeated.
 
         Raises:
             PersistenceError: There is an outage. All commands are kept for the next step.
@@ -230,7 +230,7 @@ class BatchLoop:
         return self._processor.defer(batch, wait)
 
     def _acknowledge_committed_batch(self, source: PendingCommands, result: BatchResult) -> None:
-        """Acknowledge a committed batch, and tell the scheduler and the locks its result."""
+        """Acknowledge a committed batch's messages; update the scheduler and the lock tracker."""
         if source is self._from_queue:
             self._deliveries.acknowledge([item for item, _ in result.settled])
             self._blocked_duplicates.add(result.blocked_duplicates)

@@ -19,7 +19,7 @@ GIVE_BACK_AFTER_SECONDS = 300.0
 
 
 class BatchRunner:
-    """Runs the batches of both the command queue and the dead-letter queue."""
+    """Runs one batch at a time: checks the consumer lock, records metrics, backs off in outages."""
 
     def __init__(
         self,
@@ -38,7 +38,7 @@ class BatchRunner:
         self._pause = pause
 
     def run_next(self, source: BatchLoop | DeadLetterQueueConsumer) -> bool:
-        """Run the source's next batch, and tell whether any command was settled.
+        """Run the next batch of commands or of dead letters; tell whether any was settled.
 
         No error of the database ends the process: this waits a moment, and returns False.
 

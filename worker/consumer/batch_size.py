@@ -27,7 +27,7 @@ class BatchSizer:
         return self._part_size if self._commands_left_in_parts > 0 else self._size
 
     def note_duration(self, commands: int, seconds: float) -> None:
-        """Adjust the size after a batch that was committed."""
+        """Adjust the batch size to the time that the last committed batch has taken."""
         if commands == 1:
             # Count only so much as overhead: a longer time may be that of a slow command.
             self._overhead_seconds = 4 * self._target_seconds
@@ -42,7 +42,7 @@ class BatchSizer:
             self._size = min(self._max_size, 2 * commands, fitting_size)
 
     def split_into_parts(self, commands: int, seconds: float) -> None:
-        """Have a batch that has exceeded a deadline repeated in small parts."""
+        """Shrink the batch size, so that a batch that timed out is repeated in small parts."""
         self._size = min(
             max(1, commands // 2), self._size_fitting_target_duration(commands, seconds)
         )

@@ -39,7 +39,7 @@ class BuiltinCommandHandlers:
         self._decoder = CommandMessageDecoder(component.codec, component.settings.max_message_bytes)
 
     def handle(self, command: BuiltinCommand, message: ReceivedMessage) -> OutgoingMessage:
-        """Apply a command, add its outcome to the outbox, and return that.
+        """Apply a cancel or snapshot command, add its outcome to the outbox, and return that.
 
         Raises:
             DomainError: The command is rejected.
@@ -53,7 +53,7 @@ class BuiltinCommandHandlers:
         return outcome
 
     def cancel(self, command_id: UUID) -> None:
-        """Fail a waiting command for an operator. Raises `NotFound` or `NotWaiting`."""
+        """Cancel a waiting command, making it a dead letter. Raises `NotFound` or `NotWaiting`."""
         self._fail_as_cancelled(self._find_waiting(command_id))
 
     def _handle_cancel(self, command: CancelCommand, message: ReceivedMessage) -> OutgoingMessage:
@@ -118,7 +118,7 @@ class BuiltinCommandHandlers:
     def _store_snapshot_request(
         self, command: SendSnapshot, message: ReceivedMessage
     ) -> OutgoingMessage:
-        """Store the operation by which the relay sends the snapshot."""
+        """Store a snapshot request for the relay to carry out; return the `SnapshotBegun` reply."""
         kinds = self._component.resolve_snapshot_aggregates(command.aggregates)
         outcomes = self._recorder.outcomes
         if not message.reply_to or outcomes.is_own_queue(message.reply_to):

@@ -1,4 +1,4 @@
-"""The life of a consumer process: stand by, take over, consume, drain.
+"""The main loop of a consumer process: stand by, take over the queue, consume, and drain.
 
 Begin with `Consumer.run`. From `_consume`, a batch goes through `batch_runner.py` to
 `batch_loop.py`, which chooses its commands, and to `batch.py`, which applies them.
@@ -93,7 +93,7 @@ class Consumer:
         )
 
     def run(self) -> None:
-        """Consume until the stop flag is set, then drain.
+        """Consume commands until asked to stop, then finish those that were already delivered.
 
         Raises:
             UnsuitableDatabase: At the start, if the component cannot work with this database.
@@ -108,7 +108,7 @@ class Consumer:
         log.info("stopped")
 
     def _consume_on_one_connection(self, broker: Broker) -> None:
-        """Use one connection until the process stops, or the connection or the lock is lost."""
+        """Consume on one broker connection until a stop, or until it or the lock is lost."""
         self._health.record_connection(broker)
         try:
             with broker:
@@ -126,7 +126,7 @@ class Consumer:
     # Standing by and taking over
 
     def _become_active(self, broker: Broker) -> None:
-        """Wait for the lock, and then until the previous consumer's messages are requeued."""
+        """Wait for the active consumer's lock, then until the last one's messages are requeued."""
         self._health.set_standby(connected=True)
         with self._pause.polling_connection(broker.step, holds_messages=False):
             self._database_outage.wait_until_active()
@@ -167,7 +167,7 @@ class Consumer:
         commands: BatchLoop,
         notifications: DueCommandNotificationListener,
     ) -> None:
-        """Run the main loop until the stop flag is set."""
+        """Wait for commands and run them in batches, in a loop, until a stop is requested."""
         self._health.set_serving(True)
         log.info("consuming", queue=self._settings.command_queue)
         while not self._stop:
@@ -203,7 +203,7 @@ class Consumer:
             )
 
     def _drain(self, intake: Intake, commands: BatchLoop) -> None:
-        """Settle the commands that were delivered, and take no more."""
+        """At shutdown, stop taking messages and finish the commands that were already delivered."""
         log.info("draining", commands=len(intake))
         self._dead_letter_queue.stop()
         commands.stop()

@@ -1,4 +1,4 @@
-"""Counts settled commands: for the metrics, and by version and sender."""
+"""Counts processed commands, for the Prometheus metrics and for the statistics by sender."""
 
 from collections import Counter
 from collections.abc import Iterable
@@ -36,7 +36,7 @@ _SenderKey = tuple[str | None, int | None, str | None, str | None]
 
 
 class ConsumerMetrics:
-    """Keeps the consumer's metrics."""
+    """Updates the consumer's Prometheus metrics: batch size and time, command results and ages."""
 
     def __init__(self, database: Database, health: ProcessHealth) -> None:
         self._database = database
@@ -50,7 +50,7 @@ class ConsumerMetrics:
         )
 
     def count_settled(self, result: BatchResult, seconds: float) -> None:
-        """Count the commands of a committed batch that took `seconds`."""
+        """Record a committed batch in the metrics: its duration, size, results and command ages."""
         self._metrics.batch_seconds.observe(seconds)
         self._metrics.batch_commands.observe(result.total())
         settled = [(item.message, command_result) for item, command_result in result.settled]
@@ -81,7 +81,7 @@ class ConsumerMetrics:
         return monotonic() - oldest.arrived if age is None else age
 
     def _message_age_seconds(self, published: int | None) -> float | None:
-        """Return the age in seconds, or None if there is no timestamp that is plausible."""
+        """Return the seconds since a message was published; None for an implausible timestamp."""
         age = self._database.now().timestamp() - (published or 0)
         return (
             max(0.0, age)
@@ -104,7 +104,7 @@ class CommandsPerSenderCounter:
         self._logged = AlreadyLoggedErrors()
 
     def count(self, commands: Iterable[DecodedMessage]) -> None:
-        """Count settled commands; retries are left out, because they were counted before."""
+        """Add processed commands to the counts by sender, leaving out republished retries."""
         messages = [each.message for each in commands if each.command is not None]
         self._new_counts.update(
             (m.type, schema_version_from_headers(m.headers), m.app_id, m.user_id)
@@ -117,7 +117,7 @@ class CommandsPerSenderCounter:
             self.write()
 
     def write(self) -> None:
-        """Store the counts. If that fails, they are kept for the next time."""
+        """Store the command counts by sender in the database; on failure, keep them for later."""
         self._due = monotonic() + SENDER_COUNTS_FLUSH_INTERVAL_SECONDS
         counts = self._new_counts
         self._new_counts = Counter()

@@ -49,17 +49,17 @@ class DatabaseOutageWaiter(OutageRetrier):
         )
 
     def wait_until_usable(self) -> None:
-        """Return when work can begin. Raises `UnsuitableDatabase` if no waiting would help."""
+        """Wait until the database has the schema and is writable, or raise `UnsuitableDatabase`."""
         self(self._require_usable)
 
     def wait_until_active(self) -> None:
-        """Return when this consumer is the active one, and the database takes its work."""
+        """Wait until this process holds the active consumer's lock and the database is writable."""
         self(self._become_active)
 
     def note_failure(
         self, error: errors.PersistenceError, loop: object, dry_run: MessageBatch = ()
     ) -> float:
-        """Note that a loop cannot do its work, and return the seconds to wait.
+        """Record a database error of a batch loop, and return the seconds to back off.
 
         If the consumer leaves the queue, `dry_run` must succeed before it subscribes again.
         """
@@ -70,7 +70,7 @@ class DatabaseOutageWaiter(OutageRetrier):
         return self.next_delay()
 
     def note_success(self, loop: object) -> None:
-        """Note that a loop could do its work, or has none left."""
+        """Record that a batch loop works again; end the database outage if no other one fails."""
         self._failing_loops.discard(loop)
         if not self._failing_loops:
             self.record_recovery()
@@ -101,7 +101,7 @@ class DatabaseOutageWaiter(OutageRetrier):
             raise errors.DatabaseUnavailable(str(error)) from error
 
     def _dry_run_next_batch(self) -> None:
-        """Run one of the batches that failed, another each time, and roll it back."""
+        """Test whether an outage is over: run a batch that failed in it, and roll that back."""
         if self._batches_for_dry_runs:
             self._batches_for_dry_runs.rotate(-1)
             # With these errors the database refuses only this batch: a test write has succeeded.

@@ -1,4 +1,4 @@
-"""Fails the commands that the broker has moved to the dead-letter queue."""
+"""Consumes the broker's dead-letter queue, and stores its messages as dead letters."""
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -31,7 +31,7 @@ _DATABASE_ERRORS_CAUSED_BY_MESSAGE = (
 
 
 class DeadLetterQueueConsumer:
-    """Settles the dead-letter queue on a connection of its own, which a message may end.
+    """Moves messages from the broker's dead-letter queue to the database, on its own connection.
 
     No command from this queue is ever applied, or stored to be applied later. If the database
     refuses its dead letter, the message stays unacknowledged and is tried again.
@@ -70,7 +70,7 @@ class DeadLetterQueueConsumer:
 
     @property
     def unsettled(self) -> bool:
-        """Whether a message has been delivered that could be settled now."""
+        """Whether a message from the dead-letter queue has arrived and can be stored now."""
         return self.seconds_until_work == 0
 
     @property
@@ -80,7 +80,7 @@ class DeadLetterQueueConsumer:
         return max(0.0, self._store_at - monotonic())
 
     def serve(self, main: Broker) -> None:
-        """Open the connection when it is time to, then consume; `main` keeps it alive."""
+        """Connect and subscribe to the dead-letter queue as needed; `main` keeps that alive."""
         with self._handling_connection_loss():
             if self._broker is None:
                 if not self._stopped and monotonic() > self._open_at:
@@ -92,7 +92,7 @@ class DeadLetterQueueConsumer:
                 self._intake = Intake(self._broker, self._queue, 1, kept)
 
     def step(self) -> BatchResult:
-        """Make a dead letter of the next message. Raises a `PersistenceError` in an outage."""
+        """Store the dead-letter queue's next message; raise `PersistenceError` in an outage."""
         if self._intake is None or not self.unsettled:
             return BatchResult()
         with self._handling_connection_loss():
@@ -117,7 +117,7 @@ class DeadLetterQueueConsumer:
         return result
 
     def _store_dead_letter(self, batch: MessageBatch) -> BatchResult:
-        """Store the dead letter. The result is empty if that must be tried again."""
+        """Store a message as a dead letter; return an empty result if the database refuses it."""
         try:
             return self._processor.fail(batch)
         except _DATABASE_ERRORS_CAUSED_BY_MESSAGE as error:
@@ -126,14 +126,14 @@ class DeadLetterQueueConsumer:
             return BatchResult()
 
     def stop(self) -> None:
-        """Stop consuming; commands that were delivered may still be settled."""
+        """Stop consuming the dead-letter queue; delivered messages may still be stored."""
         with self._handling_connection_loss():
             if self._intake:
                 self._intake.stop()
         self._stopped = True
 
     def close(self) -> None:
-        """Close the connection; unsettled commands return to the queue."""
+        """Close the dead-letter queue's connection; unacknowledged messages return to the queue."""
         broker = self._broker
         self._broker = None
         self._intake = None
@@ -143,7 +143,7 @@ class DeadLetterQueueConsumer:
 
     @contextmanager
     def _handling_connection_loss(self) -> Iterator[None]:
-        """Close a lost connection, log each new reason once, and wait longer each time."""
+        """Catch a lost broker connection: close it, log the reason once, and reconnect later."""
         try:
             yield
         except BrokerUnavailable as error:

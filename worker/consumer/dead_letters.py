@@ -17,7 +17,7 @@ def build_dead_letter(
     attempts: Sequence[str] = (),
     error: Exception | None = None,
 ) -> DeadLetter:
-    """Return the dead letter of a message.
+    """Build the dead letter record of a failed command, with its reason, attempts and traceback.
 
     Args:
         item: The message.

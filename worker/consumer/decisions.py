@@ -62,14 +62,14 @@ LOCK_RETRY_DELAY = timedelta(seconds=2)
 
 @dataclass(frozen=True, slots=True)
 class Run:
-    """Call the command's handler, provided that the aggregate has the expected version."""
+    """The decision to call a command's handler, if the aggregate has the expected version."""
 
     expected_version: int | None = None
 
 
 @dataclass(frozen=True, slots=True)
 class Wait:
-    """Store the command until `due_at`. `error` tells operators why it could not run."""
+    """The decision to store a command until `due_at`. `error` tells why it could not run."""
 
     reason: str
     due_at: datetime
@@ -78,19 +78,19 @@ class Wait:
 
 @dataclass(frozen=True, slots=True)
 class Duplicate:
-    """Do not apply the command again; tell its sender the outcome on request."""
+    """The decision not to apply a repeated command; its sender gets the outcome on request."""
 
 
 @dataclass(frozen=True, slots=True)
 class Reject:
-    """Reject the command without calling a handler: its own class has refused its content."""
+    """The decision to reject a command without a handler: its class has refused its content."""
 
     rejection: DomainError
 
 
 @dataclass(frozen=True, slots=True)
 class Fail:
-    """Make a dead letter of the given kind. `decoding_error` describes an invalid message."""
+    """The decision to make a command a dead letter. `decoding_error` is set if it is invalid."""
 
     kind: str
     reason: str
@@ -99,14 +99,14 @@ class Fail:
 
 @dataclass(frozen=True, slots=True)
 class FailAttempt:
-    """Count a failed attempt: the command waits for the next one, or fails after the last."""
+    """The decision to count a failed attempt: the command is retried, or fails after the last."""
 
     error: Exception
 
 
 @dataclass(frozen=True, slots=True)
 class Ignore:
-    """Drop an event that has come because the `reply_to` of some command named this queue."""
+    """The decision to drop an event that a command's `reply_to` has sent to the command queue."""
 
 
 Decision = Run | Wait | Duplicate | Reject | Fail | FailAttempt | Ignore
@@ -127,7 +127,7 @@ class WaitListState(NamedTuple):
 
 
 class BatchContext(NamedTuple):
-    """The facts that are the same for all commands of a batch.
+    """The time, settings and permission check that are used to decide all commands of a batch.
 
     Attributes:
         now: The database's time. A batch reads it once, so that equal dates are decided alike.
@@ -149,7 +149,7 @@ _WAIT_BEHIND_EARLIER_COMMANDS = Wait(WAITS_FOR_TURN, NEVER_DUE_TIMESTAMP)
 def decide_command_action(
     item: DecodedMessage, entry: InboxEntry | None, wait_list: WaitListState, context: BatchContext
 ) -> Decision:
-    """Decide what happens to a command, given its inbox entry and its wait list."""
+    """Decide whether a command runs, waits, fails, is rejected, is a duplicate or is ignored."""
     decision = _decide_if_duplicate_or_forbidden(item, entry, context)
     # A shortcut for speed: cases 3 and 4 cannot apply to a valid command without headers.
     if decision is None and (item.command is None or item.message.headers):
@@ -202,7 +202,7 @@ def decide_action_for_dead_lettered(
 
 
 def wait_decision_after_database_error(error: str, now: datetime) -> Wait:
-    """Return how a command waits that the database could not take, through no fault of its own.
+    """Return the decision to retry a command shortly, after a database error that it did not cause.
 
     The reason `lock` covers deadlocks and missing privileges, too; the error tells them apart.
     """
@@ -210,19 +210,19 @@ def wait_decision_after_database_error(error: str, now: datetime) -> Wait:
 
 
 def wait_decision_for_suspected_poison(now: datetime) -> Wait:
-    """Return how a suspected poison message waits: it runs at once, but from its row."""
+    """Return the decision to store a suspected poison message, to be run from the table at once."""
     return Wait(WAITS_FOR_ATTEMPT, now, "processes ended while they had this command")
 
 
 def is_attempt_expected_by_inbox(item: DecodedMessage, entry: InboxEntry | None) -> bool:
-    """Tell whether this is the row for which the inbox entry waits, and not a copy."""
+    """Tell whether a stored command is the retry that its inbox entry expects, not a stale copy."""
     if entry is None or entry.status != RETRYING or item.row is None:
         return False
     return item.row.attempt == entry.attempt
 
 
 def has_crashed_too_often(item: DecodedMessage, max_attempts: int) -> bool:
-    """Tell whether a command must fail without running, and without loading its aggregates."""
+    """Tell whether a command has crashed so many processes that it must fail without running."""
     # Require two crashes: another command in the batch may have caused the first.
     return item.row is not None and item.crash_count >= max(2, max_attempts)
 
@@ -230,7 +230,7 @@ def has_crashed_too_often(item: DecodedMessage, max_attempts: int) -> bool:
 def _decide_if_duplicate_or_forbidden(
     item: DecodedMessage, entry: InboxEntry | None, context: BatchContext
 ) -> Decision | None:
-    """Decide cases 1 and 2."""
+    """Return the decision for a stray event, forbidden sender or known command id; else None."""
     if item.is_event:
         return Ignore()
     message = item.message
@@ -254,7 +254,7 @@ def _decide_if_duplicate_or_forbidden(
 def _decide_if_invalid_or_delayed(
     item: DecodedMessage, entry: InboxEntry | None, context: BatchContext
 ) -> Decision | None:
-    """Decide cases 3 and 4."""
+    """Return the decision for an invalid, rejected or future-dated command; else None."""
     if isinstance(item.error, Undecodable) and not _may_be_command_of_newer_release(
         item, item.error
     ):
@@ -271,7 +271,7 @@ def _decide_if_invalid_or_delayed(
 
 
 def _decide_to_run_or_fail(item: DecodedMessage, context: BatchContext) -> Decision:
-    """Decide cases 7 to 9."""
+    """Decide to run a command, unless it has crashed too many processes or its decoding raised."""
     if has_crashed_too_often(item, context.max_attempts):
         reason = f"Every process that applied this command ended; there were {item.crash_count}."
         return Fail(FAILURE_KIND_CRASH, reason)
@@ -282,7 +282,7 @@ def _decide_to_run_or_fail(item: DecodedMessage, context: BatchContext) -> Decis
 
 
 def _may_be_command_of_newer_release(item: DecodedMessage, fault: Undecodable) -> bool:
-    """Tell whether the next consumer of a rolling update may know the type of a stored command."""
+    """Tell whether a stored command has an unknown type, which a newer release may know."""
     is_stored_command = item.row is not None and item.command_id is not None
     return is_stored_command and fault.kind == FAILURE_KIND_UNKNOWN_TYPE and bool(item.message.type)
 
@@ -290,7 +290,7 @@ def _may_be_command_of_newer_release(item: DecodedMessage, fault: Undecodable) -
 def _may_overtake_waiting_commands(
     item: DecodedMessage, wait_list: WaitListState, context: BatchContext
 ) -> bool:
-    """Tell whether a new command may pass a list that only waits for the scheduler.
+    """Tell whether a new command may run before its aggregate's waiting, unblocked commands.
 
     Parallel consumers promise no order, and together they would fill a list faster than the one
     consumer that takes waiting commands can empty it.
@@ -299,5 +299,5 @@ def _may_overtake_waiting_commands(
 
 
 def dead_letter_decision_for_invalid(fault: Undecodable) -> Fail:
-    """Return the decision for a message that is invalid."""
+    """Return the decision to make a dead letter of a message that cannot be decoded."""
     return Fail(fault.kind, fault.reason, fault)

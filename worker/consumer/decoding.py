@@ -1,4 +1,4 @@
-"""Turns a message into a command, or into the fault that makes it a dead letter."""
+"""Decodes a message into a command, or into the error that makes it a dead letter."""
 
 import re
 from collections.abc import Sequence
@@ -36,7 +36,7 @@ _EVENT_BODY_PREFIX_PATTERN = re.compile(
 
 
 class DecodedMessage(NamedTuple):
-    """A message after decoding. It has a command or a fault; with neither, it is a stray event.
+    """A received message with its decoded command or decoding error; with neither, a stray event.
 
     Attributes:
         message: The message as it was published.
@@ -60,7 +60,7 @@ class DecodedMessage(NamedTuple):
 
     @property
     def is_event(self) -> bool:
-        """Whether it is an event, which came because some `reply_to` named this queue."""
+        """Whether the message is a stray event, sent to the command queue by some `reply_to`."""
         return self.command is None and self.error is None
 
     @property
@@ -72,7 +72,7 @@ MessageBatch = Sequence[DecodedMessage]
 
 
 class CommandMessageDecoder:
-    """Decodes deliveries and stored rows. Its methods never raise."""
+    """Decodes queue messages and stored rows into commands. Errors are returned, never raised."""
 
     def __init__(self, codec: MessageCodec, max_message_bytes: int) -> None:
         self._codec = codec
@@ -81,7 +81,7 @@ class CommandMessageDecoder:
     def decode(
         self, message: ReceivedMessage, delivery_tag: int = 0, is_suspected_poison: bool = False
     ) -> DecodedMessage:
-        """Return the command or the fault of a message."""
+        """Decode a message, and return it with its command or with the error of decoding it."""
         content: dict[str, Any] = {}
         content_digest = ""
         try:
@@ -102,7 +102,7 @@ class CommandMessageDecoder:
         )
 
     def decode_row(self, row: WaitingCommandRow, command: StoredCommand) -> DecodedMessage:
-        """Return a waiting command. Its id comes from the row, as the message may be damaged."""
+        """Decode a stored waiting command. Its id comes from the row: the body may be damaged."""
         item = self.decode(message_from_stored_command(command))
         command_id = CommandID(row.command_id) if row.command_id else item.command_id
         return DecodedMessage(
@@ -112,7 +112,7 @@ class CommandMessageDecoder:
     def describe_crashing_message(
         self, message: ReceivedMessage, delivery_tag: int = 0
     ) -> DecodedMessage:
-        """Return the fault of a message that must not be decoded, because that ends the process."""
+        """Mark a message with a crash error, without decoding it: that would kill the process."""
         content: dict[str, Any] = {}
         with suppress(Undecodable):
             content = self._parse_body(message)
@@ -171,7 +171,7 @@ def _build_undecodable_message(
     error: Exception,
     id_name: str,
 ) -> DecodedMessage:
-    """Return a message without a command, with all that is known about it."""
+    """Build the `DecodedMessage` of a message that failed to decode: its error, id and digest."""
     content_digest = content_digest or sha256(message.body).hexdigest()
     if isinstance(error, Undecodable):
         # The traceback refers to the frames of the parser, and so to the whole message: the

@@ -8,7 +8,7 @@ from worker.runtime.activity import MainThreadActivity
 
 
 class QueueDeliveries:
-    """The messages that one queue has delivered. Methods may raise `BrokerUnavailable`."""
+    """Takes, decodes and acknowledges one queue's messages. May raise `BrokerUnavailable`."""
 
     def __init__(
         self,

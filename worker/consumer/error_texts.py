@@ -15,7 +15,7 @@ _MAX_BYTES_SCANNED_FOR_SECRETS = (
 
 
 def error_summary_without_message(error: Exception) -> str:
-    """Describe an error for the log, without its message, which could quote a sender's data."""
+    """Return an error's class name for the log, without its message, which may quote user data."""
     name = type(error).__name__
     if isinstance(error, AggregateLoadError):
         return f"{name}: {error.failure.place} of {error.failure.aggregate_id}"

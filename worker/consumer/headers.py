@@ -1,4 +1,4 @@
-"""Reads the headers of a command: its date, its schema version and the expected version."""
+"""Parses a command's headers: delivery time, schema version and expected aggregate version."""
 
 import re
 from collections.abc import Mapping
@@ -44,7 +44,10 @@ def _header_integer(value: object) -> int | None:
 
 
 def future_delivery_time_from_headers(headers: Mapping[str, Any], now: datetime) -> datetime | None:
-    """Return the date in the headers if it is still to come. Raises `Undecodable` if invalid."""
+    """Return the future time that `deliver-at` or `x-delay` asks for, or None if there is none.
+
+    Raises `Undecodable` if the header is invalid.
+    """
     date = headers.get(DELIVER_AT_HEADER)
     delay = headers.get(DELAY_HEADER)
     if date is None and delay is None:
@@ -68,7 +71,7 @@ def _parse_deliver_at_header(value: Any) -> datetime:
 
 
 def _parse_delay_header(value: Any) -> timedelta:
-    """Return how long to wait; a negative number, as the plugin leaves it, is no time."""
+    """Convert the milliseconds of an `x-delay` header to a timedelta; a negative number gives 0."""
     number = _header_integer(value)
     if number is None:
         reason = f"{DELAY_HEADER}: Not a whole number of milliseconds, such as 5000."

@@ -1,4 +1,4 @@
-"""Whether batches wait for aggregates that other transactions have locked, or skip them."""
+"""Tracks long database locks, to decide whether batches wait for locked aggregates or skip them."""
 
 from time import monotonic
 from typing import NamedTuple
@@ -10,7 +10,7 @@ LOCKED_TABLE_RETRY_SECONDS = 2.0
 
 
 class BatchLockWaitPolicy(NamedTuple):
-    """How one batch treats locks.
+    """Whether a batch waits for locked aggregates or skips them, and which tables it avoids.
 
     Attributes:
         waits: It waits for a locked aggregate. Otherwise its commands are stored for later.
@@ -25,7 +25,7 @@ WAIT_FOR_LOCKS_POLICY = BatchLockWaitPolicy(waits=True)
 
 
 class LongLockTracker:
-    """Remembers the long locks that batches have met.
+    """Remembers recent long-held database locks, so that later batches skip them and do not wait.
 
     Waiting is right for the short locks of other batches. A long lock would stop all commands.
     """
@@ -35,7 +35,7 @@ class LongLockTracker:
         self._retry_tables_at: dict[str, float] = {}  # by kind of aggregate
 
     def policy(self) -> BatchLockWaitPolicy:
-        """Return the policy for the next batch."""
+        """Return whether the next batch waits for locks, and which tables are locked."""
         now = monotonic()
         kinds = frozenset(kind for kind, at in self._retry_tables_at.items() if at > now)
         return BatchLockWaitPolicy(waits=now >= self._skip_locked_until, locked_kinds=kinds)

@@ -53,7 +53,7 @@ def outgoing_message_log_line(
 def _build_log_line_with_ids(
     component: Component, headers: dict[str, Any], event: str, ids: Mapping[str, object]
 ) -> LogLineFields:
-    """Return a log line with the known ids. A sender's header replaces no other field."""
+    """Return the fields of a log line: the event, known ids, trace id and correlation headers."""
     parent = valid_trace_headers(headers).get("traceparent")
     all_ids = {**ids, "trace_id": parent.split("-")[1] if parent else None}
     known_ids = {name: value for name, value in all_ids.items() if value is not None}
@@ -75,7 +75,10 @@ class BatchFailureLogBuffer:
         self._lines.append((WARNING, line))
 
     def add_traceback(self, item: DecodedMessage, error: Exception) -> None:
-        """Add a traceback: complete under `dev`; else without messages, at the level debug."""
+        """Buffer a log line with a failed command's traceback.
+
+        Under `dev` it is complete; otherwise it lacks the messages and has the level debug.
+        """
         if IS_STARTED_BY_DEV or log.is_enabled_for(DEBUG):
             text = (
                 masked_traceback(error) if IS_STARTED_BY_DEV else traceback_without_messages(error)

@@ -11,7 +11,7 @@ from worker.runtime.logger import log
 
 
 class DueCommandNotificationListener:
-    """Reads the notifications of the lock's session, also while the consumer waits for the broker.
+    """Listens for PostgreSQL notifications that a stored command is due, and wakes the consumer.
 
     Args:
         broker: The connection whose wait a notification ends.
@@ -29,7 +29,7 @@ class DueCommandNotificationListener:
         self._descriptor: int | None = None
 
     def read(self) -> None:
-        """Read the notifications that have arrived, without waiting.
+        """Read pending PostgreSQL notifications without blocking; wake the scheduler if any came.
 
         Call this before each wait. The driver may have received a notification together with the
         answer to a query, and the socket does not become readable for it again.
@@ -44,7 +44,7 @@ class DueCommandNotificationListener:
             self._lock.request_check()
 
     def close(self) -> None:
-        """Stop watching the session's socket."""
+        """Stop watching the database session's socket for notifications."""
         if self._descriptor is not None:
             self._broker.unwatch(self._descriptor)
             os.close(self._descriptor)

@@ -15,7 +15,7 @@ from worker.consumer.decoding import DecodedMessage
 
 
 def is_legacy_retry_message(message: ReceivedMessage) -> bool:
-    """Tell whether a message may be a later attempt. Older relays published these, as no user."""
+    """Tell whether a message looks like a retry that an older release's relay has republished."""
     return bool(message.headers.get(ATTEMPT_NUMBER_HEADER)) and (
         message.is_stored or message.user_id is None
     )
@@ -24,7 +24,7 @@ def is_legacy_retry_message(message: ReceivedMessage) -> bool:
 def restore_missing_waiting_command(
     unit: UnitOfWork, item: DecodedMessage, entry: InboxEntry, list_key: UUID | None, now: datetime
 ) -> bool:
-    """Store a copy of a waiting command at the end of its list if its row is missing; tell if so.
+    """Recreate a waiting command's missing row from a duplicate message; tell if it was missing.
 
     The oldest relays deleted the row of an attempt when they published it.
     """

@@ -65,7 +65,7 @@ class OutcomeOutboxWriter:
         cause: ReceivedMessage,
         own_headers: dict[str, Any],
     ) -> OutgoingMessage:
-        """Add the ids and headers to an encoded event. Snapshots get theirs in the relay.
+        """Build the outgoing message of an encoded event, with its ids, timestamp and headers.
 
         A new header must also be named in the catalogue (worker/contract), among the reserved
         headers (worker/amqp), in docs/wire-format.md, and in the console if everybody may see it.

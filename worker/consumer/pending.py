@@ -14,7 +14,7 @@ BLOCKED_DUPLICATE_RETRY_SECONDS = 1.0
 
 
 class PendingCommands:
-    """Keeps commands in their order, and cuts batches from them.
+    """An ordered in-memory buffer of commands that are not yet processed, taken out in batches.
 
     Args:
         sizer: Chooses the size of these batches.
@@ -36,7 +36,7 @@ class PendingCommands:
         self._items.extend(items)
 
     def put_back(self, batch: MessageBatch) -> None:
-        """Return commands of the last batch, which come before all others of their aggregates."""
+        """Put the unprocessed commands of a batch back at the front of the buffer, in order."""
         self._items.extendleft(reversed(batch))
 
     def clear(self) -> None:
@@ -78,7 +78,7 @@ class PendingCommands:
 
 
 class LockBlockedDuplicateCommands:
-    """Messages that ask for the outcome of a waiting command whose row others have locked.
+    """Holds duplicate commands for a later retry, while the original's stored row is locked.
 
     Their `reply_to` cannot be stored yet, so they stay unacknowledged. They change no aggregate, so
     later commands may pass them.
@@ -101,7 +101,7 @@ class LockBlockedDuplicateCommands:
         self._items += items
 
     def take_due(self) -> MessageBatch:
-        """Remove and return all of them, if it is time to try them again."""
+        """Remove and return all blocked duplicate commands once their retry time has come."""
         if self.seconds_until_retry > 0:
             return ()
         items = self._items

@@ -22,7 +22,7 @@ from worker.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 
 
 class NewWaitingCommandRow(NamedTuple):
-    """When, why and where a command waits. `WaitingRow` explains the columns."""
+    """The column values for storing a waiting command: due time, reason and wait list position."""
 
     due_at: datetime
     reason: str
@@ -34,7 +34,7 @@ class NewWaitingCommandRow(NamedTuple):
 
 
 class CommandResultRecorder:
-    """Has one method for each way in which a command can leave a batch."""
+    """Records a command as applied, rejected, failed, waiting or duplicate in a unit of work."""
 
     def __init__(self, unit: UnitOfWork, component: Component) -> None:
         self._unit = unit
@@ -42,7 +42,7 @@ class CommandResultRecorder:
         self.outcomes = OutcomeOutboxWriter(component, unit.outbox)
 
     def record_applied(self, item: DecodedMessage, outcome: OutgoingMessage) -> CommandResult:
-        """Record a command whose events, including its `outcome`, are in the outbox."""
+        """Mark a command as applied in the inbox, and send its outcome to its reply addresses."""
         self.outcomes.reply(item, outcome)
         return self._write_inbox_entry(item, results.APPLIED, outcome)
 
@@ -62,7 +62,9 @@ class CommandResultRecorder:
     def record_failed(
         self, item: DecodedMessage, dead_letter: DeadLetter, public_reason: str | None = None
     ) -> CommandResult:
-        """Record a dead letter. `public_reason` replaces its reason in the published outcome.
+        """Store a failed command's dead letter, and send `CommandFailed`.
+
+        `public_reason` replaces the dead letter's reason in that outcome.
 
         Only `reply_to` is told if the message has no `command_id`, or one that another command has
         or may use.
@@ -89,7 +91,7 @@ class CommandResultRecorder:
     def record_waiting(
         self, item: DecodedMessage, attempt: CommandAttempt, row: NewWaitingCommandRow
     ) -> CommandResult:
-        """Store a command for an attempt. A row that it already has is replaced."""
+        """Store a command as a waiting command for a later attempt, replacing its old row."""
         self._write_inbox_entry(item, results.RETRYING, attempt_number=attempt.number)
         self._unit.retries.add(
             item.message.to_stored_command(**attempt.headers),
@@ -101,7 +103,7 @@ class CommandResultRecorder:
         return results.RETRYING
 
     def record_duplicate(self, item: DecodedMessage, entry: InboxEntry) -> CommandResult:
-        """Answer a copy of a known command: now if that has ended, else when it does."""
+        """Reply to a duplicate command with the original's outcome, now or once that has ended."""
         message = item.message
         reply_to = None if older_releases.is_legacy_retry_message(message) else message.reply_to
         if entry.status == results.RETRYING:
@@ -127,7 +129,7 @@ class CommandResultRecorder:
         *,
         attempt_number: int | None = None,
     ) -> CommandResult:
-        """Write the inbox entry, and delete the row for which the command has waited."""
+        """Write a command's status to the inbox, and delete its row among the waiting commands."""
         command_id = item.command_id
         assert command_id is not None
         entry = self._unit.inbox.get(command_id)

@@ -57,40 +57,40 @@ MIN_CONFLICTS_FOR_OUTAGE = 8
 
 @dataclass(frozen=True)
 class Repeat:
-    """Run the same batch again: a new transaction sees the changes of the other one."""
+    """The decision to run a failed batch again unchanged, in a new transaction."""
 
 
 @dataclass(frozen=True)
 class RepeatWithoutWaiting(Repeat):
-    """Run it again, but skip locked aggregates; all of `locked_kind`, if its table is locked."""
+    """The decision to rerun a failed batch, skipping locked aggregates and all of `locked_kind`."""
 
     locked_kind: str | None = None
 
 
 @dataclass(frozen=True)
 class Split:
-    """Run the commands again in smaller batches: halves, or small parts after a timeout."""
+    """The decision to repeat a failed batch in halves, or in small parts after a timeout."""
 
     was_too_slow: bool = False
 
 
 @dataclass(frozen=True)
 class Defer:
-    """Store the command in the wait list of its aggregate. This uses up none of its attempts."""
+    """The decision to store a command for later in its wait list, without counting an attempt."""
 
     error: PersistenceError
 
 
 @dataclass(frozen=True)
 class FailCommand:
-    """Count a failed attempt of the command; after `MAX_ATTEMPTS` it becomes a dead letter."""
+    """The decision to count a failed attempt; after `MAX_ATTEMPTS` the command is a dead letter."""
 
     error: PersistenceError
 
 
 @dataclass(frozen=True)
 class Outage:
-    """Keep all commands unacknowledged, and wait. No command fails.
+    """The decision to treat a failed batch as a database outage: keep its commands, and wait.
 
     `needs_dry_run`: a test write would not show that the outage is over. If the consumer leaves the
     queue, it runs this batch and rolls it back before it subscribes again.
@@ -111,7 +111,7 @@ class DatabaseState(Enum):
 
 @dataclass(frozen=True)
 class RecoveryState:
-    """The state of the recovery since the last batch that was committed.
+    """What was tried and learned about failing batches since the last successful commit.
 
     Attributes:
         was_repeated: The failed batch is itself a repetition.
@@ -127,7 +127,7 @@ class RecoveryState:
 
 
 class FailedBatch(NamedTuple):
-    """A batch that was not committed.
+    """The facts about a batch whose transaction failed, from which its recovery is decided.
 
     Attributes:
         error: The error of the database.
@@ -166,7 +166,10 @@ _DATABASE_TIMEOUT_ERRORS = (errors.StatementTimeout, errors.DatabaseTimeout)
 def decide_failed_batch_recovery(
     batch: FailedBatch, tried: RecoveryState
 ) -> tuple[Recovery, RecoveryState]:
-    """Return the decision about a failed batch, and the new state of the recovery."""
+    """Decide how to recover from a failed batch: repeat, split, defer, fail, or wait out an outage.
+
+    Return that decision and the new state of the recovery.
+    """
     error = _reclassify_error(batch.error, tried.database)
     # `kind` is set if the lock was met while aggregates were being locked. If the batch skipped
     # locked rows and timed out there all the same, their whole table is locked.
@@ -202,14 +205,20 @@ def recovery_state_after_test_write(tried: RecoveryState) -> RecoveryState:
 def recovery_state_after_commit(
     tried: RecoveryState, *, has_pending_commands: bool
 ) -> RecoveryState:
-    """Reset the state, but keep that of the database: a pending command may have been the cause."""
+    """Return a fresh recovery state after a batch was committed.
+
+    The database's state is kept while commands are pending: one may have caused the outage.
+    """
     return RecoveryState(database=tried.database if has_pending_commands else DatabaseState.WORKING)
 
 
 def recovery_state_after_deferral(
     tried: RecoveryState, *, has_pending_commands: bool
 ) -> RecoveryState:
-    """Keep counting conflicts, and ask for a new test write: the database may be away by now."""
+    """Return the recovery state after a command was deferred.
+
+    Conflicts go on being counted. After an outage, a new test write is required.
+    """
     was_away = has_pending_commands and tried.database is not DatabaseState.WORKING
     database = DatabaseState.UNAVAILABLE if was_away else DatabaseState.WORKING
     return replace(tried, was_repeated=False, database=database)

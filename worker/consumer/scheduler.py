@@ -37,7 +37,7 @@ LOCKED_ROW_RETRY_SECONDS = 1.0
 
 
 class WaitingCommandScheduler:
-    """Takes the due commands of a component. Methods that read may raise a `PersistenceError`.
+    """Selects the stored waiting commands that are due to run. Reads may raise `PersistenceError`.
 
     Args:
         database: The component's database.
@@ -67,31 +67,31 @@ class WaitingCommandScheduler:
 
     @property
     def seconds_until_work(self) -> float:
-        """The time until the table is read again; 0 if commands may be due now."""
+        """The seconds until the table of waiting commands is polled again; 0 if some may be due."""
         if self._is_stopped:
             return inf
         return 0.0 if self._rows_owed else max(0.0, self._look_at - monotonic())
 
     @property
     def owes_rows(self) -> bool:
-        """Whether `take_owed` must be called before more is taken from the queue."""
+        """Whether wait lists that have just grown must be served before new commands are taken."""
         return bool(self._rows_owed) and not self._is_stopped
 
     def begin(self) -> None:
-        """Prepare for the first batch, in which new commands may join lists. Idempotent."""
+        """Initialize the numbering of wait list positions before the first batch. Idempotent."""
         if not self._has_begun:
             self._commands.continue_places()
             self._has_begun = True
 
     def wake_up(self) -> None:
-        """Have the table read at once: another process has made a row due."""
+        """Make the scheduler poll the table of waiting commands at once: one has become due."""
         self._look_at = 0.0
 
     def stop(self) -> None:
         self._is_stopped = True
 
     def take_due(self, limit: int) -> list[DecodedMessage]:
-        """Return up to `limit` commands from the lists whose turn it is, each list's in order."""
+        """Return up to `limit` stored commands that are due, in order for each aggregate."""
         if not self._is_in_charge():
             self._look_at = monotonic() + POLL_INTERVAL_SECONDS
             return []
@@ -118,7 +118,7 @@ class WaitingCommandScheduler:
         return self._load_and_decode_rows(choose_waiting_rows_for_batch(due, lines, now), limit)
 
     def take_owed(self, limit: int) -> list[DecodedMessage]:
-        """Return the next commands of the lists that new commands have joined."""
+        """Return the next commands of wait lists that have just grown, to keep them draining."""
         if not self._is_in_charge():
             self._rows_owed.clear()
             return []
@@ -184,7 +184,7 @@ class WaitingCommandScheduler:
     def _load_and_decode_rows(
         self, chosen: Sequence[BatchCandidateRow], limit: int
     ) -> list[DecodedMessage]:
-        """Read and decode the first of these rows: up to `limit`, and one page of bytes."""
+        """Load and decode the messages of waiting commands, up to `limit` and a total byte size."""
         rows: list[WaitingCommandRow] = []
         total_bytes = 0
         for candidate in chosen[:limit]:
@@ -203,7 +203,7 @@ def choose_waiting_rows_for_batch(
     lines: Mapping[UUID, Sequence[BatchCandidateRow]],
     now: datetime,
 ) -> list[BatchCandidateRow]:
-    """Return the due rows in their order, each with the rows of its list that can go along."""
+    """Choose a batch's waiting commands: each due one, with the ready ones of its wait list."""
     chosen: dict[int, BatchCandidateRow] = {}
     for candidate in due:
         line = lines.get(candidate.row.line, ()) if candidate.row.line else ()
@@ -217,7 +217,7 @@ def choose_waiting_rows_for_batch(
 def leading_ready_rows_of_wait_list(
     line: Sequence[BatchCandidateRow], now: datetime
 ) -> Iterator[BatchCandidateRow]:
-    """Yield the first rows of a list that can go into one batch."""
+    """Yield the leading commands of a wait list that are ready to run together in one batch."""
     for candidate in line:
         if not candidate.row.is_ready(now):
             return

@@ -50,7 +50,7 @@ LONG_LOCK_MICROSECONDS = 10_000_000
 
 
 class CommandDecisionExecutor:
-    """Settles the commands of one unit of work, one after the other.
+    """Carries out the decision about each command of a batch: run, store, reject or dead-letter it.
 
     Attributes:
         failures: The log lines to write once the batch is committed.
@@ -83,7 +83,10 @@ class CommandDecisionExecutor:
     def carry_out(  # noqa: PLR0911 - one return for each decision
         self, item: DecodedMessage, entry: InboxEntry | None, decision: Decision
     ) -> CommandResult:
-        """Carry out a decision, and return the command's result. `entry` is its inbox entry."""
+        """Run, store, reject or fail a command as decided; return its result.
+
+        `entry` is the command's inbox entry.
+        """
         if item.row is not None and not is_attempt_expected_by_inbox(item, entry):
             # A stray copy, which no other step deletes.
             self._unit.retries.delete_by_ids([item.row.id])
@@ -108,7 +111,7 @@ class CommandDecisionExecutor:
     def _run_command_and_record_result(
         self, item: DecodedMessage, expected_version: int | None
     ) -> CommandResult:
-        """Call the handler. Its result is one of applied, rejected and a failed attempt."""
+        """Call a command's handler, and record it as applied, rejected or as a failed attempt."""
         command = item.command
         assert command is not None
         try:
@@ -154,7 +157,7 @@ class CommandDecisionExecutor:
         return encoded[outcome_index][0]  # A reply has the oldest version, which all can read.
 
     def _answer_duplicate_command(self, item: DecodedMessage, entry: InboxEntry) -> CommandResult:
-        """Answer a copy. If the command waits but has lost its row, the copy becomes that row."""
+        """Reply to a duplicate command, and restore the waiting original's row if it is gone."""
         if entry.status == results.RETRYING:
             key = self._wait_lists.key_of(item)
             if (
@@ -240,7 +243,7 @@ class CommandDecisionExecutor:
     def _store_as_waiting_command(
         self, item: DecodedMessage, entry: InboxEntry | None, wait: Wait
     ) -> CommandResult:
-        """Store a command that has not run, or let it keep the row that it has."""
+        """Store a command that cannot run yet as a waiting command, or keep its existing row."""
         row = item.row
         # A row with a place in a list keeps it. A dated row has none yet (see `WaitingCommandRow`):
         # it stays as it is behind others, but needs a place if later commands are to wait for it.
@@ -265,7 +268,7 @@ class CommandDecisionExecutor:
     def _keep_row_in_wait_list(
         self, item: DecodedMessage, row: WaitingCommandRow, wait: Wait
     ) -> CommandResult:
-        """Leave a row in its list. Its attempt and its inbox entry stay as they are."""
+        """Keep a stored command in its wait list, updating its due time but counting no attempt."""
         self.kept_row_ids.add(row.id)
         if row.joins:  # The scheduler gives it a place, in order with the other dated rows.
             self._wait_lists.note_dated_row(row.joins)
@@ -284,7 +287,7 @@ class CommandDecisionExecutor:
     def _as_first_in_wait_list(
         self, item: DecodedMessage, new_row: NewWaitingCommandRow
     ) -> NewWaitingCommandRow:
-        """Place a row so that all later commands of its aggregate wait behind it."""
+        """Put a command's row first in its aggregate's wait list, so later commands wait too."""
         key = self._wait_lists.key_of(item)
         if key is None:
             return new_row
@@ -295,7 +298,7 @@ class CommandDecisionExecutor:
     def _as_last_in_wait_list(
         self, item: DecodedMessage, new_row: NewWaitingCommandRow
     ) -> NewWaitingCommandRow:
-        """Place a row behind all commands that wait for its aggregate."""
+        """Return a waiting command's row placed last in its aggregate's wait list."""
         key = self._wait_lists.key_of(item)
         assert key is not None
         self._wait_lists.note_join(item, key)

@@ -43,7 +43,7 @@ LOST_BROKER_NODE_TIMEOUT_SECONDS = 90.0
 
 
 class PreviousConsumers(Enum):
-    """The consumers that may have been subscribed recently, according to the database."""
+    """Whether other consumers ran recently, and whether all held an exclusive queue as a lock."""
 
     NONE = auto()
     ALL_USE_TOKENS = auto()
@@ -61,7 +61,10 @@ class QueueOccupancy(Enum):
 
 @dataclass(frozen=True, kw_only=True)
 class ObservedQueueState:
-    """The state at one moment. `consumers` is None if the broker does not show the queue."""
+    """The command queue's consumer and message counts, as seen while waiting to take it over.
+
+    `consumers` is None if the broker does not show the queue.
+    """
 
     token: ConsumerLockQueueClaim
     consumers: int | None
@@ -70,7 +73,10 @@ class ObservedQueueState:
 
 
 def judge_if_queue_has_other_consumer(seen: ObservedQueueState) -> QueueOccupancy:
-    """Tell whether the queue is free. `PROBABLY_FREE` must last until requeuing is over."""
+    """Judge whether the previous consumer has left the command queue.
+
+    `PROBABLY_FREE` must last until requeuing is over.
+    """
     if seen.token is ConsumerLockQueueClaim.TAKEN:
         return QueueOccupancy.TOKEN_IS_TAKEN
     if seen.consumers is None:
@@ -120,7 +126,7 @@ class QueueTakeover:
         health.activity.uses_token = settings.keeps_order  # until the broker refuses it
 
     def wait_for_queue(self, broker: Broker, *, after_outage: bool) -> None:
-        """Return when this consumer may subscribe.
+        """Block until the previous consumer has left the queue and its messages are requeued.
 
         Args:
             broker: The connection that will subscribe. It keeps the token.
@@ -149,7 +155,10 @@ class QueueTakeover:
     def _wait_until_old_consumer_left(
         self, broker: Broker, token_name: str
     ) -> ConsumerLockQueueClaim:
-        """Poll until the queue is free or the wait is too long; return the state of the token."""
+        """Poll until the previous consumer has left the command queue, or a time limit has passed.
+
+        Return whether this consumer has claimed the exclusive queue that serves as its token.
+        """
         started_at = occupied_at = monotonic()
         token = ConsumerLockQueueClaim.TAKEN
         while True:
@@ -173,7 +182,10 @@ class QueueTakeover:
             self._pause(POLL_INTERVAL_SECONDS)
 
     def _longest_wait_seconds(self, verdict: QueueOccupancy) -> float:
-        """Limit the wait: a foreign program, or the token of a lost node, may stay for ever."""
+        """Return the maximum seconds to wait for another consumer to leave the command queue.
+
+        A foreign program, or the token of a lost node, may stay for ever.
+        """
         match verdict:
             case QueueOccupancy.HAS_CONSUMER:
                 return self._drop_seconds
@@ -234,7 +246,7 @@ class QueueTakeover:
         return recorded or names[0]
 
     def _store_token_queue_name(self, token_name: str) -> bool:
-        """Record the token's name, and tell whether the next consumer will find it."""
+        """Store the name of this consumer's exclusive lock queue; tell if successors can see it."""
         process_id = self._health.activity.process_id
         try:
             processes.record_taken_queue_token(
@@ -248,7 +260,7 @@ class QueueTakeover:
         )  # This process may have no row yet.
 
     def _log_database_error(self, error: PersistenceError) -> None:
-        """Log each error once. Commands can be applied without the table of processes."""
+        """Log a warning that the table of processes cannot be used, once per distinct error."""
         if self._logged.add_if_new(str(error)):
             log.warning("the table of processes cannot be used", error=str(error))
 

@@ -1,4 +1,4 @@
-"""The wait lists of the aggregates that one batch touches."""
+"""Tracks, during one batch, which aggregates have earlier waiting commands or are locked."""
 
 from collections import Counter
 from collections.abc import Mapping, Set
@@ -18,7 +18,7 @@ _UNBLOCKED_WAIT_LIST_STATE = WaitListState()
 
 
 def wait_list_key(component: Component, item: DecodedMessage) -> UUID | None:
-    """Return the key of the list in which a command waits; None if it has no aggregate.
+    """Return the id of the wait list to which a command belongs; None if it has no aggregate.
 
     The key is the aggregate's id. If the project's classes could not make a command of the message,
     it is read from the message, so that the command keeps its place all the same.
@@ -52,7 +52,7 @@ class AggregateWaitLists:
         locked_by_others: Set[AggregateKindAndId],
         now: datetime,
     ) -> None:
-        """`heads`: the first rows of the lists, without the rows that are in the batch."""
+        """Take the first row of each wait list as `heads`, not counting the batch's own rows."""
         self._component = component
         self._heads = heads
         self._locked_by_others = locked_by_others
@@ -81,15 +81,15 @@ class AggregateWaitLists:
         return WaitListState(has_earlier_commands=True, is_ready=is_ready, is_locked=is_locked)
 
     def block(self, key: UUID) -> None:
-        """Note that the first command of a list waits, so that all later ones must."""
+        """Mark an aggregate's wait list as blocked, so the batch's later commands for it wait."""
         self._blocked.add(key)
 
     def note_dated_row(self, key: UUID) -> None:
-        """Note that a due dated row of this batch stays at the end of its list."""
+        """Record that a wait list ends with a delayed command that is due but not yet placed."""
         self._with_dated_rows.add(key)
 
     def note_join(self, item: DecodedMessage, key: UUID) -> None:
-        """Note that a command joins the end of a list."""
+        """Count a command that is appended to a wait list, if that list is ready to run."""
         if self.state_of(item).is_ready:
             self.joined_ready_lists[key] += 1
 

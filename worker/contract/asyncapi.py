@@ -28,12 +28,12 @@ def asyncapi_amqp_binding(binding: JsonObject) -> JsonObject:
 
 
 def asyncapi_amqp_property_pointer(name: str, description: str) -> JsonObject:
-    """Point to an AMQP property as the place of a correlation id or a reply address."""
+    """Return the AsyncAPI object that locates a correlation id or reply address in a property."""
     return {"location": f"$message.header#/{name}", "description": description}
 
 
 def asyncapi_channel_references(channel: str, message_keys: Iterable[str]) -> JsonObject:
-    """Return the references by which an operation names a channel and some of its messages."""
+    """Return the `$ref`s by which an AsyncAPI operation names a channel and its messages."""
     return {
         "channel": {"$ref": f"#/channels/{channel}"},
         "messages": [{"$ref": f"#/channels/{channel}/messages/{key}"} for key in message_keys],

@@ -33,7 +33,7 @@ class ContractChangeFinding(NamedTuple):
     detail: str = ""
 
     def sentence(self) -> str:
-        """Format the finding as one line of the report."""
+        """Format a contract change as a report line: severity, place, change, impact and remedy."""
         detail = f" ({self.detail})" if self.detail else ""
         return (
             f"{self.rule.level}: {self.where}: {self.rule.change}{detail}. {self.rule.impact}"
@@ -70,7 +70,7 @@ def compare_asyncapi_documents(old: JsonObject, new: JsonObject) -> Iterator[Con
 def _messages_by_type_and_version(
     document: JsonObject, side: str
 ) -> dict[tuple[str, int], JsonObject]:
-    """Return the commands or the events of a document; `side` is `command` or `event`."""
+    """Return an AsyncAPI document's commands or events (see `side`), by type and version."""
     keys = document["channels"][f"{side}s"]["messages"]
     messages = (document["components"]["messages"][key] for key in keys)
     return {(message["name"], message["x-schema-version"]): message for message in messages}
@@ -82,7 +82,7 @@ def _report_added_or_removed_messages(
     messages: dict[tuple[str, int], JsonObject],
     other_messages: dict[tuple[str, int], JsonObject],
 ) -> Iterator[ContractChangeFinding]:
-    """Report each message that the other document lacks; `change` is `added` or `removed`."""
+    """Yield an `added` or `removed` finding for each message that the other contract lacks."""
     other_types = {message_type for message_type, _ in other_messages}
     for message_type, version in sorted(messages.keys() - other_messages.keys()):
         subject = f"{side}-version" if message_type in other_types else side
@@ -95,7 +95,7 @@ def _report_added_or_removed_messages(
 def _describe_message_field_location(
     message: JsonObject, member_noun: str = "", member_path: str = ""
 ) -> str:
-    """Name a message or one of its members, as in `account.Open version 1, field owner`."""
+    """Return the label of a message or its field, such as `account.Open version 1, field owner`."""
     member = f", {member_noun} {member_path}" if member_path else ""
     return f"{message['name']} version {message['x-schema-version']}{member}"
 
@@ -151,7 +151,7 @@ def _possible_error_codes_and_replies(document: JsonObject) -> Iterator[_Possibl
 
 
 def _compare_asyncapi_channels(old: JsonObject, new: JsonObject) -> Iterator[ContractChangeFinding]:
-    """Yield the changes of the command queue and of the event exchange."""
+    """Yield the changes to the command queue and the event exchange between two contracts."""
     for channel, rule_id in (("commands", "queue-renamed"), ("events", "exchange-renamed")):
         old_address = old[channel]["address"]
         new_address = new[channel]["address"]

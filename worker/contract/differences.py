@@ -210,7 +210,7 @@ def _compare_schema_limits(old: JsonObject, new: JsonObject) -> Iterator[_Schema
 def _compare_patterns_and_formats(
     old: JsonObject, new: JsonObject
 ) -> Iterator[_SchemaConstraintChange]:
-    """Compare `pattern`, `format` and `multipleOf`.
+    """Yield how `pattern`, `format` and `multipleOf` differ between two JSON Schemas.
 
     It cannot be decided here whether one pattern or format includes another, so a replacement
     counts as both narrower and wider. For `multipleOf`, it can.
@@ -228,14 +228,14 @@ def _compare_patterns_and_formats(
 
 
 def _normalized_constraint_value(schema: JsonObject, keyword: str) -> Any:
-    """Return the value of a keyword, with equivalent patterns mapped to the same value."""
+    """Return the value of a JSON Schema keyword, with equivalent regex patterns mapped to one."""
     # A pattern with syntax that only Python knows is published as `x-pattern`.
     value = schema.get(keyword, schema.get(f"x-{keyword}"))
     return _EQUIVALENT_LEGACY_REGEX_PATTERNS.get(value, value)
 
 
 def _compare_allowed_values(old: JsonObject, new: JsonObject) -> _SchemaConstraintChange:
-    """Compare `enum` and `const`. A schema that has neither accepts all values."""
+    """Return how the values that `enum` or `const` allow differ between two JSON Schemas."""
     old_values = [old["const"]] if "const" in old else old.get("enum")
     new_values = [new["const"]] if "const" in new else new.get("enum")
     if old_values is None or new_values is None:
@@ -264,7 +264,7 @@ def _accepted_json_types(schema: JsonObject) -> frozenset[str]:
 
 
 def _format_json_types(types: frozenset[str]) -> str:
-    """Format JSON types for a finding, such as `integer or string`."""
+    """Format a set of JSON types as text for a report, such as `integer or string`."""
     if types == _ALL_JSON_TYPES:
         return "anything"
     omitted = {"null", "integer"} if "number" in types else {"null"}

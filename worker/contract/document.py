@@ -75,7 +75,7 @@ def build_asyncapi_document(component: Component, release: str) -> JsonObject:
 
 
 def _build_asyncapi_channels(contract: MessageContract, settings: Settings) -> JsonObject:
-    """Describe the command queue, the event exchange and the reply queues."""
+    """Build the AsyncAPI channels of the command queue, the event exchange and the reply queues."""
     return {
         "commands": _asyncapi_command_channel(contract, settings),
         "events": _asyncapi_event_channel(contract, settings),

@@ -191,7 +191,7 @@ def _event_amqp_properties_schema(message: MessageDescription, component: Compon
 def _headers_schema(
     message: MessageDescription, headers: JsonObject, component: Component, required: list[str]
 ) -> JsonObject:
-    """Return the JSON Schema of these headers, and of those that events copy from a command."""
+    """Return the JSON Schema of a message's headers, adding the trace and correlation headers."""
     correlation_header = {
         "type": ["string", "integer"],
         "description": _PROPAGATED_HEADER_DESCRIPTION,
