@@ -22,9 +22,8 @@ from domain.reflection import dto_class_of, nested_classes
 BASE_EVENT_FIELD_NAMES = frozenset(field.name for field in fields(Event))
 """The fields that every public event has."""
 
-_GENERATED_FROM_ATTRIBUTE_NAME = (
-    "__generated_from__"  # holds the `_GeneratedEventOrigin` of a generated class
-)
+# Holds the `_GeneratedEventOrigin` of a generated class.
+_GENERATED_FROM_ATTRIBUTE_NAME = "__generated_from__"
 
 
 class _GeneratedEventOrigin(NamedTuple):

@@ -33,8 +33,8 @@ class RelayDatabaseSession(LockHoldingConnection):
             )
         }
 
-    def _set_session_timeouts(self) -> None:
-        super()._set_session_timeouts()
+    def _configure_session(self) -> None:
+        super()._configure_session()
         # A delete need not wait for the disk. If a crash of the server undoes it, the rows are
         # published once more, which is allowed after a failure.
         self._connection.execute(sa.text("SET synchronous_commit = off"))

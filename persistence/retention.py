@@ -13,14 +13,16 @@ from persistence.tables import inbox
 OPERATION_ABANDONED_AFTER = timedelta(minutes=2)
 # Beyond this difference, one of two clocks must be wrong.
 MAX_CLOCK_DIFFERENCE = timedelta(hours=1)
-_IS_FINISHED_COMMAND = sa.and_(
+_FINISHED_COMMAND_CONDITION = sa.and_(
     inbox.c.component == sa.bindparam("own"),
     inbox.c.status != RETRYING,
     inbox.c.recorded_at >= sa.bindparam("since", EARLIEST_TIME),
 )
 # The times of the oldest finished command and of the newest row in the inbox.
 SELECT_INBOX_TIME_SPAN = sa.select(
-    sa.select(sa.func.min(inbox.c.recorded_at)).where(_IS_FINISHED_COMMAND).scalar_subquery(),
+    sa.select(sa.func.min(inbox.c.recorded_at))
+    .where(_FINISHED_COMMAND_CONDITION)
+    .scalar_subquery(),
     # The newest row may be any component's, because only its time matters.
     sa.select(sa.func.max(inbox.c.recorded_at)).scalar_subquery(),
 )
@@ -45,15 +47,18 @@ class PurgeRule(NamedTuple):
     on_postgresql: tuple[Any, ...] = ()
 
 
-_EXPIRED_COMMAND_IDS = (
+_SELECT_EXPIRED_COMMAND_IDS = (
     sa.select(inbox.c.command_id)
-    .where(_IS_FINISHED_COMMAND, inbox.c.recorded_at < sa.bindparam("border"))
+    .where(_FINISHED_COMMAND_CONDITION, inbox.c.recorded_at < sa.bindparam("border"))
     .order_by(inbox.c.recorded_at)
     .limit(sa.bindparam("limit"))
 )
 DELETE_EXPIRED_COMMANDS = (
     inbox.delete()
-    .where(inbox.c.component == sa.bindparam("own"), inbox.c.command_id.in_(_EXPIRED_COMMAND_IDS))
+    .where(
+        inbox.c.component == sa.bindparam("own"),
+        inbox.c.command_id.in_(_SELECT_EXPIRED_COMMAND_IDS),
+    )
     .returning(inbox.c.recorded_at)
 )
 INBOX_PURGE_RULE = PurgeRule((DELETE_EXPIRED_COMMANDS,), initial_mark=EARLIEST_TIME)

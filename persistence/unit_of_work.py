@@ -277,7 +277,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
 
     def _yield_batch_write_steps(self) -> Iterator[Callable[[], None]]:
         """Yield functions that write the batch's changes to the database; call each in turn."""
-        yield self._defer_small_update_to_message_writes
+        yield self._combine_update_with_inbox_write
         for identity_map in self._identity_maps.values():
             yield identity_map.write
         if self._session:
@@ -301,7 +301,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         yield self.retries.write_postponements
         yield self.retries.advance_wait_lists
 
-    def _defer_small_update_to_message_writes(self) -> None:
+    def _combine_update_with_inbox_write(self) -> None:
         """Save a round trip: let a small UPDATE of aggregates go with the inbox and the outbox.
 
         This delays the UPDATE. So it is done only if the transaction has used no other type of

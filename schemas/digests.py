@@ -16,7 +16,7 @@ from schemas.fields.numbers import INT64_LIMIT
 # The most characters of JSON that are hashed in order to try all combinations of 7 and 7.0.
 MAX_CHARS_HASHED_FOR_NUMBER_VARIANTS = 2**16
 _ORJSON_SAFE_VALUE_TYPES = {str, bool}  # orjson and json write these alike, unlike numbers
-_canonical_json = json.JSONEncoder(sort_keys=True, separators=(",", ":")).encode
+_encode_canonical_json = json.JSONEncoder(sort_keys=True, separators=(",", ":")).encode
 _UPPERCASE_UUID_PREFIX_PATTERN = re.compile(
     '"[0-9a-f-]*+[A-F]'
 )  # a quick test before the full pattern
@@ -40,9 +40,9 @@ def command_digest(
     """
     content = {name: value for name, value in content.items() if name != "timestamp"}
     try:
-        text = _fast_canonical_json(content) or _canonical_json(content)
+        text = _fast_canonical_json(content) or _encode_canonical_json(content)
         if not skip_normalization and ":null" in text:
-            text = _canonical_json(_drop_null_members(content))
+            text = _encode_canonical_json(_drop_null_members(content))
     except RecursionError as error:
         raise json_nested_too_deeply_error() from error
     if not skip_normalization and _UPPERCASE_UUID_PREFIX_PATTERN.search(text):
@@ -64,7 +64,7 @@ def digests_of_int_and_float_spellings(type: str, content: Mapping[str, Any]) ->
     except (RecursionError, Undecodable):
         return  # content that is nested so deeply is compared only as it was written
 
-    characters_to_hash = len(_canonical_json(with_integers)) * 2 ** len(number_keys)
+    characters_to_hash = len(_encode_canonical_json(with_integers)) * 2 ** len(number_keys)
     can_try_all = characters_to_hash <= MAX_CHARS_HASHED_FOR_NUMBER_VARIANTS
     fewest_floats = 1 if can_try_all else len(number_keys)
     for float_count in range(fewest_floats, len(number_keys) + 1):

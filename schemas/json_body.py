@@ -41,10 +41,10 @@ def to_compact_json(content: dict[str, Any]) -> str:
     try:
         text = orjson.dumps(content).decode()
     except TypeError:  # such as an integer above 64 bits, which a custom field may produce
-        return _encode_with_stdlib(content)
+        return _encode_json_with_stdlib(content)
     if "null" in text and text.count("null") != [*content.values()].count(None):
         # orjson writes NaN as null. If a null is unaccounted for, use the encoder that refuses NaN.
-        return _encode_with_stdlib(content)
+        return _encode_json_with_stdlib(content)
     return text
 
 
@@ -101,7 +101,7 @@ def _dict_without_duplicate_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]
     return result
 
 
-_encode_with_stdlib = json.JSONEncoder(
+_encode_json_with_stdlib = json.JSONEncoder(
     default=_serialize_uuid, separators=(",", ":"), ensure_ascii=False, allow_nan=False
 ).encode
 _decode_strict_json = json.JSONDecoder(

@@ -39,7 +39,7 @@ def check_aggregate_definitions(
         _require_uuid_aggregate_id(entry)
         for command in sorted_command_classes(entry.handler):
             schema = catalogue.by_class[command]
-            _check_timestamp_type(command, schema)
+            _require_datetime_timestamp_field(command, schema)
             for key in (*entry.keys, *entry.others):
                 if key in command.__dataclass_fields__:
                     _require_uuid_key_field(command, key, schema)
@@ -171,7 +171,7 @@ def _require_uuid_key_field(command: type[Command], key: str, schema: MessageSch
         )
 
 
-def _check_timestamp_type(command: type[Command], schema: MessageSchema) -> None:
+def _require_datetime_timestamp_field(command: type[Command], schema: MessageSchema) -> None:
     """Raise `DefinitionError` if a command's reserved field `timestamp` is not typed `datetime`."""
     is_read_as_datetime = isinstance(
         _schema_field_for_attribute(schema, "timestamp"), fields.Timestamp

@@ -7,9 +7,8 @@ from worker.runtime.exceptions import SettingsError
 
 AllowedUsersByCommandType = Mapping[str, frozenset[str]]
 
-SENDER_NOT_ALLOWED_ERROR_CODE = (
-    "not-allowed"  # the error code of the outcome, and the kind of the dead letter
-)
+# The error code of the outcome, and the kind of the dead letter.
+SENDER_NOT_ALLOWED_ERROR_CODE = "not-allowed"
 _ANY_COMMAND_TYPE = "*"
 
 

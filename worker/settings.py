@@ -207,7 +207,7 @@ def read_settings() -> Settings:
         amqp_url=environment.read_url_from_env_or_file(
             "AMQP_URL",
             "amqp://guest:guest@127.0.0.1:5672/%2F",
-            _check_and_mask_amqp_urls,
+            _check_urls_and_register_passwords,
             _warn_of_unreadable_url_file,
         ),
         component_name=name,
@@ -275,7 +275,7 @@ def _warn_of_unreadable_url_file(error: str) -> None:
     log.warning("a mounted URL cannot be read, and the last one is used", error=error)
 
 
-def _check_and_mask_amqp_urls(urls: str) -> None:
+def _check_urls_and_register_passwords(urls: str) -> None:
     """Validate the URL of each broker node, and register its password for masking."""
     for url in split_amqp_urls(urls):
         environment.reject_unescaped_at_sign(url)

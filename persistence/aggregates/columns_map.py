@@ -49,7 +49,7 @@ class SingleTableIdentityMap(IdentityMap[D]):
         self._oversized_by_id: dict[UUID, dict[str, Decimal]] = {}
 
     def _lock_and_load_aggregates(self, ids: Iterable[UUID], *, wait: bool) -> dict[UUID, D]:
-        query = select_for_update(self._dto_class, wait=wait)
+        query = build_aggregate_locking_select(self._dto_class, wait=wait)
         dtos: dict[UUID, D] = {}
         with recording_original_json_on_load() as recorded:
             rows = self._transaction.execute(query, {"ids": list(ids)}).all()
@@ -90,7 +90,7 @@ class SingleTableIdentityMap(IdentityMap[D]):
             ]
         )
 
-    def _restore_state(self, dto: D, state: tuple[Any, ...]) -> None:
+    def _restore_dto_from_undo_state(self, dto: D, state: tuple[Any, ...]) -> None:
         for name, value in zip(self._column_keys, state, strict=True):
             setattr(dto, name, value)
 
@@ -130,7 +130,9 @@ class SingleTableIdentityMap(IdentityMap[D]):
         for entries in updates.values():
             bulk.update_rows(self._transaction, self._table, [self._column_keys["id"]], entries)
         if removed := [entry.key for entry in changed if entry.dto is None]:
-            result = self._transaction.execute(_delete_by_ids(self._dto_class), {"ids": removed})
+            result = self._transaction.execute(
+                _build_delete_by_ids_statement(self._dto_class), {"ids": removed}
+            )
             bulk.check_affected_row_count(self._table, len(removed), result.rowcount)
 
     def _column_values(self, dto: D | None) -> dict[str, Any]:
@@ -196,7 +198,7 @@ def _decimal_column_types(dto_class: type[Any]) -> dict[str, ExactDecimal]:
 
 
 @cache
-def select_for_update(
+def build_aggregate_locking_select(
     dto_class: type[Any], *, wait: bool, keys_only: bool = False
 ) -> sa.Select[Any]:
     """Build the query that locks aggregates by id. It does not block foreign keys to them."""
@@ -212,6 +214,6 @@ def select_for_update(
 
 
 @cache
-def _delete_by_ids(dto_class: type[Any]) -> sa.Delete:
+def _build_delete_by_ids_statement(dto_class: type[Any]) -> sa.Delete:
     key = aggregate_id_column(dto_class)
     return sa.delete(key.table).where(ColumnInListCondition(key))

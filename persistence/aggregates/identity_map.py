@@ -250,7 +250,7 @@ class IdentityMap(ABC, Generic[D]):
                 state,
             ) = entry.undo_state
             if entry.dto is not None:
-                self._restore_state(entry.dto, state)
+                self._restore_dto_from_undo_state(entry.dto, state)
         if to_savepoint:  # The rollback has released the command's locks.
             for aggregate_id in self._locked_by_command:
                 self._tracked.pop(aggregate_id, None)
@@ -379,7 +379,7 @@ class IdentityMap(ABC, Generic[D]):
         """Return a copy of a DTO's field values, from which a failed command can be undone."""
         return ()
 
-    def _restore_state(self, dto: D, state: tuple[Any, ...]) -> None:
+    def _restore_dto_from_undo_state(self, dto: D, state: tuple[Any, ...]) -> None:
         """Reset a DTO's fields to their values from before the command, unless it is reloaded."""
 
     def _set_version(self, dto: D, version: int) -> None:

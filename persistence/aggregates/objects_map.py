@@ -18,7 +18,7 @@ from sqlalchemy.orm import (
 from sqlalchemy.orm.attributes import flag_modified
 
 from domain.aggregate_root import D
-from persistence.aggregates.columns_map import select_for_update
+from persistence.aggregates.columns_map import build_aggregate_locking_select
 from persistence.aggregates.identity_map import IMMUTABLE_TYPES, IdentityMap, TrackedAggregate
 from persistence.aggregates.mapping_checks import walk_mappers
 from persistence.aggregates.orm_session import UnitOfWorkSession
@@ -53,7 +53,7 @@ class ORMIdentityMap(IdentityMap[D]):
         )
 
     def _lock_and_load_aggregates(self, ids: Iterable[UUID], *, wait: bool) -> dict[UUID, D]:
-        query = select_for_update(self._dto_class, wait=wait, keys_only=True)
+        query = build_aggregate_locking_select(self._dto_class, wait=wait, keys_only=True)
         locked = self._session.scalars(query, {"ids": list(ids)}).all()
         with recording_original_json_on_load() as recorded:
             dtos = load_dtos_with_child_objects(self._session, self._dto_class, locked)
@@ -123,7 +123,9 @@ def load_dtos_with_child_objects(
     session: Session, dto_class: type[D], ids: Sequence[UUID]
 ) -> dict[UUID, D]:
     """Load DTOs by id through the ORM session, each with all its child objects."""
-    dtos = session.scalars(_select_with_child_objects(inspect(dto_class)), {"ids": ids}).unique()
+    dtos = session.scalars(
+        _build_select_with_child_objects(inspect(dto_class)), {"ids": ids}
+    ).unique()
     return {dto.id: dto for dto in dtos}
 
 
@@ -157,7 +159,7 @@ def _dto_class_and_child_classes(dto_class: type[Any]) -> frozenset[type[Any]]:
 
 
 @cache
-def _select_with_child_objects(mapper: Mapper[Any]) -> Select[Any]:
+def _build_select_with_child_objects(mapper: Mapper[Any]) -> Select[Any]:
     """Build the SELECT that loads or refreshes aggregates by id, with all their child objects."""
     options: list[Any] = [selectinload("*"), undefer("*")]
     if subclasses := [submapper.class_ for submapper in mapper.self_and_descendants][1:]:

@@ -36,7 +36,7 @@ class UnitOfWorkSession(Session):
         self.aggregate_classes: frozenset[type[Any]] = frozenset()
         self.may_have_changed = self._has_untracked_objects = False
         for name in ("after_attach", "loaded_as_persistent"):
-            event.listen(self, name, self._on_object_attached)
+            event.listen(self, name, self._flag_untracked_orm_object)
 
     def begin_command(self) -> None:
         """Reset the flag that says the current command may have written through the session."""
@@ -88,7 +88,7 @@ class UnitOfWorkSession(Session):
                 context.invoked_statement.table, expected_rows, cursor.rowcount
             )
 
-    def _on_object_attached(self, session: Session, instance: object) -> None:
+    def _flag_untracked_orm_object(self, session: Session, instance: object) -> None:
         # No event reports later changes of the object, so assume them for every command.
         if type(instance) not in self.aggregate_classes:
             self.may_have_changed = self._has_untracked_objects = True

@@ -63,7 +63,7 @@ def _scalar_json_converter(kind: ParsedAnnotation) -> JsonConverter | None:
         return _literal_json_converter(get_args(kind.type))
     if isinstance(kind.type, type) and issubclass(kind.type, enum.Enum):
         return _enum_json_converter(kind.type)
-    return _PLAIN_FORMS.get(kind.type) if isinstance(kind.type, type) else None
+    return _JSON_CONVERTER_BY_SCALAR_TYPE.get(kind.type) if isinstance(kind.type, type) else None
 
 
 def _composite_json_converter(
@@ -210,7 +210,7 @@ class _FloatJsonConverter(JsonConverter):
         return self.write(stored)
 
 
-_PLAIN_FORMS: dict[type, JsonConverter] = {
+_JSON_CONVERTER_BY_SCALAR_TYPE: dict[type, JsonConverter] = {
     str: ScalarJsonConverter(str, str, _str_from_json),
     int: ScalarJsonConverter(int, int, _int_from_json),
     bool: ScalarJsonConverter(bool, bool, _bool_from_json),

@@ -18,7 +18,7 @@ _VALID_TARGET_SESSION_ATTRS = (
 _UNIX_SOCKET_HOST_PREFIXES = ("/", "@")
 
 # The host and port at which this process last found the primary, by the hosts and ports of a URL.
-_last_primary: dict[tuple[str, str], tuple[str, str]] = {}
+_last_primary_by_host_list: dict[tuple[str, str], tuple[str, str]] = {}
 
 LibpqOptions = Mapping[str, Any]  # the parameters of libpq
 
@@ -61,7 +61,7 @@ def with_last_primary_host_first(options: LibpqOptions) -> dict[str, Any]:
     """
     reordered = dict(options)
     addresses = _host_port_pairs(options)
-    primary = _last_primary.get(_host_list_cache_key(options))
+    primary = _last_primary_by_host_list.get(_host_list_cache_key(options))
     if primary in addresses and _requires_primary_server(options):
         index = addresses.index(primary)
         for name in ("host", "hostaddr", "port"):
@@ -76,7 +76,7 @@ def remember_primary_database_host(options: LibpqOptions, host: str, port: str) 
     if not (has_several_hosts(options) and _requires_primary_server(options)):
         return
     has_port = (host, port) in _host_port_pairs(options)
-    _last_primary[_host_list_cache_key(options)] = host, port if has_port else ""
+    _last_primary_by_host_list[_host_list_cache_key(options)] = host, port if has_port else ""
 
 
 def _requires_primary_server(options: LibpqOptions) -> bool:

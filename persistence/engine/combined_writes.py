@@ -100,7 +100,7 @@ def _build_write_statement_for_rows(
     table: sa.Table, rows: Sequence[RowValuesByColumn], key: tuple[str, ...]
 ) -> WriteStatementWithCallback:
     """Build the INSERT or UPDATE for rows, with a callback that checks the written row count."""
-    statement = _write_statement_returning_ones(table, tuple(rows[0]), key)
+    statement = _build_countable_write_statement(table, tuple(rows[0]), key)
     parameters = row_encoding.encode_rows_as_json_parameter(table, rows)
 
     def check_count(returned_values: Sequence[Any]) -> None:
@@ -110,7 +110,7 @@ def _build_write_statement_for_rows(
 
 
 @cache
-def _write_statement_returning_ones(
+def _build_countable_write_statement(
     table: sa.Table, column_keys: tuple[str, ...], key: tuple[str, ...]
 ) -> ReturningStatement:
     """Build an INSERT or UPDATE that returns 1 for each written row, so they can be counted."""

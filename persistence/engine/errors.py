@@ -112,7 +112,7 @@ class MigrationMissing(UnsuitableDatabase):
 # Prefixes of SQLSTATEs and of SQLite's error names, by exception class. The longest matching prefix
 # decides; without a match, the class is `StatementRefused`. The consumer's reaction to each class
 # is described in worker/consumer/recovery.py.
-_CODE_PREFIXES: dict[type[PersistenceError], str] = {
+_SQL_ERROR_PREFIXES_BY_CLASS: dict[type[PersistenceError], str] = {
     DatabaseUnavailable: "08 25 28 3D 53 57 58 SQLITE",  # 28: authentication failed
     # The timeouts for an idle transaction, for a whole transaction, and for a statement.
     StatementTimeout: "25P03 25P04 57014 SQLITE_INTERRUPT",
@@ -131,21 +131,21 @@ _CODE_PREFIXES: dict[type[PersistenceError], str] = {
 }
 _ERROR_CLASS_BY_CODE_PREFIX = {
     prefix: error_class
-    for error_class, prefixes in _CODE_PREFIXES.items()
+    for error_class, prefixes in _SQL_ERROR_PREFIXES_BY_CLASS.items()
     for prefix in prefixes.split()
 }
 # Some SQLSTATEs are too general, and messages may be in any language. For those, the C function of
 # the server that raised the error decides.
-_CLASS_BY_SERVER_FUNCTION: dict[str | None, type[PersistenceError]] = {
+_ERROR_CLASS_BY_POSTGRES_FUNCTION: dict[str | None, type[PersistenceError]] = {
     "RevalidateCachedQuery": StaleSession,  # 0A000: a table has changed
     "ExecWithCheckOptions": StatementRefused,  # 42501, 44000: policy or view
 }
-_SQLITE_DECODING_ERROR = (
+_SQLITE_UTF8_ERROR_MESSAGE_PREFIX = (
     "Could not decode to UTF-8"  # the sqlite3 module's error for one stored text
 )
 _PLPGSQL_RAISE_SOURCE_FUNCTION = "exec_stmt_raise"  # reported for a RAISE in a trigger
 
-_METRIC_LABELS: dict[type[PersistenceError], str] = {
+_METRIC_LABEL_BY_ERROR_CLASS: dict[type[PersistenceError], str] = {
     DatabaseUnavailable: "storage-unavailable",
     StatementTimeout: "too-slow",
     AmbiguousDatabaseError: "doubtful",
@@ -156,7 +156,7 @@ _METRIC_LABELS: dict[type[PersistenceError], str] = {
     StatementRefused: "refused",
     DatabaseTimeout: "silent",
 }
-ERROR_CLASSES_COUNTED_IN_METRICS = tuple(_METRIC_LABELS)
+ERROR_CLASSES_COUNTED_IN_METRICS = tuple(_METRIC_LABEL_BY_ERROR_CLASS)
 
 # Without an error code, these come from the connection and not from the database server.
 _CONNECTION_ERRORS = (
@@ -214,7 +214,7 @@ def translate_driver_errors() -> Iterator[None]:
 
 def metric_label_for_error_class(error_class: type[PersistenceError]) -> str:
     """Return the label under which the metrics count this class of error, such as `too-slow`."""
-    return _METRIC_LABELS[error_class]
+    return _METRIC_LABEL_BY_ERROR_CLASS[error_class]
 
 
 def translate_error_if_from_our_database(error: Exception) -> PersistenceError | None:
@@ -248,7 +248,7 @@ def classify_database_error(error: Exception) -> type[PersistenceError]:
     if isinstance(cause, NoAnswer):
         return DatabaseTimeout
     if isinstance(cause, sqlite3.OperationalError) and str(cause).startswith(
-        _SQLITE_DECODING_ERROR
+        _SQLITE_UTF8_ERROR_MESSAGE_PREFIX
     ):
         return StatementRefused
     code = _database_error_code(cause)
@@ -257,8 +257,8 @@ def classify_database_error(error: Exception) -> type[PersistenceError]:
         is_connection_lost = isinstance(error, _CONNECTION_ERRORS) or is_invalidated
         return DatabaseUnavailable if is_connection_lost else StatementRefused
     server_function = _postgresql_error_field(cause, "source_function")
-    if server_function in _CLASS_BY_SERVER_FUNCTION:
-        return _CLASS_BY_SERVER_FUNCTION[server_function]
+    if server_function in _ERROR_CLASS_BY_POSTGRES_FUNCTION:
+        return _ERROR_CLASS_BY_POSTGRES_FUNCTION[server_function]
     longest_prefix = max(filter(code.startswith, _ERROR_CLASS_BY_CODE_PREFIX), key=len, default="")
     error_class = _ERROR_CLASS_BY_CODE_PREFIX.get(longest_prefix, StatementRefused)
     return (
@@ -312,7 +312,7 @@ def _is_error_message_safe_to_log(error: Exception, code: str | None) -> bool:
         return True  # not from a driver, but from a column type, for example
     if code is None:
         return isinstance(error, _CONNECTION_ERRORS) and not str(error).startswith(
-            _SQLITE_DECODING_ERROR
+            _SQLITE_UTF8_ERROR_MESSAGE_PREFIX
         )
     if isinstance(error, sqlite3.Error):
         return code not in _SQLITE_CODES_UNSAFE_TO_LOG

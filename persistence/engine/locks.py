@@ -187,10 +187,10 @@ class LockHoldingConnection:
             if not self._locks[name].acquire(wait=False):
                 return False
             if self._database.is_postgresql:
-                self._set_session_timeouts()
+                self._configure_session()
             return True
 
-    def _set_session_timeouts(self) -> None:
+    def _configure_session(self) -> None:
         """Make the server end the session if this process freezes or its host disappears."""
         for name in ("tcp_user_timeout", "idle_session_timeout"):
             self._connection.execute(

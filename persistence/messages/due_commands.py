@@ -207,11 +207,15 @@ def _select_first_due_scheduled_ids(is_postgresql: bool) -> sa.Executable:
     return query.order_by(retries.c.due_at, retries.c.id)
 
 
-_first_id_in_wait_list = first_id_subquery(select_ids_in_wait_list(retries.c.joins))
-_second_due_scheduled_id = first_id_subquery(select_due_scheduled_ids(retries.c.joins), skip=1)
+_first_id_in_wait_list_subquery = first_id_subquery(select_ids_in_wait_list(retries.c.joins))
+_second_due_scheduled_id_subquery = first_id_subquery(
+    select_due_scheduled_ids(retries.c.joins), skip=1
+)
 _wait_list_has_other_rows = sa.case(
     (retries.c.joins.is_(None), sa.false()),
-    else_=sa.func.coalesce(_first_id_in_wait_list, _second_due_scheduled_id).is_not(None),
+    else_=sa.func.coalesce(
+        _first_id_in_wait_list_subquery, _second_due_scheduled_id_subquery
+    ).is_not(None),
 )
 _wait_list_key = sa.func.coalesce(retries.c.line, retries.c.joins)
 _SELECT_DUE_COMMANDS = (
@@ -236,12 +240,12 @@ _SELECT_MESSAGES_BY_ID = sa.select(retries.c.id, retries.c.body, retries.c.prope
     ColumnInListCondition(retries.c.id)
 )
 # An operator may have moved a row since it was read. `IS TRUE` keeps the plan on the primary key.
-_is_still_due = sa.and_(retries.c.joins.is_not(None), retries.c.due_at <= NOW_BIND_PARAMETER).is_(
-    sa.true()
-)
+_SCHEDULED_ROW_IS_DUE_CONDITION = sa.and_(
+    retries.c.joins.is_not(None), retries.c.due_at <= NOW_BIND_PARAMETER
+).is_(sa.true())
 _LOCK_DUE_SCHEDULED_ROWS = (
     sa.select(retries.c.id)
-    .where(ColumnInListCondition(retries.c.id), _is_still_due)
+    .where(ColumnInListCondition(retries.c.id), _SCHEDULED_ROW_IS_DUE_CONDITION)
     .with_for_update(skip_locked=True)
 )
 _rank_by_due_time = sa.func.row_number().over(order_by=(retries.c.due_at, retries.c.id))

@@ -46,7 +46,7 @@ def read_wait_list_heads(
 
 @cache
 def _select_wait_list_heads(is_postgresql: bool) -> sa.Executable:
-    def first_of(part: wait_lists.WaitListQueryBuilder) -> sa.Select[Any]:
+    def first_of(part: wait_lists.SelectWaitListPartFunction) -> sa.Select[Any]:
         def not_ignored(key: sa.ColumnElement[Any]) -> sa.Select[Any]:
             rows = part(key)
             return rows.where(~ColumnInListCondition(rows.selected_columns.id, "ignored"))

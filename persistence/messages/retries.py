@@ -29,19 +29,19 @@ WAITS_FOR_TURN = "turn"
 WAIT_REASONS = (WAITS_FOR_LOCK, WAITS_FOR_ATTEMPT, WAITS_FOR_DATE, WAITS_FOR_TURN)
 NOTIFY_IF_DUE_WITHIN = timedelta(seconds=1)  # The consumer's polling finds later rows in time.
 
-is_not_waiting_for_date = retries.c.reason.is_distinct_from(
+NOT_WAITING_FOR_DATE_CONDITION = retries.c.reason.is_distinct_from(
     WAITS_FOR_DATE
 )  # it waits for something else
 # Whether the command of a row waits for the attempt that the row has.
-matches_inbox_attempt = sa.and_(
+RETRY_TO_INBOX_JOIN_CONDITION = sa.and_(
     inbox.c.component == retries.c.component,
     inbox.c.command_id == retries.c.command_id,
     inbox.c.status == RETRYING,
     inbox.c.attempt == retries.c.attempt,
 )
 # The offset makes PostgreSQL look up each key. Else it may read all that wait, for each command.
-is_awaited_by_inbox = sa.exists(
-    sa.select(inbox.c.command_id).where(matches_inbox_attempt).offset(0)
+INBOX_AWAITS_RETRY_CONDITION = sa.exists(
+    sa.select(inbox.c.command_id).where(RETRY_TO_INBOX_JOIN_CONDITION).offset(0)
 )
 MAX_REPLY_ADDRESSES = 10  # for one command, besides that of its first sender
 
@@ -49,7 +49,7 @@ MAX_REPLY_ADDRESSES = 10  # for one command, besides that of its first sender
 ReplyAddress = list[str | None]
 
 
-def lock_rows_skipping_locked(*conditions: sa.ColumnElement[bool]) -> sa.ColumnElement[bool]:
+def build_skip_locked_rows_condition(*conditions: sa.ColumnElement[bool]) -> sa.ColumnElement[bool]:
     """Build a condition that picks waiting commands with FOR UPDATE SKIP LOCKED."""
     query = sa.select(retries.c.id).where(*conditions)
     return retries.c.id.in_(query.with_for_update(skip_locked=True))
@@ -231,7 +231,7 @@ class WaitingCommandStore(InsertBuffer):
         if row.id is not None:
             with translate_driver_errors():
                 self._transaction.execute(
-                    _SET_REPLY_ADDRESSES, {"row": row.id, "addresses": askers}
+                    _UPDATE_REPLY_ADDRESSES_STATEMENT, {"row": row.id, "addresses": askers}
                 )
 
     def postpone(
@@ -307,7 +307,7 @@ _POSTPONE_WAITING_COMMAND = _UPDATE_WAITING_COMMAND_BY_ID.values(
     reason=sa.func.coalesce(sa.bindparam("why", type_=sa.Text), retries.c.reason),
     error=sa.func.coalesce(sa.bindparam("new_error", type_=sa.Text), retries.c.error),
 )
-_SET_REPLY_ADDRESSES = _UPDATE_WAITING_COMMAND_BY_ID.values(
+_UPDATE_REPLY_ADDRESSES_STATEMENT = _UPDATE_WAITING_COMMAND_BY_ID.values(
     askers=sa.bindparam("addresses", type_=retries.c.askers.type)
 )
 _DELETE_SETTLED_WAITING_COMMANDS = (

@@ -18,7 +18,7 @@ from persistence.engine.database import Transaction
 from persistence.tables import NEVER_DUE_TIMESTAMP, retries
 
 # Returns the query for the ids of one part of the list with the given key, in their order.
-WaitListQueryBuilder = Callable[[sa.ColumnElement[Any]], sa.Select[Any]]
+SelectWaitListPartFunction = Callable[[sa.ColumnElement[Any]], sa.Select[Any]]
 
 NOW_BIND_PARAMETER = sa.bindparam("now", type_=Timestamp)
 _COMPONENT_BIND_PARAMETER = sa.bindparam("own", type_=sa.Text)
@@ -100,7 +100,7 @@ def select_keys_with_wait_list(is_postgresql: bool) -> sa.Select[Any]:
 
 
 def select_first_rows_per_wait_list(
-    part: WaitListQueryBuilder, columns: Sequence[Any], *, is_postgresql: bool
+    part: SelectWaitListPartFunction, columns: Sequence[Any], *, is_postgresql: bool
 ) -> sa.Select[Any]:
     """Build a SELECT of the first `rows_per_list` commands that `part` finds in each wait list."""
     table, key = _wait_list_keys_as_sql_table(is_postgresql)

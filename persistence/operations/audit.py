@@ -22,20 +22,20 @@ from persistence.tables import audit
 AUDIT_ACTION_READ = "read"  # the audit action for viewing message bodies or other text from senders
 AUDIT_ENTRIES_PER_PAGE = 100  # audit entries per query; each may be a megabyte large
 
-_is_expired_audit_entry = audit.c.id.in_(select_expired_ids(audit, audit.c.at))
-_retention_parameters: list[Any] = [
+_AUDIT_ENTRY_EXPIRED_CONDITION = audit.c.id.in_(select_expired_ids(audit, audit.c.at))
+_AUDIT_PURGE_BIND_PARAMETERS: list[Any] = [
     sa.bindparam(name) for name in ("own", "since", "border", "limit")
 ]
 # A trigger allows deletion only after the action has been redacted. On PostgreSQL, both steps run
 # in a function with the rights of the table's owner.
 AUDIT_PURGE_RULE = PurgeRule(
     (
-        audit.update().where(_is_expired_audit_entry).values(action=REDACTION_PLACEHOLDER),
+        audit.update().where(_AUDIT_ENTRY_EXPIRED_CONDITION).values(action=REDACTION_PLACEHOLDER),
         audit.delete()
-        .where(_is_expired_audit_entry, audit.c.action == REDACTION_PLACEHOLDER)
+        .where(_AUDIT_ENTRY_EXPIRED_CONDITION, audit.c.action == REDACTION_PLACEHOLDER)
         .returning(audit.c.id),
     ),
-    on_postgresql=(sa.select(sa.func.audit_ended(*_retention_parameters)),),
+    on_postgresql=(sa.select(sa.func.audit_ended(*_AUDIT_PURGE_BIND_PARAMETERS)),),
 )
 
 

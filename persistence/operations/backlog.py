@@ -9,7 +9,7 @@ from persistence.engine.queries import select_filtered_by_component
 from persistence.messages import retries as waiting
 from persistence.messages.dead_letters import DEAD_LETTER_KINDS
 from persistence.operations.processes import ProcessStatus, list_processes
-from persistence.operations.selection import letter_is_not_on_hold
+from persistence.operations.selection import dead_letter_not_on_hold_condition
 from persistence.tables import dead_letters, outbox, retries
 
 MAX_COUNTED_ROWS = 1_000_000  # per table; counting more would be slow, and would tell nothing new
@@ -39,7 +39,7 @@ _select_outbox_event_timestamps = select_filtered_by_component(outbox, outbox.c.
 _SELECT_BACKLOG_TOTALS = select_in_one_row(
     select_capped_count(outbox),
     _select_outbox_event_timestamps.order_by(outbox.c.id).limit(1),
-    select_capped_count(retries, waiting.is_not_waiting_for_date),
+    select_capped_count(retries, waiting.NOT_WAITING_FOR_DATE_CONDITION),
 )
 
 _body_size = sa.func.length(retries.c.body).label("body_size")
@@ -55,7 +55,7 @@ _SELECT_WAITING_BY_REASON = sa.select(
 ).group_by(_waiting_commands_subquery.c.reason)
 
 _dead_letter_triggers_alert = sa.case(
-    (letter_is_not_on_hold(sa.bindparam("component")), 1), else_=0
+    (dead_letter_not_on_hold_condition(sa.bindparam("component")), 1), else_=0
 )
 _dead_letters_subquery = (
     select_filtered_by_component(

@@ -23,12 +23,14 @@ from persistence.operations.selection import (
 from persistence.tables import dead_letters
 
 _dead_letter_columns = dead_letters.c
-_shortened_body = sa.func.substr(
+_truncated_body_sql_expression = sa.func.substr(
     _dead_letter_columns.body, 1, TRUNCATED_BODY_BYTES, type_=sa.LargeBinary
 )
 _SELECT_WITH_SHORTENED_BODY = sa.select(
     *(
-        _shortened_body.label("body") if column is _dead_letter_columns.body else column
+        _truncated_body_sql_expression.label("body")
+        if column is _dead_letter_columns.body
+        else column
         for column in _dead_letter_columns
     )
 )

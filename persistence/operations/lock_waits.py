@@ -38,7 +38,7 @@ _SELECT_LOCK_HOLDERS = sa.text("""
     GROUP BY pid, usename, application_name, xact_start, backend_xid::text ORDER BY xact_start, pid
 """).bindparams(ours=f"{APPLICATION_NAME} %")
 
-_locked_aggregate_ids = (
+_SELECT_AGGREGATE_IDS_WAITING_FOR_LOCK = (
     select_filtered_by_component(retries, retries.c.line)
     .where(retries.c.reason == waiting.WAITS_FOR_LOCK)
     .correlate(None)
@@ -47,7 +47,7 @@ _SELECT_BLOCKED_WAIT_LISTS = (
     select_filtered_by_component(
         retries, retries.c.line, sa.func.count(), sa.func.min(retries.c.place)
     )
-    .where(retries.c.line.in_(_locked_aggregate_ids))
+    .where(retries.c.line.in_(_SELECT_AGGREGATE_IDS_WAITING_FOR_LOCK))
     .group_by(retries.c.line)
     .order_by(sa.func.count().desc())
     .limit(MAX_LISTED_WAIT_LISTS)

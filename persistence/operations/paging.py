@@ -60,7 +60,7 @@ def batch_ids_by_body_size(
         yield batch
 
 
-def id_is_among(
+def build_id_in_list_condition(
     dialect: sa.Dialect, id_column: sa.Column[int], ids: list[int]
 ) -> sa.ColumnElement[bool]:
     """Return the condition `id IN ids` with a single parameter, so that any number of ids fits."""

@@ -19,16 +19,18 @@ from persistence.operations.snapshot_progress import SnapshotProgress
 from persistence.retention import OPERATION_ABANDONED_AFTER
 from persistence.tables import dead_letters, inbox, operation_commands, operations
 
-REPLAY_RESULTS_PER_TRANSACTION = (
-    500  # replayed commands whose results are counted in one transaction
-)
+# Replayed commands whose results are counted in one transaction.
+REPLAY_RESULTS_PER_TRANSACTION = 500
 
 _replayed_command_columns = operation_commands.c
 _dead_letter_columns = dead_letters.c
-_IS_RUNNING_SNAPSHOT = (operations.c.snapshot.is_not(None), operations.c.state == states.RUNNING)
+_RUNNING_SNAPSHOT_SQL_CONDITIONS = (
+    operations.c.snapshot.is_not(None),
+    operations.c.state == states.RUNNING,
+)
 
 # If a replayed command has failed again, its newest dead letter tells the cause.
-_latest_failure_cause = (
+_latest_failure_cause_subquery = (
     select(_dead_letter_columns.fingerprint)
     .where(
         _dead_letter_columns.component == bindparam("component"),
@@ -43,7 +45,7 @@ _is_inbox_entry_of_command = (inbox.c.component == bindparam("component")) & (
 )
 # The status is NULL if retention has deleted the inbox entry before the result was counted.
 _SELECT_FINISHED_REPLAYED_COMMANDS = (
-    select(_replayed_command_columns.command_id, inbox.c.status, _latest_failure_cause)
+    select(_replayed_command_columns.command_id, inbox.c.status, _latest_failure_cause_subquery)
     .outerjoin(inbox, _is_inbox_entry_of_command)
     .where(_replayed_command_columns.operation_id == bindparam("operation"))
     .where(or_(inbox.c.status != RETRYING, inbox.c.status.is_(None)))
@@ -183,7 +185,7 @@ class OperationStore:
         cancel = _build_operation_update(
             operation_id, state=states.CANCELLED, reason=states.REASON_CANCELLED_BY_OPERATOR
         )
-        return bool(self._database.write(cancel.where(*_IS_RUNNING_SNAPSHOT)))
+        return bool(self._database.write(cancel.where(*_RUNNING_SNAPSHOT_SQL_CONDITIONS)))
 
     def find(self, operation_id: int) -> Operation:
         """Look up one dead letter replay or snapshot by its id.
@@ -237,7 +239,7 @@ class OperationStore:
         query = (
             select(operations.c.id, operations.c.selection, operations.c.snapshot)
             .where(operations.c.component == self._component, operations.c.id.not_in(excluded_ids))
-            .where(*_IS_RUNNING_SNAPSHOT)
+            .where(*_RUNNING_SNAPSHOT_SQL_CONDITIONS)
             .order_by(operations.c.seen_at, operations.c.id)
             .limit(1)
         )

@@ -20,11 +20,11 @@ MAX_AUDITED_TEXT_LENGTH = 200  # characters of a search text that the audit log 
 
 _dead_letter_columns = dead_letters.c
 _dead_letter_group_columns = dead_letter_groups.c
-_hold_has_not_expired = _dead_letter_group_columns.held_until.is_(None) | (
+_HOLD_NOT_EXPIRED_SQL_CONDITION = _dead_letter_group_columns.held_until.is_(None) | (
     _dead_letter_group_columns.held_until > sa.func.current_timestamp()
 )
 DEAD_LETTER_GROUP_IS_ON_HOLD = sa.and_(
-    _dead_letter_group_columns.on_hold.is_(True), _hold_has_not_expired
+    _dead_letter_group_columns.on_hold.is_(True), _HOLD_NOT_EXPIRED_SQL_CONDITION
 )
 
 
@@ -93,7 +93,7 @@ class DeadLetterSelection:
                 == component
             ]
         if self.but_held:
-            conditions.append(letter_is_not_on_hold(component))
+            conditions.append(dead_letter_not_on_hold_condition(component))
             if not self.kind:
                 conditions.append(_dead_letter_columns.kind != DEAD_LETTER_KIND_CANCELLED)
         if self.ids not in (None, ()):
@@ -134,7 +134,9 @@ ALL_DEAD_LETTERS = DeadLetterSelection()
 """The selection without criteria, which matches every dead letter of a component."""
 
 
-def letter_is_not_on_hold(component: str | sa.BindParameter[str]) -> sa.ColumnElement[bool]:
+def dead_letter_not_on_hold_condition(
+    component: str | sa.BindParameter[str],
+) -> sa.ColumnElement[bool]:
     """Return the SQL condition that a dead letter does not belong to a group on hold."""
     groups_on_hold = sa.select(_dead_letter_group_columns.fingerprint).where(
         _dead_letter_group_columns.component == component, DEAD_LETTER_GROUP_IS_ON_HOLD
@@ -182,7 +184,7 @@ class SelectedDeadLetters:
         ids = list(islice(self._ids(descending=descending), limit))
         return [
             *self._sql_conditions,
-            paging.id_is_among(self._dialect, _dead_letter_columns.id, ids),
+            paging.build_id_in_list_condition(self._dialect, _dead_letter_columns.id, ids),
         ]
 
     def count(self) -> int:

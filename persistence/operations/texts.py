@@ -17,9 +17,8 @@ from persistence.engine.database import Database
 from persistence.messages.dead_letters import map_json_strings
 from persistence.operations.paging import batch_ids_by_body_size
 
-REDACTION_PLACEHOLDER = (
-    "[forgotten]"  # replaces erased text; the triggers of the audit table check for it
-)
+# Replaces erased text; the triggers of the audit table check for it.
+REDACTION_PLACEHOLDER = "[forgotten]"
 MAX_JSON_UNESCAPE_DEPTH = 5  # levels of JSON inside JSON strings that are decoded
 MIN_DIGITS_OF_GROUPED_NUMBER = 7  # such a number may be written in groups, like a phone number
 

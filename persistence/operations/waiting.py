@@ -26,14 +26,18 @@ COMMANDS_PER_RESCHEDULE_TRANSACTION = 1000
 MAX_GROUPED_ERRORS = 10_000  # only this many of the most frequent errors are grouped into causes
 # A list reads bodies up to this many bytes; it needs them only for the aggregate id.
 MAX_LISTED_BODY_BYTES = 4096
-FULL_BODIES_PER_PAGE = 50  # each body may be a megabyte large
+ROWS_WITH_BODY_PER_QUERY = 50  # each body may be a megabyte large
 
-_has_due_time = retries.c.due_at != NEVER_DUE_TIMESTAMP
-_message_type = retries.c.properties["type"].as_string()
-_body_if_small = case(
+_HAS_DUE_TIME_CONDITION = retries.c.due_at != NEVER_DUE_TIMESTAMP
+_MESSAGE_TYPE_SQL_EXPRESSION = retries.c.properties["type"].as_string()
+_BODY_IF_SMALL_SQL_EXPRESSION = case(
     (func.length(retries.c.body) <= MAX_LISTED_BODY_BYTES, retries.c.body), else_=b""
 )
-_WAITING_CAUSE_COLUMNS = (_message_type.label("type"), retries.c.reason, retries.c.error)
+_WAITING_CAUSE_COLUMNS = (
+    _MESSAGE_TYPE_SQL_EXPRESSION.label("type"),
+    retries.c.reason,
+    retries.c.error,
+)
 
 
 class WaitingCommand(NamedTuple):
@@ -106,7 +110,9 @@ class WaitingCommands:
             skip: The number of commands on earlier pages.
             containing: Only commands that have this text in the body, or as their correlation id.
         """
-        query = self._select_commands(_body_if_small).order_by(retries.c.due_at, retries.c.id)
+        query = self._select_commands(_BODY_IF_SMALL_SQL_EXPRESSION).order_by(
+            retries.c.due_at, retries.c.id
+        )
         if containing is None:
             return self._fetch_waiting_commands(query.offset(skip).limit(limit))
         row_ids = list(islice(self._row_ids_mentioning(containing), skip, skip + limit))
@@ -115,7 +121,7 @@ class WaitingCommands:
     def longest_wait_seconds(self) -> float | None:
         """Return the seconds that the oldest command has waited, ignoring those sent for a date."""
         query = self._select_joined_with_inbox(func.min(inbox.c.recorded_at)).where(
-            waiting.is_not_waiting_for_date
+            waiting.NOT_WAITING_FOR_DATE_CONDITION
         )
         ((waiting_since,),) = self.database.read(query)
         if waiting_since is None:
@@ -191,10 +197,10 @@ class WaitingCommands:
                 (waiting.WAITS_FOR_ATTEMPT, waiting.WAITS_FOR_DATE)
             )
         else:
-            is_movable = _has_due_time
-        is_selected = waiting.lock_rows_skipping_locked(
+            is_movable = _HAS_DUE_TIME_CONDITION
+        is_selected = waiting.build_skip_locked_rows_condition(
             retries.c.component == self.component,
-            waiting.is_awaited_by_inbox,
+            waiting.INBOX_AWAITS_RETRY_CONDITION,
             ColumnInListCondition(retries.c.command_id),
             is_movable,
         )
@@ -239,10 +245,10 @@ class WaitingCommands:
 
     def _select_joined_with_inbox(self, *columns: Any) -> Select[Any]:
         """Select columns of the waiting commands, joined with their inbox entries."""
-        query = select(*columns).join_from(retries, inbox, waiting.matches_inbox_attempt)
+        query = select(*columns).join_from(retries, inbox, waiting.RETRY_TO_INBOX_JOIN_CONDITION)
         query = query.where(retries.c.component == self.component)
         if self.type is not None:
-            query = query.where(_message_type == self.type)
+            query = query.where(self.type == _MESSAGE_TYPE_SQL_EXPRESSION)
         if self.within is not None:
             query = query.where(inbox.c.recorded_at >= self.database.now() - self.within)
         return query
@@ -254,7 +260,7 @@ class WaitingCommands:
             retries.c.attempt,
             retries.c.reason,
             literal(0),
-            case((_has_due_time, retries.c.due_at)),
+            case((_HAS_DUE_TIME_CONDITION, retries.c.due_at)),
             inbox.c.recorded_at,
             retries.c.error,
             body,
@@ -287,6 +293,6 @@ def stored_messages_to_decode(database: Database, component: str) -> Iterator[An
         null().label("kind"),
         null().label("body_bytes"),
     ).where(retries.c.component == component)
-    for page in paging.read_query_in_pages(database, query, FULL_BODIES_PER_PAGE, retries.c.id):
+    for page in paging.read_query_in_pages(database, query, ROWS_WITH_BODY_PER_QUERY, retries.c.id):
         yield from page
     yield from DeadLetterReader(database, component).walk(ALL_DEAD_LETTERS)

@@ -33,12 +33,13 @@ from persistence.operations.selection import DeadLetterSelection
 from persistence.tables import dead_letters, inbox, retries
 
 MAX_REPORTED_DEAD_LETTER_CAUSES = 3  # groups of dead letters that the status names
-DEAD_LETTER_IS_NEW_FOR_SECONDS = (
-    600.0  # a dead letter counts as new for this long, as in the alert rule
+# A dead letter counts as new for this long, as in the alert rule.
+DEAD_LETTER_IS_NEW_FOR_SECONDS = 600.0
+RETRY_ERROR_SAMPLE_SIZE = (
+    200  # the most frequent error is taken from this many of the latest retries
 )
-SAMPLED_RETRY_ERRORS = 200  # the most frequent error is taken from this many of the latest retries
 
-_waits_after_failure = retries.c.error.is_not(None) & (
+_WAITS_AFTER_FAILURE_CONDITION = retries.c.error.is_not(None) & (
     retries.c.reason == waiting.WAITS_FOR_ATTEMPT
 )
 _SELECT_TIMES_AND_FAILURE_COUNTS = select_in_one_row(
@@ -48,14 +49,16 @@ _SELECT_TIMES_AND_FAILURE_COUNTS = select_in_one_row(
         inbox.c.status != RETRYING
     ),
     select_filtered_by_component(inbox, sa.func.max(inbox.c.recorded_at)),
-    select_capped_count(retries, _waits_after_failure),
-    select_capped_count(retries, _waits_after_failure, retries.c.place > sa.bindparam("minute")),
+    select_capped_count(retries, _WAITS_AFTER_FAILURE_CONDITION),
+    select_capped_count(
+        retries, _WAITS_AFTER_FAILURE_CONDITION, retries.c.place > sa.bindparam("minute")
+    ),
 )
 _SELECT_LATEST_RETRY_ERRORS = (
     select_filtered_by_component(retries, retries.c.error)
-    .where(_waits_after_failure)
+    .where(_WAITS_AFTER_FAILURE_CONDITION)
     .order_by(retries.c.id.desc())
-    .limit(SAMPLED_RETRY_ERRORS)
+    .limit(RETRY_ERROR_SAMPLE_SIZE)
 )
 
 

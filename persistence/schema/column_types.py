@@ -57,7 +57,7 @@ def number_format(column_type: ColumnType) -> NumberFormat | None:
     return None
 
 
-def exact_format(column_type: ColumnType) -> NumberFormat | None:
+def exact_number_format_of_type(column_type: ColumnType) -> NumberFormat | None:
     """Return the range and scale of an integer or `ExactDecimal` column type, or else None.
 
     A plain `Numeric` is none of these, because SQLite stores it as a float.
@@ -96,23 +96,23 @@ def content_kind_of_text_column(column_type: ColumnType) -> str | None:
     if isinstance(column_type, TextOf):
         return column_type.content
     if isinstance(column_type, ValueObject):
-        return _describe_column_type(column_type.kind)
+        return _content_kind_of_annotation(column_type.kind)
     if isinstance(column_type, Choice | LiteralText):
         return "enum"
     return "str" if type(column_type) is sa.Text else None
 
 
-def _describe_column_type(hint: Any) -> str:
+def _content_kind_of_annotation(hint: Any) -> str:
     """Return a label such as `list[object]` for a type annotation, without any class names."""
     kind = parse_annotation(hint).type
     origin = get_origin(kind)
     arguments = get_args(kind)
     if origin in (list, tuple):
-        return f"list[{_describe_column_type(arguments[0])}]"
+        return f"list[{_content_kind_of_annotation(arguments[0])}]"
     if origin in (set, frozenset):
-        return f"set[{_describe_column_type(arguments[0])}]"
+        return f"set[{_content_kind_of_annotation(arguments[0])}]"
     if origin is dict:
-        return f"dict[{_describe_column_type(arguments[1])}]"
+        return f"dict[{_content_kind_of_annotation(arguments[1])}]"
     if origin is Literal or (isinstance(kind, type) and issubclass(kind, Enum)):
         return "enum"
     return "object" if is_dataclass(kind) else str(kind.__name__)

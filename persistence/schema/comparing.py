@@ -16,7 +16,11 @@ from persistence.columns.decimals import ScaledIntegerDecimalType
 from persistence.config import project
 from persistence.engine.database import Database
 from persistence.engine.errors import MigrationMissing, UnsuitableDatabase, translate_driver_errors
-from persistence.schema.column_types import ColumnType, column_types_differ, exact_format
+from persistence.schema.column_types import (
+    ColumnType,
+    column_types_differ,
+    exact_number_format_of_type,
+)
 from persistence.schema.history import histories, import_all_table_modules
 from persistence.schema.migrating import check_migrations_applied
 from persistence.schema.rendering import flatten_alembic_operations, render_item
@@ -52,7 +56,7 @@ def compare_with_migrations(database: Database) -> SchemaComparison:
     try:
         with migrated_scratch_database() as scratch:
             comparison = _compare_tables_with_database(scratch)
-            _add_expression_indexes(comparison.operations, scratch)
+            _add_expression_index_operations(comparison.operations, scratch)
             return comparison
     except UnsuitableDatabase as error:
         if not database.is_postgresql:
@@ -79,7 +83,7 @@ def _require_migrated_database(database: Database, failure_on_sqlite: Unsuitable
 
 
 def _compare_tables_with_database(connection: sa.Connection) -> SchemaComparison:
-    options = alembic_comparison_options() | {"compare_type": _compare_declared_column_type}
+    options = alembic_comparison_options() | {"compare_type": _has_declared_column_type_changed}
     with warnings.catch_warnings():
         warnings.filterwarnings("ignore", ".*expression-based index")  # They are compared below.
         draft = produce_migrations(MigrationContext.configure(connection, opts=options), metadata)
@@ -107,7 +111,7 @@ def _alembic_operation_sort_key(operation: ops.MigrateOperation) -> str:
     return str(getattr(operation, "constraint_name", ""))  # Other operations keep their order.
 
 
-def _add_expression_indexes(operations: ops.UpgradeOps, scratch: sa.Connection) -> None:
+def _add_expression_index_operations(operations: ops.UpgradeOps, scratch: sa.Connection) -> None:
     """Append a CREATE INDEX operation for each new expression index, which Alembic overlooks."""
     known = set(scratch.scalars(sa.text("SELECT name FROM sqlite_master WHERE type = 'index'")))
     known |= {
@@ -134,7 +138,7 @@ def alembic_comparison_options() -> dict[str, Any]:
     }
 
 
-def _compare_declared_column_type(
+def _has_declared_column_type_changed(
     context: object, old_column: object, new_column: object, old: ColumnType, new: ColumnType
 ) -> bool:
     return column_types_differ(old, new)
@@ -144,7 +148,7 @@ def _compare_sqlite_decimal_places(
     context: MigrationContext, old_column: object, new_column: object, old: Any, new: ColumnType
 ) -> bool | None:
     """Tell Alembic whether a SQLite column's decimal places changed; None lets Alembic decide."""
-    wanted = exact_format(new)
+    wanted = exact_number_format_of_type(new)
     if context.dialect.name != "sqlite" or wanted is None or not isinstance(old, sa.BigInteger):
         return None
     return isinstance(old, ScaledIntegerDecimalType) and old.places != wanted.places

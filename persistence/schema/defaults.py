@@ -22,9 +22,8 @@ from persistence.schema.column_types import (
 
 DefaultValueFactory = Callable[[], Any]
 
-_DEFAULT_FACTORY_SAMPLE_COUNT = (
-    32  # Enough to notice a factory that picks one of two values at random.
-)
+# Enough to notice a factory that picks one of two values at random.
+_DEFAULT_FACTORY_SAMPLE_COUNT = 32
 _CLOCK_FUNCTION_NAMES = frozenset(
     {"now", "utcnow", "today", "time", "time_ns", "localtime", "gmtime"}
 )

@@ -13,7 +13,7 @@ from persistence.config import project
 from persistence.engine.database import Database
 from persistence.engine.errors import UnsuitableDatabase, translate_driver_errors
 from persistence.engine.row_encoding import unwrap_type_decorators
-from persistence.schema.column_types import ColumnType, exact_format, number_format
+from persistence.schema.column_types import ColumnType, exact_number_format_of_type, number_format
 from persistence.schema.history import histories
 from persistence.schema.scratch import migrated_scratch_database, read_column_types
 from persistence.tables import WORKER_TABLES
@@ -21,7 +21,7 @@ from persistence.tables import WORKER_TABLES
 log = logging.getLogger(__name__)
 
 _NUMERIC_COLUMN_TYPES = (sa.Integer, sa.Numeric, sa.Float)
-_guarded: WeakSet[Database] = WeakSet()
+_databases_with_number_check: WeakSet[Database] = WeakSet()
 
 
 def check_columns_keep_numbers_exact(database: Database) -> None:
@@ -42,9 +42,9 @@ def install_number_column_check(database: Database) -> None:
     On SQLite, a migration that changes places multiplies the stored integers. A process that went
     on with its old class would read and write wrong amounts.
     """
-    if database in _guarded:
+    if database in _databases_with_number_check:
         return
-    _guarded.add(database)
+    _databases_with_number_check.add(database)
     is_postgresql = database.is_postgresql
     checked_version: int | None = None
 
@@ -97,7 +97,7 @@ def _column_type_alters_numbers(stored: ColumnType, wanted: ColumnType, *, is_sq
     if isinstance(plain_wanted, sa.Double):
         is_single_precision = isinstance(stored, sa.REAL) and not is_sqlite
         return is_single_precision or not isinstance(stored, sa.Float)
-    wanted_format = exact_format(wanted)
+    wanted_format = exact_number_format_of_type(wanted)
     if wanted_format is None:
         return False
     stored_format = number_format(stored)

@@ -13,7 +13,7 @@ from persistence.mapping import aggregate_mappings
 from persistence.schema.column_types import (
     ColumnType,
     column_types_differ,
-    exact_format,
+    exact_number_format_of_type,
     number_format,
 )
 from persistence.schema.comparing import SchemaComparison
@@ -84,14 +84,14 @@ def _plan_new_column(operation: ops.AddColumnOp, up: _MigrationFunctionBody) -> 
     names = f'"{operation.table_name}", "{column.name}"'
     if isinstance(default, ComputedDefault):
         arguments = f"{names}, {render_column_type(column.type)}, nullable={column.nullable}"
-        if sql_default := _matching_sql_default(default.sample):
+        if sql_default := _sql_default_name_for_sample(default.sample):
             arguments += f", sql_default=steps.SqlDefault.{sql_default}"
         up.after.append(f"steps.fill_with_class_default({arguments})")
     else:
         up.after += _render_set_not_null_step(names, column.type)
 
 
-def _matching_sql_default(sample: object) -> str | None:
+def _sql_default_name_for_sample(sample: object) -> str | None:
     """Name the SQL default (random UUID, now) that matches a sample value, or return None."""
     if isinstance(sample, UUID) and sample.version == 4:
         return "RANDOM_UUID"
@@ -133,7 +133,7 @@ def _plan_changed_column(
 def _render_column_type_change(names: str, old: ColumnType, new: ColumnType) -> list[str]:
     arguments = f"{names}, old={render_column_type(old)}, new={render_column_type(new)}"
     old_format = number_format(old)
-    new_format = exact_format(new)
+    new_format = exact_number_format_of_type(new)
     if old_format is None or new_format is None:
         advice = "Replace None by a function that returns the new value for an old one."
         return [*format_comment_lines(advice), f"steps.convert_column({arguments}, convert=None)"]

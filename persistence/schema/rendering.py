@@ -16,7 +16,7 @@ from persistence.schema.column_types import (
     ColumnType,
     column_type_on_sqlite,
     content_kind_of_text_column,
-    exact_format,
+    exact_number_format_of_type,
 )
 from persistence.schema.defaults import ConstantDefault
 
@@ -49,7 +49,7 @@ def render_item(kind: str, item: object, context: AutogenContext) -> str | Liter
     if not isinstance(item, sa.types.TypeEngine):
         return False
     stored = unwrap_type_decorators(item)
-    if isinstance(stored, sa.Numeric) and exact_format(item):
+    if isinstance(stored, sa.Numeric) and exact_number_format_of_type(item):
         digits = stored.precision or 0
         if digits <= MAX_DECIMAL_DIGITS:
             context.imports.add("from persistence import ExactDecimal")

@@ -40,15 +40,15 @@ def _non_negative_range_regexes(
         else:
             first = str(max(scaled_low, smallest)).zfill(digits)
             last = str(min(scaled_high, largest)).zfill(digits)
-            patterns.append(_digit_range_pattern(first, last, length))
+            patterns.append(_build_regex_for_digit_range(first, last, length))
     if fully_covered_lengths:
         repeat = _regex_quantifier(fully_covered_lengths[0] - 1, fully_covered_lengths[-1] - 1)
-        fraction = _digit_range_pattern("0" * places, "9" * places, 0)
+        fraction = _build_regex_for_digit_range("0" * places, "9" * places, 0)
         patterns.append(f"[1-9][0-9]{repeat}{fraction}")
     return patterns
 
 
-def _digit_range_pattern(low: str, high: str, integer_digits: int) -> str:
+def _build_regex_for_digit_range(low: str, high: str, integer_digits: int) -> str:
     """Build a regex for the digit strings from `low` to `high`, with a decimal point inserted.
 
     Args:
@@ -90,7 +90,9 @@ def _split_range_regex_by_first_digit(low: str, high: str, integer_digits: int) 
     alternatives = []
     for (tail_low, tail_high), digits in digits_by_tail_range.items():
         head = f"[{digits[0]}-{digits[-1]}]" if len(digits) > 1 else str(digits[0])
-        alternatives.append(head + _digit_range_pattern(tail_low, tail_high, integer_digits))
+        alternatives.append(
+            head + _build_regex_for_digit_range(tail_low, tail_high, integer_digits)
+        )
     return alternatives
 
 

@@ -19,7 +19,7 @@ class WireWithServers(Wire):
         self._sender, self._subscriber = system.sender(), system.subscriber()
         self._system = system
 
-    def _process_and_return_outbox_rows(
+    def _apply_command_and_return_events(
         self, type: str, body: dict[str, Any], headers: dict[str, Any]
     ) -> list[Published]:
         command = SentCommand(type, body, {"headers": headers})

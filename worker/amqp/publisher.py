@@ -112,13 +112,15 @@ class Publisher:
                 raise self.error
 
     def _on_channel_opened(self, channel: Channel) -> None:
-        channel.add_on_return_callback(self._on_return)
-        channel.confirm_delivery(self._on_confirm, callback=lambda _: setattr(self, "ready", True))
+        channel.add_on_return_callback(self._mark_returned_message_unroutable)
+        channel.confirm_delivery(
+            self._record_publisher_ack_or_nack, callback=lambda _: setattr(self, "ready", True)
+        )
 
     def _on_channel_closed(self, error: BrokerUnavailable) -> None:
         self.error = error
 
-    def _on_confirm(self, frame: Any) -> None:
+    def _record_publisher_ack_or_nack(self, frame: Any) -> None:
         """Mark published messages as confirmed or nacked when a publisher confirm arrives."""
         method = frame.method
         tag = method.delivery_tag
@@ -131,7 +133,7 @@ class Publisher:
             status.confirmed = is_ack
             status.nacked = not is_ack
 
-    def _on_return(
+    def _mark_returned_message_unroutable(
         self, channel: Channel, method: Any, properties: BasicProperties, body: bytes
     ) -> None:
         """Handle RabbitMQ's `basic.return`: mark the returned published message as unroutable."""

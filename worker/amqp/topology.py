@@ -28,7 +28,7 @@ from worker.runtime.outage import AlreadyLoggedErrors
 QUEUE_TYPE_ARGUMENT = "x-queue-type"
 DEFAULT_EXCHANGE_NAME = "amq.default"  # its name in permissions; on the wire, the name is empty
 
-_INVALID_ARGUMENTS_BY_KIND: dict[str, dict[str, Any]] = {
+_PERMISSION_PROBE_ARGUMENTS_BY_KIND: dict[str, dict[str, Any]] = {
     "queue": {"x-expires": "no number"},
     "exchange": {"alternate-exchange": 0},  # must be a string
 }
@@ -226,7 +226,7 @@ def _declare_queue_or_exchange(
 
 def may_configure(broker: Broker, declaration: QueueOrExchangeDeclaration) -> bool:
     """Return whether the RabbitMQ user may configure a queue or exchange, without changing it."""
-    invalid_arguments = _INVALID_ARGUMENTS_BY_KIND[declaration.kind]
+    invalid_arguments = _PERMISSION_PROBE_ARGUMENTS_BY_KIND[declaration.kind]
     return _broker_permits_request(
         lambda: _declare_queue_or_exchange(broker, declaration, invalid_arguments)
     )

@@ -21,17 +21,15 @@ RETRY_HISTORY_HEADER = "retry-history"  # the times of the earlier attempts, sep
 SCHEMA_VERSION_HEADER = "schema-version"
 CAUSATION_HEADER = "causation-id"  # the id of the command that caused an event
 EXPECTED_VERSION_HEADER = "expected-version"  # the aggregate version that a command requires
-NEW_AGGREGATE_VERSION_HEADER = (
-    "new-version"  # in an outcome: the aggregate version after the command
-)
+# In an outcome: the aggregate version after the command.
+NEW_AGGREGATE_VERSION_HEADER = "new-version"
 # Replaces a header value that cannot be decoded. If no header can, it is the only header's name.
 UNREADABLE_HEADER_MARKER = "unreadable-headers"
 # RabbitMQ's pseudo-queue for direct replies. The sender must consume it on the publishing channel.
 DIRECT_REPLY_QUEUE = "amq.rabbitmq.reply-to"
 
-MAX_HEADERS_PER_MESSAGE = (
-    50  # kept of a sender's headers, in addition to those that the worker uses
-)
+# Kept of a sender's headers, in addition to those that the worker uses.
+MAX_HEADERS_PER_MESSAGE = 50
 HEADER_TRIMMING_THRESHOLD_BYTES = 1024  # Headers of larger properties are trimmed on arrival.
 DECODED_PROPERTIES_MEMORY_FACTOR = 10  # an estimate of how much decoding enlarges properties
 MAX_AMQP_PROPERTY_BYTES = 255
@@ -71,7 +69,7 @@ _MESSAGE_TYPES_TREATED_AS_MISSING = (None, "", "amqp-1.0", "binary")
 # AMQP 1.0 and STOMP put this before a percent-encoded queue name, and RabbitMQ passes it on.
 _QUEUE_ADDRESS_PREFIX_PATTERN = re.compile(r"/queues/|(/amq)?/queue/")
 
-_persistent_json_properties = partial(
+_make_persistent_json_properties = partial(
     BasicProperties, "application/json", delivery_mode=DeliveryMode.Persistent
 )
 
@@ -183,7 +181,7 @@ def _limit_header_value(value: object) -> object:
 
 def amqp_properties_for_outbox_message(message: OutgoingMessage, app_id: str) -> BasicProperties:
     """Build the AMQP properties for publishing a message from the outbox."""
-    return _persistent_json_properties(
+    return _make_persistent_json_properties(
         type=message.type,
         message_id=message.message_id,
         correlation_id=message.correlation_id,
@@ -198,7 +196,7 @@ def amqp_properties_for_new_command(
 ) -> BasicProperties:
     """Build the AMQP properties for sending a command. `user_id` must be the broker login."""
     sender: dict[str, Any] = {"reply_to": reply_to, "user_id": user_id}
-    return _persistent_json_properties(
+    return _make_persistent_json_properties(
         type=type, message_id=command_id, headers={SCHEMA_VERSION_HEADER: version}, **sender
     )
 

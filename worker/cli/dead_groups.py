@@ -14,7 +14,7 @@ from worker.operations import letters
 from worker.operations.actions import dead_letter_selection_from_options
 
 # The affected aggregates and senders of a cause are counted in its newest dead letters only.
-MAX_SAMPLED_DEAD_LETTERS = 100
+MAX_DEAD_LETTERS_SAMPLED_PER_CAUSE = 100
 
 _CAUSE_LIST_COLUMNS = (
     "id",
@@ -70,7 +70,7 @@ def annotate_and_show_cause(group_id: str, **annotations: Any) -> None:
                 f"There is no group {group_id}. Run `dead groups` to list the groups."
             )
         sample = actions.letters.newest(
-            DeadLetterSelection(group=group_id), MAX_SAMPLED_DEAD_LETTERS
+            DeadLetterSelection(group=group_id), MAX_DEAD_LETTERS_SAMPLED_PER_CAUSE
         )
         affected = letters.measure_dead_letter_impact(actions.component, sample)
 

@@ -18,7 +18,7 @@ from worker.runtime.output import exit_immediately
 from worker.runtime.showing import escape_multiline
 
 # The first matching class is used, so a subclass must come before its base class.
-_MESSAGE_TEMPLATES: dict[type[Exception], str] = {
+_MESSAGE_TEMPLATE_BY_ERROR_CLASS: dict[type[Exception], str] = {
     SyntaxError: "There is a syntax error in {0.filename}, line {0.lineno}: {0.msg}.",
     UserError: "{}",
     errors.UnsuitableDatabase: "{}",
@@ -39,7 +39,7 @@ _MESSAGE_TEMPLATES: dict[type[Exception], str] = {
 
 def message_for_user_fixable_error(error: Exception) -> str | None:
     """Return the message for an error that the user can correct, or None for any other error."""
-    for error_class, template in _MESSAGE_TEMPLATES.items():
+    for error_class, template in _MESSAGE_TEMPLATE_BY_ERROR_CLASS.items():
         if isinstance(error, error_class):
             return template.format(error)
     return None

@@ -79,7 +79,7 @@ def _describe_operation_counts(operation: replays.Operation) -> str:
 def show_replay_or_snapshot_progress() -> Iterator[ReplayProgressCallback]:
     """Yield a callback that shows the progress of a replay or snapshot, and handle Ctrl-C."""
     with printing.progress_bar(printing.console) as update_bar:
-        reporter = _ProgressReporter(update_bar)
+        reporter = _ReplayOrSnapshotProgressPrinter(update_bar)
         previous_handler = signal.signal(signal.SIGINT, reporter.interrupt)
         try:
             yield reporter.report
@@ -87,7 +87,7 @@ def show_replay_or_snapshot_progress() -> Iterator[ReplayProgressCallback]:
             signal.signal(signal.SIGINT, previous_handler)
 
 
-class _ProgressReporter:
+class _ReplayOrSnapshotProgressPrinter:
     """Shows a replay's or snapshot's progress: a bar on a terminal, else one line per batch."""
 
     def __init__(self, update_bar: printing.ProgressBarUpdateCallback) -> None:

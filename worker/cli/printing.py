@@ -113,7 +113,7 @@ def format_table_cell(value: Any) -> str:
     if value is None:
         return "-"
     if isinstance(value, datetime):
-        return _format_short_time(value)
+        return _format_short_utc_timestamp(value)
     if isinstance(value, dict):
         parts = (
             f"{name.replace('_', ' ')} {format_table_cell(part)}" for name, part in value.items()
@@ -124,7 +124,7 @@ def format_table_cell(value: Any) -> str:
     return escape_line(str(value))
 
 
-def _format_short_time(time: datetime) -> str:
+def _format_short_utc_timestamp(time: datetime) -> str:
     """Format a time in UTC, omitting the date if it is today and the year if it is this year."""
     now = datetime.now(UTC)
     time = time.astimezone(UTC)

@@ -49,7 +49,7 @@ def run_supervisor(consumer_count: int) -> None:
     child_names = [f"consume-{number}" for number in range(1, consumer_count + 1)]
     child_names.append("relay")
     health_ports = _assign_health_ports(settings, child_names)
-    _check_configuration(settings)
+    _check_config_and_declare_queues(settings)
 
     hang_seconds = hang_timeout_seconds(settings.heartbeat) + FALLBACK_KILL_DELAY_SECONDS
     children = []
@@ -80,12 +80,12 @@ def _assign_health_ports(settings: Settings, child_names: Sequence[str]) -> dict
             f" port is {MAX_PORT_NUMBER}. Choose a lower one."
         )
     for port in ports.values():
-        with _explain_bind_error("HTTP", settings.http_host, port):
+        with _bind_error_as_settings_error("HTTP", settings.http_host, port):
             open_listening_socket(settings.http_host, port).close()
     return ports
 
 
-def _check_configuration(settings: Settings) -> None:
+def _check_config_and_declare_queues(settings: Settings) -> None:
     """Check the project, database schema and broker queues before starting child processes.
 
     An unreachable database or broker is not an error: the child processes wait for it.
@@ -159,7 +159,7 @@ def _run_with_metrics_and_watchdog(
             "database_errors", "Errors of the database.", lambda: component.database.errors, "kind"
         )
         if settings.http_port:
-            with _explain_bind_error("HTTP", settings.http_host, settings.http_port):
+            with _bind_error_as_settings_error("HTTP", settings.http_host, settings.http_port):
                 start_health_server(health, settings.http_host, settings.http_port)
         presence = ProcessStatusReporter(
             presence_database,
@@ -193,7 +193,7 @@ def run_console() -> None:
     with open_read_only_database(settings) as (database, _):
         check_columns_keep_numbers_exact(database)
     print_address = partial(click.echo, f"The console is at {console_settings.address}", err=True)
-    with _explain_bind_error("CONSOLE", console_settings.host, console_settings.port):
+    with _bind_error_as_settings_error("CONSOLE", console_settings.host, console_settings.port):
         serve_console(settings, console_settings, print_address)
 
 
@@ -211,7 +211,7 @@ def run_development(trial: bool) -> None:
 
 
 @contextmanager
-def _explain_bind_error(setting_prefix: str, host: str, port: int) -> Iterator[None]:
+def _bind_error_as_settings_error(setting_prefix: str, host: str, port: int) -> Iterator[None]:
     """Turn a socket bind error into a `SettingsError` that names the host and port settings."""
     try:
         yield

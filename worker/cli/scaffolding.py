@@ -23,7 +23,7 @@ from worker.scaffold.requirement import (
     pinned_pip_requirement,
     to_pip_url,
 )
-from worker.scaffold.sample import sample_path_for_aggregate
+from worker.scaffold.sample import adapt_sample_path_to_aggregate
 
 _UNKNOWN_GIT_REPOSITORY_WARNING = (
     "The component's repository is unknown, so pyproject.toml requires {requirement}."
@@ -96,7 +96,7 @@ def new_aggregate(name: str, dry_run: bool) -> None:
     root = project_root_folder()
     check_not_python_keyword_or_builtin(aggregate_name)
     package = aggregate_name.package
-    test_file = sample_path_for_aggregate("tests/features/test_entity.py", aggregate_name)
+    test_file = adapt_sample_path_to_aggregate("tests/features/test_entity.py", aggregate_name)
     next_steps = (
         f"Next: edit the aggregate and its migration, and only then run `{cli_program_name()}"
         f" migrate`. `pytest {test_file}` fails until you write your first business rule."

@@ -78,18 +78,18 @@ class SendResultPrinter:
     def add_timeout(self, command_count: int, timeout_seconds: float) -> None:
         """Count sent commands whose outcome did not arrive in time as failures, and print why."""
         self.failure_count += command_count
-        _print_error(
+        _print_line_to_stderr(
             f"No outcome within {timeout_seconds:g} s for"
             f" {format_count_with_noun(command_count, 'command')}."
             " A command that was sent may still be applied."
         )
-        _print_error(
+        _print_line_to_stderr(
             f"Run `{cli_program_name()} waiting groups` to see which commands wait, and why."
         )
 
     def print_totals(self) -> None:
         """Print to standard error how many commands were sent, rejected, invalid and so on."""
-        _print_error(f"{self}.")
+        _print_line_to_stderr(f"{self}.")
 
     def _print_result(self, command: CommandDraft, outcome: ReceivedMessage | None = None) -> None:
         if self.as_json:
@@ -104,7 +104,7 @@ class SendResultPrinter:
         elif self.reads_stdin:
             if outcome and is_rejection_or_failure(outcome):
                 body = json.loads(outcome.body)
-                _print_error(
+                _print_line_to_stderr(
                     f"line {command.line}: {outcome.type} {body['code']}: {body['reason']}"
                 )
         elif outcome:
@@ -114,9 +114,9 @@ class SendResultPrinter:
 
     def _report_failed_input_line(self, line_number: int, reason: str) -> None:
         self.failure_count += 1
-        _print_error(f"line {line_number}: {reason}")
+        _print_line_to_stderr(f"line {line_number}: {reason}")
 
 
-def _print_error(text: str) -> None:
+def _print_line_to_stderr(text: str) -> None:
     """Print one line to standard error, with control characters escaped."""
     error_console.print(Text(escape_line(text)), soft_wrap=True)

@@ -86,15 +86,19 @@ class _WaitingCommandSelection:
 
 def make_commands_due_now(**options: Any) -> None:
     """Set the due time of the selected waiting commands to the current time."""
-    _change_due_time(_WaitingCommandSelection(**options), None, "Send {} now?", "Due now: {}.")
+    _confirm_and_reschedule_commands(
+        _WaitingCommandSelection(**options), None, "Send {} now?", "Due now: {}."
+    )
 
 
 def reschedule_commands(to: timedelta | datetime, **options: Any) -> None:
     """Set the due time of the selected waiting commands to a time, or to a delay from now."""
-    _change_due_time(_WaitingCommandSelection(**options), to, "Move {}?", "Moved {}.")
+    _confirm_and_reschedule_commands(
+        _WaitingCommandSelection(**options), to, "Move {}?", "Moved {}."
+    )
 
 
-def _change_due_time(
+def _confirm_and_reschedule_commands(
     selection: _WaitingCommandSelection,
     due: timedelta | datetime | None,
     question_template: str,
@@ -109,7 +113,7 @@ def _change_due_time(
             )
         unchanged_ids = actions.reschedule(ids, due, **selection.filters)
         problems = _explain_unchanged_commands(actions, selection, unchanged_ids)
-    _print_changed_command_count(result_template, len(ids) - len(unchanged_ids), problems)
+    _print_count_and_raise_problems(result_template, len(ids) - len(unchanged_ids), problems)
 
 
 def cancel_commands(**options: Any) -> None:
@@ -122,7 +126,7 @@ def cancel_commands(**options: Any) -> None:
         with printing.console.status("Cancelling"):
             unchanged_ids = actions.cancel(ids, **selection.filters)
         problems = _explain_unchanged_commands(actions, selection, unchanged_ids)
-    _print_changed_command_count("Cancelled {}.", len(ids) - len(unchanged_ids), problems)
+    _print_count_and_raise_problems("Cancelled {}.", len(ids) - len(unchanged_ids), problems)
 
 
 def _explain_unchanged_commands(
@@ -139,7 +143,7 @@ def _explain_unchanged_commands(
     return problems
 
 
-def _print_changed_command_count(
+def _print_count_and_raise_problems(
     template: str, changed_count: int, problems: Sequence[str]
 ) -> None:
     """Print how many waiting commands were changed, then raise a CLI error for any problems."""

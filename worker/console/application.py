@@ -51,7 +51,7 @@ def make_console_asgi_app(state: ConsoleState) -> Starlette:
 
     static_files = Mount("/static", StaticFiles(packages=[("worker.console", "static")]))
     routes = [
-        Route(route.path, partial(_handle_request, route), methods=[route.method])
+        Route(route.path, partial(_authorize_and_call_route_handler, route), methods=[route.method])
         for route in CONSOLE_HTTP_ROUTES
     ]
     public_paths = {route.path for route in CONSOLE_HTTP_ROUTES if not route.roles}
@@ -59,14 +59,16 @@ def make_console_asgi_app(state: ConsoleState) -> Starlette:
     app = Starlette(
         routes=[static_files, *routes],
         middleware=[Middleware(SecurityMiddleware, public_paths)],
-        exception_handlers=dict.fromkeys(expected_errors, _respond_with_error),
+        exception_handlers=dict.fromkeys(expected_errors, _error_response_for_exception),
         lifespan=lifespan,
     )
     app.state.console = state
     return app
 
 
-async def _handle_request(route: ConsoleRoute, starlette_request: Request) -> Response:
+async def _authorize_and_call_route_handler(
+    route: ConsoleRoute, starlette_request: Request
+) -> Response:
     """Check the user's roles, read the request's fields, and call the route's handler."""
     request = ConsoleRequest(starlette_request.scope, starlette_request.receive)
     request.require_roles(*route.roles)
@@ -97,7 +99,7 @@ async def run_slow_handler(state: ConsoleState, handler: Callable[[], Response])
         state.pending_searches -= 1
 
 
-def _respond_with_error(starlette_request: Request, exception: Exception) -> Response:
+def _error_response_for_exception(starlette_request: Request, exception: Exception) -> Response:
     """Turn an expected exception into an error page or a JSON error."""
     request = ConsoleRequest(starlette_request.scope)
     error = _as_request_error(exception, request.app_state)

@@ -24,7 +24,7 @@ TRUSTED_SEC_FETCH_SITE_VALUES = {"same-origin", "none"}
 # No page of the console comes near these limits.
 MAX_URL_PATH_CHARACTERS = 1000
 MAX_URL_QUERY_PARAMETERS = 300
-MAX_LOGGED_CHARACTERS = 200
+MAX_LOGGED_METHOD_OR_PATH_CHARS = 200
 
 CONTENT_SECURITY_POLICY = (
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
@@ -62,7 +62,7 @@ class SecurityMiddleware:
 
         async def send_with_headers(message: Message) -> None:
             if message["type"] == "http.response.start":
-                _add_security_headers_and_prefix(request, MutableHeaders(scope=message))
+                _add_security_headers_fix_redirect(request, MutableHeaders(scope=message))
                 if message["status"] in (401, 403):
                     _log_denied_request(request, message["status"])
             await send(message)
@@ -106,7 +106,7 @@ def _strip_proxy_path_prefix(scope: Scope) -> Scope:
     return {**scope, "path": scope["path"].removeprefix(prefix) or "/"}
 
 
-def _add_security_headers_and_prefix(request: ConsoleRequest, headers: MutableHeaders) -> None:
+def _add_security_headers_fix_redirect(request: ConsoleRequest, headers: MutableHeaders) -> None:
     """Add the security headers to a response, and the reverse proxy's path to a redirect."""
     if headers.get("location", "").startswith("/"):
         headers["location"] = request.app_state.console.path_prefix + headers["location"]
@@ -220,8 +220,8 @@ def _log_denied_request(request: ConsoleRequest, status: int) -> None:
     log.warning(
         "refused",
         status=status,
-        method=request.method[:MAX_LOGGED_CHARACTERS],
-        path=request.scope["path"][:MAX_LOGGED_CHARACTERS],
+        method=request.method[:MAX_LOGGED_METHOD_OR_PATH_CHARS],
+        path=request.scope["path"][:MAX_LOGGED_METHOD_OR_PATH_CHARS],
         visitor=request.user.name,
         address=request.client_address,
     )

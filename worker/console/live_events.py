@@ -12,7 +12,7 @@ from worker.operations import events as events_module
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.settings import Settings
 
-MAX_BUFFERED_EVENTS = 50  # For each page. A person cannot read more at a time.
+MAX_BUFFERED_EVENTS_PER_BROWSER_TAB = 50  # For each page. A person cannot read more at a time.
 MAX_LIVE_EVENT_LISTENERS = 50
 BROKER_POLL_SECONDS = 0.5
 RECONNECT_DELAY_SECONDS = 2
@@ -36,7 +36,7 @@ class LiveEventPageBuffer:
     aggregate: UUID | None = None
     correlation: str | None = None
     events: deque[events_module.ReceivedOrStoredEvent] = field(
-        default_factory=lambda: deque(maxlen=MAX_BUFFERED_EVENTS)
+        default_factory=lambda: deque(maxlen=MAX_BUFFERED_EVENTS_PER_BROWSER_TAB)
     )
     dropped_count: int = 0
     broker_error: str | None = None
@@ -47,7 +47,7 @@ class LiveEventPageBuffer:
             event, self.types, self.aggregate, self.correlation
         ):
             return
-        if len(self.events) == MAX_BUFFERED_EVENTS:
+        if len(self.events) == MAX_BUFFERED_EVENTS_PER_BROWSER_TAB:
             self.dropped_count += 1
         if len(event.body) > MAX_LISTED_BODY_BYTES:
             # The JSON parser accepts text as well as bytes.

@@ -52,7 +52,9 @@ def _count_messages_in_command_queue(sample: MetricsSample) -> int | None:
 def _build_plot(title: str, lines: dict[str, PlotSeries]) -> Plot:
     values = [value for series in lines.values() for value in series if value]
     axis_maximum = _round_up_for_axis(max(values, default=0))
-    svg_paths = {name: svg_path(series, axis_maximum) for name, series in lines.items()}
+    svg_paths = {
+        name: svg_path_data_for_series(series, axis_maximum) for name, series in lines.items()
+    }
     return Plot(title, axis_maximum, svg_paths)
 
 
@@ -62,7 +64,7 @@ def _round_up_for_axis(value: float) -> float:
     return next(magnitude * factor for factor in (1, 2, 5, 10) if magnitude * factor >= value)
 
 
-def svg_path(series: PlotSeries, axis_maximum: float) -> str:
+def svg_path_data_for_series(series: PlotSeries, axis_maximum: float) -> str:
     """Return the SVG path data for a line, scaled to a height of 1 and aligned to the right."""
     segments = []
     is_after_gap = True

@@ -43,7 +43,7 @@ from worker.settings import Settings
 
 SAMPLE_INTERVAL_SECONDS = 5.0
 POINTS_PER_PLOT = int(3600 / SAMPLE_INTERVAL_SECONDS)  # One hour of samples.
-SAMPLES_PER_DAY_PLOT_POINT = 24  # Two minutes.
+SAMPLES_PER_POINT_IN_24H_PLOT = 24  # Two minutes.
 MAX_METRICS_AGE_BEFORE_REFRESH = timedelta(
     seconds=2
 )  # Opening the overview replaces an older sample.
@@ -179,14 +179,14 @@ class MetricsSampler(Thread):
 
     def _extend_day_history_if_due(self, sample: MetricsSample) -> None:
         """Append a metrics sample to the 24-hour history if its last point is old enough."""
-        step = timedelta(seconds=SAMPLE_INTERVAL_SECONDS * SAMPLES_PER_DAY_PLOT_POINT)
+        step = timedelta(seconds=SAMPLE_INTERVAL_SECONDS * SAMPLES_PER_POINT_IN_24H_PLOT)
         if self.last_day and sample.at - self.last_day[-1].at < step:
             return
         # Use mean rates: a single sample would miss the commands between two points.
-        recent_samples = list(self.last_hour)[-SAMPLES_PER_DAY_PLOT_POINT:]
+        recent_samples = list(self.last_hour)[-SAMPLES_PER_POINT_IN_24H_PLOT:]
         self.last_day.append(replace(sample, rates=_mean_command_rates_by_result(recent_samples)))
 
-    def _backfill_history(
+    def _backfill_plot_samples_from_database(
         self, history: deque[MetricsSample], step_seconds: float, current_dead_letters: int
     ) -> None:
         """Fill a plot's history for the time before the console started, from the database."""
@@ -223,10 +223,14 @@ class MetricsSampler(Thread):
             )
             dead_letter_count = sum(work.dead_letters.values())
             if not self.last_hour:
-                day_step = interval * SAMPLES_PER_DAY_PLOT_POINT
+                day_step = interval * SAMPLES_PER_POINT_IN_24H_PLOT
                 with suppress(PersistenceError):  # The next query reports an outage.
-                    self._backfill_history(self.last_hour, interval, dead_letter_count)
-                    self._backfill_history(self.last_day, day_step, dead_letter_count)
+                    self._backfill_plot_samples_from_database(
+                        self.last_hour, interval, dead_letter_count
+                    )
+                    self._backfill_plot_samples_from_database(
+                        self.last_day, day_step, dead_letter_count
+                    )
             sample.oldest_waiting = WaitingCommands(self._database, name).longest_wait_seconds()
             sample.rates = {result: count / interval for result, count in result_counts.items()}
             sample.work = work

@@ -87,11 +87,11 @@ def _parse_token_line(line: str) -> ConsoleAccessToken:
         roles |= {ROLE_VIEW_CATALOGUE}
     if not VALID_TOKEN_SECRET_PATTERN.match(secret):
         raise ValueError(f"a token must have {TOKEN_SECRET_RULES_TEXT}")
-    expires_at = _parse_expiry(expiry[0]) if expiry else None
+    expires_at = _parse_token_expiry_time(expiry[0]) if expiry else None
     return ConsoleAccessToken(name, roles, secret, expires_at)
 
 
-def _parse_expiry(text: str) -> datetime:
+def _parse_token_expiry_time(text: str) -> datetime:
     """Parse an access token's ISO 8601 expiry time. A time without a zone is taken as UTC."""
     try:
         expires_at = datetime.fromisoformat(text)

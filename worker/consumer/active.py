@@ -14,9 +14,8 @@ from worker.settings import Settings
 
 LOCK_POLL_SECONDS = 0.2
 WAITING_COMMANDS_LOCK_POLL_SECONDS = 2.0
-LOCK_CHECKS_PER_IDLE_TIMEOUT = (
-    3  # The server ends a session that holds a lock and is idle for too long.
-)
+# The server ends a session that holds a lock and is idle for too long.
+LOCK_CHECKS_PER_IDLE_TIMEOUT = 3
 
 
 class NotActive(Exception):

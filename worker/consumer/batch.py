@@ -24,7 +24,7 @@ from worker.consumer.decoding import DecodedMessage, MessageBatch
 from worker.consumer.locks import WAIT_FOR_LOCKS_POLICY, BatchLockWaitPolicy
 from worker.consumer.log_lines import BatchFailureLogBuffer, command_log_line
 from worker.consumer.settlement import CommandDecisionExecutor
-from worker.consumer.wait_lists import AggregateWaitLists, wait_list_key
+from worker.consumer.wait_lists import BatchBlockingTracker, wait_list_key
 from worker.dispatch import CommandDispatcher, HeartbeatCallback, noop_heartbeat
 from worker.runtime.activity import MainThreadActivity
 from worker.runtime.logger import log
@@ -322,7 +322,7 @@ class BatchProcessor:
         batch: MessageBatch,
         locked_by_others: Set[AggregateKindAndId],
         now: datetime,
-    ) -> AggregateWaitLists:
+    ) -> BatchBlockingTracker:
         """Read a batch's inbox entries, and return the wait lists of its aggregates."""
         command_ids = {item.command_id for item in batch if item.command_id}
         keys = {key for item in batch if (key := wait_list_key(self._component, item))}
@@ -331,7 +331,7 @@ class BatchProcessor:
         keys_with_list |= unit.inbox.read_with_wait_lists(command_ids, keys - keys_with_list, now)
         row_ids = [row.id for row in rows]
         heads = unit.list_heads(keys_with_list, row_ids, now) if keys_with_list else {}
-        return AggregateWaitLists(self._component, heads, locked_by_others, now)
+        return BatchBlockingTracker(self._component, heads, locked_by_others, now)
 
     def _process_commands_until_deadline(
         self, batch: MessageBatch, settle: Callable[[DecodedMessage], CommandResult]

@@ -28,9 +28,8 @@ from worker.consumer.recovery import DatabaseState
 from worker.consumer.scheduler import WaitingCommandScheduler
 from worker.runtime.logger import log
 
-WAITING_COMMAND_BATCH_TARGET_SECONDS = (
-    0.2  # A new command waits for about so long while waiting ones are due.
-)
+# A new command waits for about so long while waiting ones are due.
+WAITING_COMMAND_BATCH_TARGET_SECONDS = 0.2
 # The server cancels our statements at 0.9 of the deadline, so an earlier end has another cause.
 EARLY_FAILURE_FRACTION_OF_DB_TIMEOUT = 0.8
 
@@ -267,7 +266,7 @@ class BatchLoop:
             case recovery.Defer():
                 return self._defer_batch_after_error(source, batch, decision.error)
             case recovery.FailCommand():
-                return self._fail_command(source, batch, decision.error)
+                return self._record_failed_attempt(source, batch, decision.error)
             case recovery.Outage():
                 source.put_back(batch)
                 self._raise_database_outage(decision.error, batch if decision.needs_dry_run else ())
@@ -312,7 +311,7 @@ class BatchLoop:
         )
         return result
 
-    def _fail_command(
+    def _record_failed_attempt(
         self, source: PendingCommands, batch: MessageBatch, error: PersistenceError
     ) -> BatchResult:
         if isinstance(error, StatementTimeout):

@@ -36,9 +36,8 @@ from worker.runtime.logger import log
 from worker.runtime.pause import MainLoopWaiter
 from worker.runtime.stop import StopFlag
 
-READ_INTERVAL_WHEN_FULL_SECONDS = (
-    0.1  # between two reads while `MAX_BATCH_BYTES` of messages are held
-)
+# Between two reads while `MAX_BATCH_BYTES` of messages are held.
+READ_INTERVAL_WHEN_FULL_SECONDS = 0.1
 DRAIN_POLL_SECONDS = 0.05
 RECONNECT_DELAY_RANGE_SECONDS = (
     0.1,

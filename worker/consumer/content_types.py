@@ -21,7 +21,7 @@ def describe_unsupported_content_type(message: ReceivedMessage) -> str | None:
         return "The headers cannot be decoded."
     if (
         message.content_encoding
-        and _normalize_encoding(message.content_encoding) not in _UTF8_COMPATIBLE_ENCODINGS
+        and _normalize_encoding_name(message.content_encoding) not in _UTF8_COMPATIBLE_ENCODINGS
     ):
         return (
             f"The content encoding is {message.content_encoding!r}: send the body plain,"
@@ -38,12 +38,12 @@ def describe_unsupported_content_type(message: ReceivedMessage) -> str | None:
     for name, value in _CONTENT_TYPE_PARAMETER_PATTERN.findall(content_type):
         if (
             name.lower() == "charset"
-            and _normalize_encoding(value.strip().strip("\"'"))
+            and _normalize_encoding_name(value.strip().strip("\"'"))
             not in _UTF8_COMPATIBLE_ENCODINGS[1:]
         ):
             return f"The content type is {content_type!r}: send JSON in UTF-8."
     return None
 
 
-def _normalize_encoding(name: str) -> str:
+def _normalize_encoding_name(name: str) -> str:
     return re.sub(r"[\s_-]", "", name).lower()

@@ -32,7 +32,7 @@ OVERFLOW_SENDERS_LABEL = "(others)"
 UNNAMED_SENDER_LABEL = "(says no name)"
 MAX_SENDER_NAME_BYTES = 100
 
-_SenderKey = tuple[str | None, int | None, str | None, str | None]
+_TypeVersionAndSenderIds = tuple[str | None, int | None, str | None, str | None]
 
 
 class ConsumerMetrics:
@@ -97,7 +97,7 @@ class CommandsPerSenderCounter:
         self._database = database
         self._component_name = component_name
         self._metrics = metrics
-        self._new_counts: Counter[_SenderKey] = Counter()
+        self._new_counts: Counter[_TypeVersionAndSenderIds] = Counter()
         self._unwritten: Counter[SenderCountKey] = Counter()
         self._known: set[SenderCountKey] = set()
         self._due = monotonic() + SENDER_COUNTS_FLUSH_INTERVAL_SECONDS

@@ -24,9 +24,8 @@ from worker.runtime.exceptions import Quit
 _OVERSIZED_BODY_PARSE_LIMIT_FACTOR = 4
 FAILURE_KIND_TOO_LARGE = "too-large"
 FAILURE_KIND_UNKNOWN_TYPE = "unknown-type"
-FAILURE_KIND_CRASH = (
-    "crash"  # the code and the kind of dead letter of a command that ends its processes
-)
+# The code and the kind of dead letter of a command that ends its processes.
+FAILURE_KIND_CRASH = "crash"
 
 # The beginning of an event that a component has published. It shows that a body is an event if the
 # body is too large to be parsed.

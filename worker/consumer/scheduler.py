@@ -27,9 +27,8 @@ from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
 from worker.runtime.logger import log
 
 ROWS_OWED_PER_JOIN = 2
-MIN_BATCH_ROWS_PER_WAIT_LIST = (
-    16  # Rows of one aggregate share the cost of locking, loading and saving it.
-)
+# Rows of one aggregate share the cost of locking, loading and saving it.
+MIN_BATCH_ROWS_PER_WAIT_LIST = 16
 DATED_ROWS_PLACED_PER_STEP = 2000
 POLL_INTERVAL_SECONDS = 0.5  # for rows that other processes make due without a notification
 SWEEP_INTERVAL_SECONDS = 2.0

@@ -41,7 +41,7 @@ from worker.consumer.decisions import (
 )
 from worker.consumer.decoding import FAILURE_KIND_CRASH, DecodedMessage
 from worker.consumer.recorder import CommandResultRecorder, NewWaitingCommandRow
-from worker.consumer.wait_lists import AggregateWaitLists
+from worker.consumer.wait_lists import BatchBlockingTracker
 from worker.dispatch import CommandDispatcher
 from worker.runtime.showing import escape_line
 
@@ -63,7 +63,7 @@ class CommandDecisionExecutor:
         unit: UnitOfWork,
         component: Component,
         handlers: CommandDispatcher,
-        wait_lists: AggregateWaitLists,
+        wait_lists: BatchBlockingTracker,
         now: datetime,
         hung_command_ids: Set[UUID],
     ) -> None:

@@ -42,7 +42,7 @@ MISSED_HEARTBEATS_UNTIL_DISCONNECT = 3  # RabbitMQ has dropped a silent connecti
 LOST_BROKER_NODE_TIMEOUT_SECONDS = 90.0
 
 
-class PreviousConsumers(Enum):
+class PreviousConsumersTokenUse(Enum):
     """Whether other consumers ran recently, and whether all held an exclusive queue as a lock."""
 
     NONE = auto()
@@ -69,7 +69,7 @@ class ObservedQueueState:
     token: ConsumerLockQueueClaim
     consumers: int | None
     ready_messages: int
-    predecessors: PreviousConsumers
+    predecessors: PreviousConsumersTokenUse
 
 
 def judge_if_queue_has_other_consumer(seen: ObservedQueueState) -> QueueOccupancy:
@@ -83,12 +83,12 @@ def judge_if_queue_has_other_consumer(seen: ObservedQueueState) -> QueueOccupanc
         return QueueOccupancy.PROBABLY_FREE
     if seen.consumers == 0:
         # Only a leader reports messages. Two zeros may also mean that there is no leader.
-        if seen.ready_messages or seen.predecessors is PreviousConsumers.NONE:
+        if seen.ready_messages or seen.predecessors is PreviousConsumersTokenUse.NONE:
             return QueueOccupancy.FREE
         return QueueOccupancy.PROBABLY_FREE
     if (
         seen.token is ConsumerLockQueueClaim.OURS
-        and seen.predecessors is not PreviousConsumers.SOME_WITHOUT_TOKEN
+        and seen.predecessors is not PreviousConsumersTokenUse.SOME_WITHOUT_TOKEN
     ):
         return QueueOccupancy.PROBABLY_FREE  # The connection of the counted consumer has ended.
     return QueueOccupancy.HAS_CONSUMER
@@ -173,7 +173,7 @@ class QueueTakeover:
             if monotonic() - occupied_at >= BROKER_REQUEUE_WAIT_SECONDS:
                 return token
             waited_seconds = monotonic() - started_at
-            if waited_seconds > self._longest_wait_seconds(verdict):
+            if waited_seconds > self._max_takeover_wait_seconds(verdict):
                 log.warning("another consumer stays on the queue: the order is not certain")
                 return token
             if waited_seconds > REPORT_LONG_WAIT_AFTER_SECONDS:
@@ -181,7 +181,7 @@ class QueueTakeover:
             self._lock.ensure_held()
             self._pause(POLL_INTERVAL_SECONDS)
 
-    def _longest_wait_seconds(self, verdict: QueueOccupancy) -> float:
+    def _max_takeover_wait_seconds(self, verdict: QueueOccupancy) -> float:
         """Return the maximum seconds to wait for another consumer to leave the command queue.
 
         A foreign program, or the token of a lost node, may stay for ever.
@@ -215,7 +215,7 @@ class QueueTakeover:
             predecessors=predecessors,
         )
 
-    def _classify_previous_consumers(self) -> PreviousConsumers:
+    def _classify_previous_consumers(self) -> PreviousConsumersTokenUse:
         activity = self._health.activity
         recent_seconds = self._drop_seconds + LOST_BROKER_NODE_TIMEOUT_SECONDS
         try:
@@ -224,14 +224,14 @@ class QueueTakeover:
             )
         except PersistenceError as error:
             self._log_database_error(error)
-            return PreviousConsumers.SOME_WITHOUT_TOKEN
+            return PreviousConsumersTokenUse.SOME_WITHOUT_TOKEN
         consumers = [each for each in known if each.role == processes.ROLE_CONSUMER]
         others = [each for each in consumers if each.id != activity.process_id]
         if not others and not self._has_subscribed:
-            return PreviousConsumers.NONE
+            return PreviousConsumersTokenUse.NONE
         if activity.uses_token and all(each.uses_token or each.has_stopped for each in others):
-            return PreviousConsumers.ALL_USE_TOKENS
-        return PreviousConsumers.SOME_WITHOUT_TOKEN
+            return PreviousConsumersTokenUse.ALL_USE_TOKENS
+        return PreviousConsumersTokenUse.SOME_WITHOUT_TOKEN
 
     def _last_recorded_token_queue_name(self) -> str:
         names = self._token_names

@@ -38,7 +38,7 @@ def wait_list_key(component: Component, item: DecodedMessage) -> UUID | None:
     return component.aggregate_id_in_message(message.type or "", version, content)
 
 
-class AggregateWaitLists:
+class BatchBlockingTracker:
     """Tells for each command of a batch whether earlier commands or locks block it.
 
     Attributes:
@@ -70,7 +70,7 @@ class AggregateWaitLists:
         key = self.key_of(item)
         if key is None:
             return _UNBLOCKED_WAIT_LIST_STATE
-        is_locked = self._is_locked(item)
+        is_locked = self._is_any_named_aggregate_locked(item)
         if key in self._blocked:
             return WaitListState(has_earlier_commands=True, is_locked=is_locked)
         head = self._heads.get(key)
@@ -96,7 +96,7 @@ class AggregateWaitLists:
     def ends_with_dated_rows(self, key: UUID) -> bool:
         return key in self._with_dated_rows
 
-    def _is_locked(self, item: DecodedMessage) -> bool:
+    def _is_any_named_aggregate_locked(self, item: DecodedMessage) -> bool:
         owner = self._component.aggregate_for(item.command) if self._locked_by_others else None
         if owner is None or item.command is None:
             return False

@@ -107,7 +107,7 @@ def schema_differences(
     if old.get("default") != new.get("default"):
         detail = f"{old.get('default')!r} is now {new.get('default')!r}"
         yield JsonSchemaDifference("default-changed", path, detail)
-    yield from _compare_field_names(old, new, path)
+    yield from _compare_field_presence(old, new, path)
     for segment, old_inner, new_inner in _common_subschemas(old, new):
         inner_path = _join_field_path(path, segment)
         yield from schema_differences(old_inner, new_inner, definitions, inner_path, seen)
@@ -146,7 +146,7 @@ def _common_subschemas(
             yield segment, old[keyword], new[keyword]
 
 
-def _compare_field_names(
+def _compare_field_presence(
     old: JsonObject, new: JsonObject, path: str
 ) -> Iterator[JsonSchemaDifference]:
     """Yield the fields that were removed, were added, or became required or optional."""

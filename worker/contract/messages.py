@@ -42,7 +42,7 @@ def build_asyncapi_command_message(message: MessageDescription, component: Compo
             {"name": name, "summary": summary, "headers": example_headers, "payload": body}
             for (name, summary), body in examples
         ],
-        "x-rejections": _format_rejection_code_list(_rejection_codes(aggregate)),
+        "x-rejections": _error_codes_as_json_objects(_rejection_codes(aggregate)),
     }
     if message.wire_names["command_id"] != "command_id":
         result["x-command-id-field"] = message.wire_names["command_id"]
@@ -63,12 +63,12 @@ def build_asyncapi_event_message(message: MessageDescription, component: Compone
     if _is_snapshot_of_removable_aggregate(message, aggregate):
         result["payload"] = {**message.payload, "required": [*Event.__dataclass_fields__]}
     if message.type == "CommandFailed":
-        result["x-codes"] = _format_rejection_code_list(DEAD_LETTER_KINDS)
+        result["x-codes"] = _error_codes_as_json_objects(DEAD_LETTER_KINDS)
     if message.type == "CommandRejected":
         all_codes: dict[str, str] = {}
         for source in (*component.aggregates, None):
             all_codes |= _rejection_codes(source)
-        result["x-codes"] = _format_rejection_code_list(all_codes)
+        result["x-codes"] = _error_codes_as_json_objects(all_codes)
     return result
 
 
@@ -262,5 +262,5 @@ def _rejection_codes(aggregate: Aggregate | None) -> dict[str, str]:
     return dict(sorted(codes.items()))
 
 
-def _format_rejection_code_list(meanings: dict[str, str]) -> list[JsonObject]:
+def _error_codes_as_json_objects(meanings: dict[str, str]) -> list[JsonObject]:
     return [{"code": code, "meaning": meaning} for code, meaning in meanings.items()]

@@ -29,7 +29,9 @@ def start_broker_and_yield_env_vars() -> Iterator[dict[str, str]]:
         del os.environ["AMQP_URL"]
     port = None
     if not os.environ.get("AMQP_URL"):
-        port = _choose_port_pair("the broker", candidates)  # the second is for the management API
+        port = _choose_port_with_next_port_free(
+            "the broker", candidates
+        )  # the second is for the management API
     with ExitStack() as cleanup:
         with show_progress_spinner(dev_terminal_output, "Looking for a RabbitMQ") as show_status:
             amqp_url = cleanup.enter_context(provide_rabbitmq(show_status, port))
@@ -61,7 +63,7 @@ def _choose_port(server_name: str, candidates: Sequence[int]) -> int:
     return port
 
 
-def _choose_port_pair(server_name: str, candidates: Sequence[int]) -> int:
+def _choose_port_with_next_port_free(server_name: str, candidates: Sequence[int]) -> int:
     """Return a free candidate port for which the next higher port is free as well."""
     return _choose_port(server_name, [port for port in candidates if is_port_free(port + 1)])
 
@@ -75,7 +77,7 @@ def choose_readiness_urls(settings: Settings) -> tuple[list[str], dict[str, str]
     variables = {}
     port = settings.http_port
     if port is None:
-        port = _choose_port_pair("the health endpoint", stable_ports("health"))
+        port = _choose_port_with_next_port_free("the health endpoint", stable_ports("health"))
         variables["HTTP_PORT"] = str(port)
     host = settings.http_host
     if ":" in host:  # an IPv6 address

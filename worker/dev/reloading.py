@@ -102,18 +102,24 @@ class CodeChangeReloader:
         saved_during_start: set[str] = set()
         while True:
             try:
-                saved_during_start = self._restart(changes, is_starting=bool(saved_during_start))
+                saved_during_start = self._migrate_and_restart_processes(
+                    changes, is_starting=bool(saved_during_start)
+                )
             except ServerFailed as error:
                 if not changes:
                     raise
                 dev_terminal_output.print(Text.assemble(("✗ ", "red"), str(error)))
                 saved_during_start = set()
                 # The cause may be a migration that the user has to apply by hand.
-                changes = self._wait_for_change(revisions_at_failure=_applied_migration_revisions())
+                changes = self._wait_for_reason_to_restart(
+                    revisions_at_failure=_applied_migration_revisions()
+                )
             else:
-                changes = saved_during_start or self._wait_for_change(revisions_at_failure=set())
+                changes = saved_during_start or self._wait_for_reason_to_restart(
+                    revisions_at_failure=set()
+                )
 
-    def _restart(self, changes: set[str], *, is_starting: bool) -> set[str]:
+    def _migrate_and_restart_processes(self, changes: set[str], *, is_starting: bool) -> set[str]:
         """Check the code and migrate the database, and then replace the child processes.
 
         Args:
@@ -156,7 +162,7 @@ class CodeChangeReloader:
                 self._stop_processes()
                 raise ServerFailed("The worker exited at startup. See its output above.")
 
-    def _wait_for_change(self, revisions_at_failure: set[str]) -> set[str]:
+    def _wait_for_reason_to_restart(self, revisions_at_failure: set[str]) -> set[str]:
         """Wait for a reason to restart: a saved file, an applied migration, or the worker's exit.
 
         Args:

@@ -36,7 +36,7 @@ from worker.doctor.maintenance import check_postgres_maintenance_needs
 from worker.doctor.management import connect_to_management_api
 from worker.doctor.policies import check_queue_policies_and_bindings
 from worker.doctor.privileges import check_audit_and_schema_privileges
-from worker.doctor.processes import find_foreign_consumers
+from worker.doctor.processes import report_unknown_queue_consumers
 from worker.doctor.queue_status import read_queue_status
 from worker.doctor.queues import check_queue_existence_and_usage
 from worker.doctor.readiness import check_readiness_endpoints
@@ -106,7 +106,7 @@ def _run_database_checks(
     work = read_work_status(reader, settings.component_name)
     groups = DeadLetterGroups(reader, settings.component_name)
     yield from check_processes_and_backlogs(work, report.queue_status, groups, settings)
-    if find_foreign_consumers(report.queue_status, work.processes, settings):
+    if report_unknown_queue_consumers(report.queue_status, work.processes, settings):
         yield from _recheck_for_unknown_consumers(settings, reader)
     if reader.is_postgresql:
         yield from check_audit_and_schema_privileges(reader)
@@ -123,4 +123,4 @@ def _recheck_for_unknown_consumers(settings: Settings, reader: Database) -> Find
     second_report = DoctorReport()
     second_report.add_findings(BROKER_CHECK_SUBJECT, _run_broker_checks(settings, second_report))
     processes = read_work_status(reader, settings.component_name).processes
-    yield from find_foreign_consumers(second_report.queue_status, processes, settings)
+    yield from report_unknown_queue_consumers(second_report.queue_status, processes, settings)

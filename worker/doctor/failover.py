@@ -18,10 +18,10 @@ def check_postgres_failover_setup(database: Database) -> FindingIterator:
         )
     replication = read_replication_status(database)
     if replication is not None:
-        yield check_standby_has_all_commits(replication)
+        yield check_replication_is_synchronous(replication)
 
 
-def check_standby_has_all_commits(replication: PostgresReplicationStatus) -> CheckFinding:
+def check_replication_is_synchronous(replication: PostgresReplicationStatus) -> CheckFinding:
     """Check that PostgreSQL's replication, if any, is synchronous and has enough standbys."""
     setting = replication.synchronous
     confirming = setting.among(replication.standbys + replication.other_receivers)

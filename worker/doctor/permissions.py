@@ -28,7 +28,7 @@ def check_rabbitmq_permissions(broker: Broker, settings: Settings) -> FindingIte
     required = "configure, write and read" if settings.declare else "write and read"
     yield BROKER_CHECK_SUBJECT.ok(f"{user!r} has the rights that we need: {required}.")
     if settings.keeps_order:
-        yield from _examine_token_queue_permission(broker, settings)
+        yield from _check_lock_queue_permission(broker, settings)
 
 
 def _find_missing_permissions(broker: Broker, settings: Settings) -> Iterator[tuple[str, str]]:
@@ -44,7 +44,7 @@ def _find_missing_permissions(broker: Broker, settings: Settings) -> Iterator[tu
         yield "write", f"exchange '{topology.DEFAULT_EXCHANGE_NAME}'"
 
 
-def _examine_token_queue_permission(broker: Broker, settings: Settings) -> FindingIterator:
+def _check_lock_queue_permission(broker: Broker, settings: Settings) -> FindingIterator:
     """Warn if the user may not declare the queues that act as the active consumer's lock."""
     for name in declarations.consumer_lock_queue_names(settings):
         if declarations.exceeds_amqp_name_limit(name):

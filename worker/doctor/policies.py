@@ -76,13 +76,13 @@ def check_queue_policies_and_bindings(
     """
     queue = get_queue_or_exchange_json_or_none(management, "queue", settings.command_queue)
     if queue:
-        yield from _examine_queue_policy(queue, _COMMAND_QUEUE_POLICY_RISKS)
+        yield from _warn_of_risky_queue_policy(queue, _COMMAND_QUEUE_POLICY_RISKS)
         yield from _warn_of_nondefault_priorities(queue)
     queue = get_queue_or_exchange_json_or_none(
         management, "queue", dead_letter_queue_name(settings)
     )
     if queue:
-        yield from _examine_queue_policy(queue, _DEAD_LETTER_QUEUE_POLICY_RISKS)
+        yield from _warn_of_risky_queue_policy(queue, _DEAD_LETTER_QUEUE_POLICY_RISKS)
     yield from _warn_if_event_exchange_unbound(management, settings.event_exchange)
 
 
@@ -102,7 +102,7 @@ def _warn_if_event_exchange_unbound(management: ManagementClient, exchange: str)
         )
 
 
-def _examine_queue_policy(
+def _warn_of_risky_queue_policy(
     queue: QueueDetails, risks: dict[str, QueuePolicyRisk]
 ) -> FindingIterator:
     """Report each key of the queue's effective policy that can drop or delay messages."""

@@ -34,13 +34,13 @@ SATURATED_BUSY_FRACTION = 0.9
 IO_BOUND_WAITING_FRACTION = 0.5
 
 
-def find_foreign_consumers(
+def report_unknown_queue_consumers(
     queue: QueueStatus | None, processes: Sequence[ProcessStatus], settings: Settings
 ) -> list[CheckFinding]:
     """Report if the command queue has more consumers than this component's processes explain."""
     if not queue or queue.consumers <= _count_possible_own_consumers(processes, settings):
         return []
-    if _consumers_waiting_to_take_over(processes):
+    if _lock_holders_waiting_for_queue(processes):
         return []  # The extra consumer may be the previous one, which another check reports.
     name = settings.command_queue
     if queue.nodes_down:
@@ -83,7 +83,7 @@ def _count_possible_own_consumers(processes: Sequence[ProcessStatus], settings: 
     return count
 
 
-def _consumers_waiting_to_take_over(processes: Sequence[ProcessStatus]) -> list[ProcessStatus]:
+def _lock_holders_waiting_for_queue(processes: Sequence[ProcessStatus]) -> list[ProcessStatus]:
     """Return consumers that hold the active-consumer lock while the previous one still consumes."""
     return [
         process
@@ -92,7 +92,7 @@ def _consumers_waiting_to_take_over(processes: Sequence[ProcessStatus]) -> list[
     ]
 
 
-def find_stalled_consumer(
+def report_stalled_consumer(
     work: WorkStatus, queue: QueueStatus | None, settings: Settings
 ) -> FindingIterator:
     """Report a consumer that receives commands from the broker but does not apply them."""
@@ -169,7 +169,7 @@ def check_consumer_processes(
     crashed = [process for process in processes if process.state == PROCESS_STATE_GONE]
     if crashed:
         yield _explain_crashed_processes(crashed)
-    for consumer in _consumers_waiting_to_take_over(consumers):
+    for consumer in _lock_holders_waiting_for_queue(consumers):
         yield PROCESSES_CHECK_SUBJECT.wrong(
             f"No command is applied: {_describe_process_problem(consumer)}.",
             "It waits until RabbitMQ has requeued the messages of the previous consumer. Kill that"

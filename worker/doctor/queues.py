@@ -22,7 +22,7 @@ def check_queue_existence_and_usage(
     if state.exists is False:
         yield _explain_missing_queue_or_exchange(state.declaration, settings)
     elif name == settings.command_queue:
-        yield from _examine_command_queue(state)
+        yield from _check_command_queue_has_consumer(state)
     elif name == dead_letter_queue_name(settings) and state.messages:
         yield BACKLOG_CHECK_SUBJECT.warning(
             f"Commands that killed their consumers, in {name!r}: {state.messages:,}.",
@@ -42,7 +42,7 @@ def _explain_missing_queue_or_exchange(
     return TOPOLOGY_CHECK_SUBJECT.wrong(f"The {declaration} is missing.", remedy)
 
 
-def _examine_command_queue(queue: QueueOrExchangeStatus) -> FindingIterator:
+def _check_command_queue_has_consumer(queue: QueueOrExchangeStatus) -> FindingIterator:
     """Check that the command queue has a consumer, and report its length."""
     name = queue.declaration.name
     if queue.exists is None:

@@ -8,7 +8,7 @@ from worker.settings import Settings
 
 MAX_READINESS_PORTS_TO_PROBE = 65  # The processes of `worker run` use at most this many.
 READINESS_TIMEOUT_SECONDS = 5.0
-MAX_RESPONSE_BYTES = 4096
+MAX_READINESS_RESPONSE_BYTES = 4096
 _LOOPBACK_BY_WILDCARD_ADDRESS = {"0.0.0.0": "127.0.0.1", "::": "::1"}  # noqa: S104 - not bound
 
 
@@ -42,7 +42,7 @@ def _fetch_readiness_problems(connection: HTTPConnection) -> list[str]:
     try:
         connection.request("GET", "/readyz")
         response = connection.getresponse()
-        body = response.read(MAX_RESPONSE_BYTES).decode(errors="backslashreplace")
+        body = response.read(MAX_READINESS_RESPONSE_BYTES).decode(errors="backslashreplace")
     except TimeoutError:
         return [f"no answer within {READINESS_TIMEOUT_SECONDS:g} s"]
     finally:

@@ -13,7 +13,7 @@ from worker.doctor.locks import build_lock_blocked_commands_warning
 from worker.doctor.processes import (
     check_consumer_processes,
     check_outbox_relay,
-    find_stalled_consumer,
+    report_stalled_consumer,
 )
 from worker.doctor.queue_status import QueueStatus
 from worker.runtime.units import format_duration
@@ -28,7 +28,7 @@ def check_processes_and_backlogs(
     work: WorkStatus, queue: QueueStatus | None, groups: DeadLetterGroups, settings: Settings
 ) -> FindingIterator:
     """Check the processes, the outbox, the waiting commands, the dead letters and the inbox."""
-    yield from find_stalled_consumer(work, queue, settings)
+    yield from report_stalled_consumer(work, queue, settings)
     yield check_outbox_relay(work)
     queued_commands = queue.ready if queue else None
     yield from check_consumer_processes(work.processes, queued_commands, settings)

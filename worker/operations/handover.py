@@ -22,7 +22,7 @@ from worker.runtime.units import format_count_with_noun, format_duration
 DEFAULT_HANDOVER_REPORT_PERIOD = timedelta(
     hours=12
 )  # how far back a handover report looks by default
-MAX_INCIDENTS_PER_SOURCE = 200  # the limit for dead-letter groups, and for audit entries
+MAX_HANDOVER_ROWS_PER_QUERY = 200  # the limit for dead-letter groups, and for audit entries
 
 # These audit parameters contain no text from senders, so every user may see them.
 _AUDIT_PARAMETERS_IN_HANDOVER = ("group", "letters", "commands", "type", "queue")
@@ -68,7 +68,7 @@ def list_incidents(database: Database, component: str, since: datetime) -> list[
         ]
 
     groups = DeadLetterGroups(database, component)
-    for recent in groups.largest(MAX_INCIDENTS_PER_SOURCE, DeadLetterSelection(since=since)):
+    for recent in groups.largest(MAX_HANDOVER_ROWS_PER_QUERY, DeadLetterSelection(since=since)):
         whole_group = groups.find(recent.id)
         is_new = whole_group is not None and whole_group.first_at >= since
         kind = "new cause" if is_new else "known cause"
@@ -76,7 +76,7 @@ def list_incidents(database: Database, component: str, since: datetime) -> list[
         incidents.append(_dead_letter_group_to_incident(recent, kind, details))
 
     audit_log = AuditLogReader(database, component, since=since)
-    for entry in audit_log.newest(MAX_INCIDENTS_PER_SOURCE, excluded_action=AUDIT_ACTION_READ):
+    for entry in audit_log.newest(MAX_HANDOVER_ROWS_PER_QUERY, excluded_action=AUDIT_ACTION_READ):
         incidents.append(_audit_entry_to_incident(entry))
 
     holds = [

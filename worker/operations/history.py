@@ -24,9 +24,8 @@ from worker.operations.waiting import describe_waiting_command
 from worker.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 from worker.settings import Settings
 
-MAX_ITEMS_PER_REPORT_LIST = (
-    50  # the maximum length of each list in a report: dead letters, events, commands
-)
+# The maximum length of each list in a report: dead letters, events, commands.
+MAX_ITEMS_PER_REPORT_LIST = 50
 # The fields of a listed dead letter.
 LISTED_DEAD_LETTER_FIELDS = (
     "id",
@@ -77,7 +76,7 @@ def build_command_status_report(
         matches += _search_ended_commands(commands, letters, text, uuid)
 
     return {
-        **_describe_command(command or CommandStatus(text)),
+        **_command_status_to_dict(command or CommandStatus(text)),
         "waiting": describe_waiting_command(component, waiting_command)
         if waiting_command
         else None,
@@ -86,7 +85,7 @@ def build_command_status_report(
             {name: getattr(letter, name) for name in LISTED_DEAD_LETTER_FIELDS}
             for letter in letters
         ],
-        "commands": [_describe_command(match) for match in matches],
+        "commands": [_command_status_to_dict(match) for match in matches],
     }
 
 
@@ -178,7 +177,7 @@ def _outcome_contains_text(command: CommandStatus, text: str) -> bool:
     return text == outcome.correlation_id or _contains_text_ignoring_uuids(text, outcome.body)
 
 
-def _describe_command(command: CommandStatus) -> dict[str, Any]:
+def _command_status_to_dict(command: CommandStatus) -> dict[str, Any]:
     """Return a command's state and outcome as a dict for display."""
     outcome = describe_message(command.outcome) if command.outcome else None
     return {**command._asdict(), "outcome": outcome}

@@ -15,7 +15,7 @@ from worker.runtime.showing import json_text
 # The database refuses NUL and lone surrogates, which would fail the whole batch of an import.
 _NUL_OR_SURROGATE_PATTERN = re.compile("[\0\ud800-\udfff]")
 # The type of each field of a dead letter that needs no conversion from JSON.
-_PLAIN_FIELD_TYPES: dict[str, Any] = {
+_JSON_NATIVE_TYPE_BY_FIELD_NAME: dict[str, Any] = {
     name: getattr(annotation, "__origin__", annotation)
     for name, annotation in get_type_hints(DeadLetterView).items()
     if name not in ("command_id", "body", "died_at", "fingerprint")
@@ -70,7 +70,7 @@ def from_json_line(line: str) -> DeadLetterView:
 def _validate_plain_dead_letter_fields(fields: dict[str, Any]) -> dict[str, Any]:
     """Check and return those fields of an exported dead letter that need no conversion."""
     plain_fields = {}
-    for name, expected_type in _PLAIN_FIELD_TYPES.items():
+    for name, expected_type in _JSON_NATIVE_TYPE_BY_FIELD_NAME.items():
         # An export of an earlier release lacks the newer fields, which have a default.
         if name not in fields and hasattr(DeadLetterView, name):
             continue

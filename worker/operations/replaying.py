@@ -125,7 +125,7 @@ class Replay:
             recurring_cause = self._send_batches()
             if recurring_cause:
                 state = states.STOPPED
-                reason = self._explain_stop(recurring_cause)
+                reason = self._recurring_failure_message(recurring_cause)
         except (KeyboardInterrupt, StopRequested):
             state = states.CANCELLED
             reason = states.REASON_CANCELLED_BY_OPERATOR
@@ -140,7 +140,7 @@ class Replay:
     def _record_end(self, state: str, reason: str | None) -> None:
         self._operations.end(self._operation_id, state, reason, skipped=len(self.left))
 
-    def _explain_stop(self, cause: str) -> str:
+    def _recurring_failure_message(self, cause: str) -> str:
         """Return the message for a replay that was stopped by a recurring failure."""
         message = f"The same failure came again, that of group {cause}"
         newest = self._letters.newest(DeadLetterSelection(group=cause), 1)

@@ -15,7 +15,7 @@ from worker.relay.unsendable import give_up_message
 from worker.runtime.metrics import Metrics
 
 # Returns the ids of the rows to delete, and the counts of the batch.
-DeletableOutboxRowsSelector = Callable[
+SelectDeletableOutboxRowsFunction = Callable[
     [SentMessagesWithStatus[OutboxRow]], tuple[list[int], BatchPublishResult]
 ]
 
@@ -24,7 +24,11 @@ class OutboxSource:
     """Reads events or replies from the outbox for a publisher, and deletes the published rows."""
 
     def __init__(
-        self, kind: str, rule: DeletableOutboxRowsSelector, component: Component, metrics: Metrics
+        self,
+        kind: str,
+        rule: SelectDeletableOutboxRowsFunction,
+        component: Component,
+        metrics: Metrics,
     ) -> None:
         self._kind = kind
         self._rule = rule
@@ -40,7 +44,7 @@ class OutboxSource:
 
     def read(self, session: RelayDatabaseSession, limit: int) -> Sequence[OutboxRow]:
         rows = session.read_oldest(limit, self._kind)
-        may_have_more = len(rows) == limit or _body_size(rows) >= MAX_QUERY_PAGE_BYTES
+        may_have_more = len(rows) == limit or _total_body_length(rows) >= MAX_QUERY_PAGE_BYTES
         self.next_read_at = 0.0 if may_have_more else inf
         return rows
 
@@ -114,5 +118,5 @@ def deletable_outbox_event_ids(sent: SentMessagesWithStatus[OutboxRow]) -> list[
     return row_ids
 
 
-def _body_size(rows: Sequence[OutboxRow]) -> int:
+def _total_body_length(rows: Sequence[OutboxRow]) -> int:
     return sum(len(row.message.body) for row in rows)

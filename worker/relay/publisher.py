@@ -143,7 +143,7 @@ class BatchPublisher(Generic[Item]):
         finally:
             self._sent = []
             self._channel = None
-            self._disconnect()
+            self._close_own_broker_connection()
             self._source.close()
 
     # The connection
@@ -158,13 +158,13 @@ class BatchPublisher(Generic[Item]):
             return self._channel.error
         return self._broker.lost if self._broker else None
 
-    def _connect(self) -> Broker:
+    def _get_or_open_broker_connection(self) -> Broker:
         if self._policy.uses_event_exchange:
             return self._main
         name = f"{self._settings.component_name} relay {self.kind}"
         return Broker(self._main.node_url, name, self._settings.heartbeat, primary=self._main)
 
-    def _disconnect(self) -> None:
+    def _close_own_broker_connection(self) -> None:
         if self._broker is not None and self._broker is not self._main:  # The relay closes that.
             self._broker.close()
         self._broker = None
@@ -177,7 +177,7 @@ class BatchPublisher(Generic[Item]):
             return
         if self._broker is None or self._channel is None:
             self._source.request_read()
-            self._broker = self._connect()
+            self._broker = self._get_or_open_broker_connection()
             return
         self._sent_at = monotonic()
         is_for_exchange = self._policy.uses_event_exchange
@@ -192,7 +192,7 @@ class BatchPublisher(Generic[Item]):
         """Publish messages up to the first that cannot be sent; the rest go with the next batch."""
         for item in items:
             try:
-                self._sent.append((item, self._publish(channel, item)))
+                self._sent.append((item, self._publish_one_message(channel, item)))
             except BrokerUnavailable:
                 raise
             except Unsendable as error:
@@ -202,7 +202,7 @@ class BatchPublisher(Generic[Item]):
                 self._source.give_up(item, f"{type(error).__name__}: {error}")
                 return
 
-    def _publish(self, channel: Publisher, item: Item) -> PublishStatus:
+    def _publish_one_message(self, channel: Publisher, item: Item) -> PublishStatus:
         message = item.message
         properties = amqp_properties_for_outbox_message(message, self._settings.component_name)
         body = message.body.encode()
@@ -270,7 +270,7 @@ class BatchPublisher(Generic[Item]):
         if had_channel:
             self._record_broker_answers(session, sent)
         if self._broker and self._broker.lost:
-            self._disconnect()
+            self._close_own_broker_connection()
         self._source.request_read()
         self._idle_losses_in_a_row = 0 if sent else self._idle_losses_in_a_row + 1
         if error.code in OUTAGE_REPLY_CODES or self._idle_losses_in_a_row > 1:

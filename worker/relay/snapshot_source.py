@@ -20,14 +20,13 @@ from worker.runtime.logger import log
 from worker.runtime.outage import AlreadyLoggedErrors
 
 AGGREGATES_PER_SNAPSHOT_PAGE = 200  # Events wait while a page is read and published.
-SNAPSHOT_PAUSE_TO_WORK_RATIO = (
-    3  # The pause after a page, in multiples of its time: commands need the CPU, too.
-)
+# The pause after a page, in multiples of its time: commands need the CPU, too.
+SNAPSHOT_PAUSE_TO_WORK_RATIO = 3
 SNAPSHOT_REQUEST_POLL_SECONDS = 1.0
 SNAPSHOT_RETRY_DELAY_SECONDS = 5.0
 SNAPSHOT_QUERY_TIMEOUT_SECONDS = 3.0
 SNAPSHOT_DB_LOCK_TIMEOUT_SECONDS = 0.02  # Events wait meanwhile.
-SKIPPED_SNAPSHOT_PAGE_PAUSE_SECONDS = 0.05  # after a page of which nothing could be sent
+PAUSE_AFTER_SKIPPED_PAGE_SECONDS = 0.05  # after a page of which nothing could be sent
 
 
 class _SnapshotPage(NamedTuple):
@@ -74,14 +73,16 @@ class SnapshotMessageSource:
         try:
             running = self._operations.next_snapshot(excluded_ids=self._postponed_snapshot_ids())
         except Exception as error:  # A malformed row can raise anything.
-            self._retry_later(error)
+            self._delay_next_read_after_error(error)
             return []
         if running is None:
             return []
         self._operation_id, request, progress = running
         self._queue = request.queue
         try:
-            return self._next_messages(request, progress, min(limit, AGGREGATES_PER_SNAPSHOT_PAGE))
+            return self._build_next_snapshot_messages(
+                request, progress, min(limit, AGGREGATES_PER_SNAPSHOT_PAGE)
+            )
         except Exception as error:  # This release may lack a kind of aggregate, for example.
             if isinstance(error, PersistenceError) and not isinstance(error, StatementRefused):
                 self._postpone_snapshot(error)
@@ -112,7 +113,7 @@ class SnapshotMessageSource:
     def close(self) -> None:
         self._database.dispose()
 
-    def _next_messages(
+    def _build_next_snapshot_messages(
         self, request: SnapshotRequest, progress: SnapshotProgress, limit: int
     ) -> list[SnapshotMessage]:
         """Return the messages of the next page, or the last message of the snapshot."""
@@ -125,7 +126,7 @@ class SnapshotMessageSource:
         if page.messages:
             return list(page.messages.values())
         if page.skipped:  # There is nothing for the broker to confirm.
-            self.next_read_at = monotonic() + SKIPPED_SNAPSHOT_PAGE_PAUSE_SECONDS
+            self.next_read_at = monotonic() + PAUSE_AFTER_SKIPPED_PAGE_SECONDS
             self._update_snapshot_row(self._columns_after_page)
             return []
         self._columns_after_page["state"] = DONE
@@ -174,7 +175,7 @@ class SnapshotMessageSource:
         try:
             self._operations.note(self._operation_id, **columns)
         except PersistenceError as error:
-            self._retry_later(error)
+            self._delay_next_read_after_error(error)
         else:
             self._logged_errors.clear()
 
@@ -188,7 +189,7 @@ class SnapshotMessageSource:
         self._postponed_until = {id: at for id, at in self._postponed_until.items() if at > now}
         return list(self._postponed_until)
 
-    def _retry_later(self, error: Exception) -> None:
+    def _delay_next_read_after_error(self, error: Exception) -> None:
         self.next_read_at = monotonic() + SNAPSHOT_RETRY_DELAY_SECONDS
         self._log_database_error_once(error)
 

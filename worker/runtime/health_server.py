@@ -78,9 +78,9 @@ class _HealthRequestHandler(BaseHTTPRequestHandler):
             elif path == "/metrics":
                 # A project's own metrics are in Prometheus's default registry.
                 body = generate_latest(health.metrics.registry) + generate_latest(REGISTRY)
-                self._send_body(200, body, CONTENT_TYPE_LATEST)
+                self._send_http_response(200, body, CONTENT_TYPE_LATEST)
             else:
-                self._send_body(404, b"not found; use /livez, /readyz or /metrics\n")
+                self._send_http_response(404, b"not found; use /livez, /readyz or /metrics\n")
         finally:
             self.server.database_request_slots.release()
 
@@ -89,11 +89,13 @@ class _HealthRequestHandler(BaseHTTPRequestHandler):
     def _send_check_result(self, problem: str | None) -> None:
         """Respond with 503 and the problem, or with 200 if there is none."""
         if problem:
-            self._send_body(503, f"{problem}\n".encode())
+            self._send_http_response(503, f"{problem}\n".encode())
         else:
-            self._send_body(200, b"ok\n")
+            self._send_http_response(200, b"ok\n")
 
-    def _send_body(self, status: int, body: bytes, content_type: str = "text/plain") -> None:
+    def _send_http_response(
+        self, status: int, body: bytes, content_type: str = "text/plain"
+    ) -> None:
         self.send_response(status)
         self.send_header("Content-Type", content_type)
         self.send_header("Content-Length", str(len(body)))

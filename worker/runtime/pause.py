@@ -10,9 +10,8 @@ from worker.runtime.health import ProcessHealth
 if TYPE_CHECKING:
     from worker.runtime.stop import StopFlag
 
-MAX_MAIN_LOOP_WAIT_SECONDS = (
-    1.0  # the longest wait without a liveness report and a check of the stop flag
-)
+# The longest wait without a liveness report and a check of the stop flag.
+MAX_MAIN_LOOP_WAIT_SECONDS = 1.0
 
 
 class MainLoopWaiter:

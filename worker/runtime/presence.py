@@ -101,10 +101,10 @@ class ProcessStatusReporter(Thread):
                 next_report_at = (
                     monotonic() + STATUS_INTERVAL_SECONDS - PROCESS_STATE_POLL_SECONDS / 2
                 )
-                self._write_to_database_or_log(lambda: self._write_status(version))
+                self._run_db_write_and_log_errors(lambda: self._write_status(version))
             self._stop_requested.wait(min(PROCESS_STATE_POLL_SECONDS, STATUS_INTERVAL_SECONDS))
         self._update_state_history({})
-        self._write_to_database_or_log(lambda: self._write_status(version))
+        self._run_db_write_and_log_errors(lambda: self._write_status(version))
 
     def stop(self) -> None:
         """Stop the thread, and wait briefly for its final status report."""
@@ -124,7 +124,7 @@ class ProcessStatusReporter(Thread):
 
     def _write_before_exit(self, write: Callable[[], None]) -> None:
         """Run a database write in a thread with a timeout, so that it cannot block the exit."""
-        thread = Thread(target=self._write_to_database_or_log, args=[write], daemon=True)
+        thread = Thread(target=self._run_db_write_and_log_errors, args=[write], daemon=True)
         with suppress(RuntimeError):  # The system cannot start another thread.
             thread.start()
             thread.join(FINAL_WRITE_WAIT_SECONDS)
@@ -194,7 +194,7 @@ class ProcessStatusReporter(Thread):
             ]
         return []  # Other errors, such as a locked table, say nothing about this process.
 
-    def _write_to_database_or_log(self, write: Callable[[], None]) -> None:
+    def _run_db_write_and_log_errors(self, write: Callable[[], None]) -> None:
         """Run a database write, and log its error instead of raising it."""
         try:
             write()

@@ -17,9 +17,8 @@ from worker.runtime.stop import StopFlag
 CHILD_PROCESS_POLL_SECONDS = 0.2
 # A longer gap between two polls means that the supervisor or the machine was suspended.
 SYSTEM_SUSPEND_GAP_SECONDS = 3.0
-UPTIME_TO_RESET_BACKOFF_SECONDS = (
-    10.0  # A child that dies sooner is restarted with a growing delay.
-)
+# A child that dies sooner is restarted with a growing delay.
+UPTIME_TO_RESET_BACKOFF_SECONDS = 10.0
 MIN_RESTART_DELAY_SECONDS = 0.5
 # Kept short: a poison message crashes its consumer repeatedly, and other commands wait behind it.
 MAX_RESTART_DELAY_SECONDS = 5.0

@@ -36,7 +36,7 @@ END_OF_TEMPLATE_MARKER = "\n\n# `new aggregate` does not copy the rest of this f
 # Symbolic links to the templates outside our packages, so that a wheel includes them.
 TEMPLATE_SYMLINKS_FOLDER = Path(__file__).parent / "sample_files"
 # Appended to the generated tests: a scenario that fails until the user writes a business rule.
-PLACEHOLDER_GHERKIN_FILES = {
+PLACEHOLDER_TEST_FILE_BY_TEMPLATE = {
     "tests/features/entity.feature": Path(__file__).parent / "rule.feature.txt",
     "tests/features/test_entity.py": Path(__file__).parent / "rule.py.txt",
 }
@@ -47,7 +47,7 @@ _SAMPLE_MODULE_PATTERN = re.compile(
 )
 
 
-def sample_path_for_aggregate(sample_path: str, name: names.NameSpellings) -> str:
+def adapt_sample_path_to_aggregate(sample_path: str, name: names.NameSpellings) -> str:
     """Convert the path of a sample file to the path of that file for another aggregate."""
     path = sample_path
     package = project.project_package_name()
@@ -87,8 +87,8 @@ def read_aggregate_templates() -> dict[str, str]:
                 " Restore it from git, or use a complete clone."
             )
         text, _, _ = file.read_text().partition(END_OF_TEMPLATE_MARKER)
-        if path in PLACEHOLDER_GHERKIN_FILES:
-            text += PLACEHOLDER_GHERKIN_FILES[path].read_text()
+        if path in PLACEHOLDER_TEST_FILE_BY_TEMPLATE:
+            text += PLACEHOLDER_TEST_FILE_BY_TEMPLATE[path].read_text()
         templates[path] = text
     return templates
 
@@ -96,7 +96,7 @@ def read_aggregate_templates() -> dict[str, str]:
 def render_aggregate_templates(name: names.NameSpellings) -> dict[str, str]:
     """Return the unformatted source files of a new aggregate, by their paths."""
     return {
-        sample_path_for_aggregate(path, name): adapt_sample_text_to_aggregate(text, name)
+        adapt_sample_path_to_aggregate(path, name): adapt_sample_text_to_aggregate(text, name)
         for path, text in read_aggregate_templates().items()
     }
 
@@ -104,7 +104,7 @@ def render_aggregate_templates(name: names.NameSpellings) -> dict[str, str]:
 def possible_aggregate_file_paths(name: names.NameSpellings) -> list[str]:
     """Return the paths of all files and folders that may belong to an aggregate."""
     result = [
-        sample_path_for_aggregate(path, name)
+        adapt_sample_path_to_aggregate(path, name)
         for path in AGGREGATE_TEMPLATE_PATHS + OPTIONAL_AGGREGATE_FILE_PATHS
     ]
     if name.package == SAMPLE_AGGREGATE_NAME:

@@ -69,11 +69,11 @@ class Wire:
             The events, in order. For a refused command, its `CommandRejected` or `CommandFailed`.
         """
         body_text = json.dumps({"command_id": uuid4(), **fields}, default=str)
-        return self._process_and_return_outbox_rows(
+        return self._apply_command_and_return_events(
             type, json.loads(body_text), {"schema-version": version}
         )
 
-    def _process_and_return_outbox_rows(
+    def _apply_command_and_return_events(
         self, type: str, body: dict[str, Any], headers: dict[str, Any]
     ) -> list[Published]:
         """Apply the message as a batch of one command, and return the new rows of the outbox."""

@@ -10,7 +10,12 @@ import sqlalchemy as sa
 
 from persistence.columns.decimals import ScaledIntegerDecimalType
 from persistence.engine.row_encoding import unwrap_type_decorators
-from persistence.schema.column_types import ColumnType, NumberFormat, exact_format, number_format
+from persistence.schema.column_types import (
+    ColumnType,
+    NumberFormat,
+    exact_number_format_of_type,
+    number_format,
+)
 from persistence.schema.steps.altering import read_column_definition, redefine_column
 from persistence.schema.steps.rows import (
     MigrationStopped,
@@ -40,7 +45,7 @@ def change_number(table: str, column: str, *, old: ColumnType, new: ColumnType) 
         MigrationStopped: A stored value does not fit the new type.
     """
     old_format = number_format(old)
-    new_format = exact_format(new)
+    new_format = exact_number_format_of_type(new)
     if old_format is None or new_format is None:
         raise MigrationStopped(
             f"{table}.{column}: change_number takes integers and ExactDecimal; use convert_column"

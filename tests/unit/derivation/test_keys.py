@@ -77,7 +77,7 @@ def test_events_and_expected_version_use_the_key(project, parts):
 
     def touch(expected):
         command = {"command_id": str(uuid4()), **body}
-        (outcome,) = wire._process_and_return_outbox_rows(
+        (outcome,) = wire._apply_command_and_return_events(
             f"{name}.Touch", command, {"expected-version": expected}
         )
         return outcome

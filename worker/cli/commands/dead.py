@@ -40,7 +40,7 @@ _DEAD_LETTER_FILTER_CLI_OPTIONS = (
     Option(["--text"], help="Select dead letters with TEXT in their reason, traceback or body."),
 )
 
-_list = lazy_cli_command(
+_list_dead_letters_command = lazy_cli_command(
     "list",
     "dead:list_dead_letters",
     help="List dead letters, newest first.",
@@ -53,14 +53,14 @@ _list = lazy_cli_command(
     ],
 )
 
-_show = lazy_cli_command(
+_show_dead_letter_command = lazy_cli_command(
     "show",
     "dead:show_dead_letter",
     help="Show a dead letter, including its traceback and body.",
     params=[Argument(["letter_id"], type=int), AUDIT_ACTOR_OPTION, JSON_OPTION],
 )
 
-_groups = lazy_cli_command(
+_list_dead_letter_causes_command = lazy_cli_command(
     "groups",
     "dead_groups:list_causes",
     help="List the causes of dead letters, most frequent first.",
@@ -76,7 +76,7 @@ _groups = lazy_cli_command(
     ],
 )
 
-_group = lazy_cli_command(
+_show_or_annotate_cause_command = lazy_cli_command(
     "group",
     "dead_groups:annotate_and_show_cause",
     help="""Show a cause, and optionally annotate, assign or hold it.
@@ -99,7 +99,7 @@ _group = lazy_cli_command(
     ],
 )
 
-_replay = lazy_cli_command(
+_replay_dead_letters_command = lazy_cli_command(
     "replay",
     "dead_replay:replay_dead_letters",
     help="""Send the commands of dead letters again.
@@ -147,14 +147,14 @@ _replay = lazy_cli_command(
     ],
 )
 
-_operations = lazy_cli_command(
+_list_replays_and_snapshots_command = lazy_cli_command(
     "operations",
     "operations:list_operations",
     help="List replays and snapshots, newest first.",
     params=[BEFORE_ID_OPTION, LIMIT_OPTION, JSON_OPTION],
 )
 
-_purge = lazy_cli_command(
+_purge_dead_letters_command = lazy_cli_command(
     "purge",
     "dead:purge_dead_letters",
     help=f"""Delete dead letters.
@@ -178,7 +178,7 @@ _purge = lazy_cli_command(
     ],
 )
 
-_export = lazy_cli_command(
+_export_dead_letters_command = lazy_cli_command(
     "export",
     "dead_export:export_dead_letters",
     help="""Export dead letters as JSON lines.
@@ -198,7 +198,7 @@ _export = lazy_cli_command(
     ],
 )
 
-_import = lazy_cli_command(
+_import_dead_letters_command = lazy_cli_command(
     "import",
     "dead_export:import_dead_letters",
     help="""Import dead letters from the output of `dead export`.
@@ -214,5 +214,15 @@ dead = OrderedCliGroup(
 
     A dead letter is a message that could not be processed. It is stored with the reason.
     """,
-    commands=[_list, _show, _groups, _group, _replay, _operations, _purge, _export, _import],
+    commands=[
+        _list_dead_letters_command,
+        _show_dead_letter_command,
+        _list_dead_letter_causes_command,
+        _show_or_annotate_cause_command,
+        _replay_dead_letters_command,
+        _list_replays_and_snapshots_command,
+        _purge_dead_letters_command,
+        _export_dead_letters_command,
+        _import_dead_letters_command,
+    ],
 )

@@ -28,7 +28,7 @@ def _print_catalog_unless_subcommand(**options: Any) -> None:
         import_and_run_cli_command("catalog", "print_catalog", **options)
 
 
-_catalog_check = lazy_cli_command(
+_check_contracts_cli_command = lazy_cli_command(
     "check",
     "catalog:check_released_contracts",
     help="""Check that the messages are compatible with released contracts.
@@ -46,7 +46,7 @@ _catalog_check = lazy_cli_command(
     ],
 )
 
-_catalog_senders = lazy_cli_command(
+_list_senders_cli_command = lazy_cli_command(
     "senders",
     "catalog:list_senders",
     help="""List the senders of each command type and version.
@@ -73,7 +73,7 @@ catalog = OrderedCliGroup(
     ],
     callback=_print_catalog_unless_subcommand,
     invoke_without_command=True,
-    commands=[_catalog_check, _catalog_senders],
+    commands=[_check_contracts_cli_command, _list_senders_cli_command],
 )
 
 init = lazy_cli_command(
@@ -93,7 +93,7 @@ init = lazy_cli_command(
     ],
 )
 
-_new_aggregate = lazy_cli_command(
+_new_aggregate_cli_command = lazy_cli_command(
     "aggregate",
     "scaffolding:new_aggregate",
     help="""Create an aggregate with its code, table and tests.
@@ -103,7 +103,7 @@ _new_aggregate = lazy_cli_command(
     params=[Argument(["name"]), DRY_RUN_OPTION],
 )
 
-_new_migration = lazy_cli_command(
+_new_migration_cli_command = lazy_cli_command(
     "migration",
     "scaffolding:new_migration",
     help="""Create a migration for the changes to your tables.
@@ -117,10 +117,10 @@ _new_migration = lazy_cli_command(
 new = OrderedCliGroup(
     "new",
     help="Create an aggregate or a migration.",
-    commands=[_new_aggregate, _new_migration],
+    commands=[_new_aggregate_cli_command, _new_migration_cli_command],
 )
 
-_remove_aggregate = lazy_cli_command(
+_remove_aggregate_cli_command = lazy_cli_command(
     "aggregate",
     "scaffolding:remove_aggregate",
     help="""Remove an aggregate's files, registration and table.
@@ -131,5 +131,5 @@ _remove_aggregate = lazy_cli_command(
 )
 
 remove = OrderedCliGroup(
-    "remove", help="Remove an aggregate from the project.", commands=[_remove_aggregate]
+    "remove", help="Remove an aggregate from the project.", commands=[_remove_aggregate_cli_command]
 )

@@ -163,7 +163,7 @@ snapshot = lazy_cli_command(
     ],
 )
 
-_audit_list = lazy_cli_command(
+_list_audit_log_cli_command = lazy_cli_command(
     "list",
     "audit:list_audit_entries",
     help="List the entries of the audit log, newest first.",
@@ -184,7 +184,7 @@ _audit_list = lazy_cli_command(
     ],
 )
 
-_audit_export = lazy_cli_command(
+_export_audit_log_cli_command = lazy_cli_command(
     "export",
     "audit:export_audit_entries",
     help="Print the whole audit log as JSON lines, oldest first.",
@@ -196,7 +196,7 @@ audit = OrderedCliGroup(
 
     The audit log records each action of an operator, with its time, actor and parameters.
     """,
-    commands=[_audit_list, _audit_export],
+    commands=[_list_audit_log_cli_command, _export_audit_log_cli_command],
 )
 
 forget = lazy_cli_command(

@@ -32,21 +32,21 @@ _COMMAND_SELECTION_CLI_PARAMETERS = (
     Argument(["ids"], nargs=-1, type=click.UUID, metavar="ID... | --all"),
 )
 
-_list = lazy_cli_command(
+_list_waiting_cli_command = lazy_cli_command(
     "list",
     "waiting:list_waiting_commands",
     help="List waiting commands, in the order of their due times.",
     params=[*_WAITING_COMMAND_FILTER_OPTIONS, LIMIT_OPTION, JSON_OPTION, AUDIT_ACTOR_OPTION],
 )
 
-_groups = lazy_cli_command(
+_list_waiting_causes_cli_command = lazy_cli_command(
     "groups",
     "waiting:list_waiting_causes",
     help="List the causes of waiting commands, most frequent first.",
     params=[*_WAITING_COMMAND_FILTER_OPTIONS, LIMIT_OPTION, JSON_OPTION],
 )
 
-_now = lazy_cli_command(
+_make_waiting_due_now_cli_command = lazy_cli_command(
     "now",
     "waiting:make_commands_due_now",
     help="""Make waiting commands due immediately.
@@ -56,7 +56,7 @@ _now = lazy_cli_command(
     params=_COMMAND_SELECTION_CLI_PARAMETERS,
 )
 
-_move = lazy_cli_command(
+_reschedule_waiting_cli_command = lazy_cli_command(
     "move",
     "waiting:reschedule_commands",
     help="""Change the due time of waiting commands.
@@ -74,7 +74,7 @@ _move = lazy_cli_command(
     ],
 )
 
-_cancel = lazy_cli_command(
+_cancel_waiting_cli_command = lazy_cli_command(
     "cancel",
     "waiting:cancel_commands",
     help="""Cancel waiting commands.
@@ -91,5 +91,11 @@ waiting = OrderedCliGroup(
     A waiting command is stored to be applied later. It waits for a date, a retry, a lock, or an
     earlier command of its aggregate.
     """,
-    commands=[_list, _groups, _now, _move, _cancel],
+    commands=[
+        _list_waiting_cli_command,
+        _list_waiting_causes_cli_command,
+        _make_waiting_due_now_cli_command,
+        _reschedule_waiting_cli_command,
+        _cancel_waiting_cli_command,
+    ],
 )

@@ -38,8 +38,8 @@ def show_aggregate(request: ConsoleRequest) -> Response:
         request.audit_body_access(aggregate=str(aggregate_id))
         data["view"] = _read_aggregate_view_fields(state, type_name, aggregate_id)
         data["events"] = _read_recent_aggregate_events(state, aggregate_id)
-        data["letters"] = _read_dead_letters(state, aggregate_id)
-        data["waiting"] = _read_waiting_commands(state, aggregate_id)
+        data["letters"] = _read_dead_letters_of_aggregate(state, aggregate_id)
+        data["waiting"] = _read_waiting_commands_of_aggregate(state, aggregate_id)
     return request.render("aggregate.html", data, common_event_fields=COMMON_EVENT_FIELDS)
 
 
@@ -71,7 +71,9 @@ def _read_recent_aggregate_events(state: ConsoleState, aggregate_id: UUID) -> li
     ]
 
 
-def _read_dead_letters(state: ConsoleState, aggregate_id: UUID) -> list[dict[str, Any]]:
+def _read_dead_letters_of_aggregate(
+    state: ConsoleState, aggregate_id: UUID
+) -> list[dict[str, Any]]:
     letters = state.dead_letters.newest(
         DeadLetterSelection(aggregate=aggregate_id), history.MAX_ITEMS_PER_REPORT_LIST
     )
@@ -81,7 +83,9 @@ def _read_dead_letters(state: ConsoleState, aggregate_id: UUID) -> list[dict[str
     ]
 
 
-def _read_waiting_commands(state: ConsoleState, aggregate_id: UUID) -> list[dict[str, Any]]:
+def _read_waiting_commands_of_aggregate(
+    state: ConsoleState, aggregate_id: UUID
+) -> list[dict[str, Any]]:
     rows = state.waiting_commands.due_next(
         history.MAX_ITEMS_PER_REPORT_LIST, containing=str(aggregate_id)
     )

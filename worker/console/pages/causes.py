@@ -15,7 +15,7 @@ from worker.runtime.time_options import DURATION_OR_TIME_CLICK_TYPE
 
 MAX_DEAD_LETTER_CAUSES_LISTED = 200
 DEAD_LETTERS_SHOWN_PER_CAUSE = 10
-DEAD_LETTERS_ANALYSED_PER_CAUSE = 100  # For the most affected aggregates and senders.
+DEAD_LETTERS_SAMPLED_FOR_CAUSE_STATS = 100  # For the most affected aggregates and senders.
 SORTABLE_COLUMNS = ("count", "kind", "type", "reason", "first_at", "last_at")
 
 
@@ -41,7 +41,7 @@ def show_dead_letter_cause(request: ConsoleRequest) -> Response:
     group_id = request.path_params["id"]
     group = state.dead_letter_groups.find(group_id)
     letters = state.dead_letters.newest(
-        DeadLetterSelection(group=group_id), DEAD_LETTERS_ANALYSED_PER_CAUSE
+        DeadLetterSelection(group=group_id), DEAD_LETTERS_SAMPLED_FOR_CAUSE_STATS
     )
     if group is None or not letters:
         raise RequestError(404, f"There are no letters of the cause {group_id}.")

@@ -15,7 +15,7 @@ from worker.operations import history
 def show_command_status_page(request: ConsoleRequest) -> Response:
     """Show the command with the given id, or the commands of an aggregate or a correlation id."""
     search_text = (request.field("id") or "").strip()
-    data = _look_up_command(request, search_text) if search_text else {"id": None}
+    data = _search_commands_audit_and_redact(request, search_text) if search_text else {"id": None}
     return request.render(
         "command.html",
         data,
@@ -25,7 +25,7 @@ def show_command_status_page(request: ConsoleRequest) -> Response:
     )
 
 
-def _look_up_command(request: ConsoleRequest, search_text: str) -> dict[str, Any]:
+def _search_commands_audit_and_redact(request: ConsoleRequest, search_text: str) -> dict[str, Any]:
     """Search for commands, record the access in the audit, and redact the result for the user."""
     state = request.app_state
     if uuid_or_none(search_text) is None:
@@ -36,10 +36,10 @@ def _look_up_command(request: ConsoleRequest, search_text: str) -> dict[str, Any
     request.audit_body_access(commands=found_ids)
     if request.has_role(ROLE_VIEW_MESSAGE_BODIES):
         return result
-    return _without_message_content(request.redactor, result)
+    return _redact_command_status_report(request.redactor, result)
 
 
-def _without_message_content(redactor: Redactor, result: dict[str, Any]) -> dict[str, Any]:
+def _redact_command_status_report(redactor: Redactor, result: dict[str, Any]) -> dict[str, Any]:
     """Redact a command search result for a user who may not see message bodies."""
     redacted = dict(result)
     if result["waiting"]:

@@ -22,9 +22,8 @@ from worker.operations import events as events_module
 from worker.runtime.showing import json_text
 
 STREAM_UPDATE_INTERVAL_SECONDS = 0.5
-RECENT_OUTCOMES_TO_PRELOAD = (
-    100  # A new stream begins with the outcomes of this many recent commands.
-)
+# A new stream begins with the outcomes of this many recent commands.
+RECENT_OUTCOMES_TO_PRELOAD = 100
 
 
 def show_live_events(request: ConsoleRequest) -> Response:
@@ -46,7 +45,7 @@ def stream_events(request: ConsoleRequest) -> Response:
     if not state.event_feed.add_listener(listener):
         raise RequestError(503, "Too many pages look at events.")
     request.audit_body_access(events=[*listener.types, listener.aggregate or "all"])
-    updates = _generate_updates(state.event_feed, listener, request.state.reauthenticate)
+    updates = _generate_server_sent_events(state.event_feed, listener, request.state.reauthenticate)
     return EventSourceResponse(updates)
 
 
@@ -60,7 +59,7 @@ def _preload_recent_outcomes(state: ConsoleState, listener: LiveEventPageBuffer)
     listener.dropped_count = 0
 
 
-async def _generate_updates(
+async def _generate_server_sent_events(
     feed: LiveEventFeed,
     listener: LiveEventPageBuffer,
     reauthenticate: Callable[[], ConsoleAccessToken | None],
@@ -71,7 +70,7 @@ async def _generate_updates(
             user = reauthenticate()
             if user is None or ROLE_READ not in user.roles:
                 return
-            update = _take_buffered_events(
+            update = _drain_events_into_browser_update(
                 listener, may_see_bodies=ROLE_VIEW_MESSAGE_BODIES in user.roles
             )
             if update:
@@ -81,7 +80,9 @@ async def _generate_updates(
         feed.remove_listener(listener)
 
 
-def _take_buffered_events(listener: LiveEventPageBuffer, *, may_see_bodies: bool) -> dict[str, Any]:
+def _drain_events_into_browser_update(
+    listener: LiveEventPageBuffer, *, may_see_bodies: bool
+) -> dict[str, Any]:
     """Remove a page's buffered live events, and return them as one update for the browser.
 
     The update is empty if there is neither an event nor a broker error to report.

@@ -32,11 +32,11 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
     # The page shows no bodies, but an error message may quote one.
     ids_with_error = [str(command["id"]) for command in commands if command["error"]]
     request.audit_body_access(commands=ids_with_error)
-    commands = [_redact_error(request, command) for command in commands]
+    commands = [_row_with_redacted_error(request, command) for command in commands]
     data = {
         "commands": request.sort_rows(commands, SORTABLE_COLUMNS),
         "causes": [
-            _redact_error(request, cause._asdict())
+            _row_with_redacted_error(request, cause._asdict())
             for cause in waiting.causes()[:MAX_WAIT_CAUSES_LISTED]
         ],
         "count": waiting.count(),
@@ -46,7 +46,7 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
     return request.render("waiting.html", data, next=next_offset)
 
 
-def _redact_error(request: ConsoleRequest, row: dict[str, Any]) -> dict[str, Any]:
+def _row_with_redacted_error(request: ConsoleRequest, row: dict[str, Any]) -> dict[str, Any]:
     """Return a copy of a table row with its `error` redacted for the user."""
     return {**row, "error": request.redactor.redact_reason(row["error"]) or None}
 

@@ -228,7 +228,7 @@ def test_what_events_show_follows_the_roles_as_they_are_now():
         return len(
             [
                 news
-                async for news in events_pages._generate_updates(
+                async for news in events_pages._generate_server_sent_events(
                     LiveEventFeed(settings()), listener, ask
                 )
             ]

@@ -14,8 +14,8 @@ from persistence.tables import dead_letters
 from tests.support.component import component, settings
 from tests.support.console import console, console_of, serving, store_dead_letter, wrong
 from tests.support.messages import CREATE, create, read
-from worker.console.plots import svg_path
-from worker.console.sampling import SAMPLES_PER_DAY_PLOT_POINT, MetricsSample, MetricsSampler
+from worker.console.plots import svg_path_data_for_series
+from worker.console.sampling import SAMPLES_PER_POINT_IN_24H_PLOT, MetricsSample, MetricsSampler
 from worker.consumer.batch import BatchProcessor
 
 
@@ -86,17 +86,20 @@ def test_a_database_that_is_away_is_a_sample_too(tmp_path):
 def test_the_day_keeps_what_came_between_its_looks(database: Database):
     url = database.url.render_as_string(hide_password=False)
     sampler = MetricsSampler(settings(url))
-    rates = [3.0, *[0.0] * (SAMPLES_PER_DAY_PLOT_POINT - 1)]
+    rates = [3.0, *[0.0] * (SAMPLES_PER_POINT_IN_24H_PLOT - 1)]
     sampler.last_hour.extend(
         MetricsSample(datetime(2000, 1, 1, tzinfo=UTC), {"applied": r}) for r in rates
     )
     sampler.take_sample(is_plotted=False)
     sampler._database.dispose()
-    assert sampler.last_day[-1].rates == {"applied": 3.0 / SAMPLES_PER_DAY_PLOT_POINT}
+    assert sampler.last_day[-1].rates == {"applied": 3.0 / SAMPLES_PER_POINT_IN_24H_PLOT}
 
 
 def test_a_plot_has_a_gap_where_nothing_was_seen():
-    assert svg_path([None, 1.0, 2.0, None, 4.0], 4.0) == "M716 0.750L717 0.500M719 0.000"
+    assert (
+        svg_path_data_for_series([None, 1.0, 2.0, None, 4.0], 4.0)
+        == "M716 0.750L717 0.500M719 0.000"
+    )
 
 
 def test_a_sparkline_shows_each_hour_in_which_a_letter_died(sqlite: Database):

@@ -28,14 +28,14 @@ from worker.consumer.takeover import (
     BROKER_REQUEUE_WAIT_SECONDS,
     LOST_BROKER_NODE_TIMEOUT_SECONDS,
     ObservedQueueState,
-    PreviousConsumers,
+    PreviousConsumersTokenUse,
     QueueOccupancy,
     QueueTakeover,
     judge_if_queue_has_other_consumer,
 )
 from worker.runtime.health import ProcessHealth
 
-NONE, WITH_TOKENS, WITHOUT_TOKEN = PreviousConsumers
+NONE, WITH_TOKENS, WITHOUT_TOKEN = PreviousConsumersTokenUse
 TOKENS = [f"tests.commands.lock{number}" for number in (1, 2, 3)]
 GAVE_UP = "another consumer stays on the queue: the order is not certain"
 HEARTBEAT_SECONDS = settings().heartbeat

@@ -37,7 +37,7 @@ from worker.consumer import scheduler
 from worker.consumer.builtin import BuiltinCommandHandlers, NotWaiting
 from worker.consumer.decisions import wait_decision_after_database_error
 from worker.consumer.decoding import DecodedMessage
-from worker.consumer.wait_lists import AggregateWaitLists
+from worker.consumer.wait_lists import BatchBlockingTracker
 from worker.dispatch import CommandDispatcher
 from worker.operations.replaying import replay_dead_letter
 
@@ -539,7 +539,7 @@ def careless(handlers: BuiltinCommandHandlers, command_id: UUID) -> DecodedMessa
             test_a_line_goes_on_whose_first_command_others_have_ended,
         ),
         (
-            patch.object(AggregateWaitLists, "note_join"),
+            patch.object(BatchBlockingTracker, "note_join"),
             test_a_busy_aggregate_s_line_empties_while_new_commands_go_on_arriving,
         ),
         (

@@ -3,7 +3,7 @@
 import pytest
 
 from persistence.operations.replication import PostgresReplicationStatus, SynchronousStandbys
-from worker.doctor.failover import check_standby_has_all_commits
+from worker.doctor.failover import check_replication_is_synchronous
 
 
 @pytest.mark.parametrize(
@@ -37,7 +37,7 @@ def test_each_form_of_synchronous_standby_names_is_read(setting, required, names
     ],
 )
 def test_standbys_are_judged_by_their_names(setting, connected, state, words):
-    finding = check_standby_has_all_commits(
+    finding = check_replication_is_synchronous(
         PostgresReplicationStatus(SynchronousStandbys.parse(setting), **connected)
     )
     assert finding.state == state

@@ -19,8 +19,8 @@ from worker.doctor.findings import CheckFinding
 from worker.doctor.processes import (
     check_consumer_processes,
     check_outbox_relay,
-    find_foreign_consumers,
-    find_stalled_consumer,
+    report_stalled_consumer,
+    report_unknown_queue_consumers,
 )
 from worker.doctor.queue_status import QueueStatus
 from worker.doctor.readiness import check_readiness_endpoints
@@ -115,14 +115,14 @@ def test_any_other_consumer_needs_none(consumer, queued, own):
     ],
 )
 def test_a_consumer_of_the_queue_that_is_none_of_ours_is_a_stranger(consumers, known, is_told):
-    findings = find_foreign_consumers(QueueStatus(0, consumers), known, ONE)
+    findings = report_unknown_queue_consumers(QueueStatus(0, consumers), known, ONE)
     assert [finding.state for finding in findings] == ["wrong"] * is_told
     assert all("from the queue 'tests.commands'" in finding.sentence for finding in findings)
 
 
 def test_a_consumer_that_waits_to_take_over_is_reported_and_no_other_program_is_blamed():
     waiting = replace(STANDBY, spans=[ProcessConditionPeriod("waiting to take over the queue", 9)])
-    assert find_foreign_consumers(QueueStatus(5, 1, 0, ()), [waiting], ONE) == []
+    assert report_unknown_queue_consumers(QueueStatus(5, 1, 0, ()), [waiting], ONE) == []
     (finding,) = (each for each in found(waiting) if each.state != "ok")
     assert finding.state == "wrong"
     assert "has been waiting to take over the queue for 10 s" in finding.sentence
@@ -137,7 +137,7 @@ def test_a_consumer_that_waits_to_take_over_is_reported_and_no_other_program_is_
     ],
 )
 def test_a_surplus_consumer_may_be_that_of_a_node_that_is_down(nodes_down, state, words):
-    (finding,) = find_foreign_consumers(QueueStatus(0, 2, 0, nodes_down), [ACTIVE], ONE)
+    (finding,) = report_unknown_queue_consumers(QueueStatus(0, 2, 0, nodes_down), [ACTIVE], ONE)
     assert finding.state == state
     assert words in finding.sentence
 
@@ -189,7 +189,7 @@ def test_a_consumer_that_has_commands_and_applies_none_stands_still(
     sqlite, known, queue, idle, told
 ):
     work = replace(read_work_status(sqlite, "tests"), processes=known, idle=idle)
-    findings = list(find_stalled_consumer(work, queue, ONE))
+    findings = list(report_stalled_consumer(work, queue, ONE))
     assert [(f.state, told in f.sentence) for f in findings] == [("wrong", True)] * bool(told)
 
 

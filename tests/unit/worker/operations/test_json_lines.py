@@ -61,7 +61,7 @@ def test_what_is_no_letter_is_refused(change):
 
 
 def test_a_letter_of_a_release_that_had_fewer_fields_is_read(monkeypatch):
-    monkeypatch.setitem(json_lines._PLAIN_FIELD_TYPES, "severity", int)
+    monkeypatch.setitem(json_lines._JSON_NATIVE_TYPE_BY_FIELD_NAME, "severity", int)
     monkeypatch.setattr(DeadLetterView, "severity", 0, raising=False)  # as a field with a default
     assert from_json_line(to_json_line(LETTER)) == LETTER
 
