@@ -10,14 +10,16 @@ ARGS ?=
 IN_MEMORY = $(shell $(PYTHON) -c 'import os; s = os.statvfs("/dev/shm"); \
 	print("TMPDIR=/dev/shm" * (s.f_bavail * s.f_frsize > 8e9 and not s.f_flag & os.ST_NOEXEC))' 2>/dev/null)
 
+TEST = $(if $(TMPDIR),,$(IN_MEMORY)) $(PYTHON) $(PARALLEL)
+
 # Without compiled files, each process that a test starts would take a third longer.
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help setup demo run test long check lint docs bench chaos compat libraries containers lock
+.PHONY: help setup demo run test test-extended test-all long check lint docs bench chaos compat libraries containers lock
 
 help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z]+:.*## /{printf "  make %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 setup: .venv/installed ## set up .venv from the lock file (other targets do it, too)
 
@@ -38,8 +40,15 @@ run: .venv/runnable ## keep the component running, always with what was saved la
 	@echo "Starting ..."
 	@$(PYTHON) -m tools.run
 
-test: setup ## the tests (or ARGS="-k some"), PROCESSES (3) at a time
-	@$(if $(TMPDIR),,$(IN_MEMORY)) $(PYTHON) $(PARALLEL) $(or $(ARGS),-m "not long" --durations=40)
+test: setup ## the tests of every promise (or ARGS="-k some"), PROCESSES (3) at a time
+	@$(TEST) $(or $(ARGS),-m "not long and not extended")
+
+test-extended: setup ## the tests of tools, migrations and upgrades, which `test` leaves out
+	@$(TEST) -m "extended and not long" --durations=20 $(ARGS)
+
+test-all: ## both of these, as CI runs them
+	@$(MAKE) --no-print-directory test
+	@$(MAKE) --no-print-directory test-extended
 
 long: setup ## the long tests, too, and which lines no test goes through: an hour
 	@$(PYTHON) -m coverage erase

@@ -1,6 +1,7 @@
 """List and reschedule waiting commands, which are stored in the table `retries`."""
 
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from functools import lru_cache
@@ -231,17 +232,21 @@ class WaitingCommands:
     def _row_ids_mentioning(self, text: str) -> Iterator[int]:
         """Yield row ids of waiting commands with the text in their body or as correlation id."""
         search = ColumnTextSearch(text, [retries.c.body])
-        is_correlated = retries.c.properties["correlation_id"].as_string() == text
+        # These rows match without a look at their bodies, which may be large.
+        is_known_match = retries.c.properties["correlation_id"].as_string() == text
+        with suppress(ValueError):
+            wait_list_key = func.coalesce(retries.c.line, retries.c.joins)
+            is_known_match |= wait_list_key == UUID(text)
         query = self._select_joined_with_inbox(
-            retries.c.id, retries.c.due_at, is_correlated.label("is_correlated")
+            retries.c.id, retries.c.due_at, is_known_match.label("is_known_match")
         )
-        query = query.where(or_(is_correlated, search.prefilter(self.database.engine.dialect)))
+        query = query.where(or_(is_known_match, search.prefilter(self.database.engine.dialect)))
         for page in paging.read_query_in_pages(
             self.database, query, paging.IDS_PER_PAGE, retries.c.due_at, retries.c.id
         ):
-            row_ids = [row.id for row in page]
+            row_ids = [row.id for row in page if not row.is_known_match]
             matches = set(search.matching_ids(self.database, retries.c.id, row_ids))
-            yield from (row.id for row in page if row.is_correlated or row.id in matches)
+            yield from (row.id for row in page if row.is_known_match or row.id in matches)
 
     def _select_joined_with_inbox(self, *columns: Any) -> Select[Any]:
         """Select columns of the waiting commands, joined with their inbox entries."""

@@ -55,7 +55,7 @@ def test_a_project_has_few_files_and_each_begins_with_what_it_is(folder):
     ],
 )
 def test_a_name_that_cannot_work_is_refused_in_a_sentence(folder, name, sentence):
-    told = sentence(worker("init", name).exception)
+    told = expected_error_message(worker("init", name).exception)
     assert told.startswith(sentence)
     assert "\n" not in told
     assert [*folder.iterdir()] == []

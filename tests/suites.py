@@ -1,0 +1,59 @@
+"""Divides the tests between `make test` and `make test-extended`.
+
+`make test` checks every promise of docs/promises.md on real servers, and takes a few minutes. The
+extended tests cover the tools around the engine, and the slow variants. CI runs both.
+"""
+
+EXTENDED = (
+    # Random faults, upgrades, and projects that are generated or installed.
+    "tests/chaos/",
+    "tests/upgrades/",
+    "tests/unit/worker/scaffold/",
+    "tests/integration/test_installed.py",
+    "tests/integration/test_team_tests.py",
+    "tests/integration/test_tutorial.py",
+    # Migrations.
+    "tests/unit/persistence/test_branches_of_migrations.py",
+    "tests/unit/persistence/test_changing_classes.py",
+    "tests/unit/persistence/test_convert_waiting_commands.py",
+    "tests/unit/persistence/test_migration",
+    "tests/unit/persistence/test_new_migration.py",
+    # The tools for operators and developers.
+    "tests/unit/worker/cli/",
+    "tests/unit/worker/console/",
+    "tests/unit/worker/contract/",
+    "tests/unit/worker/dev/",
+    "tests/unit/worker/doctor/",
+    "tests/unit/schemas/test_contract.py",
+    "tests/unit/persistence/test_text_search.py",
+    "tests/integration/test_catalog",
+    "tests/integration/test_console",
+    "tests/integration/test_dev.py",
+    "tests/integration/test_doctor",
+    "tests/integration/test_outage_diagnosis.py",
+    # Deployment: the life of processes, rights, secrets, monitoring, and the docs' site.
+    "tests/unit/worker/runtime/",
+    "tests/unit/persistence/test_privileges.py",
+    "tests/unit/test_deployment.py",
+    "tests/unit/test_docs_site.py",
+    "tests/integration/test_by_version.py",
+    "tests/integration/test_database_privileges.py",
+    "tests/integration/test_processes.py",
+    "tests/integration/test_prometheus.py",
+    "tests/integration/test_rights.py",
+    "tests/integration/test_rotation.py",
+    "tests/integration/test_secrecy.py",
+    "tests/integration/test_shards.py",
+    "tests/integration/test_token.py",
+    "tests/integration/test_topology.py",
+    "tests/integration/test_traces.py",
+    # Programs for other teams.
+    "tests/integration/test_examples.py",
+    "tests/integration/test_foreign_programs.py",
+    "tests/integration/test_libraries.py",
+)
+
+
+def is_extended(test_id: str) -> bool:
+    """Tell whether `make test` leaves out the test with this pytest node id."""
+    return test_id.startswith(EXTENDED)
