@@ -1,4 +1,4 @@
-"""Receives messages without acknowledgements, for tools that only display them."""
+"""Receives messages with automatic acknowledgement, for tools that only display them."""
 
 from collections.abc import Callable
 
