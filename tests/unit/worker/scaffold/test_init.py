@@ -14,7 +14,7 @@ from tests.support import command_line, installed
 from tests.support.project import PYTHON, ROOT
 from tests.support.tls_servers import rights
 from worker.cli import scaffolding
-from worker.cli.errors import _describe_unexpected_error, message_for_user_fixable_error
+from worker.cli.errors import message_for_user_fixable_error
 from worker.scaffold import new_project, requirement
 from worker.scaffold.programs import run_program
 
@@ -55,7 +55,7 @@ def test_a_project_has_few_files_and_each_begins_with_what_it_is(folder):
     ],
 )
 def test_a_name_that_cannot_work_is_refused_in_a_sentence(folder, name, sentence):
-    told = _describe_unexpected_error(worker("init", name).exception)
+    told = message_for_user_fixable_error(worker("init", name).exception)
     assert told.startswith(sentence)
     assert "\n" not in told
     assert [*folder.iterdir()] == []
