@@ -8,21 +8,27 @@ from domain.aggregate_root import AggregateRoot
 from domain.attributes import Meta
 from domain.command_handler import Change, CommandHandler, Listener, handles
 from domain.exceptions import AlreadyExists, DomainError, NotFound
-from domain.messages import Command, CommandID, Event, EventID
+from domain.follow_ups import FollowUp
+from domain.ids import AggregateId
+from domain.messages import Command, CommandAccepted, CommandID, Event, EventID, InternalCommand
 from domain.old_paths import register_legacy_import_paths
 from domain.query_handler import QueryHandler, Views
 from domain.repository import Repository
 
 __all__ = [
+    "AggregateId",
     "AggregateRoot",
     "AlreadyExists",
     "Change",
     "Command",
+    "CommandAccepted",
     "CommandHandler",
     "CommandID",
     "DomainError",
     "Event",
     "EventID",
+    "FollowUp",
+    "InternalCommand",
     "Listener",
     "Meta",
     "NotFound",

@@ -1,12 +1,14 @@
 """The base class of command handlers, and the decorator that marks their methods."""
 
 from collections.abc import Callable, Iterable, Sequence
-from dataclasses import dataclass
-from typing import Any, ClassVar, Generic, ParamSpec, Protocol, TypeAlias, TypeVar, overload
+from dataclasses import dataclass, field
+from datetime import datetime, timedelta
+from typing import Any, ClassVar, Generic, ParamSpec, Protocol, Self, TypeAlias, TypeVar, overload
 
 from domain.aggregate_root import A, HasID
 from domain.event_factory import PublicEventFactory, event_factories_by_domain_event
-from domain.messages import Command, Event
+from domain.follow_ups import FollowUp
+from domain.messages import Command, CommandAccepted, Event
 from domain.public_events import generate_missing_public_events
 from domain.reflection import aggregate_class_of, methods_decorated_with_handles
 from domain.repository import Repository
@@ -22,18 +24,54 @@ It runs in the transaction of the command. If it raises an exception, the comman
 class Change:
     """The effect of a command on one aggregate, as returned by a method under `@handles`.
 
-    Create it with `CommandHandler.saved` or `CommandHandler.removed`. Nothing is stored until the
-    method has returned it.
+    Create it with `saved`, `removed` or `unchanged` of the `CommandHandler`. Nothing is stored
+    until the method has returned it.
 
     Attributes:
-        store: The method of the repository that stores the change: `save` or `remove`.
-        aggregate: The aggregate that was created, changed or removed.
+        store: The method of the repository that stores the change: `save` or `remove`. None if
+            nothing changes.
+        aggregate: The aggregate that was created, changed or removed, if any.
         domain_events: The events that the aggregate returned, in order.
+        follow_ups: The commands that `then` has added, in order.
     """
 
-    store: Callable[[Any, Sequence[Event]], None]
-    aggregate: HasID
+    store: Callable[[Any, Sequence[Event]], None] | None
+    aggregate: HasID | None
     domain_events: tuple[object, ...]
+    follow_ups: list[FollowUp] = field(default_factory=list)
+
+    def then(
+        self, command: Command, *, after: timedelta | None = None, at: datetime | None = None
+    ) -> Self:
+        """Add a follow-up: a command that the component applies later, in its own transaction.
+
+        The follow-up is stored together with this change, and only if its cause is applied. Without
+        `after` or `at` it is due at once, but other commands may come between. Follow-ups with the
+        same time and aggregate keep their order.
+
+        A handler cannot cancel a follow-up. The handler of a deadline checks the aggregate's state,
+        and returns `unchanged()` if the deadline is obsolete.
+
+        Args:
+            command: A command for any aggregate of this component. It gets a `command_id` that is
+                derived from that of its cause.
+            after: A delay, counted from the cause by the database's clock.
+            at: A time with a time zone.
+
+        Returns:
+            This same change, so that calls can be chained.
+
+        Raises:
+            ValueError: Both `after` and `at` are given, or `at` has no time zone.
+
+        Example:
+            ```python
+            expire = Expire(order_id=order.id)
+            return self.saved(order, placed).then(expire, after=timedelta(minutes=30))
+            ```
+        """
+        self.follow_ups.append(FollowUp(command, after, at))
+        return self
 
 
 HandlerMethod: TypeAlias = Callable[[Any, Any], Change | Iterable[Change]]
@@ -169,7 +207,8 @@ class CommandHandler(Generic[A]):
             command: An instance of a class that a method names in `@handles`.
 
         Returns:
-            The public events, at least one. The first is the outcome of the command.
+            The public events, at least one. The first is the outcome of the command. After
+            `unchanged()`, the only event is a `CommandAccepted`, which listeners do not hear.
 
         Raises:
             DomainError: The domain rejects the command. Nothing is saved.
@@ -181,16 +220,24 @@ class CommandHandler(Generic[A]):
             raise TypeError(f"no command handler for {type(command).__name__}")
 
         result = method(self, command)
-        if isinstance(result, Change):
-            events = self._save_aggregate_and_events(result, command)
-        else:
-            events = []
-            for change in result:
+        changes = (result,) if isinstance(result, Change) else result
+        events: list[Event] = []
+        is_unchanged = False
+        for change in changes:
+            if change.store is None:
+                is_unchanged = True
+            else:
                 events += self._save_aggregate_and_events(change, command)
+            if change.follow_ups:
+                self.repository.schedule(change.follow_ups)
+        if not events and is_unchanged:
+            command_type = f"{self.repository.name}.{type(command).__name__}"
+            return [CommandAccepted(command_id=command.command_id, command_type=command_type)]
         if not events:
             raise TypeError(
                 f"{type(self).__qualname__}.{method.__name__} returned no event. An applied command"
-                " needs at least one as its outcome: pass it to `saved` or `removed`."
+                " needs at least one as its outcome: pass it to `saved` or `removed`, or return"
+                " `unchanged()`."
             )
 
         if self._listeners:
@@ -242,8 +289,29 @@ class CommandHandler(Generic[A]):
         """
         return Change((repository or self.repository).remove, aggregate, domain_events)
 
+    def unchanged(self) -> Change:
+        """Build the result of a command that has nothing to do.
+
+        The command counts as applied, with the outcome `CommandAccepted`, and the aggregate keeps
+        its version. As after a rejection, the handler's changes to aggregates and its SQL are
+        undone. Follow-ups that `then` adds to the result are stored.
+
+        Returns:
+            A change that stores no aggregate.
+
+        Example:
+            ```python
+            order = self.repository.get(command.order_id)
+            if not order.is_open:
+                return self.unchanged()
+            ```
+        """
+        return Change(None, None, ())
+
     def _save_aggregate_and_events(self, change: Change, command: Command) -> list[Event]:
         """Turn domain events into public events, store them with the aggregate, return them."""
+        assert change.store is not None
+        assert change.aggregate is not None
         events = []
         for domain_event in change.domain_events:
             factory = self._event_factories.get(type(domain_event))

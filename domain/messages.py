@@ -68,6 +68,27 @@ class Command:
 
 
 @dataclass(frozen=True, kw_only=True)
+class InternalCommand(Command):
+    """The base class of commands that only the component itself sends, with `Change.then`.
+
+    An internal command differs from a public one in three ways:
+
+    - Senders can neither send nor cancel it, and the catalogue does not offer it to them.
+    - It publishes the events of its aggregate, but no `CommandAccepted`, `CommandRejected` or
+      `CommandFailed`.
+    - If it is rejected, it becomes a dead letter of the kind `rejected`, because no sender would
+      hear of the rejection. Return `unchanged()` if it is merely obsolete.
+
+    Example:
+        ```python
+        @dataclass(frozen=True, kw_only=True)
+        class Expire(InternalCommand):
+            order_id: int
+        ```
+    """
+
+
+@dataclass(frozen=True, kw_only=True)
 class Event:
     """The base class of public events: the published results of commands.
 
@@ -83,6 +104,13 @@ class Event:
     command_id: CommandID
     event_id: EventID = field(default_factory=_new_event_id)
     timestamp: datetime = field(default_factory=_utc_now)
+
+
+@dataclass(frozen=True, kw_only=True)
+class CommandAccepted(Event):
+    """The command was applied, but had nothing to change. The aggregate keeps its version."""
+
+    command_type: CommandType
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -7,6 +7,7 @@ from uuid import UUID
 
 from domain.aggregate_root import A
 from domain.exceptions import AlreadyExists, NotFound
+from domain.follow_ups import FollowUp
 from domain.messages import Event
 
 
@@ -55,6 +56,19 @@ class Repository(ABC, Generic[A]):
             aggregate: The aggregate to delete.
             events: The public events that describe the removal, in order.
         """
+
+    def schedule(self, follow_ups: Sequence[FollowUp]) -> None:
+        """Store follow-ups in the transaction of the current command.
+
+        A command handler does not call this method itself: it uses `Change.then`.
+
+        Args:
+            follow_ups: The commands to apply later, in order.
+
+        Raises:
+            NotImplementedError: This repository cannot store follow-ups.
+        """
+        raise NotImplementedError(f"{type(self).__name__} does not implement `schedule`.")
 
     def get(self, aggregate_id: UUID) -> A:
         """Load an aggregate that must exist.

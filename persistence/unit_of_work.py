@@ -11,6 +11,7 @@ from sqlalchemy import Table, text
 from sqlalchemy.exc import NotSupportedError, SQLAlchemyError
 
 from domain.aggregate_root import D
+from domain.follow_ups import FollowUp
 from persistence.aggregates.columns_map import (
     SingleTableIdentityMap,
     is_mapped_to_plain_columns_only,
@@ -54,6 +55,8 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             to abort the transaction.
 
     Attributes:
+        follow_ups: The follow-ups that the current command has scheduled, not yet encoded.
+        uses_savepoints: Whether each command runs in a savepoint.
         inbox: The record of the commands that were processed.
         outbox: The messages to publish after the commit.
         retries: The commands that wait to be applied later.
@@ -79,11 +82,12 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         self._alive = alive
         self._transaction = Transaction(database)
         self._session: UnitOfWorkSession | None = None
-        self._uses_savepoints = False
+        self.uses_savepoints = False
         self._is_written = False
         self._combined_update: TableRowsToWrite | None = None
         self._identity_maps: dict[type[Any], IdentityMap[Any]] = {}
         self._saved_events: list[EventWithAggregateVersion] = []  # of the current command
+        self.follow_ups: list[FollowUp] = []
         self.inbox = Inbox(self._transaction, component)
         self.outbox = Outbox(self._transaction, component)
         self.retries = WaitingCommandStore(self._transaction, component)
@@ -92,6 +96,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
     def __exit__(self, error_class: object, error: object, traceback: object) -> None:
         # Drop the references, so that a reference cycle cannot keep the batch in memory.
         self._saved_events.clear()
+        self.follow_ups.clear()
         for identity_map in self._identity_maps.values():
             identity_map.clear()
         try:
@@ -119,7 +124,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
 
     def use_savepoints(self) -> None:
         """Undo failed commands with savepoints: slower than in memory, but always possible."""
-        self._uses_savepoints = True
+        self.uses_savepoints = True
 
     def now(self) -> datetime:
         """Return the current time by the database's clock, in UTC."""
@@ -171,13 +176,14 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
                 command's writes.
         """
         self._saved_events.clear()
+        self.follow_ups.clear()
         for identity_map in self._identity_maps.values():
             identity_map.begin_command()
         if self._session:
             self._session.begin_command()
         return (
             self._run_command_in_savepoint()
-            if self._uses_savepoints
+            if self.uses_savepoints
             else _UndoOnError(self._undo_command_in_memory)
         )
 

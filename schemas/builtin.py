@@ -37,6 +37,7 @@ class CommandFailed(EventSchema):
 # The schemas of the other built-in messages are derived from their classes.
 _COMMANDS_WITH_GENERATED_SCHEMAS = messages.CancelCommand, messages.SendSnapshot
 _EVENTS_WITH_GENERATED_SCHEMAS = (
+    messages.CommandAccepted,
     messages.CommandCancelled,
     messages.SnapshotBegun,
     messages.SnapshotSent,

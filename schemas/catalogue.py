@@ -52,8 +52,8 @@ class MessageSchemaCatalogue:
         _check_message_names_are_unique(instances)
         for schema in instances:
             check_schema_matches_message_class(schema)
-        for event_schema in events:
-            for field in walk_schema_fields(event_schema):
+        for schema in instances:  # Commands are written, too, as follow-ups.
+            for field in walk_schema_fields(schema):
                 make_field_refuse_rounding(field)
         self._check_upcasters_have_targets()
 

@@ -7,7 +7,7 @@ from uuid import UUID
 
 from marshmallow import ValidationError
 
-from domain.messages import Command, CommandID, Event
+from domain.messages import Command, CommandID, Event, InternalCommand
 from schemas import json_body
 from schemas.catalogue import MessageSchemaCatalogue
 from schemas.errors import Undecodable, json_nested_too_deeply_error
@@ -39,10 +39,15 @@ class MessageCodec:
 
     def __init__(self, catalogue: MessageSchemaCatalogue) -> None:
         self._catalogue = catalogue
+        self.internal_command_types = frozenset(
+            type
+            for (type, _), schema in catalogue.commands.items()
+            if issubclass(schema.message, InternalCommand)
+        )
 
     def command_types(self) -> list[str]:
-        """Return the public names of all commands, sorted."""
-        return sorted({type for type, _ in self._catalogue.commands})
+        """Return the public names of the commands that senders may send, sorted."""
+        return sorted({type for type, _ in self._catalogue.commands} - self.internal_command_types)
 
     def command_id_name(self, type: str, version: object = 1) -> str:
         """Return the JSON key of `command_id` in a command, whose schema may have renamed it.
@@ -129,6 +134,17 @@ class MessageCodec:
         """Serialize a message in its newest version, to its public type, version and JSON body."""
         schema = self._catalogue.by_class[type(message)]
         return schema.type, schema.version, json_body.to_compact_json(schema.write(message))
+
+    def type_of(self, message: Command | Event) -> str:
+        """Return the public name of a message's class, such as `order.Expire`."""
+        return self._catalogue.by_class[type(message)].type
+
+    def encode_with_id(self, command: Command, command_id: UUID) -> EncodedEvent:
+        """Serialize a command in its newest version, with another `command_id` than its own."""
+        schema = self._catalogue.by_class[type(command)]
+        content = schema.write(command)
+        content[schema.wire_name("command_id")] = str(command_id)
+        return schema.type, schema.version, json_body.to_compact_json(content)
 
     def encode_versions(self, event: Event) -> list[EncodedEvent]:
         """Serialize an event once for each version in which it is published, the oldest first."""

@@ -6,6 +6,7 @@ from typing import Any, TypeVar, overload
 from uuid import UUID
 
 from domain.handling import QueryHandler
+from domain.ids import aggregate_uuid
 from domain.messages import CancelCommand, Command
 from persistence.engine.database import Database
 from persistence.schema.number_check import install_number_column_check
@@ -73,6 +74,8 @@ class Component:
 
     def _sender_denial_reason(self, command_type: str, user: str | None) -> str | None:
         """Return the reason why a user may not send a type of command, or None if the user may."""
+        if command_type in self.codec.internal_command_types:
+            return f"{command_type} is an internal command: senders can neither send nor cancel it."
         rules = self.settings.allowed_senders
         if command_type in self.restrictable_command_types:
             return permissions.why_sender_is_not_allowed(rules, command_type, user)
@@ -118,6 +121,21 @@ class Component:
             return None
         aggregate = self.aggregate_by_command.get(type(command))
         return aggregate.key(command) if aggregate else None
+
+    def aggregate_uuid(self, command: Command) -> UUID | None:
+        """Return the UUID under which a command's aggregate has its wait list and outbox rows.
+
+        Args:
+            command: The command.
+
+        Returns:
+            The aggregate's id if that is a UUID, else a hash of it. None for a built-in command.
+        """
+        aggregate = self.aggregate_by_command.get(type(command))
+        if aggregate is None:
+            return None
+        aggregate_id = aggregate.key(command)
+        return None if aggregate_id is None else aggregate_uuid(aggregate.name, aggregate_id)
 
     def aggregate_id_in_message(
         self, type: str, version: int, content: dict[str, Any]

@@ -1,10 +1,11 @@
 """The repository that loads and saves aggregates in a unit of work."""
 
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, TypeVar
 from uuid import UUID
 
+from domain.follow_ups import FollowUp
 from domain.handling import Repository
 from domain.messages import Event
 from persistence.aggregates.identity_map import IdentityMap
@@ -28,6 +29,7 @@ class ORMRepository(Repository[A]):
     _identity_map: IdentityMap[Any]
     _aggregate_class: type[A]
     name: str  # the public name of the type
+    _follow_ups: list[FollowUp] = field(default_factory=list)  # the list of the unit of work
 
     def lock(self, ids: Iterable[UUID], *, wait: bool = True) -> set[UUID]:
         """Lock and load aggregates. Without `wait`, skip and return the ids locked by others."""
@@ -54,6 +56,9 @@ class ORMRepository(Repository[A]):
 
     def save(self, aggregate: A, events: Sequence[Event]) -> None:
         self._identity_map.put(aggregate.dto, events)
+
+    def schedule(self, follow_ups: Sequence[FollowUp]) -> None:
+        self._follow_ups.extend(follow_ups)
 
     def remove(self, aggregate: A, events: Sequence[Event]) -> None:
         self._identity_map.remove(aggregate.dto, events)

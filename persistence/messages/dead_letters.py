@@ -20,6 +20,7 @@ from persistence.tables import dead_letters
 TRUNCATED_BODY_BYTES = 64 * 1024  # the part of an oversized body that is kept, or listed
 DEAD_LETTER_KIND_UNSENDABLE = "unsendable"  # the kind of messages that could not be sent
 DEAD_LETTER_KIND_CANCELLED = "cancelled"  # the kind of waiting commands that were cancelled
+DEAD_LETTER_KIND_REJECTED = "rejected"  # the kind of internal commands that the domain rejected
 
 # The kinds of dead letters, which are also codes of `CommandFailed`: see docs/wire-format.md.
 DEAD_LETTER_KINDS = {

@@ -8,6 +8,7 @@ from uuid import UUID
 
 from sqlalchemy import Executable, bindparam, cast, null, select, union_all
 
+from domain.ids import AggregateId
 from persistence.engine.bulk import TableRowsToWrite
 from persistence.engine.database import Transaction
 from persistence.engine.errors import ConcurrentWrite
@@ -27,7 +28,8 @@ class InboxEntry(NamedTuple):
     """The inbox row of one command: how it ended, or which attempt it waits for.
 
     `Inbox.read` leaves out the outcome, which can be large; `Inbox.outcome` returns it.
-    `aggregate_id` is kept with an outcome whose headers name no aggregate, so that people find it.
+    The aggregate's id and type are kept with an outcome whose headers lack them, for searches.
+    `cause_id` is kept with the outcome of a follow-up: it is the command that has caused it.
     """
 
     command_id: UUID
@@ -35,7 +37,9 @@ class InboxEntry(NamedTuple):
     status: str
     attempt: int
     outcome: OutgoingMessage | None = None
-    aggregate_id: UUID | None = None
+    aggregate_id: AggregateId | None = None
+    cause_id: UUID | None = None
+    aggregate_type: str | None = None
 
 
 class Inbox:
@@ -45,9 +49,8 @@ class Inbox:
         self._transaction = transaction
         self._component = component
         self._entries: dict[UUID, InboxEntry] = {}
-        self._state_when_read: dict[
-            UUID, tuple[str, int]
-        ] = {}  # status and attempt, as the table had them
+        # The status and the attempt of each entry, as the table had them.
+        self._state_when_read: dict[UUID, tuple[str, int]] = {}
         self._recorded: set[UUID] = set()
 
     def read(self, command_ids: Iterable[UUID]) -> None:
@@ -56,6 +59,12 @@ class Inbox:
         self._cache_entries_from_rows(
             self._transaction.read(_SELECT_INBOX_ENTRIES_BY_ID, parameters)
         )
+
+    def stored_ids_among(self, command_ids: Iterable[UUID]) -> set[UUID]:
+        """Return those of these command ids that the table has, without caching their entries."""
+        parameters = {"component": self._component, "ids": list(command_ids)}
+        rows = self._transaction.read(_SELECT_INBOX_ENTRIES_BY_ID, parameters)
+        return {row.command_id for row in rows}
 
     def read_with_wait_lists(
         self, command_ids: Iterable[UUID], list_keys: Iterable[UUID], now: datetime
@@ -137,8 +146,11 @@ class Inbox:
 
 def _outcome_as_json(entry: InboxEntry) -> dict[str, Any] | None:
     outcome = entry.outcome._asdict() if entry.outcome else None
-    if outcome and entry.aggregate_id:
+    if outcome and entry.aggregate_id is not None:
         outcome["aggregate_id"] = str(entry.aggregate_id)
+        outcome["aggregate_type"] = entry.aggregate_type
+    if outcome and entry.cause_id:
+        outcome["cause_id"] = str(entry.cause_id)
     return outcome
 
 

@@ -129,6 +129,7 @@ class WaitingCommandStore(InsertBuffer):
         super().__init__(transaction, component)
         self._postponements: list[dict[str, Any]] = []
         self._settled: set[UUID] = set()
+        self._added_command_ids: set[UUID | None] = set()
         self._shortened_lines: set[UUID] = set()
         self._reply_addresses: dict[int, list[ReplyAddress]] = {}  # by row
 
@@ -164,6 +165,7 @@ class WaitingCommandStore(InsertBuffer):
         """
         if place is None:
             place = self._transaction.database.increasing_microseconds()
+        self._added_command_ids.add(command_id)
         row: RowValuesByColumn = {
             "component": self._component,
             "command_id": command_id,
@@ -176,6 +178,8 @@ class WaitingCommandStore(InsertBuffer):
     def delete_rows_of_command(self, command_id: UUID) -> None:
         """Mark a command's waiting rows for deletion. Call this before adding its next attempt."""
         self._settled.add(command_id)
+        if command_id not in self._added_command_ids:
+            return  # Spares a search through the new rows, which may be many follow-ups.
         for row in [row for row in self._rows if row["command_id"] == command_id]:
             self._rows.remove(row)
             if row["line"]:

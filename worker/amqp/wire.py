@@ -18,6 +18,8 @@ ATTEMPT_NUMBER_HEADER = "retry-attempt"  # the number of this attempt: 2 for the
 # The attempt that `MAX_ATTEMPTS` counts from: 1, more after a replay.
 FIRST_COUNTED_ATTEMPT_HEADER = "retry-first"
 RETRY_HISTORY_HEADER = "retry-history"  # the times of the earlier attempts, separated by spaces
+CAUSE_HEADER = "retry-cause"  # in a stored follow-up: the id of the command that has caused it
+INTERNAL_COMMAND_HEADER = "retry-internal"  # marks a stored follow-up as an `InternalCommand`
 SCHEMA_VERSION_HEADER = "schema-version"
 CAUSATION_HEADER = "causation-id"  # the id of the command that caused an event
 EXPECTED_VERSION_HEADER = "expected-version"  # the aggregate version that a command requires
@@ -42,6 +44,8 @@ _ALWAYS_KEPT_HEADERS = (
     FIRST_COUNTED_ATTEMPT_HEADER,
     RETRY_HISTORY_HEADER,
     REPLAY_ORIGIN_HEADER,
+    CAUSE_HEADER,
+    INTERNAL_COMMAND_HEADER,
     SCHEMA_VERSION_HEADER,
     CAUSATION_HEADER,
     EXPECTED_VERSION_HEADER,

@@ -241,6 +241,7 @@ class BatchProcessor:
             return settlement.carry_out(item, entry, decision)
 
         settled = self._process_commands_until_deadline(batch, decide_and_act)
+        settlement.handler_runner.check_follow_up_ids()
         unit.write()
 
         result = BatchResult(settled)

@@ -15,6 +15,7 @@ from worker.amqp.wire import RETRY_HISTORY_HEADER, ReceivedMessage
 from worker.component import Component
 from worker.consumer.dead_letters import build_dead_letter
 from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
+from worker.consumer.origin import was_stored_as_internal
 from worker.consumer.recorder import CommandResultRecorder
 from worker.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 
@@ -96,6 +97,8 @@ class BuiltinCommandHandlers:
         self, target: DecodedMessage, user: str | None
     ) -> str | None:
         """Return why this user may not cancel a command; None if they may send it."""
+        if was_stored_as_internal(target.message):
+            return "That command is internal: senders can neither send nor cancel it."
         for type_ in sorted(self._permissions_needed_to_cancel(target, user)):
             if refusal := self._component.why_not_allowed(type_, user):
                 return refusal

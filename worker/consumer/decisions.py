@@ -2,7 +2,8 @@
 
 `decide_command_action` goes through the following cases, and the first that fits wins:
 
-1. The message is an event, or its sender may not send it: `Ignore`, or `Fail`.
+1. The message is an event: `Ignore`. Or its sender may not send it, or it has an id of the form
+   that is reserved for follow-ups: `Fail`.
 2. The inbox knows its `command_id`: `Duplicate`, or `Fail` if the content is another.
 3. The message is invalid: `Fail`. Or the command's class has raised a `DomainError`: `Reject`.
 4. It has a date in the future: `Wait` for the date. It does not delay other commands until then.
@@ -39,6 +40,7 @@ from datetime import datetime, timedelta
 from typing import NamedTuple
 
 from domain.exceptions import DomainError
+from domain.ids import is_derived_command_id
 from persistence.messages.inbox import InboxEntry
 from persistence.messages.results import FAILED, RETRYING
 from persistence.messages.retries import (
@@ -58,6 +60,9 @@ from worker.consumer.headers import (
 from worker.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 
 LOCK_RETRY_DELAY = timedelta(seconds=2)
+RESERVED_COMMAND_ID_REASON = (
+    "This command_id has the form that is reserved for the component's own commands."
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -233,12 +238,7 @@ def _decide_if_duplicate_or_forbidden(
     """Return the decision for a stray event, forbidden sender or known command id; else None."""
     if item.is_event:
         return Ignore()
-    message = item.message
-    # Only a message that a sender publishes is checked; a stored one was checked when it came.
-    was_checked = entry is not None and (
-        message.is_stored or older_releases.is_legacy_retry_message(message)
-    )
-    refusal = None if was_checked else context.why_not_allowed(message.type or "", message.user_id)
+    refusal = _why_sender_is_refused(item, entry, context)
     if refusal:
         return Fail(SENDER_NOT_ALLOWED_ERROR_CODE, refusal)
     if entry is None or is_attempt_expected_by_inbox(item, entry):
@@ -249,6 +249,19 @@ def _decide_if_duplicate_or_forbidden(
     if not is_same_content:
         return Fail("command-id-reused", "Another command had this command_id before.")
     return Duplicate()
+
+
+def _why_sender_is_refused(
+    item: DecodedMessage, entry: InboxEntry | None, context: BatchContext
+) -> str | None:
+    """Return why a command's sender may not use its type or its id; None if the sender may."""
+    message = item.message
+    if not message.is_stored and item.command_id and is_derived_command_id(item.command_id):
+        return RESERVED_COMMAND_ID_REASON
+    # Only a message that a sender publishes is checked; a stored one was checked when it came.
+    if entry is not None and (message.is_stored or older_releases.is_legacy_retry_message(message)):
+        return None
+    return context.why_not_allowed(message.type or "", message.user_id)
 
 
 def _decide_if_invalid_or_delayed(

@@ -10,7 +10,12 @@ from persistence.messages.inbox import InboxEntry
 from persistence.unit_of_work import UnitOfWork
 from schemas.digests import command_digest, digests_of_int_and_float_spellings
 from schemas.json_body import parse_json_body
-from worker.amqp.wire import ATTEMPT_NUMBER_HEADER, ReceivedMessage
+from worker.amqp.wire import (
+    ATTEMPT_NUMBER_HEADER,
+    CAUSE_HEADER,
+    INTERNAL_COMMAND_HEADER,
+    ReceivedMessage,
+)
 from worker.consumer.decoding import DecodedMessage
 
 
@@ -30,7 +35,12 @@ def restore_missing_waiting_command(
     """
     if unit.retries.find(entry.command_id, entry.attempt, lock=False) is not None:
         return False
-    command = item.message._replace(is_stored=True).to_stored_command(
+    # The copy comes from a sender, who must not mark it as a follow-up.
+    origin_names = (CAUSE_HEADER, INTERNAL_COMMAND_HEADER)
+    headers = item.message.headers
+    if not item.message.is_stored:
+        headers = {name: value for name, value in headers.items() if name not in origin_names}
+    command = item.message._replace(is_stored=True, headers=headers).to_stored_command(
         **{ATTEMPT_NUMBER_HEADER: entry.attempt}
     )
     unit.retries.add(command, now, entry.command_id, entry.attempt, joins=list_key)

@@ -13,7 +13,7 @@ from persistence.messages.results import CommandResult
 from persistence.unit_of_work import UnitOfWork
 from worker.amqp.storable import to_storable_text
 from worker.component import Component
-from worker.consumer import older_releases
+from worker.consumer import older_releases, origin
 from worker.consumer.attempts import CommandAttempt
 from worker.consumer.decisions import is_attempt_expected_by_inbox
 from worker.consumer.decoding import DecodedMessage
@@ -40,6 +40,11 @@ class CommandResultRecorder:
         self._unit = unit
         self._component = component
         self.outcomes = OutcomeOutboxWriter(component, unit.outbox)
+
+    def is_internal(self, item: DecodedMessage) -> bool:
+        """Tell whether a command is internal, so that its outcome is not published."""
+        internal_types = self._component.codec.internal_command_types
+        return item.message.type in internal_types or origin.was_stored_as_internal(item.message)
 
     def record_applied(self, item: DecodedMessage, outcome: OutgoingMessage) -> CommandResult:
         """Mark a command as applied in the inbox, and send its outcome to its reply addresses."""
@@ -117,7 +122,8 @@ class CommandResultRecorder:
     def _publish_outcome_and_write_inbox(
         self, item: DecodedMessage, status: results.InboxStatus, outcome: OutgoingMessage
     ) -> CommandResult:
-        self._unit.outbox.add(outcome)
+        if not self.is_internal(item):
+            self._unit.outbox.add(outcome)
         self.outcomes.reply(item, outcome)
         return self._write_inbox_entry(item, status, outcome)
 
@@ -137,10 +143,15 @@ class CommandResultRecorder:
             self._unit.retries.delete_rows_of_command(command_id)
         number = attempt_number or (entry.attempt if entry else 1)
         digest = entry.digest if entry and item.row else item.digest
-        # The outcome of an applied command names its aggregate in a header.
-        is_applied = status == results.APPLIED
-        aggregate_id = None if is_applied else self._component.aggregate_id(item.command)
-        self._unit.inbox.record(
-            InboxEntry(command_id, digest, status, number, outcome, aggregate_id)
-        )
+        cause_id = origin.cause_of(item.message) if item.row else None
+        new_entry = InboxEntry(command_id, digest, status, number, outcome, None, cause_id)
+        # An aggregate's event names its aggregate in headers; other outcomes do not.
+        if outcome is not None and "aggregate-id" not in outcome.headers:
+            aggregate = self._component.aggregate_for(item.command)
+            if aggregate is not None:
+                aggregate_id = self._component.aggregate_id(item.command)
+                new_entry = new_entry._replace(
+                    aggregate_id=aggregate_id, aggregate_type=aggregate.name
+                )
+        self._unit.inbox.record(new_entry)
         return status

@@ -4,13 +4,12 @@ from collections.abc import Set
 from datetime import datetime
 from uuid import UUID
 
-from domain.exceptions import DomainError, VersionConflict
-from domain.messages import Command
+from domain.exceptions import DomainError
 from persistence.aggregates.load_errors import AggregateLoadError
 from persistence.engine.errors import PersistenceError
 from persistence.messages import results
+from persistence.messages.dead_letters import DEAD_LETTER_KIND_REJECTED
 from persistence.messages.inbox import InboxEntry
-from persistence.messages.models import OutgoingMessage
 from persistence.messages.results import CommandResult
 from persistence.messages.retries import (
     WAITS_FOR_ATTEMPT,
@@ -23,7 +22,6 @@ from persistence.messages.retries import (
 from persistence.unit_of_work import UnitOfWork
 from schemas.errors import Undecodable
 from worker.amqp.storable import to_storable_text
-from worker.amqp.wire import NEW_AGGREGATE_VERSION_HEADER, ReceivedMessage
 from worker.component import Component
 from worker.consumer import attempts, dead_letters, error_texts, log_lines, older_releases
 from worker.consumer.builtin import BuiltinCommand, BuiltinCommandHandlers
@@ -40,6 +38,7 @@ from worker.consumer.decisions import (
     is_attempt_expected_by_inbox,
 )
 from worker.consumer.decoding import FAILURE_KIND_CRASH, DecodedMessage
+from worker.consumer.handler_runner import HandlerRunner
 from worker.consumer.recorder import CommandResultRecorder, NewWaitingCommandRow
 from worker.consumer.wait_lists import BatchBlockingTracker
 from worker.dispatch import CommandDispatcher
@@ -53,6 +52,7 @@ class CommandDecisionExecutor:
     """Carries out the decision about each command of a batch: run, store, reject or dead-letter it.
 
     Attributes:
+        handler_runner: Runs the command handlers.
         failures: The log lines to write once the batch is committed.
         kept_row_ids: The rows of this batch that stay in the table.
         met_long_lock: A command has been waiting for the same lock for long.
@@ -76,6 +76,7 @@ class CommandDecisionExecutor:
         self._hung_command_ids = hung_command_ids
         self._recorder = CommandResultRecorder(unit, component)
         self._builtin = BuiltinCommandHandlers(unit, component, self._recorder)
+        self.handler_runner = HandlerRunner(unit, component, handlers, self._recorder.outcomes, now)
         self.failures = log_lines.BatchFailureLogBuffer(component)
         self.kept_row_ids: set[int] = set()
         self.met_long_lock = False
@@ -118,9 +119,7 @@ class CommandDecisionExecutor:
             if isinstance(command, BuiltinCommand):
                 outcome = self._builtin.handle(command, item.message)
             else:
-                outcome = self._call_handler_and_store_events(
-                    command, item.message, expected_version
-                )
+                outcome = self.handler_runner.run(command, item.message, expected_version)
         except Undecodable as fault:  # from a built-in handler
             return self._dead_letter_command(item, None, dead_letter_decision_for_invalid(fault))
         except DomainError as rejection:
@@ -130,31 +129,6 @@ class CommandDecisionExecutor:
         except Exception as error:  # A bug in a handler can raise anything.
             return self._schedule_retry_or_dead_letter(item, error)
         return self._recorder.record_applied(item, outcome)
-
-    def _call_handler_and_store_events(
-        self, command: Command, message: ReceivedMessage, expected_version: int | None
-    ) -> OutgoingMessage:
-        """Run the handler of an aggregate, add its events to the outbox, and return the outcome."""
-        if expected_version is not None:
-            version = self._handlers.version(command)
-            if version != expected_version:
-                raise VersionConflict(f"The version is {version}, not {expected_version}.")
-        with self._unit.command():  # undone if anything in the block raises
-            outcome_event = self._handlers.handle(command)[0]
-            new_version = self._handlers.version(command)
-            saved_events = self._unit.saved_events()
-            # An event has one message for each version of its schema, the oldest first.
-            encoded = [
-                self._recorder.outcomes.encode_aggregate_event(saved, message)
-                for saved in saved_events
-            ]
-            outcome_index = [saved.event for saved in saved_events].index(outcome_event)
-        for outgoing in encoded[outcome_index]:
-            outgoing.headers[NEW_AGGREGATE_VERSION_HEADER] = new_version
-        for saved, versions in zip(saved_events, encoded, strict=True):
-            for outgoing in versions:
-                self._unit.outbox.add(outgoing, aggregate_id=saved.aggregate_id)
-        return encoded[outcome_index][0]  # A reply has the oldest version, which all can read.
 
     def _answer_duplicate_command(self, item: DecodedMessage, entry: InboxEntry) -> CommandResult:
         """Reply to a duplicate command, and restore the waiting original's row if it is gone."""
@@ -171,11 +145,26 @@ class CommandDecisionExecutor:
         return self._recorder.record_duplicate(item, entry)
 
     def _reject_command(self, item: DecodedMessage, rejection: DomainError) -> CommandResult:
+        if self._recorder.is_internal(item):
+            return self._dead_letter_rejected_internal_command(item, rejection)
         try:
             version = self._handlers.version(item.command)
         except AggregateLoadError as error:  # The handler has rejected without loading it.
             return self._schedule_retry_or_dead_letter(item, error)
         return self._recorder.record_rejected(item, rejection, version)
+
+    def _dead_letter_rejected_internal_command(
+        self, item: DecodedMessage, rejection: DomainError
+    ) -> CommandResult:
+        """Make a dead letter of a rejected internal command, since no sender would hear of it."""
+        code = getattr(rejection.code, "value", rejection.code)
+        reason = to_storable_text(f"{code}: {to_storable_text(rejection)}")
+        attempt = attempts.current_attempt(item.message, self._unit.inbox.get(item.command_id))
+        self.failures.add("internal command rejected", item, attempt.number, str(code))
+        dead_letter = dead_letters.build_dead_letter(
+            item, DEAD_LETTER_KIND_REJECTED, reason, attempts=attempt.history
+        )
+        return self._recorder.record_failed(item, dead_letter)
 
     def _dead_letter_command(
         self, item: DecodedMessage, entry: InboxEntry | None, decision: Fail

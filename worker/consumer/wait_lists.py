@@ -26,7 +26,7 @@ def wait_list_key(component: Component, item: DecodedMessage) -> UUID | None:
     if item.row is not None and item.row.list_key:
         return item.row.list_key
     if item.command is not None:
-        return component.aggregate_id(item.command)
+        return component.aggregate_uuid(item.command)
     message = item.message
     version = schema_version_from_headers(message.headers)
     if item.is_event or isinstance(item.error, Undecodable) or version is None:

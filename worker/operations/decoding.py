@@ -2,6 +2,7 @@
 
 from collections.abc import Hashable
 
+from domain.ids import is_derived_command_id
 from domain.messages import CancelCommand
 from persistence.config.project import cli_program_name
 from persistence.messages.dead_letters import DeadLetterView
@@ -9,7 +10,9 @@ from persistence.messages.models import StoredCommand
 from schemas.errors import Undecodable
 from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
+from worker.consumer.decisions import RESERVED_COMMAND_ID_REASON
 from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
+from worker.consumer.origin import has_origin
 from worker.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
 from worker.runtime.exceptions import NotReplayable
@@ -66,7 +69,13 @@ def _check_sender_is_allowed(
     component: Component, letter: DeadLetterView, decoded: DecodedMessage
 ) -> None:
     """Raise `NotReplayable` if the original sender is not allowed to send this command."""
+    if has_origin(decoded.message):
+        return  # The component has sent it to itself.
     message_type = decoded.message.type or ""
+    if message_type in component.codec.internal_command_types:
+        raise NotReplayable(f"It came from a sender, but {message_type} is an internal command.")
+    if decoded.command_id and is_derived_command_id(decoded.command_id):
+        raise NotReplayable(f"It came from a sender. {RESERVED_COMMAND_ID_REASON}")
     user = decoded.message.user_id
     if letter.kind == SENDER_NOT_ALLOWED_ERROR_CODE and message_type == CancelCommand.__name__:
         remedy = f"Use `{cli_program_name()} waiting cancel` yourself."

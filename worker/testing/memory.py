@@ -6,6 +6,7 @@ from dataclasses import dataclass, field, fields
 from typing import Any, NamedTuple
 from uuid import UUID
 
+from domain.follow_ups import FollowUp
 from domain.handling import Repository, Views
 from domain.messages import Event
 
@@ -37,6 +38,7 @@ class MemoryRepository(Repository[Any]):
         name: The name of the aggregate, which appears in error messages.
         dtos: A copy of each saved DTO, by id. Fill it to start with existing aggregates.
         saved: All saved events, in order.
+        follow_ups: All follow-ups that handlers have scheduled, in order.
 
     Example:
         ```python
@@ -51,6 +53,7 @@ class MemoryRepository(Repository[Any]):
     dtos: dict[UUID, Any] = field(default_factory=dict)
     saved: list[Saved] = field(default_factory=list)
     _loaded_dtos: dict[UUID, Any] = field(default_factory=dict)
+    follow_ups: list[FollowUp] = field(default_factory=list)
 
     def find(self, aggregate_id: UUID) -> Any:
         """Load an aggregate. Changes to it do not reach `dtos` until it is saved.
@@ -78,6 +81,14 @@ class MemoryRepository(Repository[Any]):
             self.saved.append(Saved(event, aggregate.id, aggregate.dto.version))
         self._loaded_dtos[aggregate.id] = aggregate.dto
         self.dtos[aggregate.id] = deepcopy(aggregate.dto)
+
+    def schedule(self, follow_ups: Sequence[FollowUp]) -> None:
+        """Append follow-ups to `follow_ups`. They are not applied.
+
+        Args:
+            follow_ups: The commands that a handler has added with `Change.then`.
+        """
+        self.follow_ups.extend(follow_ups)
 
     def remove(self, aggregate: Any, events: Sequence[Event]) -> None:
         """Delete an aggregate, and append its last events to `saved`.

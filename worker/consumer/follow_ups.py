@@ -1,0 +1,154 @@
+"""Encodes the follow-ups of a command, and stores them as waiting commands."""
+
+from collections.abc import Sequence
+from datetime import datetime
+from typing import Any, NamedTuple
+from uuid import UUID
+
+from domain.follow_ups import MAX_FOLLOW_UPS_PER_COMMAND, FollowUp
+from domain.ids import derive_command_id
+from domain.messages import Command, InternalCommand
+from persistence.messages.inbox import InboxEntry
+from persistence.messages.models import StoredCommand
+from persistence.messages.results import RETRYING
+from persistence.messages.retries import WAITS_FOR_DATE, datetime_to_microseconds
+from persistence.tables import NEVER_DUE_TIMESTAMP
+from persistence.unit_of_work import UnitOfWork
+from worker.amqp import wire
+from worker.amqp.correlation import select_correlation_headers
+from worker.component import Component
+from worker.consumer.attempts import CommandAttempt
+from worker.consumer.decoding import CommandMessageDecoder
+from worker.consumer.origin import origin_headers
+from worker.consumer.trace_headers import valid_trace_headers
+
+_FIRST_ATTEMPT = CommandAttempt(number=1, first=1, history=[])
+
+
+class InvalidFollowUp(Exception):
+    """A follow-up cannot be stored, so the attempt of the command that caused it fails."""
+
+
+class EncodedFollowUp(NamedTuple):
+    """A follow-up that is ready to be stored as a waiting command.
+
+    Attributes:
+        command: The command as it was read back from its message, with its derived id.
+        command_id: That id.
+        digest: The hash of its content, for the inbox.
+        message: Its body and properties.
+        due_at: The time from which it can be applied.
+    """
+
+    command: Command
+    command_id: UUID
+    digest: str
+    message: StoredCommand
+    due_at: datetime
+
+
+class FollowUpEncoder:
+    """Turns follow-ups into messages, and checks that each can be read back. Stores nothing."""
+
+    def __init__(self, component: Component) -> None:
+        self._component = component
+        self._settings = component.settings
+        self._decoder = CommandMessageDecoder(component.codec, self._settings.max_message_bytes)
+
+    def encode(
+        self,
+        follow_ups: Sequence[FollowUp],
+        cause_id: UUID,
+        cause: wire.ReceivedMessage,
+        now: datetime,
+    ) -> list[EncodedFollowUp]:
+        """Encode all follow-ups of one command, in their order.
+
+        Args:
+            follow_ups: The follow-ups that the handler has returned.
+            cause_id: The id of the command that has caused them.
+            cause: The message of that command.
+            now: The time at which that command is applied, by the database's clock.
+
+        Raises:
+            InvalidFollowUp: There are too many, or one cannot be encoded and read back.
+        """
+        if len(follow_ups) > MAX_FOLLOW_UPS_PER_COMMAND:
+            raise InvalidFollowUp(
+                f"The command has {len(follow_ups):,} follow-ups; the limit is"
+                f" {MAX_FOLLOW_UPS_PER_COMMAND:,}. Let a follow-up schedule the rest."
+            )
+        return [
+            self._encode_one(follow_up, position, cause_id, cause, now)
+            for position, follow_up in enumerate(follow_ups)
+        ]
+
+    def _encode_one(
+        self,
+        follow_up: FollowUp,
+        position: int,
+        cause_id: UUID,
+        cause: wire.ReceivedMessage,
+        now: datetime,
+    ) -> EncodedFollowUp:
+        command = follow_up.command
+        subject = f"The follow-up {type(command).__qualname__}"
+        if self._component.aggregate_for(command) is None:
+            raise InvalidFollowUp(f"{subject} is not a command of any aggregate in AGGREGATES.")
+        due_at = follow_up.due_at(now)
+        if due_at >= NEVER_DUE_TIMESTAMP:
+            raise InvalidFollowUp(f"{subject} must be due before {NEVER_DUE_TIMESTAMP:%Y}.")
+
+        codec = self._component.codec
+        command_id = derive_command_id(cause_id, codec.type_of(command), position)
+        try:
+            type_, version, body = codec.encode_with_id(command, command_id)
+        except Exception as error:  # A project's fields and hooks can raise anything.
+            raise InvalidFollowUp(f"{subject} cannot be encoded: {error}") from error
+        headers = self._inherited_headers(cause, type_, command_id)
+        headers[wire.SCHEMA_VERSION_HEADER] = version
+        headers |= origin_headers(cause_id, is_internal=isinstance(command, InternalCommand))
+        headers |= _FIRST_ATTEMPT.headers
+        properties = {
+            "type": type_,
+            "message_id": str(command_id),
+            "correlation_id": cause.correlation_id or str(cause_id),
+            "headers": headers,
+        }
+        message = StoredCommand(body.encode(), properties)
+
+        decoded = self._decoder.decode(wire.message_from_stored_command(message))
+        if decoded.command is None or decoded.command_id != command_id:
+            problem = decoded.error or "it has another command_id then"
+            raise InvalidFollowUp(f"{subject} cannot be read back: {problem}") from decoded.error
+        return EncodedFollowUp(decoded.command, command_id, decoded.digest, message, due_at)
+
+    def _inherited_headers(
+        self, cause: wire.ReceivedMessage, type_: str, command_id: UUID
+    ) -> dict[str, Any]:
+        """Return the correlation headers and the trace context that a follow-up inherits."""
+        headers = select_correlation_headers(cause.headers, self._settings.correlation_headers)
+        # `CORRELATION_HEADERS` may name these, but they apply to the cause alone.
+        headers.pop(wire.EXPECTED_VERSION_HEADER, None)
+        headers.pop("deliver-at", None)
+        headers |= valid_trace_headers(cause.headers)
+        tracing = self._component.tracing
+        if tracing.is_enabled:
+            queue = self._settings.command_queue
+            headers |= tracing.trace_outgoing_message(queue, type_, str(command_id))
+        return headers
+
+
+def store_follow_up(unit: UnitOfWork, component: Component, follow_up: EncodedFollowUp) -> None:
+    """Add a follow-up to the inbox, and as a row that joins its aggregate's wait list when due."""
+    attempt = _FIRST_ATTEMPT.number
+    unit.inbox.record(InboxEntry(follow_up.command_id, follow_up.digest, RETRYING, attempt))
+    unit.retries.add(
+        follow_up.message,
+        follow_up.due_at,
+        follow_up.command_id,
+        attempt,
+        reason=WAITS_FOR_DATE,
+        joins=component.aggregate_uuid(follow_up.command),
+        place=datetime_to_microseconds(follow_up.due_at),
+    )

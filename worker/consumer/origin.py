@@ -1,0 +1,32 @@
+"""Tells from its stored headers whether the component itself has created a command, and why."""
+
+from typing import Any
+from uuid import UUID
+
+from schemas.codec import uuid_or_none
+from worker.amqp.wire import CAUSE_HEADER, INTERNAL_COMMAND_HEADER, ReceivedMessage
+
+
+def origin_headers(cause_id: UUID, *, is_internal: bool) -> dict[str, Any]:
+    """Return the headers that mark a stored command as a follow-up of another command."""
+    headers: dict[str, Any] = {CAUSE_HEADER: str(cause_id)}
+    if is_internal:
+        headers[INTERNAL_COMMAND_HEADER] = 1
+    return headers
+
+
+def cause_of(message: ReceivedMessage) -> UUID | None:
+    """Return the id of the command that has caused a follow-up; None for a sender's command."""
+    if not message.is_stored or CAUSE_HEADER not in message.headers:
+        return None
+    return uuid_or_none(message.headers[CAUSE_HEADER])
+
+
+def has_origin(message: ReceivedMessage) -> bool:
+    """Tell whether the component itself has created this command. Senders cannot fake that."""
+    return message.is_stored and CAUSE_HEADER in message.headers
+
+
+def was_stored_as_internal(message: ReceivedMessage) -> bool:
+    """Tell whether a stored command is internal, even if this release does not know its type."""
+    return message.is_stored and INTERNAL_COMMAND_HEADER in message.headers
