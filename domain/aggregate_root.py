@@ -1,14 +1,15 @@
 """The base class of aggregates, and the interfaces of an aggregate and its DTO."""
 
 from typing import Any, Generic, Protocol, TypeVar
-from uuid import UUID
+
+from domain.ids import AggregateId
 
 
 class HasID(Protocol):
     """The protocol of an aggregate: a command handler requires only that it has an `id`."""
 
     @property
-    def id(self) -> UUID:
+    def id(self) -> AggregateId:
         """The id of the aggregate."""
 
 
@@ -16,7 +17,7 @@ class DTO(Protocol):
     """The stored state of an aggregate (a data transfer object).
 
     Attributes:
-        id: The id of the aggregate: a `UUID`, or a `NewType` of it.
+        id: The id of the aggregate: a `UUID`, an `int` or a `str`, or a `NewType` of one.
         version: The number of events of the aggregate. The repository increments it.
     """
 
@@ -59,5 +60,5 @@ class AggregateRoot(Generic[D]):
 
     @property
     def id(self) -> Any:
-        """The id of the aggregate, taken from its DTO: a `UUID`, or the project's `NewType`."""
+        """The id of the aggregate, with the type that the field `id` of its DTO has."""
         return self.dto.id

@@ -16,6 +16,7 @@ from domain.attributes import (
     qualified_class_name,
 )
 from domain.definition_error import DefinitionError
+from domain.ids import AggregateIdType, describe_id_type
 from domain.messages import Command, Event
 from domain.public_events import (
     BASE_EVENT_FIELD_NAMES,
@@ -79,6 +80,22 @@ def check_public_event_class(event: object, handler: type[Any]) -> None:
         _check_reserved_event_fields(domain_event)
         _check_event_id_fields_not_shadowed(event, domain_event)
         _check_event_constructor_arguments(event, domain_event)
+
+
+def check_event_id_type(event: type[Event], id_type: AggregateIdType) -> None:
+    """Check that the field in which a public event carries its aggregate's id can hold that id."""
+    id_fields = candidate_aggregate_id_fields(event)
+    domain_event = domain_event_of(event)
+    if domain_event is None or len(id_fields) != 1:
+        return  # The checks at startup report these mistakes.
+    # With a UUID, a public event may declare `str`: both have the same form in JSON.
+    for cls in (domain_event,) if id_type is UUID else (domain_event, event):
+        if not is_compatible_with_type(field_type_or_any(cls, id_fields[0]), id_type):
+            raise DefinitionError(
+                f"{describe_field_type(cls, id_fields[0])}, but the published event carries the id"
+                f" of its aggregate, {describe_id_type(id_type)}, under that name. Change the type,"
+                " or rename the field."
+            )
 
 
 def check_dto_is_trackable(dto: type[Any]) -> None:
@@ -180,14 +197,6 @@ def _check_event_id_fields_not_shadowed(event: type[Event], domain_event: type[A
                 f"{qualified_class_name(domain_event)}.{name} is a property, but the published"
                 " event has a field of that name. Rename the property."
             )
-    if len(id_fields) == 1 and not is_compatible_with_type(
-        field_type_or_any(domain_event, id_fields[0]), UUID
-    ):
-        raise DefinitionError(
-            f"{describe_field_type(domain_event, id_fields[0])}, but the published event carries"
-            " the id"
-            " of its aggregate, a UUID, under that name. Change the type, or rename the field."
-        )
 
 
 def _check_event_constructor_arguments(event: type[Event], domain_event: type[Any]) -> None:

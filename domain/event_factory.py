@@ -61,9 +61,8 @@ class PublicEventFactory:
         if value != aggregate_id:
             raise ValueError(
                 f"{qualified_class_name(type(source))}.{self._id_field} is {value}, but the id of"
-                " its"
-                f" aggregate is {aggregate_id}. Subscribers read that field as the aggregate's id:"
-                " set it to the id, or rename the field."
+                f" its aggregate is {aggregate_id}. Subscribers read that field as the"
+                " aggregate's id: set it to the id, or rename the field."
             )
 
 

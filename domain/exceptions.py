@@ -1,7 +1,8 @@
 """The exceptions by which the domain rejects a well-formed command."""
 
 from typing import ClassVar
-from uuid import UUID
+
+from domain.ids import AggregateId
 
 
 class DomainError(Exception):
@@ -39,7 +40,7 @@ class NotFound(DomainError):
 
     code = "not-found"
 
-    def __init__(self, what: str, identity: UUID) -> None:
+    def __init__(self, what: str, identity: AggregateId) -> None:
         super().__init__(f"There is no {what} {identity}.")
 
 
@@ -61,5 +62,5 @@ class AlreadyExists(DomainError):
 
     code = "already-exists"
 
-    def __init__(self, what: str, identity: UUID) -> None:
+    def __init__(self, what: str, identity: AggregateId) -> None:
         super().__init__(f"The {what} {identity} exists already.")

@@ -1,5 +1,6 @@
 """The ids of aggregates, and the command ids that the component derives itself."""
 
+import re
 from hashlib import sha256
 from typing import TypeAlias
 from uuid import UUID
@@ -7,11 +8,64 @@ from uuid import UUID
 AggregateId: TypeAlias = UUID | int | str
 """The id of an aggregate. The type of the DTO's field `id` decides which of the three it is."""
 
+AggregateIdType: TypeAlias = type[UUID] | type[int] | type[str]
+
+MAX_TEXT_ID_LENGTH = 200
+MIN_INTEGER_ID = -(2**63)
+MAX_INTEGER_ID = 2**63 - 1
+
+# Control characters, line and paragraph separators, and lone surrogates. `str.isprintable` is not
+# used, because its answer depends on the Unicode version of the interpreter.
+_UNPRINTABLE_PATTERN = re.compile(r"[\x00-\x1f\x7f-\x9f\u2028\u2029\ud800-\udfff]")
+_INTEGER_PATTERN = re.compile(r"0|-?[1-9][0-9]{0,18}")
+
 _VERSION_AND_VARIANT_MASK = 0x00000000_0000_F000_C000_000000000000
 _VERSION_8_AND_VARIANT = 0x00000000_0000_8000_8000_000000000000
 # The marker stands at the end, because lists abbreviate an id to its first digits.
 _DERIVED_ID_MARKER_MASK = _VERSION_AND_VARIANT_MASK | 0xFFFFFFFF
 _DERIVED_ID_MARKER = _VERSION_8_AND_VARIANT | 0xDDDC0F01
+
+
+def describe_id_type(id_type: AggregateIdType) -> str:
+    """Name a type of id with its article, for error messages: `a UUID`, `an int` or `a str`."""
+    return "an int" if id_type is int else f"a {id_type.__name__}"
+
+
+def why_id_is_invalid(value: object, id_type: AggregateIdType) -> str | None:
+    """Return the rule for ids of this type that a value breaks, as a sentence; None if none."""
+    if not isinstance(value, id_type) or isinstance(value, bool):
+        return f"The id must be {describe_id_type(id_type)}, not {type(value).__name__}."
+    if isinstance(value, int) and not MIN_INTEGER_ID <= value <= MAX_INTEGER_ID:
+        return f"An integer id must be between {MIN_INTEGER_ID} and {MAX_INTEGER_ID}."
+    if isinstance(value, str):
+        if not 1 <= len(value) <= MAX_TEXT_ID_LENGTH:
+            return f"A text id must have 1 to {MAX_TEXT_ID_LENGTH} characters, not {len(value)}."
+        unprintable = _UNPRINTABLE_PATTERN.search(value)
+        if unprintable:
+            return f"A text id must be printable, but this one has U+{ord(unprintable[0]):04X}."
+    return None
+
+
+def parse_aggregate_id(text: str, id_type: AggregateIdType) -> AggregateId:
+    """Convert the text form of an id, as in the header `aggregate-id`, to an id of this type.
+
+    Raises:
+        ValueError: The text is no id of this type. The message states the rule.
+    """
+    if id_type is UUID:
+        try:
+            return UUID(text)
+        except ValueError:
+            raise ValueError(
+                "The id must be a UUID, such as 7d444840-9dc0-11d1-b245-5ffdce74fad2."
+            ) from None
+    if id_type is int and not _INTEGER_PATTERN.fullmatch(text):
+        raise ValueError("The id must be an integer of 64 bits without leading zeros, such as 7.")
+    aggregate_id = int(text) if id_type is int else text
+    broken_rule = why_id_is_invalid(aggregate_id, id_type)
+    if broken_rule:
+        raise ValueError(broken_rule)
+    return aggregate_id
 
 
 def aggregate_uuid(aggregate_type: str, aggregate_id: AggregateId) -> UUID:

@@ -13,6 +13,7 @@ from domain.attributes import (
     qualified_class_name,
 )
 from domain.definition_error import DefinitionError
+from domain.ids import AggregateIdType
 from domain.messages import Command
 
 TypesByFieldName = dict[str, Any]
@@ -28,24 +29,34 @@ def default_id_field_name(aggregate_name: str) -> str:
     return f"{words.lower()}_id"
 
 
+def declared_id_type(dto: type[Any] | None) -> AggregateIdType:
+    """Return `int` or `str` if a DTO's `id` has that type, also through `NewType`; else `UUID`."""
+    plain = parse_annotation(field_type_or_any(dto, "id")).type if dto else UUID
+    id_type: AggregateIdType = plain if plain in (int, str) else UUID
+    return id_type
+
+
 def find_aggregate_id_field(
     commands: Collection[type[Command]],
     dto: type[Any] | None,
     aggregate_names: Sequence[str],
     other_kinds: Collection[str] = (),
+    id_type: AggregateIdType = UUID,
 ) -> str:
     """Find the field that holds the aggregate's id in every command.
 
     A field is *marked* if it has the `NewType` of the DTO's id, or the name `<aggregate>_id`. If
-    all commands share exactly one marked field, that is the key. Otherwise the key is the first
-    UUID field that they share, provided that it is the first in each, and that the classes do not
-    point to another field. The result does not depend on the order of `commands`.
+    all commands share exactly one marked field, that is the key. Otherwise, if the id is a UUID,
+    the key is the first UUID field that they share, provided that it is the first in each, and that
+    the classes do not point to another field. An `int` or `str` key is never found by its position:
+    any quantity or name would fit. The result does not depend on the order of `commands`.
 
     Args:
         commands: The commands of the aggregate. Without any, the key is `<aggregate>_id`.
         dto: The class of the aggregate's DTO, if it is known.
         aggregate_names: The names of the aggregate, such as those of its entry and its class.
         other_kinds: The fields that are known to hold ids of other kinds of aggregates.
+        id_type: The type of the aggregate's id, without its `NewType`.
 
     Returns:
         The name of the field.
@@ -61,12 +72,15 @@ def find_aggregate_id_field(
         commands=[_command_payload_field_types(command) for command in commands],
         conventional_names=names,
         id_type=_newtype_of_dto_id(dto),
+        plain_id_type=id_type,
         dto_fields=set(getattr(dto, "__dataclass_fields__", ())) - {"id"},
         other_kinds=other_kinds,
     )
     marked = evidence.best_marked_fields()
     if len(marked) == 1:
         return marked[0]
+    if id_type is not UUID:
+        raise KeyNotFound(_unmarked_key_message(commands, aggregate_names[0], id_type, marked))
     first = evidence.first_shared_uuid()
     if first is not None and (
         first in marked or not (marked or evidence.points_to_another_key(first))
@@ -84,6 +98,7 @@ class _AggregateIdFieldFinder:
     commands: list[TypesByFieldName]
     conventional_names: list[str]
     id_type: NewType | None
+    plain_id_type: AggregateIdType
     dto_fields: set[str]
     other_kinds: Collection[str]
 
@@ -157,9 +172,8 @@ class _AggregateIdFieldFinder:
 
     def _has_conventional_id_name(self, name: str) -> bool:
         # An order may store a text `order_id`, such as a shop's number, beside its own id.
-        is_attribute = name in self.dto_fields and not any(
-            map(_is_uuid_type, self._field_types_in_commands(name))
-        )
+        types = [parse_annotation(hint).type for hint in self._field_types_in_commands(name)]
+        is_attribute = name in self.dto_fields and self.plain_id_type not in types
         return name in self.conventional_names and not is_attribute
 
 
@@ -178,6 +192,21 @@ def _newtype_of_dto_id(dto: type[Any] | None) -> NewType | None:
 
 def _is_uuid_type(hint: Any) -> bool:
     return parse_annotation(hint).type is UUID
+
+
+def _unmarked_key_message(
+    commands: Collection[type[Command]], aggregate: str, id_type: AggregateIdType, marked: list[str]
+) -> str:
+    """Explain that no field, or more than one, is marked as the `int` or `str` key."""
+    if marked:
+        return _id_field_not_found_message(commands, aggregate, marked)
+    classes = ", ".join(sorted(map(qualified_class_name, commands)))
+    return (
+        f"Cannot tell which field of {classes} holds the id of the {aggregate}. Give every command"
+        f" a field `{default_id_field_name(aggregate)}: {id_type.__name__}`, or give one field the"
+        " same `NewType` as the DTO's `id`, or name the field in the aggregate's entry, as"
+        ' `keys=("<field>",)`.'
+    )
 
 
 def _id_field_not_found_message(

@@ -11,11 +11,16 @@ from dataclasses import fields, is_dataclass, make_dataclass
 from functools import cache
 from inspect import get_annotations
 from typing import Any, NamedTuple, TypeGuard
-from uuid import UUID
 
 from domain.attributes import qualified_class_name
 from domain.definition_error import DefinitionError
-from domain.keys import KeyNotFound, default_id_field_name, find_aggregate_id_field
+from domain.ids import AggregateIdType
+from domain.keys import (
+    KeyNotFound,
+    declared_id_type,
+    default_id_field_name,
+    find_aggregate_id_field,
+)
 from domain.messages import Command, Event
 from domain.reflection import dto_class_of, nested_classes
 
@@ -27,9 +32,10 @@ _GENERATED_FROM_ATTRIBUTE_NAME = "__generated_from__"
 
 
 class _GeneratedEventOrigin(NamedTuple):
-    """A generated event class's origin: its aggregate, and whether the handler had commands."""
+    """A generated event class's aggregate and type of id, and whether the handler had commands."""
 
     aggregate: type[Any]
+    id_type: AggregateIdType
     has_commands: bool
 
 
@@ -65,19 +71,23 @@ def generate_missing_public_events(
     ]
     if not missing:
         return tuple(listed)
-    origin = _GeneratedEventOrigin(aggregate, has_commands=bool(commands))
-    key = _infer_aggregate_id_field(aggregate, commands)
+    dto = None
+    with suppress(DefinitionError):  # The aggregate's entry may name the DTO, or reports this.
+        dto = dto_class_of(aggregate)
+    origin = _GeneratedEventOrigin(aggregate, declared_id_type(dto), has_commands=bool(commands))
+    key = _infer_aggregate_id_field(aggregate, dto, commands)
     return (*listed, *(_generate_public_event(event, key, origin) for event in missing))
 
 
-def event_class_with_id_field(event: type[Event], key: str) -> type[Event]:
+def event_class_with_id_field(
+    event: type[Event], key: str, id_type: AggregateIdType
+) -> type[Event]:
     """Return a variant of a generated event that carries the aggregate's id in the field `key`."""
     generated: Any = event
-    return (
-        event
-        if candidate_aggregate_id_fields(event) == [key]
-        else _regenerate_event_with_id_field(generated, key)
-    )
+    origin = vars(event)[_GENERATED_FROM_ATTRIBUTE_NAME]
+    if candidate_aggregate_id_fields(event) == [key] and origin.id_type is id_type:
+        return event
+    return _regenerate_event_with_id_field(generated, key, id_type)
 
 
 def is_public_event(value: object) -> TypeGuard[type[Event]]:
@@ -153,18 +163,20 @@ def _is_handwritten_public_event(event: type[Event], nested: list[type[Any]]) ->
     return domain_event in nested or not is_inside_a_class
 
 
-def _infer_aggregate_id_field(aggregate: type[Any], commands: Collection[type[Command]]) -> str:
+def _infer_aggregate_id_field(
+    aggregate: type[Any], dto: type[Any] | None, commands: Collection[type[Command]]
+) -> str:
     """Infer the name of the aggregate's id field from a handler's commands, or use a default.
 
-    That happens in unit tests. An unknown DTO or key is no error here: the aggregate's entry may
-    name both, and reports them if it does not.
+    That happens in unit tests. An unknown key is no error here: the aggregate's entry may name it,
+    and reports it if it does not.
     """
-    dto = None
-    with suppress(DefinitionError):
-        dto = dto_class_of(aggregate)
     try:
         key = find_aggregate_id_field(
-            list(filter(is_dataclass, commands)), dto, [aggregate.__name__]
+            list(filter(is_dataclass, commands)),
+            dto,
+            [aggregate.__name__],
+            id_type=declared_id_type(dto),
         )
     except KeyNotFound:
         key = default_id_field_name(aggregate.__name__)
@@ -172,12 +184,13 @@ def _infer_aggregate_id_field(aggregate: type[Any], commands: Collection[type[Co
 
 
 @cache
-def _regenerate_event_with_id_field(generated: Any, key: str) -> type[Event]:
+def _regenerate_event_with_id_field(
+    generated: Any, key: str, id_type: AggregateIdType
+) -> type[Event]:
     # Cached, so that a copy of an entry gets the classes that its schemas refer to.
     domain_event, _ = generated.__bases__
-    return _generate_public_event(
-        domain_event, key, vars(generated)[_GENERATED_FROM_ATTRIBUTE_NAME]
-    )
+    origin = vars(generated)[_GENERATED_FROM_ATTRIBUTE_NAME]
+    return _generate_public_event(domain_event, key, origin._replace(id_type=id_type))
 
 
 def _generate_public_event(
@@ -193,7 +206,7 @@ def _generate_public_event(
         # It has run on the domain event. A second run could change the values again.
         namespace["__post_init__"] = lambda *_: None
     try:
-        keyed = make_dataclass("Keyed", [(key, UUID)], bases=(Event,), **options)
+        keyed = make_dataclass("Keyed", [(key, origin.id_type)], bases=(Event,), **options)
         bases = (domain_event, keyed)
         event = make_dataclass(
             domain_event.__name__, (), bases=bases, namespace=namespace, **options

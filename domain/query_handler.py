@@ -3,9 +3,9 @@
 from abc import ABC, abstractmethod
 from collections.abc import Sequence
 from typing import Any, Generic, TypeVar
-from uuid import UUID
 
 from domain.exceptions import NotFound
+from domain.ids import AggregateId
 
 V = TypeVar("V")  # the class of a view
 
@@ -22,7 +22,7 @@ class Views(ABC, Generic[V]):
 
     name: str
 
-    def find(self, aggregate_id: UUID) -> V | None:
+    def find(self, aggregate_id: AggregateId) -> V | None:
         """Read the view of one aggregate if it exists.
 
         Args:
@@ -34,7 +34,9 @@ class Views(ABC, Generic[V]):
         return next(iter(self.list(limit=1, id=aggregate_id)), None)
 
     @abstractmethod
-    def list(self, *, after: UUID | None = None, limit: int = 100, **equal: Any) -> Sequence[V]:
+    def list(
+        self, *, after: AggregateId | None = None, limit: int = 100, **equal: Any
+    ) -> Sequence[V]:
         """Read one page of views, ordered by id.
 
         Args:
@@ -60,7 +62,7 @@ class QueryHandler(Generic[V]):
     def __init__(self, views: Views[V]) -> None:
         self.views = views
 
-    def get(self, aggregate_id: UUID) -> V:
+    def get(self, aggregate_id: AggregateId) -> V:
         """Read the view of an aggregate that must exist.
 
         Args:

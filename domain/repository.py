@@ -3,11 +3,11 @@
 from abc import ABC, abstractmethod
 from collections.abc import Sequence
 from typing import Generic
-from uuid import UUID
 
 from domain.aggregate_root import A
 from domain.exceptions import AlreadyExists, NotFound
 from domain.follow_ups import FollowUp
+from domain.ids import AggregateId
 from domain.messages import Event
 
 
@@ -25,7 +25,7 @@ class Repository(ABC, Generic[A]):
     name: str
 
     @abstractmethod
-    def find(self, aggregate_id: UUID) -> A | None:
+    def find(self, aggregate_id: AggregateId) -> A | None:
         """Load an aggregate if it exists.
 
         Args:
@@ -70,7 +70,7 @@ class Repository(ABC, Generic[A]):
         """
         raise NotImplementedError(f"{type(self).__name__} does not implement `schedule`.")
 
-    def get(self, aggregate_id: UUID) -> A:
+    def get(self, aggregate_id: AggregateId) -> A:
         """Load an aggregate that must exist.
 
         Args:
@@ -87,7 +87,7 @@ class Repository(ABC, Generic[A]):
             raise NotFound(self.name, aggregate_id)
         return aggregate
 
-    def require_new(self, aggregate_id: UUID) -> None:
+    def require_new(self, aggregate_id: AggregateId) -> None:
         """Check that an id is not in use, before an aggregate is created with it.
 
         Args:

@@ -18,6 +18,7 @@ from domain.attributes import (
     qualified_class_name,
     resolve_field_annotation,
 )
+from persistence.aggregates.id_columns import exact_text_type
 from persistence.columns import (
     Choice,
     ExactDecimal,
@@ -197,6 +198,10 @@ def _column_for_field(name: str, kind: ParsedAnnotation) -> sa.Column[Any]:
     """Build the SQL column for a DTO field. Raise `TypeError` if no type stores it exactly."""
     if name == "version":  # Every aggregate has this field.
         return sa.Column(name, sa.Integer, nullable=False)
+    if name == "id" and kind.type is int:  # The sender or the handler picks the number.
+        return sa.Column(name, sa.BigInteger, primary_key=True, autoincrement=False)
+    if name == "id" and kind.type is str:
+        return sa.Column(name, exact_text_type(), primary_key=True)
     column_type: Any
     if kind.type is Decimal:
         if not {"digits", "places"} <= kind.meta.keys():

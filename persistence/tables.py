@@ -9,6 +9,7 @@ from typing import Any
 
 import sqlalchemy as sa
 
+from persistence.aggregates.id_columns import exact_text_type
 from persistence.columns import SerialKey, Timestamp, metadata
 from persistence.columns.internal import OrjsonColumnType
 
@@ -189,6 +190,26 @@ removed = _table_with_component_primary_key(
     sa.Column("aggregate_type", sa.Text, primary_key=True),
     sa.Column("aggregate_id", sa.Uuid, primary_key=True, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("version", sa.Integer, nullable=False),
+    # If the id is no UUID, `aggregate_id` is its hash, and one of these columns has the id itself.
+    sa.Column("integer_id", sa.BigInteger, info=PERSONAL_DATA_COLUMN_MARKER),
+    sa.Column("text_id", exact_text_type(), info=PERSONAL_DATA_COLUMN_MARKER),
+    # Snapshots read removed aggregates in the order of their ids.
+    sa.Index(
+        "ix_removed_integer_id",
+        "component",
+        "aggregate_type",
+        "integer_id",
+        postgresql_where=sa.text("integer_id IS NOT NULL"),
+        sqlite_where=sa.text("integer_id IS NOT NULL"),
+    ),
+    sa.Index(
+        "ix_removed_text_id",
+        "component",
+        "aggregate_type",
+        "text_id",
+        postgresql_where=sa.text("text_id IS NOT NULL"),
+        sqlite_where=sa.text("text_id IS NOT NULL"),
+    ),
 )
 
 _OPERATION_COUNTER_COLUMNS = (

@@ -5,14 +5,15 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from types import ModuleType
 from typing import Any
-from uuid import UUID
 
 from domain import class_checks
 from domain.attributes import resolve_dataclass_field_types
 from domain.handling import CommandHandler, Listener
+from domain.ids import AggregateId, AggregateIdType, parse_aggregate_id
 from domain.keys import find_aggregate_id_field
 from domain.messages import Command, Event, Snapshot
 from domain.reflection import aggregate_class_of
+from persistence.aggregates.id_columns import id_type_of_dto
 from persistence.aggregates.repository import ORMRepository
 from persistence.aggregates.views import SQLViews
 from persistence.engine.database import Database
@@ -24,7 +25,7 @@ from worker import derivation
 from worker.runtime.exceptions import SettingsError
 from worker.settings import Settings
 
-AggregateKindAndId = tuple[str, UUID]  # the kind of an aggregate, and its id
+AggregateKindAndId = tuple[str, AggregateId]  # the kind of an aggregate, and its id
 DERIVED: Any = None  # the default of a part that is derived from the classes
 
 
@@ -101,6 +102,28 @@ class Aggregate:
         self._derive_public_events_and_schemas()
         register_aggregate_mapping(self.name, self.mapping)
 
+    @cached_property
+    def id_type(self) -> AggregateIdType:
+        """The type of this aggregate's ids, without its `NewType`: `UUID`, `int` or `str`."""
+        return id_type_of_dto(self.mapping.dto, self.mapping.table)
+
+    def parse_id(self, text: str) -> AggregateId:
+        """Convert text, such as a part of a URL or the header `aggregate-id`, to an id.
+
+        Args:
+            text: The id as text. A text id is taken as it is, including its case and spaces.
+
+        Returns:
+            The id, as an instance of `id_type`.
+
+        Raises:
+            ValueError: No aggregate of this kind can have that id.
+        """
+        try:
+            return parse_aggregate_id(text, self.id_type)
+        except ValueError as error:
+            raise ValueError(f"{text!r} is not a valid {self.name} id. {error}") from None
+
     @property
     def snapshot_class(self) -> type[Snapshot] | None:
         """The class of this aggregate's snapshot messages, or None if it offers none."""
@@ -138,7 +161,7 @@ class Aggregate:
         """
         return SQLViews(database, self.view, self.mapping, self.name)
 
-    def key(self, command: Command) -> UUID:
+    def key(self, command: Command) -> AggregateId:
         """Return the id of the aggregate that a command is for.
 
         Args:
@@ -147,7 +170,7 @@ class Aggregate:
         Returns:
             The value of the first field in `keys`.
         """
-        aggregate_id: UUID = getattr(command, self.keys[0])
+        aggregate_id: AggregateId = getattr(command, self.keys[0])
         return aggregate_id
 
     def referenced_aggregates(self, command: Command) -> Iterable[AggregateKindAndId]:
@@ -159,13 +182,14 @@ class Aggregate:
         Yields:
             The kind and id of each aggregate. Fields that are missing or None are skipped.
         """
-        for name, kind in self._aggregate_kind_by_id_field.items():
+        for name, kind in self.aggregate_kind_by_id_field.items():
             aggregate_id = getattr(command, name, None)
             if aggregate_id is not None:
                 yield kind, aggregate_id
 
     @cached_property
-    def _aggregate_kind_by_id_field(self) -> dict[str, str]:
+    def aggregate_kind_by_id_field(self) -> dict[str, str]:
+        """The kind of aggregate that each field in `keys` and `others` refers to."""
         return {**dict.fromkeys(self.keys, self.name), **self.others}
 
     def _check_tuple_arguments(self) -> None:
@@ -226,19 +250,21 @@ class Aggregate:
                 )  # report an unresolvable type, which may be that of the key
             names = [self.name, self.aggregate.__name__]
             key = find_aggregate_id_field(
-                self.handler.commands(), self.mapping.dto, names, self.others
+                self.handler.commands(), self.mapping.dto, names, self.others, self.id_type
             )
             self._set_frozen_field("keys", (key,))
 
     def _derive_public_events_and_schemas(self) -> None:
         replacements = derivation.event_classes_with_aggregate_id(
-            self.handler, self.aggregate, self.keys[0]
+            self.handler, self.aggregate, self.keys[0], self.id_type
         )
         self._set_frozen_field(
             "handler", derivation.subclass_handler_with_other_events(self.handler, replacements)
         )
         for event in self.handler.events:
             class_checks.check_public_event_class(event, self.handler)
+        for event in self.events:
+            class_checks.check_event_id_type(event, self.id_type)
 
         handled = self.handler.commands()
         commands = [

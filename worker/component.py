@@ -6,7 +6,7 @@ from typing import Any, TypeVar, overload
 from uuid import UUID
 
 from domain.handling import QueryHandler
-from domain.ids import aggregate_uuid
+from domain.ids import AggregateId, aggregate_uuid
 from domain.messages import CancelCommand, Command
 from persistence.engine.database import Database
 from persistence.schema.number_check import install_number_column_check
@@ -108,7 +108,7 @@ class Component:
         """
         return self.aggregate_by_command.get(self.codec.command_class(type, version))
 
-    def aggregate_id(self, command: Command | None) -> UUID | None:
+    def aggregate_id(self, command: Command | None) -> AggregateId | None:
         """Return the id of the aggregate that a command is for.
 
         Args:

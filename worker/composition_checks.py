@@ -11,6 +11,7 @@ from uuid import UUID
 from domain.attributes import field_type_or_any, is_compatible_with_type, qualified_class_name
 from domain.class_checks import describe_field_type
 from domain.definition_error import DefinitionError
+from domain.ids import describe_id_type
 from domain.messages import Command
 from domain.public_events import candidate_aggregate_id_fields, domain_event_of
 from domain.reflection import nested_classes
@@ -21,6 +22,12 @@ from schemas.errors import CatalogueError
 from worker.aggregate_entry import Aggregate
 from worker.derivation import command_classes_in_module, sorted_command_classes
 from worker.runtime.exceptions import SettingsError
+
+_SCHEMA_FIELD_BY_ID_TYPE: dict[type, type] = {
+    UUID: fields.Uuid,
+    int: fields.Integer,
+    str: fields.Text,
+}
 
 
 def check_aggregate_definitions(
@@ -35,14 +42,16 @@ def check_aggregate_definitions(
     mistake = next(_describe_definition_mistakes(entries, catalogue), None)
     if mistake:
         raise CatalogueError(mistake)
+    entries_by_name = {entry.name: entry for entry in entries}
     for entry in entries:
-        _require_uuid_aggregate_id(entry)
+        _require_supported_id_type(entry)
+    for entry in entries:
         for command in sorted_command_classes(entry.handler):
             schema = catalogue.by_class[command]
             _require_datetime_timestamp_field(command, schema)
-            for key in (*entry.keys, *entry.others):
+            for key, kind in entry.aggregate_kind_by_id_field.items():
                 if key in command.__dataclass_fields__:
-                    _require_uuid_key_field(command, key, schema)
+                    _require_key_of_id_type(command, key, schema, entries_by_name[kind])
 
 
 def check_handler_dependencies(entry: Aggregate, dependencies: Mapping[str, Any]) -> None:
@@ -127,8 +136,8 @@ def _describe_invalid_public_events(entry: Aggregate) -> Iterator[str]:
             yield f"{qualified_class_name(event)} extends none of the events of {aggregate_name}"
         elif not id_fields and entry.keys[0] in domain_event.__dataclass_fields__:
             yield (
-                f"{qualified_class_name(event)} must repeat `{entry.keys[0]}: UUID`, to mark it as"
-                " the id"
+                f"{qualified_class_name(event)} must repeat `{entry.keys[0]}:"
+                f" {entry.id_type.__name__}`, to mark it as the id"
             )
         elif len(id_fields) != 1:
             yield (
@@ -138,36 +147,40 @@ def _describe_invalid_public_events(entry: Aggregate) -> Iterator[str]:
             )
 
 
-def _require_uuid_aggregate_id(entry: Aggregate) -> None:
-    """Raise `DefinitionError` unless the `id` field of an aggregate's DTO is a UUID."""
+def _require_supported_id_type(entry: Aggregate) -> None:
+    """Raise `DefinitionError` unless the `id` of an aggregate's DTO is a UUID, an int or a str."""
     dto = entry.mapping.dto
-    if is_compatible_with_type(field_type_or_any(dto, "id"), UUID):
+    if is_compatible_with_type(field_type_or_any(dto, "id"), entry.id_type):
         return
     # An explicit UUID column takes precedence over the annotation.
     if not getattr(entry.mapping.column("id").type, "as_uuid", False):
         raise DefinitionError(
-            f"{describe_field_type(dto, 'id')}, but the id of an aggregate must be a UUID. Declare"
-            " it as `UUID`, or as a `NewType` of it."
+            f"{describe_field_type(dto, 'id')}, but the id of an aggregate must be a UUID, an int"
+            " or a str. Declare it as one of these, or as a `NewType` of one."
         )
 
 
-def _require_uuid_key_field(command: type[Command], key: str, schema: MessageSchema) -> None:
-    """Raise `DefinitionError` if a command's field that holds an aggregate id is not a UUID."""
+def _require_key_of_id_type(
+    command: type[Command], key: str, schema: MessageSchema, target: Aggregate
+) -> None:
+    """Raise `DefinitionError` unless a command's key has the type of the ids of `target`."""
+    expected_field = _SCHEMA_FIELD_BY_ID_TYPE[target.id_type]
     wire_field = _schema_field_for_attribute(schema, key)
-    if isinstance(wire_field, fields.Uuid):
+    if target.id_type is UUID and isinstance(wire_field, fields.Uuid):
         return  # an explicit schema takes precedence over the annotation
-    if not is_compatible_with_type(field_type_or_any(command, key), UUID):
+    expected = f"the id of the {target.name} is {describe_id_type(target.id_type)}"
+    if not is_compatible_with_type(field_type_or_any(command, key), target.id_type):
         raise DefinitionError(
-            f"{describe_field_type(command, key)}, but it is a key, and the id of an aggregate must"
-            " be a"
-            " UUID. Declare it as `UUID`, or correct `keys` or `others` in the aggregate's entry."
+            f"{describe_field_type(command, key)}, but it is a key, and {expected}. Declare it as"
+            f" `{target.id_type.__name__}`, or correct `keys` or `others` in the aggregate's entry."
         )
     may_be_converted = any(schema._hooks.values()) or hasattr(command, "__post_init__")
-    if type(wire_field) in (fields.Text, fields.Integer) and not may_be_converted:
+    wrong_fields = set(_SCHEMA_FIELD_BY_ID_TYPE.values()) - {expected_field}
+    if type(wire_field) in wrong_fields and not may_be_converted:
         raise DefinitionError(
             f"{qualified_class_name(type(schema))} reads the key {key!r} of"
-            f" {qualified_class_name(command)} as"
-            f" {type(wire_field).__name__}, but the id of an aggregate must be a UUID. Use `Uuid`."
+            f" {qualified_class_name(command)} as {type(wire_field).__name__}, but {expected}."
+            f" Use `{expected_field.__name__}`."
         )
 
 

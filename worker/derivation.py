@@ -11,6 +11,7 @@ from domain.attributes import qualified_class_name, resolve_dataclass_field_type
 from domain.class_checks import check_dto_has_id_and_version
 from domain.definition_error import DefinitionError
 from domain.handling import CommandHandler
+from domain.ids import AggregateIdType
 from domain.messages import Command, Event, Snapshot
 from domain.public_events import (
     BASE_EVENT_FIELD_NAMES,
@@ -61,7 +62,7 @@ def derive_aggregate_table_mapping(name: str, aggregate: type[Any]) -> TableMapp
 
 
 def event_classes_with_aggregate_id(
-    handler: CommandHandlerClass, aggregate: type[Any], key: str
+    handler: CommandHandlerClass, aggregate: type[Any], key: str, id_type: AggregateIdType
 ) -> EventClassReplacements:
     """Build variants of an aggregate's generated events that carry its id in the field `key`.
 
@@ -71,6 +72,7 @@ def event_classes_with_aggregate_id(
         handler: The handler of the aggregate.
         aggregate: The class of the aggregate.
         key: The field of the commands that holds the aggregate's id.
+        id_type: The type of that id.
 
     Returns:
         The variant for each generated event; the event itself if it has that key already.
@@ -89,7 +91,7 @@ def event_classes_with_aggregate_id(
             f"The key of {qualified_class_name(aggregate)} is {key!r}, but in every event that name"
             " belongs to the message itself. Rename the field in the aggregate's commands."
         )
-    return {event: event_class_with_id_field(event, key) for event in generated}
+    return {event: event_class_with_id_field(event, key, id_type) for event in generated}
 
 
 def subclass_handler_with_other_events(

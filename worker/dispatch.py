@@ -4,9 +4,9 @@ import os
 import sys
 from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import Any, NoReturn
-from uuid import UUID
 
 from domain.handling import CommandHandler
+from domain.ids import AggregateId
 from domain.messages import Command, Event
 from persistence.aggregates.repository import ORMRepository
 from persistence.engine.errors import LockTimeout
@@ -66,7 +66,7 @@ class CommandDispatcher:
         Raises:
             LockTimeout: The wait for a lock timed out. The error names the kind of aggregate.
         """
-        ids_by_kind: dict[str, set[UUID]] = {kind: set() for kind in self._repositories}
+        ids_by_kind: dict[str, set[AggregateId]] = {kind: set() for kind in self._repositories}
         for command in commands:
             aggregate = self._aggregate_by_command.get(type(command))
             if aggregate:

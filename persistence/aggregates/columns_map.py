@@ -5,14 +5,14 @@ from collections.abc import Iterable, Sequence
 from copy import deepcopy
 from decimal import Decimal
 from functools import cache
-from operator import attrgetter
 from typing import Any
-from uuid import UUID
 
 import sqlalchemy as sa
 from sqlalchemy.orm import Mapper
 
 from domain.aggregate_root import D
+from domain.ids import AggregateId
+from persistence.aggregates.id_columns import id_sort_key
 from persistence.aggregates.identity_map import (
     IMMUTABLE_TYPES,
     IdentityMap,
@@ -44,13 +44,15 @@ class SingleTableIdentityMap(IdentityMap[D]):
         self._column_keys = _column_keys_by_field(self._dto_class)
         # The DTOs belong to no ORM session, so nothing flushes them implicitly.
         self._new_instance = mapper.class_manager.new_instance
-        self._originals: dict[UUID, OriginalJsonByField] = {}
+        self._originals: dict[AggregateId, OriginalJsonByField] = {}
         self._decimal_types = _decimal_column_types(self._dto_class)
-        self._oversized_by_id: dict[UUID, dict[str, Decimal]] = {}
+        self._oversized_by_id: dict[AggregateId, dict[str, Decimal]] = {}
 
-    def _lock_and_load_aggregates(self, ids: Iterable[UUID], *, wait: bool) -> dict[UUID, D]:
+    def _lock_and_load_aggregates(
+        self, ids: Iterable[AggregateId], *, wait: bool
+    ) -> dict[AggregateId, D]:
         query = build_aggregate_locking_select(self._dto_class, wait=wait)
-        dtos: dict[UUID, D] = {}
+        dtos: dict[AggregateId, D] = {}
         with recording_original_json_on_load() as recorded:
             rows = self._transaction.execute(query, {"ids": list(ids)}).all()
         for row in rows:
@@ -109,7 +111,7 @@ class SingleTableIdentityMap(IdentityMap[D]):
         have_same_columns = not any(self._oversized_by_id.values())
         if not (changed and only_updates and have_same_columns):
             return None
-        changed.sort(key=attrgetter("key.int"))
+        changed.sort(key=lambda entry: id_sort_key(entry.key))
         values = [self._values_to_update(entry) for entry in changed]
         checked = check_rows_before_storing(
             self._table, values, self._transaction.database.engine.name

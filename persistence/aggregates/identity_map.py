@@ -7,14 +7,15 @@ from datetime import date, time, timedelta
 from decimal import Decimal
 from enum import Enum
 from functools import partial
-from operator import attrgetter
 from typing import Any, Generic, NamedTuple
 from uuid import UUID
 
 from sqlalchemy import Connection, bindparam, delete, inspect, select
 
 from domain.aggregate_root import D
+from domain.ids import AggregateId, aggregate_uuid
 from domain.messages import Event
+from persistence.aggregates.id_columns import id_sort_key
 from persistence.aggregates.load_errors import (
     AggregateLoadError,
     AggregateLoadFailure,
@@ -24,7 +25,7 @@ from persistence.aggregates.unknown_parts import DroppedJsonKeys
 from persistence.engine.bulk import TableRowsToWrite, insert_rows
 from persistence.engine.database import Transaction
 from persistence.engine.errors import ConcurrentWrite, translate_driver_errors
-from persistence.engine.queries import ColumnInListCondition, uuid_sort_key
+from persistence.engine.queries import ColumnInListCondition
 from persistence.tables import removed
 
 IMMUTABLE_TYPES = (
@@ -66,16 +67,20 @@ class RemovedAggregateVersionStore:
 
     def __init__(self, transaction: Transaction, component: str, aggregate_type: str) -> None:
         self._transaction = transaction
+        self._aggregate_type = aggregate_type
         self._scope = {"component": component, "aggregate_type": aggregate_type}
 
     def versions(
-        self, ids: Iterable[UUID], statement: Any = _SELECT_REMOVED_VERSIONS
-    ) -> dict[UUID, int]:
+        self, ids: Iterable[AggregateId], statement: Any = _SELECT_REMOVED_VERSIONS
+    ) -> dict[AggregateId, int]:
         """Read the last version number of each removed aggregate among the given ids."""
-        rows = self._transaction.execute(statement, {**self._scope, "ids": list(ids)})
-        return {row.aggregate_id: row.version for row in rows}
+        ids_by_uuid = {aggregate_uuid(self._aggregate_type, id): id for id in ids}
+        rows = self._transaction.execute(statement, {**self._scope, "ids": list(ids_by_uuid)})
+        return {ids_by_uuid[row.aggregate_id]: row.version for row in rows}
 
-    def replace(self, created: Mapping[UUID, int], deleted: Mapping[UUID, int]) -> None:
+    def replace(
+        self, created: Mapping[AggregateId, int], deleted: Mapping[AggregateId, int]
+    ) -> None:
         """Update the table `removed`: add the deleted aggregates, and drop the recreated ones.
 
         Raises:
@@ -89,10 +94,19 @@ class RemovedAggregateVersionStore:
             raise ConcurrentWrite("Another transaction has removed an aggregate of this batch.")
         if deleted:
             rows = [
-                {**self._scope, "aggregate_id": aggregate_id, "version": deleted[aggregate_id]}
-                for aggregate_id in sorted(deleted, key=uuid_sort_key)
+                self._row(aggregate_id, deleted[aggregate_id])
+                for aggregate_id in sorted(deleted, key=id_sort_key)
             ]
             insert_rows(self._transaction, removed, rows)
+
+    def _row(self, aggregate_id: AggregateId, version: int) -> dict[str, Any]:
+        return {
+            **self._scope,
+            "aggregate_id": aggregate_uuid(self._aggregate_type, aggregate_id),
+            "integer_id": aggregate_id if isinstance(aggregate_id, int) else None,
+            "text_id": aggregate_id if isinstance(aggregate_id, str) else None,
+            "version": version,
+        }
 
 
 class EventWithAggregateVersion(NamedTuple):
@@ -100,7 +114,7 @@ class EventWithAggregateVersion(NamedTuple):
 
     event: Event
     aggregate_type: str
-    aggregate_id: UUID
+    aggregate_id: AggregateId
     aggregate_version: int
 
 
@@ -118,7 +132,7 @@ class TrackedAggregate(Generic[D]):
         undo_state: The values from before the current command, if that has used the aggregate.
     """
 
-    key: UUID
+    key: AggregateId
     dto: D | None
     stored: D | None
     version_at_removal: int = 0
@@ -152,14 +166,14 @@ class IdentityMap(ABC, Generic[D]):
     ]  # of the current command, also those of other types
 
     def __post_init__(self) -> None:
-        self._tracked: dict[UUID, TrackedAggregate[D]] = {}
+        self._tracked: dict[AggregateId, TrackedAggregate[D]] = {}
         self._touched: list[TrackedAggregate[D]] = []
-        self._locked_by_command: list[UUID] = []
-        self._absent_ids: set[UUID] = set()  # ids that commands looked up and did not find
-        self._unloadable: dict[UUID, AggregateLoadFailure] = {}
+        self._locked_by_command: list[AggregateId] = []
+        self._absent_ids: set[AggregateId] = set()  # ids that commands looked up and did not find
+        self._unloadable: dict[AggregateId, AggregateLoadFailure] = {}
         self.lost_parts: list[DroppedJsonKeys] = []
 
-    def lock(self, ids: Iterable[UUID], *, wait: bool = True) -> set[UUID]:
+    def lock(self, ids: Iterable[AggregateId], *, wait: bool = True) -> set[AggregateId]:
         """Lock and load aggregates, in the order of their ids.
 
         An aggregate that cannot be loaded raises `AggregateLoadError` later, when it is used.
@@ -196,11 +210,11 @@ class IdentityMap(ABC, Generic[D]):
         self._locked_by_command += ids
         return locked_by_others
 
-    def get(self, aggregate_id: UUID) -> D | None:
+    def get(self, aggregate_id: AggregateId) -> D | None:
         """Return an aggregate's DTO, loading it if necessary, or None if it does not exist."""
         return self._get_entry_and_save_undo_state(aggregate_id).dto
 
-    def version(self, aggregate_id: UUID) -> int:
+    def version(self, aggregate_id: AggregateId) -> int:
         """Return the aggregate's version, which is its number of events, even after removal."""
         entry = self._get_entry_and_save_undo_state(aggregate_id)
         return entry.last_version if entry.dto is None else entry.dto.version
@@ -289,10 +303,8 @@ class IdentityMap(ABC, Generic[D]):
             self._tracked.pop(entry.key, None)
 
     def _write_tracked_aggregates(self, entries: Iterable[TrackedAggregate[D]]) -> None:
-        # Integers sort as PostgreSQL sorts UUIDs, and faster than UUIDs do here.
-        changed = sorted(
-            (entry for entry in entries if entry.is_changed), key=attrgetter("key.int")
-        )
+        changed = [entry for entry in entries if entry.is_changed]
+        changed.sort(key=lambda entry: id_sort_key(entry.key))
         self._absent_ids |= {
             entry.key for entry in entries if entry.latest_dto is None and not entry.is_changed
         }
@@ -341,7 +353,7 @@ class IdentityMap(ABC, Generic[D]):
         entry.is_changed = True
         return entry
 
-    def _get_entry_and_save_undo_state(self, aggregate_id: UUID) -> TrackedAggregate[D]:
+    def _get_entry_and_save_undo_state(self, aggregate_id: AggregateId) -> TrackedAggregate[D]:
         """Return an aggregate's identity map entry, saving its undo state once per command."""
         entry = self._tracked.get(aggregate_id)
         if entry is None:
@@ -364,10 +376,12 @@ class IdentityMap(ABC, Generic[D]):
         return entry
 
     @abstractmethod
-    def _lock_and_load_aggregates(self, ids: Iterable[UUID], *, wait: bool) -> dict[UUID, D]:
+    def _lock_and_load_aggregates(
+        self, ids: Iterable[AggregateId], *, wait: bool
+    ) -> dict[AggregateId, D]:
         """Lock and load the aggregates that exist. Without `wait`, skip the locked ones."""
 
-    def _existing_ids(self, ids: Iterable[UUID]) -> set[UUID]:
+    def _existing_ids(self, ids: Iterable[AggregateId]) -> set[AggregateId]:
         """Return those of the given aggregate ids that exist in the table, locked or not."""
         key = aggregate_id_column(self._dto_class)
         query = (
@@ -403,8 +417,8 @@ def aggregate_id_column(dto_class: type[Any]) -> Any:
 
 
 def read_page_of_aggregate_ids(
-    connection: Connection, dto_class: type[Any], after: UUID | None, limit: int
-) -> Sequence[UUID]:
+    connection: Connection, dto_class: type[Any], after: AggregateId | None, limit: int
+) -> Sequence[AggregateId]:
     """Read one page of stored aggregate ids in ascending order, starting after the id `after`."""
     key = aggregate_id_column(dto_class)
     query = select(key).order_by(key).limit(limit)

@@ -4,12 +4,12 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cache
 from typing import Any, Generic, NamedTuple, TypeVar
-from uuid import UUID
 
 import sqlalchemy as sa
 from sqlalchemy.orm import Mapper, Session, aliased
 from sqlalchemy.types import TypeEngine
 
+from domain.ids import AggregateId
 from persistence.engine.errors import is_database_failure
 from persistence.engine.queries import ColumnInListCondition
 
@@ -24,7 +24,7 @@ class AggregateLoadFailure:
     """Why a stored aggregate cannot be loaded. `field` is None if no single field is the cause."""
 
     table: str
-    aggregate_id: UUID
+    aggregate_id: AggregateId
     field: str | None
     error: BaseException
 
@@ -54,8 +54,8 @@ class AggregateLoadError(Exception):
 class LoadedAggregatesAndFailures(NamedTuple, Generic[T]):
     """The aggregates that were loaded, and the failures of the others, by id."""
 
-    values: dict[UUID, T]
-    failures: dict[UUID, AggregateLoadFailure]
+    values: dict[AggregateId, T]
+    failures: dict[AggregateId, AggregateLoadFailure]
 
 
 @dataclass(frozen=True)
@@ -71,10 +71,10 @@ class FaultTolerantAggregateLoader(Generic[T]):
 
     connection: sa.Connection
     dto_class: type[Any]
-    load_all: Callable[[Sequence[UUID]], dict[UUID, T]]
+    load_all: Callable[[Sequence[AggregateId]], dict[AggregateId, T]]
     fields: Collection[str] | None = None
 
-    def load(self, ids: Sequence[UUID]) -> LoadedAggregatesAndFailures[T]:
+    def load(self, ids: Sequence[AggregateId]) -> LoadedAggregatesAndFailures[T]:
         """Load aggregates by id; return them and the unreadable ones. Raise database errors."""
         try:
             return LoadedAggregatesAndFailures(self.load_all(ids), {})
@@ -99,9 +99,11 @@ class FaultTolerantAggregateLoader(Generic[T]):
             result.failures.update(loaded.failures)
         return result
 
-    def _find_failing_fields(self, ids: Sequence[UUID]) -> dict[UUID, AggregateLoadFailure]:
+    def _find_failing_fields(
+        self, ids: Sequence[AggregateId]
+    ) -> dict[AggregateId, AggregateLoadFailure]:
         """Find each aggregate's first field that cannot be loaded, with one query per field."""
-        failures: dict[UUID, AggregateLoadFailure] = {}
+        failures: dict[AggregateId, AggregateLoadFailure] = {}
         with Session(self.connection, join_transaction_mode="rollback_only") as session:
             for probe in _single_field_queries_for_dto(sa.inspect(self.dto_class)):
                 if self.fields is not None and probe.root_field not in self.fields:
@@ -127,8 +129,8 @@ class _SingleFieldQuery(NamedTuple):
 
 
 def _find_rows_with_unreadable_field(
-    probe: _SingleFieldQuery, session: Session, ids: Sequence[UUID]
-) -> list[tuple[UUID, BaseException]]:
+    probe: _SingleFieldQuery, session: Session, ids: Sequence[AggregateId]
+) -> list[tuple[AggregateId, BaseException]]:
     """Return the ids of the aggregates whose field cannot be read, each with its error."""
     try:
         rows = session.execute(probe.query, {"ids": ids}).all()

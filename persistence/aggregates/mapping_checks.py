@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from dataclasses import fields, is_dataclass
 from functools import cache
 from typing import Any
+from uuid import UUID
 
 import sqlalchemy as sa
 from sqlalchemy.dialects.sqlite import dialect as sqlite
@@ -12,10 +13,12 @@ from sqlalchemy.orm import Mapper
 from sqlalchemy.orm.exc import UnmappedClassError
 
 from domain.attributes import parse_annotation, qualified_class_name, resolve_field_annotation
+from persistence.aggregates.id_columns import id_type_of_dto
 from persistence.columns import FiniteFloat
 from persistence.engine.errors import MappingError
 from persistence.engine.row_encoding import unwrap_type_decorators
 
+_EXACT_COLLATIONS = (None, "C", "POSIX", "BINARY")
 _EXACT_DECIMAL_ADVICE = "use Decimal and a column ExactDecimal(digits, places)"
 
 
@@ -35,13 +38,37 @@ def check_dto_table_mapping(dto_class: type[Any]) -> None:
     for name in ("id", "version"):
         if name not in root.attrs:
             raise MappingError(f"{dto_name} has no column {name!r}, which every aggregate has")
-    id_type: Any = root.column_attrs["id"].columns[0].type
-    if isinstance(id_type, sa.String | sa.Integer) or not getattr(id_type, "as_uuid", True):
-        raise MappingError(f"{dto_name}.id is kept as {id_type!r}, and no UUID finds it: use Uuid")
+    _check_id_column(dto_class, root.column_attrs["id"].columns[0].type)
     for mapper in walk_mappers(root, set()):
         _check_columns_have_fields(mapper, is_part=mapper is not root)
         for name, column in mapped_columns(mapper):
             _check_column_does_not_round(mapper.class_, name, column)
+
+
+def _check_id_column(dto_class: type[Any], column_type: Any) -> None:
+    """Raise `MappingError` unless the id's column holds the DTO's type of id exactly."""
+    kept = f"{qualified_class_name(dto_class)}.id is kept as {column_type!r}"
+    id_type = id_type_of_dto(dto_class)
+    is_text_or_integer = isinstance(column_type, sa.String | sa.Integer)
+    if id_type is UUID and (is_text_or_integer or not getattr(column_type, "as_uuid", True)):
+        raise MappingError(f"{kept}, and no UUID finds it: use Uuid")
+    if id_type is int and not isinstance(column_type, sa.Integer):
+        raise MappingError(f"{kept}, and no int finds it: use BigInteger")
+    if id_type is str and not _compares_text_exactly(column_type):
+        raise MappingError(f"{kept}, which does not compare text exactly: use Text")
+
+
+def _compares_text_exactly(column_type: Any) -> bool:
+    """Tell whether a column type is text that is neither padded nor compared without case."""
+    is_plain_text = type(column_type) in (
+        sa.Text,
+        sa.TEXT,
+        sa.String,
+        sa.VARCHAR,
+        sa.Unicode,
+        sa.UnicodeText,
+    )
+    return is_plain_text and column_type.collation in _EXACT_COLLATIONS
 
 
 def _check_column_does_not_round(dto_class: type[Any], name: str, column: sa.Column[Any]) -> None:

@@ -4,7 +4,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from functools import cache
 from typing import Any
-from uuid import UUID
 
 from sqlalchemy import Select, inspect, select
 from sqlalchemy.orm import (
@@ -18,6 +17,7 @@ from sqlalchemy.orm import (
 from sqlalchemy.orm.attributes import flag_modified
 
 from domain.aggregate_root import D
+from domain.ids import AggregateId
 from persistence.aggregates.columns_map import build_aggregate_locking_select
 from persistence.aggregates.identity_map import IMMUTABLE_TYPES, IdentityMap, TrackedAggregate
 from persistence.aggregates.mapping_checks import walk_mappers
@@ -52,7 +52,9 @@ class ORMIdentityMap(IdentityMap[D]):
             if entry.undo_state
         )
 
-    def _lock_and_load_aggregates(self, ids: Iterable[UUID], *, wait: bool) -> dict[UUID, D]:
+    def _lock_and_load_aggregates(
+        self, ids: Iterable[AggregateId], *, wait: bool
+    ) -> dict[AggregateId, D]:
         query = build_aggregate_locking_select(self._dto_class, wait=wait, keys_only=True)
         locked = self._session.scalars(query, {"ids": list(ids)}).all()
         with recording_original_json_on_load() as recorded:
@@ -120,8 +122,8 @@ class ORMIdentityMap(IdentityMap[D]):
 
 
 def load_dtos_with_child_objects(
-    session: Session, dto_class: type[D], ids: Sequence[UUID]
-) -> dict[UUID, D]:
+    session: Session, dto_class: type[D], ids: Sequence[AggregateId]
+) -> dict[AggregateId, D]:
     """Load DTOs by id through the ORM session, each with all its child objects."""
     dtos = session.scalars(
         _build_select_with_child_objects(inspect(dto_class)), {"ids": ids}

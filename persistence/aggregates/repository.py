@@ -3,10 +3,10 @@
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import Any, TypeVar
-from uuid import UUID
 
 from domain.follow_ups import FollowUp
 from domain.handling import Repository
+from domain.ids import AggregateId
 from domain.messages import Event
 from persistence.aggregates.identity_map import IdentityMap
 from persistence.aggregates.load_errors import (
@@ -31,11 +31,11 @@ class ORMRepository(Repository[A]):
     name: str  # the public name of the type
     _follow_ups: list[FollowUp] = field(default_factory=list)  # the list of the unit of work
 
-    def lock(self, ids: Iterable[UUID], *, wait: bool = True) -> set[UUID]:
+    def lock(self, ids: Iterable[AggregateId], *, wait: bool = True) -> set[AggregateId]:
         """Lock and load aggregates. Without `wait`, skip and return the ids locked by others."""
         return self._identity_map.lock(ids, wait=wait)
 
-    def find(self, aggregate_id: UUID) -> A | None:
+    def find(self, aggregate_id: AggregateId) -> A | None:
         dto = self._identity_map.get(aggregate_id)
         if dto is None:
             return None
@@ -50,7 +50,7 @@ class ORMRepository(Repository[A]):
             raise AggregateLoadError(failure) from error
         return aggregate
 
-    def version(self, aggregate_id: UUID) -> int:
+    def version(self, aggregate_id: AggregateId) -> int:
         """Return the aggregate's version, which is its number of events, even after removal."""
         return self._identity_map.version(aggregate_id)
 

@@ -4,10 +4,10 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any, NamedTuple
-from uuid import UUID
 
 import sqlalchemy as sa
 
+from domain.ids import AggregateId
 from persistence.aggregates.identity_map import read_page_of_aggregate_ids
 from persistence.aggregates.load_errors import (
     AggregateLoadFailure,
@@ -30,9 +30,9 @@ class SnapshotPage(NamedTuple):
         failures: The stored aggregates that cannot be loaded.
     """
 
-    states: dict[UUID, dict[str, Any]]
-    removed_versions: dict[UUID, int]
-    failures: dict[UUID, AggregateLoadFailure]
+    states: dict[AggregateId, dict[str, Any]]
+    removed_versions: dict[AggregateId, int]
+    failures: dict[AggregateId, AggregateLoadFailure]
 
 
 @dataclass(frozen=True)
@@ -49,7 +49,7 @@ class SnapshotPageReader:
     mapping: Mapping
     fields: Sequence[str]
 
-    def read(self, after: UUID | None, limit: int) -> SnapshotPage:
+    def read(self, after: AggregateId | None, limit: int) -> SnapshotPage:
         """Read the next page of a snapshot: the stored and removed aggregates after a given id.
 
         Raises:
@@ -81,8 +81,8 @@ class SnapshotPageReader:
             yield connection
 
     def _versions_of_removed_aggregates(
-        self, connection: sa.Connection, after: UUID | None, limit: int
-    ) -> dict[UUID, int]:
+        self, connection: sa.Connection, after: AggregateId | None, limit: int
+    ) -> dict[AggregateId, int]:
         query = (
             sa.select(removed.c.aggregate_id, removed.c.version)
             .where(removed.c.component == self.component, removed.c.aggregate_type == self.kind)
@@ -94,14 +94,14 @@ class SnapshotPageReader:
         return {row.aggregate_id: row.version for row in connection.execute(query)}
 
     def _load_aggregates(
-        self, connection: sa.Connection, ids: Sequence[UUID]
+        self, connection: sa.Connection, ids: Sequence[AggregateId]
     ) -> LoadedAggregatesAndFailures[dict[str, Any]]:
         columns = {name: self.mapping.column(name) for name in (*self.fields, "version")}
         key = self.mapping.column("id")
         query = sa.select(key, *(column.label(name) for name, column in columns.items()))
         query = query.where(ColumnInListCondition(key))
 
-        def load_all(some_ids: Sequence[UUID]) -> dict[UUID, dict[str, Any]]:
+        def load_all(some_ids: Sequence[AggregateId]) -> dict[AggregateId, dict[str, Any]]:
             rows = connection.execute(query, {"ids": some_ids}).all()
             return {row[0]: dict(zip(columns, row[1:], strict=True)) for row in rows}
 

@@ -3,11 +3,11 @@
 from collections.abc import Mapping
 from functools import cache
 from typing import Any, NamedTuple
-from uuid import UUID
 
 import sqlalchemy as sa
 from sqlalchemy.orm import Mapper
 
+from domain.ids import AggregateId
 from persistence.aggregates.load_errors import table_name_of_mapped_class
 from persistence.columns.value_objects import OriginalStoredJson, PreEncodedJsonText, ValueObject
 
@@ -18,7 +18,7 @@ class DroppedJsonKeys(NamedTuple):
     """A record of unknown JSON keys, such as `address.zip`, lost when their value was changed."""
 
     table: str
-    aggregate_id: UUID
+    aggregate_id: AggregateId
     parts: list[str]
 
 
@@ -35,7 +35,7 @@ def original_json_by_field(
 
 
 def merge_fields_with_stored_json(
-    dto: Any, aggregate_id: UUID, originals: OriginalJsonByField, lost: list[DroppedJsonKeys]
+    dto: Any, aggregate_id: AggregateId, originals: OriginalJsonByField, lost: list[DroppedJsonKeys]
 ) -> dict[str, PreEncodedJsonText | None]:
     """Merge a DTO's value objects with their stored JSON, by field; add dropped keys to `lost`."""
     values = {}

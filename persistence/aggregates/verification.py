@@ -2,11 +2,11 @@
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
-from uuid import UUID
 
 import sqlalchemy as sa
 from sqlalchemy.orm import Session
 
+from domain.ids import AggregateId
 from persistence.aggregates.identity_map import read_page_of_aggregate_ids
 from persistence.aggregates.load_errors import (
     ERRORS_RAISED_BY_USER_CLASSES,
@@ -30,7 +30,7 @@ class UnknownStoredJsonKeys(NamedTuple):
     """A report of keys in a field's stored JSON, such as `address.zip`, that its class lacks."""
 
     table: str
-    aggregate_id: UUID
+    aggregate_id: AggregateId
     field: str
     parts: list[str]
 
@@ -74,7 +74,7 @@ def _verify_page_of_aggregates(
     connection: sa.Connection,
     dto_class: type[Any],
     make_aggregate: Callable[[Any], object],
-    ids: Sequence[UUID],
+    ids: Sequence[AggregateId],
 ) -> list[StoredAggregateProblem]:
     with Session(connection, autoflush=False) as session:
         loader = FaultTolerantAggregateLoader(

@@ -3,11 +3,11 @@
 from collections.abc import Sequence
 from dataclasses import fields
 from typing import Any
-from uuid import UUID
 
 import sqlalchemy as sa
 
 from domain.handling import Views
+from domain.ids import AggregateId
 from domain.query_handler import V
 from persistence.engine.database import Database
 from persistence.mapping import Mapping
@@ -22,7 +22,9 @@ class SQLViews(Views[V]):
         self._view = view
         self._columns = {f.name: mapping.column(f.name) for f in fields(view)}  # type: ignore[arg-type]  # a view is a dataclass
 
-    def list(self, *, after: UUID | None = None, limit: int = 100, **equal: Any) -> Sequence[V]:
+    def list(
+        self, *, after: AggregateId | None = None, limit: int = 100, **equal: Any
+    ) -> Sequence[V]:
         columns = self._columns
         query = sa.select(*(column.label(name) for name, column in columns.items()))
         query = query.where(*(columns[name] == value for name, value in equal.items()))

@@ -9,7 +9,7 @@ import sqlalchemy as sa
 from sqlalchemy.ext.compiler import compiles
 from sqlalchemy.sql.compiler import SQLCompiler
 from sqlalchemy.sql.functions import FunctionElement
-from sqlalchemy.types import UserDefinedType
+from sqlalchemy.types import TypeEngine, UserDefinedType
 
 MAX_QUERY_PAGE_BYTES = 8 * 2**20  # The total size of the message bodies that one query reads.
 # A sort key that orders UUIDs as PostgreSQL does, faster than their own comparison.
@@ -22,11 +22,22 @@ class _IdArrayLiteral(UserDefinedType[Any]):
     cache_ok = True
 
     def bind_processor(self, dialect: sa.Dialect) -> Any:
-        def to_literal(ids: Iterable[UUID | int]) -> str:
-            texts = [id.int.to_bytes(16).hex() if isinstance(id, UUID) else str(id) for id in ids]
+        def to_literal(ids: Iterable[UUID | int | str]) -> str:
+            texts = [
+                id.int.to_bytes(16).hex() if isinstance(id, UUID) else _array_element(id)
+                for id in ids
+            ]
             return "{" + ",".join(texts) + "}"
 
         return to_literal
+
+
+def _array_element(value: int | str) -> str:
+    """Format a value for an array literal. Text is quoted: it may be `NULL`, or have a comma."""
+    if not isinstance(value, str):
+        return str(value)
+    escaped = value.replace("\\", "\\\\").replace('"', '\\"')
+    return f'"{escaped}"'
 
 
 class ColumnInListCondition(FunctionElement[bool]):
@@ -54,8 +65,17 @@ def _compile_as_any_array(
     # For many ids the planner may read the whole table. Hiding the ids from it in a subselect, or
     # forcing generic plans, was slower.
     column, parameter = condition.clauses
-    array = sa.cast(parameter, sa.ARRAY(column.type))
+    array = sa.cast(parameter, sa.ARRAY(_widest_type_like(column.type)))
     return compiler.process(column == sa.any_(array), **options)
+
+
+def _widest_type_like(column_type: TypeEngine[Any]) -> TypeEngine[Any]:
+    """Return the type to cast values to. `VARCHAR(n)` would cut them, and `INTEGER` overflow."""
+    if isinstance(column_type, sa.String) and not isinstance(column_type, sa.Enum):
+        return sa.Text()
+    if isinstance(column_type, sa.Integer):
+        return sa.BigInteger()
+    return column_type
 
 
 def select_filtered_by_component(table: sa.Table, *columns: Any) -> sa.Select[Any]:
