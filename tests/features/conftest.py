@@ -1,5 +1,8 @@
 """What our scenarios have in the place of `worker.testing`'s fixtures; the steps are its own."""
 
+from datetime import timedelta
+from typing import NoReturn
+
 import pytest
 
 from tests.sample.things import THING
@@ -11,6 +14,23 @@ from worker.testing.fixtures import backend, world
 from worker.testing.steps import it_is_refused, the_outcome_is
 
 __all__ = ["backend", "it_is_refused", "make_system", "the_outcome_is", "world"]
+
+_NEEDS_TEST_CLOCK = "This test needs the clock of `wire`, which real processes do not follow."
+
+
+class WireWithRealClock(WireWithServers):
+    """Sends commands to real processes, and skips any test that needs to move their clock."""
+
+    @property
+    def now(self) -> NoReturn:
+        pytest.skip(_NEEDS_TEST_CLOCK)
+
+    @property
+    def follow_ups(self) -> NoReturn:
+        pytest.skip(_NEEDS_TEST_CLOCK)
+
+    def advance(self, by: timedelta = timedelta(0)) -> NoReturn:
+        pytest.skip(_NEEDS_TEST_CLOCK)
 
 
 @pytest.fixture
@@ -33,4 +53,4 @@ def wire(request: pytest.FixtureRequest, aggregates: str) -> Wire:
         return Wire(value("sqlite"), aggregates)
     system: System = value("make_system")(value("migrated_postgresql_url"), AGGREGATES=aggregates)
     system.work()
-    return WireWithServers(system)
+    return WireWithRealClock(system)

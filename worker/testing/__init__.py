@@ -12,18 +12,20 @@ import pytest
 
 from worker.__main__ import import_packages_or_report_conflict
 
-__all__ = ["MemoryRepository", "Published", "Saved", "Wire", "World", "aggregate_named", "wait_for"]
+__all__ = ["MemoryRepository", "Published", "Saved", "WaitingFollowUp", "Wire", "World", "aggregate_named", "wait_for"]
 
 _MODULE_BY_LAZY_EXPORT = {
     "MemoryRepository": "worker.testing.memory",
     "Published": "worker.testing.wire",
     "Saved": "worker.testing.memory",
+    "WaitingFollowUp": "worker.testing.follow_ups",
     "Wire": "worker.testing.wire",
     "World": "worker.testing.scenarios",
     "aggregate_named": "worker.testing.scenarios",
 }
 
 if TYPE_CHECKING:
+    from worker.testing.follow_ups import WaitingFollowUp
     from worker.testing.memory import MemoryRepository, Saved
     from worker.testing.scenarios import World, aggregate_named
     from worker.testing.wire import Published, Wire

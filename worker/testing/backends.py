@@ -10,8 +10,10 @@ from unittest.mock import patch
 import pytest
 
 from domain.exceptions import DomainError
+from domain.follow_ups import FollowUp
 from domain.handling import Repository, Views
 from persistence.engine.database import Database
+from persistence.engine.errors import SavepointsRequired
 from persistence.unit_of_work import UnitOfWork
 from worker.aggregate_entry import Aggregate
 from worker.settings import Settings, read_settings
@@ -23,6 +25,10 @@ TEST_COMPONENT_NAME = "tests"  # the name of the component in tests
 def read_test_settings() -> Settings:
     """Read the settings from the environment, and replace the component's name by `tests`."""
     return replace(read_settings(), component_name=TEST_COMPONENT_NAME)
+
+
+class NothingChanged(Exception):
+    """Undoes the side effects of a handler that has returned `unchanged()`, as a rejection does."""
 
 
 class _TestSkippingUnitOfWork:
@@ -38,6 +44,16 @@ class MemoryBackend:
     def __init__(self) -> None:
         self.unit_of_work: Any = _TestSkippingUnitOfWork()
         self._committed: DTOsByAggregateType = defaultdict(dict)
+        self._repositories: dict[str, MemoryRepository] = {}
+        self._follow_ups: list[FollowUp] = []
+
+    def scheduled_follow_ups(self) -> list[FollowUp]:
+        """Return the follow-ups that the current command has scheduled, in order."""
+        return self._follow_ups
+
+    def has_saved_events(self) -> bool:
+        """Tell whether the current command has saved or removed an aggregate."""
+        return any(repository.saved for repository in self._repositories.values())
 
     def views(self, kind: Aggregate) -> Views[Any]:
         """Return a reader of read-only views of the committed aggregates of one type."""
@@ -46,12 +62,13 @@ class MemoryBackend:
     @contextmanager
     def transaction(self, kind: Aggregate) -> Iterator[Repository[Any]]:
         """Provide a repository for one command, and commit its changes unless the block raises."""
-        repositories: dict[str, MemoryRepository] = {}
+        repositories = self._repositories = {}
+        self._follow_ups = []
 
         def get_repository(kind: Aggregate, unit_of_work: object) -> MemoryRepository:
             if kind.name not in repositories:
                 dtos = dict(self._committed[kind.name])
-                repositories[kind.name] = MemoryRepository(kind.aggregate, kind.name, dtos)
+                repositories[kind.name] = MemoryRepository(kind.aggregate, kind.name, dtos, follow_ups=self._follow_ups)
             return repositories[kind.name]
 
         # A `dependencies` function gets the repositories of other aggregates by this method.
@@ -68,6 +85,14 @@ class SQLBackend:
         self._database = database
         self._reader = reader
 
+    def scheduled_follow_ups(self) -> list[FollowUp]:
+        """Return the follow-ups that the current command has scheduled, in order."""
+        return list(self.unit_of_work.follow_ups)
+
+    def has_saved_events(self) -> bool:
+        """Tell whether the current command has saved or removed an aggregate."""
+        return bool(self.unit_of_work.saved_events())
+
     def views(self, kind: Aggregate) -> Views[Any]:
         """Return a reader of read-only views of the committed aggregates of one type."""
         return kind.views(self._reader)
@@ -81,10 +106,15 @@ class SQLBackend:
             try:
                 with unit_of_work.command():
                     yield repository
-            except DomainError:
-                # As in a batch, the rejected command is undone, and the transaction still commits.
+            except (DomainError, NothingChanged):
+                # As in a batch, the command is undone, and the transaction still commits.
                 unit_of_work.commit()
                 raise
+            except SavepointsRequired as error:
+                # The command is alone in its transaction, so the rollback undoes its SQL.
+                if error.__cause__ is None:
+                    raise
+                raise error.__cause__ from error.__cause__.__cause__
             unit_of_work.commit()
 
 

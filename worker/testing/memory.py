@@ -4,13 +4,13 @@ from collections.abc import Sequence
 from copy import deepcopy
 from dataclasses import dataclass, field, fields
 from typing import Any, NamedTuple
-from uuid import UUID
 
 from domain.follow_ups import FollowUp
 from domain.handling import Repository, Views
+from domain.ids import AggregateId
 from domain.messages import Event
 
-DTOsByAggregateType = dict[str, dict[UUID, Any]]  # aggregate name -> aggregate id -> DTO
+DTOsByAggregateType = dict[str, dict[AggregateId, Any]]  # aggregate name -> id -> DTO
 
 
 class Saved(NamedTuple):
@@ -23,7 +23,7 @@ class Saved(NamedTuple):
     """
 
     event: Event
-    aggregate_id: UUID
+    aggregate_id: AggregateId
     version: int
 
 
@@ -50,12 +50,12 @@ class MemoryRepository(Repository[Any]):
 
     aggregate: type[Any]
     name: str
-    dtos: dict[UUID, Any] = field(default_factory=dict)
+    dtos: dict[AggregateId, Any] = field(default_factory=dict)
     saved: list[Saved] = field(default_factory=list)
-    _loaded_dtos: dict[UUID, Any] = field(default_factory=dict)
+    _loaded_dtos: dict[AggregateId, Any] = field(default_factory=dict)
     follow_ups: list[FollowUp] = field(default_factory=list)
 
-    def find(self, aggregate_id: UUID) -> Any:
+    def find(self, aggregate_id: AggregateId) -> Any:
         """Load an aggregate. Changes to it do not reach `dtos` until it is saved.
 
         Args:
@@ -109,14 +109,19 @@ class InMemoryViewReader(Views[Any]):
     name: str
     committed: DTOsByAggregateType
 
-    def list(self, *, after: UUID | None = None, limit: int = 100, **equal: Any) -> Sequence[Any]:
-        dtos = sorted(self.committed[self.name].values(), key=lambda dto: str(dto.id))
+    def list(self, *, after: AggregateId | None = None, limit: int = 100, **equal: Any) -> Sequence[Any]:
+        dtos = sorted(self.committed[self.name].values(), key=lambda dto: _sort_key(dto.id))
         for name, value in equal.items():
             dtos = [dto for dto in dtos if getattr(dto, name) == value]
         if after is not None:
-            dtos = [dto for dto in dtos if str(dto.id) > str(after)]
+            dtos = [dto for dto in dtos if _sort_key(dto.id) > _sort_key(after)]
         return [self._build_view(dto) for dto in dtos[:limit]]
 
     def _build_view(self, dto: Any) -> Any:
         values = {field.name: getattr(dto, field.name) for field in fields(self.view)}
         return self.view(**values)
+
+
+def _sort_key(aggregate_id: AggregateId) -> Any:
+    """Order ids as the databases do: integers by value, text and UUIDs by code point."""
+    return aggregate_id if isinstance(aggregate_id, int) else str(aggregate_id)

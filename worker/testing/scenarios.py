@@ -1,16 +1,20 @@
 """The state of a test scenario, and the object through which it runs commands and queries."""
 
+from contextlib import suppress
 from dataclasses import dataclass, field
+from datetime import datetime, timedelta
 from typing import Any
-from uuid import UUID, uuid4
+from uuid import uuid4
 
 from domain.exceptions import DomainError
 from domain.handling import CommandHandler, QueryHandler, Repository
-from domain.messages import Command, Event
+from domain.ids import AggregateId
+from domain.messages import Command, CommandAccepted, Event
 from schemas.errors import Undecodable
 from worker.aggregate_entry import Aggregate
 from worker.composition import import_aggregate_definitions
-from worker.testing.backends import Backend, read_test_settings
+from worker.testing.backends import Backend, NothingChanged, read_test_settings
+from worker.testing.follow_ups import ScenarioTimeline, WaitingFollowUp
 from worker.testing.memory import MemoryRepository
 
 
@@ -45,9 +49,13 @@ class Facade:
         repository: The repository of the current transaction, or of the last one.
         commands: Collects listeners by `register`. They are added to each command's handler.
         queries: The query handler, which sees committed changes.
+        timeline: The clock of the scenario, and its waiting follow-ups.
     """
 
-    def __init__(self, kind: Aggregate, backend: Backend) -> None:
+    def __init__(
+        self, kind: Aggregate, backend: Backend, timeline: ScenarioTimeline | None = None
+    ) -> None:
+        self.timeline = timeline or ScenarioTimeline(kind)
         self.kind = kind
         self.backend = backend
         self.repository: Repository[Any] = MemoryRepository(kind.aggregate, kind.name)
@@ -59,18 +67,40 @@ class Facade:
         own_commands = self.kind.handler.commands()
         for other_kind in import_aggregate_definitions():
             if type(command) in other_kind.handler.commands() - own_commands:
-                return Facade(other_kind, self.backend).handle(command)
+                return Facade(other_kind, self.backend, self.timeline).handle(command)
 
-        with self.backend.transaction(self.kind) as repository:
+        with suppress(NothingChanged), self.backend.transaction(self.kind) as repository:
             self.repository = repository
-            dependencies = {}
-            if self.kind.dependencies:
-                settings = read_test_settings()
-                dependencies = self.kind.dependencies(self.backend.unit_of_work, settings)
-            handler = self.kind.handler(repository, **dependencies)
-            for listener in self.commands._listeners:
-                handler.register(listener)
-            return handler.handle(command)
+            events = self._create_handler(repository).handle(command)
+            follow_ups = self.timeline.encode(self.backend.scheduled_follow_ups(), command)
+            if type(events[0]) is CommandAccepted:
+                if self.backend.has_saved_events():
+                    raise TypeError(
+                        "The handler has saved an aggregate, but returned `unchanged()`."
+                    )
+                raise NothingChanged
+        self.timeline.add(follow_ups)
+        return events
+
+    def _create_handler(self, repository: Repository[Any]) -> CommandHandler[Any]:
+        """Create the command handler for one transaction, with its dependencies and listeners."""
+        dependencies = {}
+        if self.kind.dependencies:
+            settings = read_test_settings()
+            dependencies = self.kind.dependencies(self.backend.unit_of_work, settings)
+        handler = self.kind.handler(repository, **dependencies)
+        for listener in self.commands._listeners:
+            handler.register(listener)
+        return handler
+
+
+def _example_id(id_type: type[Any], number: int) -> AggregateId:
+    """Return an id of the given type. Different numbers give different ids."""
+    if id_type is int:
+        return 1000 + number
+    if id_type is str:
+        return f"id-{number}"
+    return uuid4()
 
 
 @dataclass
@@ -81,10 +111,11 @@ class World:
 
     Attributes:
         facade: Runs the commands and queries. `facade.commands.register` adds a listener.
-        id: A random id for the aggregate under test.
-        other_id: A random id for a second aggregate.
-        commands: All commands passed to `handle`, in order.
-        outcomes: The first event of each accepted command, in order.
+        id: An id for the aggregate under test, of that aggregate's id type. You may assign another.
+        other_id: An id of the same type for a second aggregate.
+        commands: All commands that `handle` and `advance` have run, in order.
+        outcomes: The first event of each accepted command, in order. After `unchanged()`, that is
+            a `CommandAccepted`.
         error: The error of the latest refused command, or None if none was refused.
 
     Example:
@@ -96,16 +127,34 @@ class World:
     """
 
     facade: Facade
-    id: UUID = field(default_factory=uuid4)
-    other_id: UUID = field(default_factory=uuid4)
+    id: Any = None  # `Any`, because the type depends on the aggregate
+    other_id: Any = None
     commands: list[Command] = field(default_factory=list)
     outcomes: list[Event] = field(default_factory=list)
     error: Exception | None = None
 
+    def __post_init__(self) -> None:
+        id_type = self.facade.kind.id_type
+        if self.id is None:
+            self.id = _example_id(id_type, 1)
+        if self.other_id is None:
+            self.other_id = _example_id(id_type, 2)
+
+    @property
+    def now(self) -> datetime:
+        """The time of the scenario, in UTC. It starts at the real time; only `advance` moves it."""
+        return self.facade.timeline.now
+
+    @property
+    def follow_ups(self) -> list[WaitingFollowUp]:
+        """The follow-ups that wait, in the order in which `advance` applies them."""
+        return list(self.facade.timeline.waiting)
+
     def handle(self, command: Command) -> None:
         """Handle a command in its own transaction, and record its outcome.
 
-        A refusal is stored in `error` and not raised. Any other exception propagates.
+        A refusal is stored in `error` and not raised. Any other exception propagates. The
+        command's follow-ups wait in `follow_ups` until `advance` applies them.
 
         Args:
             command: A command of any aggregate of the project.
@@ -118,7 +167,29 @@ class World:
         else:
             self.outcomes.append(events[0])
 
-    def view(self, aggregate_id: UUID | None = None, of: str | None = None) -> Any:
+    def advance(self, by: timedelta = timedelta(0)) -> None:
+        """Move the clock, and handle each follow-up that is due by then, at its due time.
+
+        Follow-ups of follow-ups are included. As with `handle`, outcomes go to `outcomes` and a
+        refusal to `error`. Any other exception propagates, and that follow-up keeps waiting.
+
+        Args:
+            by: The time that passes. By default none, which applies the follow-ups without a date.
+
+        Raises:
+            ValueError: `by` is negative.
+            AssertionError: The follow-ups keep causing others, and seem never to end.
+
+        Example:
+            ```python
+            world.handle(Place(order_id=world.id))
+            world.advance(timedelta(minutes=30))
+            assert world.view().state == "expired"
+            ```
+        """
+        self.facade.timeline.advance(by, self.handle)
+
+    def view(self, aggregate_id: AggregateId | None = None, of: str | None = None) -> Any:
         """Read the committed state of an aggregate, as a query returns it.
 
         Args:
@@ -134,4 +205,4 @@ class World:
         facade = self.facade
         if of:
             facade = Facade(aggregate_named(of), facade.backend)
-        return facade.queries.get(aggregate_id or self.id)
+        return facade.queries.get(self.id if aggregate_id is None else aggregate_id)

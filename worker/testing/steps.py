@@ -1,9 +1,29 @@
 """The pytest-bdd steps that the scenarios of every project can use."""
 
-from pytest_bdd import parsers, then
+from datetime import timedelta
+
+from pytest_bdd import given, parsers, then, when
 
 from domain.exceptions import DomainError
 from worker.testing.scenarios import World
+
+_TIME_PASSES = parsers.re(
+    r"(?P<count>\d+) (?P<unit>second|minute|hour|day|week)s? (?:pass|passes|has passed|have passed)"
+)
+
+
+@given(_TIME_PASSES)
+@when(_TIME_PASSES)
+def time_passes(world: World, count: str, unit: str) -> None:
+    """Move the scenario's clock, as in `30 minutes pass`, and apply the due follow-ups."""
+    world.advance(timedelta(**{f"{unit}s": int(count)}))
+
+
+@given("the due follow-ups are applied")
+@when("the due follow-ups are applied")
+def due_follow_ups_are_applied(world: World) -> None:
+    """Apply the follow-ups that are due, without moving the scenario's clock."""
+    world.advance()
 
 
 @then(parsers.parse('the outcome is "{name}"'))

@@ -1,18 +1,29 @@
 """Tests a command from its JSON message to its published events, without a broker."""
 
 import json
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import replace
+from datetime import datetime, timedelta
 from importlib import import_module
 from typing import Any, NamedTuple
+from unittest.mock import patch
 from uuid import uuid4
+
+import sqlalchemy as sa
 
 from persistence.engine.database import Database
 from persistence.messages.models import StoredCommand
-from persistence.tables import outbox
+from persistence.tables import NEVER_DUE_TIMESTAMP, outbox, retries
+from worker.amqp.wire import message_from_stored_command
 from worker.composition import compose
 from worker.consumer.batch import BatchProcessor
+from worker.consumer.decoding import CommandMessageDecoder
+from worker.consumer.origin import cause_of
+from worker.consumer.scheduler import WaitingCommandScheduler
 from worker.operations.decoding import decode_stored_command
 from worker.testing.backends import read_test_settings
+from worker.testing.follow_ups import EndlessFollowUpGuard, WaitingFollowUp, time_after_advance
 
 
 class Published(NamedTuple):
@@ -55,9 +66,33 @@ class Wire:
         self.component = compose(settings, import_module(aggregates).AGGREGATES)
         self.component.database.dispose()
         self.component.database = database
+        self._now = database.now()
+
+    @property
+    def now(self) -> datetime:
+        """The time of the test, in UTC. It starts at the real time; only `advance` moves it."""
+        return self._now
+
+    @property
+    def follow_ups(self) -> list[WaitingFollowUp]:
+        """The follow-ups that wait, by due time. One that has failed is due at its next attempt."""
+        query = retries.select().order_by(retries.c.due_at, retries.c.place, retries.c.id)
+        follow_ups = []
+        for row in self.component.database.read(query):
+            item = decode_stored_command(self.component, StoredCommand(row.body, row.properties))
+            cause_id = cause_of(item.message)
+            if cause_id is None or item.command is None:
+                continue
+            # A row without a time is due already, and waits behind others of its aggregate.
+            due_at = self._now if row.due_at == NEVER_DUE_TIMESTAMP else row.due_at
+            follow_ups.append(WaitingFollowUp(item.command, due_at, cause_id))
+        return sorted(follow_ups, key=lambda follow_up: follow_up.due_at)
 
     def send(self, type: str, *, version: int = 1, **fields: Any) -> list[Published]:
         """Handle one command, and return the events that it publishes.
+
+        The message counts as a sender's, so an internal command is refused. If its aggregate has
+        a follow-up that is due, the command waits behind that one until `advance` is called.
 
         Args:
             type: The type of the message, such as `account.Deposit`.
@@ -73,14 +108,77 @@ class Wire:
             type, json.loads(body_text), {"schema-version": version}
         )
 
+    def advance(self, by: timedelta = timedelta(0)) -> list[Published]:
+        """Move the clock, and apply each waiting command that is due by then, at its due time.
+
+        These are follow-ups, also those of follow-ups, and further attempts of failed commands.
+
+        Args:
+            by: The time that passes. By default none, which applies the follow-ups without a date.
+
+        Returns:
+            The events that these commands publish, in order.
+
+        Raises:
+            ValueError: `by` is negative.
+            AssertionError: The follow-ups keep causing others, and seem never to end.
+
+        Example:
+            ```python
+            wire.send("order.Place", order_id=7)
+            (expired,) = wire.advance(timedelta(minutes=30))
+            ```
+        """
+        end = time_after_advance(self._now, by)
+        component = self.component
+        name = component.settings.component_name
+        decoder = self._create_decoder()
+        scheduler = WaitingCommandScheduler(component.database, name, decoder, lambda: True)
+        processor = BatchProcessor(component)
+        guard = EndlessFollowUpGuard()
+        with self._record_events_at_test_time() as events:
+            while (due_at := self._next_due_at()) <= end:
+                self._now = max(self._now, due_at)
+                batch = scheduler.take_due(limit=1)
+                if not batch:  # The scheduler has only put rows into their wait list.
+                    guard.count("a waiting command", None, None, self._now)
+                    continue
+                (item,) = batch
+                message = item.message
+                guard.count(message.type or "", item.command_id, cause_of(message), self._now)
+                processor.apply(batch)
+        self._now = end
+        return events
+
     def _apply_command_and_return_events(
         self, type: str, body: dict[str, Any], headers: dict[str, Any]
     ) -> list[Published]:
-        """Apply the message as a batch of one command, and return the new rows of the outbox."""
+        """Apply a sender's message as a batch of one command, and return the new outbox rows."""
         command = StoredCommand(json.dumps(body).encode(), {"type": type, "headers": headers})
+        message = message_from_stored_command(command)._replace(is_stored=False)
+        with self._record_events_at_test_time() as events:
+            BatchProcessor(self.component).apply([self._create_decoder().decode(message)])
+        return events
+
+    @contextmanager
+    def _record_events_at_test_time(self) -> Iterator[list[Published]]:
+        """Replace the database's clock by `now`; after the block, the list has its events."""
         database = self.component.database
         select_outbox = outbox.select().order_by(outbox.c.id)
         count_before = len(database.read(select_outbox))
-        BatchProcessor(self.component).apply([decode_stored_command(self.component, command)])
+        events: list[Published] = []
+        with patch.object(database, "now", lambda: self._now):
+            yield events
         new_rows = database.read(select_outbox)[count_before:]
-        return [Published(row.type, json.loads(row.body), row.headers) for row in new_rows]
+        events += [Published(row.type, json.loads(row.body), row.headers) for row in new_rows]
+
+    def _next_due_at(self) -> datetime:
+        """Return the earliest due time of a waiting command, or "never" if none waits."""
+        query = sa.select(retries.c.due_at).order_by(retries.c.due_at).limit(1)
+        rows = self.component.database.read(query)
+        return rows[0].due_at if rows else NEVER_DUE_TIMESTAMP
+
+    def _create_decoder(self) -> CommandMessageDecoder:
+        return CommandMessageDecoder(
+            self.component.codec, self.component.settings.max_message_bytes
+        )
