@@ -12,7 +12,16 @@ import pytest
 
 from worker.__main__ import import_packages_or_report_conflict
 
-__all__ = ["MemoryRepository", "Published", "Saved", "WaitingFollowUp", "Wire", "World", "aggregate_named", "wait_for"]
+__all__ = [
+    "MemoryRepository",
+    "Published",
+    "Saved",
+    "WaitingFollowUp",
+    "Wire",
+    "World",
+    "aggregate_named",
+    "wait_for",
+]
 
 _MODULE_BY_LAZY_EXPORT = {
     "MemoryRepository": "worker.testing.memory",

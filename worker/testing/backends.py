@@ -68,7 +68,9 @@ class MemoryBackend:
         def get_repository(kind: Aggregate, unit_of_work: object) -> MemoryRepository:
             if kind.name not in repositories:
                 dtos = dict(self._committed[kind.name])
-                repositories[kind.name] = MemoryRepository(kind.aggregate, kind.name, dtos, follow_ups=self._follow_ups)
+                repositories[kind.name] = MemoryRepository(
+                    kind.aggregate, kind.name, dtos, follow_ups=self._follow_ups
+                )
             return repositories[kind.name]
 
         # A `dependencies` function gets the repositories of other aggregates by this method.

@@ -109,7 +109,9 @@ class InMemoryViewReader(Views[Any]):
     name: str
     committed: DTOsByAggregateType
 
-    def list(self, *, after: AggregateId | None = None, limit: int = 100, **equal: Any) -> Sequence[Any]:
+    def list(
+        self, *, after: AggregateId | None = None, limit: int = 100, **equal: Any
+    ) -> Sequence[Any]:
         dtos = sorted(self.committed[self.name].values(), key=lambda dto: _sort_key(dto.id))
         for name, value in equal.items():
             dtos = [dto for dto in dtos if getattr(dto, name) == value]

@@ -10,8 +10,7 @@ from typing import Any, NamedTuple
 from unittest.mock import patch
 from uuid import uuid4
 
-import sqlalchemy as sa
-
+from domain.ids import is_derived_command_id
 from persistence.engine.database import Database
 from persistence.messages.models import StoredCommand
 from persistence.tables import NEVER_DUE_TIMESTAMP, outbox, retries
@@ -156,8 +155,13 @@ class Wire:
         """Apply a sender's message as a batch of one command, and return the new outbox rows."""
         command = StoredCommand(json.dumps(body).encode(), {"type": type, "headers": headers})
         message = message_from_stored_command(command)._replace(is_stored=False)
+        item = self._create_decoder().decode(message)
+        has_reserved_id = item.command_id is not None and is_derived_command_id(item.command_id)
+        if has_reserved_id or type in self.component.codec.internal_command_types:
+            # The refusal is not published to subscribers, so ask for it as a reply.
+            item = item._replace(message=message._replace(reply_to="sender"))
         with self._record_events_at_test_time() as events:
-            BatchProcessor(self.component).apply([self._create_decoder().decode(message)])
+            BatchProcessor(self.component).apply([item])
         return events
 
     @contextmanager
@@ -174,7 +178,7 @@ class Wire:
 
     def _next_due_at(self) -> datetime:
         """Return the earliest due time of a waiting command, or "never" if none waits."""
-        query = sa.select(retries.c.due_at).order_by(retries.c.due_at).limit(1)
+        query = retries.select().order_by(retries.c.due_at).limit(1)
         rows = self.component.database.read(query)
         return rows[0].due_at if rows else NEVER_DUE_TIMESTAMP
 
