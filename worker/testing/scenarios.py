@@ -4,7 +4,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Any
-from uuid import UUID, uuid4
+from uuid import uuid4
 
 from domain.exceptions import DomainError
 from domain.handling import CommandHandler, QueryHandler, Repository
@@ -134,7 +134,7 @@ class World:
     error: Exception | None = None
 
     def __post_init__(self) -> None:
-        id_type = UUID
+        id_type = self.facade.kind.id_type
         if self.id is None:
             self.id = _example_id(id_type, 1)
         if self.other_id is None:
