@@ -56,6 +56,7 @@ PANELS = (
     Panel("Outbox", "short", {"messages": _most("outbox_messages")}),
     Panel("Retries", "short", {"waiting": _most("retries_waiting")}),
     Panel("Waiting commands", "short", {"{{reason}}": _most("waiting_commands", "reason")}),
+    Panel("Most overdue command", "s", {"{{component}}": _most("overdue_command_seconds")}),
     Panel("Bodies of waiting commands", "bytes", {"{{reason}}": _most("waiting_bytes", "reason")}),
     Panel("Dead letters", "short", {"{{kind}}": _most("dead_letters", "kind")}),
     Panel("Time of a batch", "s", _quantiles("batch_seconds")),

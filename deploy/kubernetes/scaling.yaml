@@ -1,5 +1,6 @@
 # Only with SINGLE_ACTIVE_CONSUMER "false" in settings.yaml: otherwise one consumer works, and further ones stand by.
-# Scales the consumers by how many seconds the oldest command has waited. Needs KEDA and Prometheus.
+# Scales the consumers by how many seconds the oldest command of the queue has waited; deadlines do not count.
+# Needs KEDA and Prometheus.
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject
 metadata:

@@ -43,6 +43,15 @@ groups:
           summary: "{{ $labels.component }}: the oldest command has waited for {{ $value | humanizeDuration }}."
           runbook_url: https://docs.example.com/operations.html#commands-wait
           console_url: https://console.example.com/
+      - alert: ComponentCommandsOverdue
+        # Deadlines and follow-ups never pass through the queue, so ComponentCommandsWait does not see them.
+        expr: max by (component) (component_overdue_command_seconds) > 60
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.component }}: a waiting command has been due for {{ $value | humanizeDuration }}."
+          runbook_url: https://docs.example.com/operations.html#commands-overdue
+          console_url: https://console.example.com/waiting
       - alert: ComponentDeadLetters
         expr: >-
           max by (component, kind) (component_dead_letters_alerting{kind!="cancelled"})
@@ -63,10 +72,10 @@ groups:
           runbook_url: https://docs.example.com/operations.html#retries-rising
           console_url: https://console.example.com/waiting
       - alert: ComponentCommandsStored
-        # The count stops at one million.
+        # Deadlines and other commands that wait for a date are left out. The count stops at one million.
         expr: >-
-          sum by (component) (max by (component, reason) (component_waiting_bytes)) > 1e9
-          or sum by (component) (max by (component, reason) (component_waiting_commands)) >= 1e6
+          sum by (component) (max by (component, reason) (component_waiting_bytes{reason!="date"})) > 1e9
+          or max by (component) (component_retries_waiting) >= 1e6
         for: 15m
         labels: {severity: ticket}
         annotations:

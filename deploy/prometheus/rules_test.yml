@@ -153,13 +153,13 @@ tests:
   - name: Waiting commands alert where they are large together, or very many.
     interval: 1m
     input_series:
-      - {series: 'component_waiting_bytes{component="large",reason="date",instance="a"}', values: "7e8x60"}
+      - {series: 'component_waiting_bytes{component="large",reason="attempt",instance="a"}', values: "7e8x60"}
       - {series: 'component_waiting_bytes{component="large",reason="turn",instance="a"}', values: "7e8x60"}
-      - {series: 'component_waiting_bytes{component="many",reason="date",instance="a"}', values: "3e8x60"}
-      - {series: 'component_waiting_commands{component="many",reason="date",instance="a"}', values: "1e6x60"}
-      - {series: 'component_waiting_bytes{component="calm",reason="date",instance="a"}', values: "7e8x60"}
-      - {series: 'component_waiting_bytes{component="calm",reason="date",instance="b"}', values: "7e8x60"}
-      - {series: 'component_waiting_commands{component="calm",reason="date",instance="a"}', values: "9e5x60"}
+      - {series: 'component_waiting_bytes{component="many",reason="turn",instance="a"}', values: "3e8x60"}
+      - {series: 'component_retries_waiting{component="many",instance="a"}', values: "1e6x60"}
+      - {series: 'component_waiting_bytes{component="calm",reason="turn",instance="a"}', values: "7e8x60"}
+      - {series: 'component_waiting_bytes{component="calm",reason="turn",instance="b"}', values: "7e8x60"}
+      - {series: 'component_retries_waiting{component="calm",instance="a"}', values: "9e5x60"}
     alert_rule_test:
       - {eval_time: 14m, alertname: ComponentCommandsStored}
       - eval_time: 15m
@@ -174,6 +174,37 @@ tests:
             exp_annotations:
               summary: "many: commands that wait need much room in the database."
               runbook_url: https://docs.example.com/command-line.html#waiting-commands
+              console_url: https://console.example.com/waiting
+
+  - name: Deadlines that are not due raise no alert, however many there are.
+    interval: 1m
+    input_series:
+      - {series: 'component_waiting_commands{component="shop",reason="date"}', values: "0+1e5x10 1e6x50"}
+      - {series: 'component_waiting_bytes{component="shop",reason="date"}', values: "0+2e8x10 2e9x50"}
+      - {series: 'component_retries_waiting{component="shop"}', values: "0x60"}
+      - {series: 'component_overdue_command_seconds{component="shop"}', values: "0x60"}
+      - {series: 'component_oldest_waiting_command_seconds{component="shop"}', values: "0x60"}
+      - {series: 'component_consumer_attached{component="shop"}', values: "1x60"}
+      - {series: 'component_relay_leader{component="shop"}', values: "1x60"}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 10m, exp_samples: []}
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+    alert_rule_test:
+      - {eval_time: 60m, alertname: ComponentCommandsStored}
+
+  - name: A deadline that stays overdue alerts.
+    interval: 1m
+    input_series:
+      - {series: 'component_overdue_command_seconds{component="shop"}', values: "0+60x10"}
+    alert_rule_test:
+      - {eval_time: 6m, alertname: ComponentCommandsOverdue}
+      - eval_time: 7m
+        alertname: ComponentCommandsOverdue
+        exp_alerts:
+          - exp_labels: {component: shop, severity: ticket}
+            exp_annotations:
+              summary: "shop: a waiting command has been due for 7m 0s."
+              runbook_url: https://docs.example.com/operations.html#commands-overdue
               console_url: https://console.example.com/waiting
 
   - name: A blocked connection alerts while it is blocked.

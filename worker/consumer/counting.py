@@ -9,12 +9,14 @@ from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.messages.outbox import MESSAGE_KIND_RETRY
 from persistence.messages.results import APPLIED, FAILED, REJECTED
+from persistence.messages.retries import WAITS_FOR_DATE
 from persistence.operations.senders import SenderCountKey, add_sender_counts
 from worker.amqp.storable import to_storable_text
 from worker.consumer.batch import BatchResult
 from worker.consumer.decoding import DecodedMessage
 from worker.consumer.headers import schema_version_from_headers
 from worker.consumer.older_releases import is_legacy_retry_message
+from worker.consumer.origin import has_origin
 from worker.runtime.health import ProcessHealth
 from worker.runtime.logger import log
 from worker.runtime.metrics import Metrics
@@ -68,7 +70,7 @@ class ConsumerMetrics:
             if (age := self._message_age_seconds(published)) is not None:
                 self._metrics.command_ages.observe(age, count)
         self._metrics.summary.add(result, seconds)
-        retries = sum(item.row is not None for item, _ in result.settled)
+        retries = sum(_is_retry(item) for item, _ in result.settled if item.row)
         self._metrics.published.labels(MESSAGE_KIND_RETRY).inc(retries)
 
     def _oldest_unacked_message_age(self) -> float | None:
@@ -147,3 +149,11 @@ class CommandsPerSenderCounter:
             return
         self._logged.clear()
         self._unwritten.clear()
+
+
+def _is_retry(item: DecodedMessage) -> bool:
+    """Tell whether a command has had to wait before. A follow-up that falls due is new."""
+    if item.row is None:
+        return False
+    is_new_follow_up = item.row.reason == WAITS_FOR_DATE and has_origin(item.message)
+    return not is_new_follow_up

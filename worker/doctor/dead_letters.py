@@ -3,6 +3,7 @@
 from textwrap import shorten
 
 from persistence.config.project import cli_program_name
+from persistence.messages.dead_letters import DEAD_LETTER_KIND_REJECTED
 from persistence.operations.groups import DeadLetterGroup, DeadLetterGroups
 from persistence.operations.work_status import WorkStatus
 from worker.doctor.findings import BACKLOG_CHECK_SUBJECT, CheckFinding, FindingIterator
@@ -62,6 +63,11 @@ def build_dead_letter_group_warning(group: DeadLetterGroup, work: WorkStatus) ->
         summary += f"; {group.hold}, looked after by {group.owner or 'nobody'}"
     if group.kind in ("invalid", "malformed"):  # Replayed unchanged, these would fail again.
         repair = f"Correct them: `{cli_program_name()} dead replay {group.samples[0]} --edit`"
+    elif group.kind == DEAD_LETTER_KIND_REJECTED:
+        repair = (
+            "No sender hears of these rejections. Mend the handler or the aggregate, then"
+            f" `{cli_program_name()} dead replay --group {group.id}`"
+        )
     else:
         repair = f"`{cli_program_name()} dead replay --group {group.id}` once it is mended"
     return _warning_with_reason(

@@ -42,7 +42,7 @@ def check_processes_and_backlogs(
     )
     yield _check_backlog_delay(
         summary=f"Commands that wait for a lock, their turn or another attempt: {work.retries:,}",
-        delay_label="the first is overdue by",
+        delay_label="a follow-up or another waiting command is overdue by",
         delay_seconds=work.overdue,
         process_role="consumer",
     )

@@ -132,7 +132,10 @@ def test_what_waits_is_shown(harness):
         "waiting_commands/date": 5,
         "waiting_bytes/date": 600,
         "dead_letters/crash": 2,
+        "dead_letters/rejected": 0,
         "dead_letters_alerting/crash": 1,
+        "dead_letters_alerting/rejected": 0,
+        "overdue_command_seconds": 0,
         "database_available": 1,
     }
 
