@@ -42,6 +42,7 @@ nav:
   - Build your own:
       - Tutorial: tutorial.md
       - Recipes: recipes.md
+      - Follow-ups: follow-ups.md
       - Test your aggregate: testing.md
       - Debug a handler: debugging.md
       - Mistakes reported at the start: mistakes.md
@@ -50,6 +51,11 @@ nav:
       - Change a class that has data: changing-classes.md
       - Changing messages: versions.md
       - Compatible and incompatible changes: changes.md
+  - How to:
+      - Set a deadline: how-to/deadline.md
+      - Change a second aggregate: how-to/second-aggregate.md
+      - Find an aggregate by another key: how-to/index-aggregate.md
+      - Let the service pick the number: how-to/numbering.md
   - Use a component:
       - Wire format: wire-format.md
       - Client libraries: from-your-library.md

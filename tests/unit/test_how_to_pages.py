@@ -1,0 +1,102 @@
+"""The programs and tests of docs/how-to/ work as printed, together in one project.
+
+A page marks each listing with a comment such as `<!-- file: shop/domain/order.py -->`.
+"""
+
+import ast
+import re
+from importlib import import_module
+from pathlib import Path
+from xml.etree import ElementTree
+
+import pytest
+
+from tests.support import interpreter
+from tests.support.project import PACKAGES, ROOT, environment
+
+PAGES = sorted((ROOT / "docs" / "how-to").glob("*.md"))
+MARKED_LISTING = re.compile(r"^<!-- file: (\S+) -->\n```python.*\n([\s\S]*?)^```$", re.M)
+PUBLIC_MODULES = {*PACKAGES, "worker.testing"}
+COMPONENT = """
+from importlib import import_module
+from pathlib import Path
+
+AGGREGATES = tuple(entry for name in {modules!r} for entry in import_module(name).AGGREGATES)
+MIGRATIONS = Path(__file__).parent / "persistence" / "migrations"
+"""
+PYPROJECT = """
+[tool.pytest.ini_options]
+addopts = "-p worker.testing -p no:cacheprovider"
+component = "shop.component"
+"""
+
+
+def listings_by_path(page: Path) -> dict[str, str]:
+    return dict(MARKED_LISTING.findall(page.read_text()))
+
+
+def write_new_file(path: Path, text: str) -> None:
+    assert not path.exists(), f"Two pages have the file {path.name}."
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(text)
+
+
+@pytest.fixture
+def project(tmp_path: Path) -> Path:
+    """A project with the files of all pages, whose `AGGREGATES` joins those of the pages."""
+    modules = []
+    for page in PAGES:
+        listings = listings_by_path(page)
+        module = "component_" + page.stem.replace("-", "_")
+        listings[f"shop/{module}.py"] = listings.pop("shop/component.py")
+        modules.append(f"shop.{module}")
+        for path, text in listings.items():
+            write_new_file(tmp_path / path, text)
+    write_new_file(tmp_path / "shop/component.py", COMPONENT.format(modules=modules))
+    write_new_file(tmp_path / "pyproject.toml", PYPROJECT)
+    for package in ("shop", "shop/domain", "shop/persistence"):
+        write_new_file(tmp_path / package / "__init__.py", "")
+    (tmp_path / "shop/persistence/migrations").mkdir()
+    return tmp_path
+
+
+@pytest.mark.parametrize("page", PAGES, ids=lambda page: page.stem)
+def test_every_listing_is_marked(page: Path) -> None:
+    assert len(listings_by_path(page)) == page.read_text().count("```python")
+
+
+@pytest.mark.parametrize("page", PAGES, ids=lambda page: page.stem)
+def test_a_page_imports_only_public_names(page: Path) -> None:
+    source = "\n".join(listings_by_path(page).values())
+    for node in ast.walk(ast.parse(source)):
+        if isinstance(node, ast.ImportFrom) and str(node.module).split(".")[0] in PACKAGES:
+            assert node.module in PUBLIC_MODULES
+            assert {alias.name for alias in node.names} <= set(import_module(node.module).__all__)
+
+
+def test_the_tests_of_each_page_pass_in_memory_and_on_both_databases(
+    project: Path, postgresql_database: str
+) -> None:
+    variables = environment(AGGREGATES="shop.component", DATABASE_URL=postgresql_database)
+    migration = interpreter.run(["worker", "new", "migration", "all pages"], variables, project)
+    assert migration.returncode == 0, migration.stdout + migration.stderr
+
+    result = interpreter.run(["pytest", "--junitxml=report.xml"], variables, project)
+    assert result.returncode == 0, result.stdout + result.stderr
+
+    report = ElementTree.parse(project / "report.xml")
+    assert report.findall(".//skipped") == []
+    backends_by_module: dict[str, set[str]] = {}
+    for case in report.iter("testcase"):
+        backend = case.attrib["name"].partition("[")[2].removesuffix("]")
+        backends_by_module.setdefault(case.attrib["classname"], set()).add(backend)
+    assert list(backends_by_module.values()) == [{"memory", "sqlite", "postgresql"}] * len(PAGES)
+
+
+@pytest.mark.slow
+@pytest.mark.extended
+def test_the_programs_and_their_tests_pass_a_strict_type_check(project: Path) -> None:
+    # As for an installed package, errors in the component's own files are not reported.
+    arguments = ["mypy", "--strict", "--follow-imports=silent", "shop", "tests"]
+    result = interpreter.run(arguments, environment(), project)
+    assert result.returncode == 0, result.stdout + result.stderr
