@@ -1,16 +1,18 @@
 """Follow-ups in scenarios, in memory and on both databases."""
 
+from dataclasses import replace
 from datetime import timedelta
 from typing import Any
+from uuid import uuid4
 
 import pytest
 from pytest_bdd import given, scenario
 
-from domain import CommandAccepted, DomainError, Event, NotFound
+from domain import Change, CommandAccepted, DomainError, Event, NotFound, handles
 from domain.ids import derive_command_id
 from tests.sample import timers
-from tests.sample.tickets import Reserve
-from tests.sample.timers import Ring, Start, Tinker
+from tests.sample.tickets import TICKET, Reserve
+from tests.sample.timers import Ring, Start, Timer, TimerDTO, TimerHandler, Tinker
 from worker import Aggregate
 from worker.consumer.follow_ups import InvalidFollowUp
 from worker.testing import World
@@ -70,6 +72,47 @@ def test_unchanged_undoes_changes_and_keeps_follow_ups_in_order(world: World) ->
     assert (world.view().rings, world.view().version) == (0, 1)
     world.advance()
     assert [vars(outcome)["remaining"] for outcome in world.outcomes[2:]] == [0, 1, 0]
+
+
+class MeddlingHandler(TimerHandler):
+    """Writes by SQL or by its repository, and then returns `unchanged()` or rejects."""
+
+    def __init__(self, repository: Any, *, unit_of_work: Any) -> None:
+        super().__init__(repository)
+        self._unit_of_work = unit_of_work
+
+    @handles(Tinker)
+    def tinker(self, command: Tinker) -> Change:
+        if command.way == "save":
+            event = Event(command_id=command.command_id)
+            self.repository.save(Timer(TimerDTO(uuid4())), [event])
+            return self.unchanged()
+        insert = TICKET.mapping.table.insert().values(id=command.timer_id, state="x", version=1)
+        self._unit_of_work.session.execute(insert)
+        if command.way == "reject":
+            raise DomainError("No.")
+        return self.unchanged()
+
+
+@pytest.fixture
+def meddling_world(kind: Aggregate, backend: Backend) -> World:
+    meddling = replace(
+        kind, handler=MeddlingHandler, dependencies=lambda unit, _: {"unit_of_work": unit}
+    )
+    return World(Facade(meddling, backend))
+
+
+@pytest.mark.parametrize("way", ["unchanged", "reject"])
+def test_unchanged_and_a_rejection_undo_sql(meddling_world: World, way: str) -> None:
+    meddling_world.handle(Tinker(timer_id=meddling_world.id, way=way))
+    assert (meddling_world.error is None) == (way == "unchanged")
+    with pytest.raises(NotFound):
+        meddling_world.view(of="ticket")
+
+
+def test_a_handler_that_saves_cannot_return_unchanged(meddling_world: World) -> None:
+    with pytest.raises(TypeError, match="has saved an aggregate, but returned"):
+        meddling_world.handle(Tinker(timer_id=meddling_world.id, way="save"))
 
 
 def test_a_command_that_a_listener_rejects_leaves_no_follow_up(world: World) -> None:

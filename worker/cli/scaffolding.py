@@ -12,6 +12,7 @@ from worker.cli.shared_options import require_confirmation
 from worker.composition import check_aggregate_classes
 from worker.scaffold.changes import apply_file_changes, print_planned_file_changes
 from worker.scaffold.creation import generate_aggregate_files
+from worker.scaffold.id_types import ID_TYPE_BY_OPTION_VALUE
 from worker.scaffold.layout import project_root_folder
 from worker.scaffold.names import check_not_python_keyword_or_builtin, parse_name_spellings
 from worker.scaffold.new_project import check_project_name, generate_project
@@ -90,7 +91,7 @@ def new_migration(text: str, dry_run: bool) -> None:
     _format_and_write_generated_files(root, differences.migration(text), next_steps, dry_run)
 
 
-def new_aggregate(name: str, dry_run: bool) -> None:
+def new_aggregate(name: str, dry_run: bool, id_type: str = "uuid") -> None:
     """Generate an aggregate with its migration, tests, example and entry in `AGGREGATES`."""
     aggregate_name = parse_name_spellings(name)
     root = project_root_folder()
@@ -102,9 +103,8 @@ def new_aggregate(name: str, dry_run: bool) -> None:
         f" migrate`. `pytest {test_file}` fails until you write your first business rule."
         f" `python -m examples.{package}` sends {package}.Create and other commands."
     )
-    _format_and_write_generated_files(
-        root, generate_aggregate_files(aggregate_name), next_steps, dry_run
-    )
+    texts = generate_aggregate_files(aggregate_name, ID_TYPE_BY_OPTION_VALUE[id_type])
+    _format_and_write_generated_files(root, texts, next_steps, dry_run)
 
 
 def _format_and_write_generated_files(

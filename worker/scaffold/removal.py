@@ -79,7 +79,8 @@ def plan_aggregate_removal(name: NameSpellings, database: Database) -> Aggregate
     restorable = files_restorable_from_git(
         root, [*sample.possible_aggregate_file_paths(name), newest.path]
     )
-    unedited = _unedited_generated_files(name, {newest.path: newest.source_creating(tables)})
+    migration_texts = {newest.path: newest.source_creating(tables)}
+    unedited = _unedited_generated_files(name, aggregate.id_type, migration_texts)
     can_delete_migration = False
     if restorable is not None:
         _check_deleted_files_recoverable(files, restorable | unedited)
@@ -141,13 +142,13 @@ def _check_aggregate_has_no_stored_data(
         )
 
 
-def _unedited_generated_files(name: NameSpellings, migration_texts: dict[str, str]) -> set[str]:
+def _unedited_generated_files(name: NameSpellings, id_type: type, migration_texts: dict[str, str]) -> set[str]:
     """Return the paths of an aggregate's files that `new aggregate` would generate identically."""
     root = project.project_root_folder()
     generated = dict(migration_texts)
     if name.package != sample.SAMPLE_AGGREGATE_NAME:
-        with suppress(InvalidInput):  # raised if the sample was removed
-            generated |= sample.render_aggregate_templates(name)
+        with suppress(InvalidInput):  # raised if the sample was removed or edited
+            generated |= sample.render_aggregate_templates(name, id_type)
     return {
         path
         for path, text in format_with_ruff(root, generated).items()

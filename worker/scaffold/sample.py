@@ -2,11 +2,13 @@
 
 import re
 from pathlib import Path
+from uuid import UUID
 
 from persistence.config import project
 from worker.project import load_aggregates_module
 from worker.runtime.exceptions import InvalidInput
 from worker.scaffold import names
+from worker.scaffold.id_types import adapt_templates_to_id_type
 from worker.scaffold.imports import read_python_source_file
 from worker.scaffold.layout import AGGREGATE_LAYER_PACKAGES, INSTALL_FOLDER
 
@@ -93,11 +95,12 @@ def read_aggregate_templates() -> dict[str, str]:
     return templates
 
 
-def render_aggregate_templates(name: names.NameSpellings) -> dict[str, str]:
+def render_aggregate_templates(name: names.NameSpellings, id_type: type = UUID) -> dict[str, str]:
     """Return the unformatted source files of a new aggregate, by their paths."""
+    templates = adapt_templates_to_id_type(read_aggregate_templates(), id_type)
     return {
         adapt_sample_path_to_aggregate(path, name): adapt_sample_text_to_aggregate(text, name)
-        for path, text in read_aggregate_templates().items()
+        for path, text in templates.items()
     }
 
 

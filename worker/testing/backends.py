@@ -114,9 +114,10 @@ class SQLBackend:
                 raise
             except SavepointsRequired as error:
                 # The command is alone in its transaction, so the rollback undoes its SQL.
-                if error.__cause__ is None:
-                    raise
-                raise error.__cause__ from error.__cause__.__cause__
+                cause = error.__cause__
+                if isinstance(cause, DomainError | NothingChanged):
+                    raise cause from None
+                raise
             unit_of_work.commit()
 
 

@@ -100,7 +100,17 @@ _new_aggregate_cli_command = lazy_cli_command(
 
     The aggregate is also registered with the component. Existing files are never overwritten.
     """,
-    params=[Argument(["name"]), DRY_RUN_OPTION],
+    params=[
+        Argument(["name"]),
+        Option(
+            ["--id", "id_type"],
+            type=click.Choice(["uuid", "int", "str"]),
+            default="uuid",
+            show_default=True,
+            help="The type of the aggregate's id. With int and str, the sender must give the id.",
+        ),
+        DRY_RUN_OPTION,
+    ],
 )
 
 _new_migration_cli_command = lazy_cli_command(

@@ -254,6 +254,35 @@ def test_new_and_remove_leave_everything_as_it_was(copy):
     assert "neither applied nor committed, so it was deleted too" in said
 
 
+@pytest.mark.parametrize("id_type", ["int", "str"])
+def test_an_aggregate_with_another_id_type_works_and_can_be_removed(copy, id_type):
+    before = copy.files()
+    copy.worker("new", "aggregate", "account", "--id", id_type)
+    assert f'NewType("AccountID", {id_type})' in copy.files()["domain/account.py"].decode()
+    said = scenarios(copy, "memory or sqlite")
+    assert re.search(r"\n2 failed, 8 passed, \d+ deselected", said), said
+    assert "so it was deleted too" in copy.worker("remove", "aggregate", "account", "--yes")
+    assert copy.files() == before
+
+
+@pytest.mark.long
+def test_aggregates_with_other_id_types_pass_lint_and_need_no_migration(copy, postgresql_database):
+    copy.worker("new", "aggregate", "invoice", "--id", "int")
+    copy.worker("new", "aggregate", "article", "--id", "str")
+    assert lint(copy) == ""
+    for url in (f"sqlite:///{copy.database}", postgresql_database):
+        assert copy.python("worker", "migrate", DATABASE_URL=url).returncode == 0
+        result = copy.python("worker", "new", "migration", "nothing", DATABASE_URL=url)
+        assert "No migration is needed" in result.stdout, result.stderr
+
+
+def test_an_edited_sample_that_cannot_get_another_id_type_is_named(copy):
+    sample = copy.folder / "domain" / "entity.py"
+    sample.write_text(sample.read_text().replace("EntityID(uuid4())", "EntityID(UUID(int=1))"))
+    sentence = copy.refusal("new", "aggregate", "account", "--id", "int")
+    assert "in the sample's domain/entity.py, but that passage was edited" in sentence
+
+
 @pytest.mark.long
 def test_a_migration_that_was_applied_is_undone_by_another(with_account):
     before = with_account.files()
