@@ -26,7 +26,9 @@ def world_of(backend: Backend, monkeypatch: pytest.MonkeyPatch) -> WorldFactory:
 
 
 @pytest.mark.parametrize(("name", "id_type"), [("article", str), ("invoice", int)])
-def test_the_ids_have_the_aggregate_s_type(world_of: WorldFactory, name: str, id_type: type) -> None:
+def test_the_ids_have_the_aggregate_s_type(
+    world_of: WorldFactory, name: str, id_type: type
+) -> None:
     world = world_of(name)
     assert type(world.id) is type(world.other_id) is id_type
     assert world.id != world.other_id

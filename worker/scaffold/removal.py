@@ -142,7 +142,9 @@ def _check_aggregate_has_no_stored_data(
         )
 
 
-def _unedited_generated_files(name: NameSpellings, id_type: type, migration_texts: dict[str, str]) -> set[str]:
+def _unedited_generated_files(
+    name: NameSpellings, id_type: type, migration_texts: dict[str, str]
+) -> set[str]:
     """Return the paths of an aggregate's files that `new aggregate` would generate identically."""
     root = project.project_root_folder()
     generated = dict(migration_texts)
