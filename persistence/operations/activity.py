@@ -7,16 +7,30 @@ from typing import Any
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
+from persistence.messages.results import RETRYING
+from persistence.messages.retries import RETRY_TO_INBOX_JOIN_CONDITION, WAITS_FOR_DATE
 from persistence.operations.paging import prevent_index_use_on_sqlite
-from persistence.tables import dead_letters, inbox
+from persistence.tables import dead_letters, inbox, retries
 
 MAX_CHARTED_ROWS = 100_000  # only this many of a table's latest rows are counted
 
+SCHEDULED = "scheduled"  # replaces the status `retrying` of a command that waits for its date
+
+# The offset makes PostgreSQL look up each key, instead of reading all waiting commands.
+_WAITS_FOR_DATE_CONDITION = sa.exists(
+    sa.select(retries.c.id)
+    .where(RETRY_TO_INBOX_JOIN_CONDITION, retries.c.reason == WAITS_FOR_DATE)
+    .correlate(inbox)
+    .offset(0)
+)
+_COMMAND_STATUS = sa.case(
+    (inbox.c.status != RETRYING, inbox.c.status),
+    (_WAITS_FOR_DATE_CONDITION, SCHEDULED),
+    else_=inbox.c.status,
+).label("status")
+
 # The series that can be counted: a time column, and the column by which the counts are split.
-COMMAND_TIME_AND_STATUS_COLUMNS = (
-    inbox.c.recorded_at,
-    inbox.c.status,
-)  # includes the status `retrying`
+COMMAND_TIME_AND_STATUS_COLUMNS = (inbox.c.recorded_at, _COMMAND_STATUS)
 DEAD_LETTER_TIME_AND_KIND_COLUMNS = (dead_letters.c.died_at, dead_letters.c.kind)
 
 

@@ -39,20 +39,24 @@ _select_outbox_event_timestamps = select_filtered_by_component(outbox, outbox.c.
 _SELECT_BACKLOG_TOTALS = select_in_one_row(
     select_capped_count(outbox),
     _select_outbox_event_timestamps.order_by(outbox.c.id).limit(1),
-    select_capped_count(retries, waiting.NOT_WAITING_FOR_DATE_CONDITION),
 )
 
-_body_size = sa.func.length(retries.c.body).label("body_size")
-_waiting_commands_subquery = (
-    select_filtered_by_component(retries, retries.c.reason, _body_size)
-    .limit(_max_rows_bind_parameter)
-    .subquery()
-)
-_SELECT_WAITING_BY_REASON = sa.select(
-    _waiting_commands_subquery.c.reason,
-    sa.func.count(),
-    sa.func.sum(_waiting_commands_subquery.c.body_size),
-).group_by(_waiting_commands_subquery.c.reason)
+
+def _select_waiting_by_reason(*conditions: sa.ColumnElement[bool]) -> sa.Select[Any]:
+    """Build a query for the number and size of waiting commands by reason, up to `max_rows`."""
+    body_size = sa.func.length(retries.c.body).label("body_size")
+    rows = (
+        select_filtered_by_component(retries, retries.c.reason, body_size)
+        .where(*conditions)
+        .limit(_max_rows_bind_parameter)
+        .subquery()
+    )
+    totals = sa.select(rows.c.reason, sa.func.count(), sa.func.sum(rows.c.body_size))
+    return totals.group_by(rows.c.reason)
+
+
+_SELECT_WAITING_BY_REASON = _select_waiting_by_reason()
+_SELECT_UNDATED_BY_REASON = _select_waiting_by_reason(waiting.NOT_WAITING_FOR_DATE_CONDITION)
 
 _dead_letter_triggers_alert = sa.case(
     (dead_letter_not_on_hold_condition(sa.bindparam("component")), 1), else_=0
@@ -98,9 +102,7 @@ class Backlog(NamedTuple):
 def read_backlog(database: Database, component: str) -> Backlog:
     """Count the unfinished work of a component. May raise `PersistenceError`."""
     parameters = {"component": component, "max_rows": MAX_COUNTED_ROWS}
-    ((outbox_count, oldest_event, undated_count),) = database.read(
-        _SELECT_BACKLOG_TOTALS, parameters
-    )
+    ((outbox_count, oldest_event),) = database.read(_SELECT_BACKLOG_TOTALS, parameters)
 
     # Report 0 for each kind, or Prometheus would not see its first dead letter as an increase.
     letter_counts = dict.fromkeys(DEAD_LETTER_KINDS, 0)
@@ -115,9 +117,14 @@ def read_backlog(database: Database, component: str) -> Backlog:
 
     waiting_counts = dict.fromkeys(waiting.WAIT_REASONS, 0)
     waiting_bytes = dict.fromkeys(waiting.WAIT_REASONS, 0)
-    for reason, count, total_size in database.read(_SELECT_WAITING_BY_REASON, parameters):
+    by_reason = list(database.read(_SELECT_WAITING_BY_REASON, parameters))
+    if sum(count for _, count, _ in by_reason) >= MAX_COUNTED_ROWS:
+        # Deadlines may have used up the limit, and must not hide commands that are held up.
+        by_reason += database.read(_SELECT_UNDATED_BY_REASON, parameters)
+    for reason, count, total_size in by_reason:
         waiting_counts[reason] = count
         waiting_bytes[reason] = int(total_size)
+    undated_count = sum(waiting_counts.values()) - waiting_counts[waiting.WAITS_FOR_DATE]
 
     return Backlog(
         outbox_messages=outbox_count,

@@ -1,21 +1,27 @@
 """Look up commands in the inbox, and their events in the outbox."""
 
+from collections.abc import Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from sqlalchemy import Select, Subquery, func, or_, select
+from sqlalchemy import ColumnElement, Select, Subquery, false, func, or_, select
 
+from domain.ids import AggregateId
 from domain.messages import CommandRejected
 from persistence.engine.database import Database
 from persistence.messages.models import OutgoingMessage
 from persistence.messages.results import RETRYING
+from persistence.operations.aggregates import (
+    AGGREGATE_ID_HEADER,
+    AGGREGATE_TYPE_HEADER,
+    AggregateReference,
+)
 from persistence.operations.paging import prevent_index_use_on_sqlite
 from persistence.tables import inbox, outbox
 
 # A search reads only this many of the latest commands or unsent events, because no index helps it.
 MAX_SEARCHED_ROWS = 20_000
-AGGREGATE_ID_HEADER = "aggregate-id"
 CAUSATION_ID_HEADER = "causation-id"
 
 _SELECT_INBOX_ENTRIES = select(
@@ -35,7 +41,9 @@ class CommandStatus(NamedTuple):
         at: When the command reached this state.
         attempt: The number of the attempt that ended the command, or that it waits for.
         outcome: The outcome of a command that has ended, unless `worker forget` erased it.
-        aggregate_id: The aggregate that the outcome names.
+        aggregate_id: The id of the command's aggregate. The inbox has it as text.
+        aggregate_type: The kind of that aggregate.
+        cause_id: For a follow-up, the id of the command that has caused it.
     """
 
     id: UUID | str
@@ -43,7 +51,9 @@ class CommandStatus(NamedTuple):
     at: datetime | None = None
     attempt: int | None = None
     outcome: OutgoingMessage | None = None
-    aggregate_id: str | None = None
+    aggregate_id: AggregateId | None = None
+    aggregate_type: str | None = None
+    cause_id: UUID | None = None
 
 
 class CommandReader:
@@ -92,8 +102,23 @@ class CommandReader:
             _select_inbox_newest_first(self._searched).where(is_match).limit(limit)
         )
 
+    def ended_commands_of(
+        self, aggregates: Sequence[AggregateReference], limit: int
+    ) -> list[CommandStatus]:
+        """Return the recent commands of these aggregates that have ended, the newest first."""
+        outcome = self._searched.c.outcome
+        is_match = or_(false(), *(is_outcome_of(outcome, aggregate) for aggregate in aggregates))
+        return self._fetch_command_statuses(
+            _select_inbox_newest_first(self._searched).where(is_match).limit(limit)
+        )
+
     def unsent_events(self, header: str, value: UUID, limit: int) -> list[OutgoingMessage]:
         """Return the events at the front of the outbox that have this header, the newest first."""
+        return self._unsent_events_with_headers({header: str(value)}, limit)
+
+    def _unsent_events_with_headers(
+        self, headers: dict[str, str], limit: int
+    ) -> list[OutgoingMessage]:
         next_events = (
             select(outbox)
             .where(outbox.c.component == self._component, outbox.c.reply_to.is_(None))
@@ -101,20 +126,29 @@ class CommandReader:
             .limit(MAX_SEARCHED_ROWS)
             .subquery()
         )
-        query = select(next_events).where(next_events.c.headers[header].as_string() == str(value))
+        query = select(next_events).where(
+            *(next_events.c.headers[name].as_string() == text for name, text in headers.items())
+        )
         rows = self._database.read(query.order_by(next_events.c.id.desc()).limit(limit))
         return [OutgoingMessage.from_stored(row._asdict()) for row in rows]
 
-    def events_of(self, aggregate_id: UUID, limit: int) -> list[EventWithTime]:
+    def events_of(
+        self, aggregate_id: AggregateId, limit: int, aggregate_type: str | None = None
+    ) -> list[EventWithTime]:
         """Return the known events of an aggregate, the newest first.
 
         These are its unsent events and the first event of each command, which the inbox keeps.
+        Without `aggregate_type`, aggregates of all kinds that have this id are included.
         """
-        unsent_events = self.unsent_events(AGGREGATE_ID_HEADER, aggregate_id, limit)
+        headers = {AGGREGATE_ID_HEADER: str(aggregate_id)}
+        if aggregate_type is not None:
+            headers[AGGREGATE_TYPE_HEADER] = aggregate_type
+        unsent_events = self._unsent_events_with_headers(headers, limit)
         unsent_by_id = {event.message_id: event for event in unsent_events}
         events: list[EventWithTime] = [(event, None) for event in unsent_by_id.values()]
+        outcome = self._searched.c.outcome
         query = _select_inbox_newest_first(self._searched).where(
-            self._aggregate_id == str(aggregate_id)
+            *(outcome[("headers", name)].as_string() == text for name, text in headers.items())
         )
         for command in self._fetch_command_statuses(query.limit(limit)):
             if command.outcome and command.outcome.message_id not in unsent_by_id:
@@ -123,6 +157,21 @@ class CommandReader:
 
     def _fetch_command_statuses(self, query: Select[Any]) -> list[CommandStatus]:
         return [_command_from_inbox_row(row) for row in self._database.read(query)]
+
+
+def is_outcome_of(
+    outcome: ColumnElement[Any], aggregate: AggregateReference
+) -> ColumnElement[bool]:
+    """Build the condition that an outcome in the inbox ended a command of this aggregate."""
+    stored_id = func.coalesce(
+        outcome["aggregate_id"].as_string(), outcome[("headers", AGGREGATE_ID_HEADER)].as_string()
+    )
+    stored_type = func.coalesce(
+        outcome["aggregate_type"].as_string(),
+        outcome[("headers", AGGREGATE_TYPE_HEADER)].as_string(),
+        aggregate.type,  # Earlier releases stored only the UUID with a rejection.
+    )
+    return (stored_id == str(aggregate.id)) & (stored_type == aggregate.type)
 
 
 def _select_inbox_newest_first(entries: Subquery) -> Select[Any]:
@@ -143,6 +192,11 @@ def _command_from_inbox_row(row: Any) -> CommandStatus:
     command = CommandStatus(row.command_id, state, row.recorded_at, row.attempt)
     if not row.outcome:
         return command
-    aggregate_id = row.outcome.get("aggregate_id", row.outcome["headers"].get(AGGREGATE_ID_HEADER))
-    outcome = OutgoingMessage.from_stored(row.outcome)
-    return command._replace(outcome=outcome, aggregate_id=aggregate_id)
+    headers = row.outcome["headers"]
+    cause_id = row.outcome.get("cause_id")
+    return command._replace(
+        outcome=OutgoingMessage.from_stored(row.outcome),
+        aggregate_id=row.outcome.get("aggregate_id", headers.get(AGGREGATE_ID_HEADER)),
+        aggregate_type=row.outcome.get("aggregate_type", headers.get(AGGREGATE_TYPE_HEADER)),
+        cause_id=UUID(cause_id) if cause_id else None,
+    )

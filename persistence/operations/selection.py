@@ -1,17 +1,21 @@
 """Select dead letters by their attributes and by the text that they contain."""
 
-from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, field, replace
 from datetime import datetime
+from functools import partial
 from itertools import islice
 from typing import Any
 from uuid import UUID
 
 import sqlalchemy as sa
 
+from domain.ids import AggregateId
 from persistence.engine.database import Database
 from persistence.messages.dead_letters import DEAD_LETTER_KIND_CANCELLED
+from persistence.messages.models import StoredCommand
 from persistence.operations import paging
+from persistence.operations.aggregates import has_id_in_field_or_header
 from persistence.operations.texts import ColumnTextSearch
 from persistence.tables import dead_letter_groups, dead_letters
 
@@ -39,7 +43,11 @@ class DeadLetterSelection:
         ids: The ids of the dead letters. If it is empty, any id matches.
         kind: The kind of failure, such as `"invalid"` or `"failed"`.
         type: The message type, such as `"entity.Create"`.
-        aggregate: An aggregate id that appears in the body or in the properties.
+        aggregate: An aggregate's id. A UUID may appear anywhere in the body or in the properties.
+            An integer or a text must equal a field of the body, or the header `aggregate-id`.
+        aggregate_type: The kind of that aggregate, for the audit log. `is_of_aggregate` checks it.
+        is_of_aggregate: Decides instead whether a message that contains `aggregate` is selected.
+            The command line asks the project's schemas which field is the key.
         command: The `command_id`.
         group: The id of a group of dead letters with one cause (the column `fingerprint`).
         since: The earliest time at which the message became a dead letter, inclusive.
@@ -57,7 +65,9 @@ class DeadLetterSelection:
     ids: tuple[int, ...] = ()
     kind: str | None = None
     type: str | None = None
-    aggregate: UUID | None = None
+    aggregate: AggregateId | None = None
+    aggregate_type: str | None = None
+    is_of_aggregate: Callable[[StoredCommand], bool] | None = field(default=None, compare=False)
     command: UUID | None = None
     group: str | None = None
     since: datetime | None = None
@@ -123,6 +133,8 @@ class DeadLetterSelection:
             `ids`, and `more_ids` then counts the omitted ones.
         """
         criteria = dict(vars(self))
+        del criteria["is_of_aggregate"]
+        criteria["aggregate"] = None if self.aggregate is None else _audited_id(self.aggregate)
         criteria["ids"] = self.ids[:MAX_IDS_IN_AUDIT_ENTRY]
         criteria["more_ids"] = len(self.ids[MAX_IDS_IN_AUDIT_ENTRY:])
         if self.text:
@@ -164,6 +176,7 @@ class SelectedDeadLetters:
         self._database = database
         self._dialect = database.engine.dialect
         self._searches = _text_searches_of_selection(selection)
+        self._is_of_aggregate = _exact_aggregate_check(selection)
         without_searches = replace(selection, text=None, aggregate=None)
         self._sql_conditions = [
             *without_searches.conditions(component, self._dialect),
@@ -211,10 +224,41 @@ class SelectedDeadLetters:
             ids: Iterator[int] = iter(rows_by_id)
             for search in self._searches:
                 ids = search.matching_ids(self._database, _dead_letter_columns.id, list(ids))
+            if self._is_of_aggregate:
+                ids = self._ids_passing(self._is_of_aggregate, list(ids))
             yield from (rows_by_id[letter_id] for letter_id in ids)
+
+    def _ids_passing(
+        self, check: Callable[[StoredCommand], bool], ids: Sequence[int]
+    ) -> Iterator[int]:
+        """Yield the ids of the dead letters whose message passes a check, in the given order."""
+        columns = _dead_letter_columns
+        query = sa.select(columns.id, columns.body, columns.properties)
+        for batch in paging.batch_ids_by_body_size(self._database, ids, columns.id):
+            rows = self._database.read(query.where(columns.id.in_(batch)))
+            matches = {row.id for row in rows if check(StoredCommand(row.body, row.properties))}
+            yield from (letter_id for letter_id in batch if letter_id in matches)
 
     def _ids(self, *, descending: bool = False) -> Iterator[int]:
         return (row.id for row in self.rows(descending=descending))
+
+
+def _audited_id(aggregate_id: AggregateId) -> UUID | str:
+    """Return an integer id as text, which `forget` can erase and in which 0 is not empty."""
+    return str(aggregate_id) if isinstance(aggregate_id, int) else aggregate_id
+
+
+def _exact_aggregate_check(
+    selection: DeadLetterSelection,
+) -> Callable[[StoredCommand], bool] | None:
+    """Return the check that follows the text search for `aggregate`, which also finds 7 in 17."""
+    if selection.aggregate is None:
+        return None
+    if selection.is_of_aggregate:
+        return selection.is_of_aggregate
+    if isinstance(selection.aggregate, UUID):
+        return None
+    return partial(has_id_in_field_or_header, selection.aggregate)
 
 
 def _text_searches_of_selection(selection: DeadLetterSelection) -> list[ColumnTextSearch]:

@@ -18,6 +18,7 @@ from persistence.messages import retries as waiting
 from persistence.messages.causes import hash_dead_letter_cause
 from persistence.messages.models import StoredCommand
 from persistence.operations import paging
+from persistence.operations.aggregates import AggregateReference
 from persistence.operations.letters import DeadLetterReader
 from persistence.operations.selection import ALL_DEAD_LETTERS
 from persistence.operations.texts import ColumnTextSearch
@@ -31,6 +32,8 @@ ROWS_WITH_BODY_PER_QUERY = 50  # each body may be a megabyte large
 
 _HAS_DUE_TIME_CONDITION = retries.c.due_at != NEVER_DUE_TIMESTAMP
 _MESSAGE_TYPE_SQL_EXPRESSION = retries.c.properties["type"].as_string()
+# The header names the command that has caused a follow-up. Senders cannot set it.
+IS_FOLLOW_UP_CONDITION = retries.c.properties[("headers", "retry-cause")].as_string().is_not(None)
 _BODY_IF_SMALL_SQL_EXPRESSION = case(
     (func.length(retries.c.body) <= MAX_LISTED_BODY_BYTES, retries.c.body), else_=b""
 )
@@ -75,6 +78,7 @@ class WaitingCommandGroup(NamedTuple):
         error: The most frequent wording of their error.
         commands: The number of commands.
         since: When the first of them began to wait.
+        follow_ups: How many of the commands are follow-ups.
     """
 
     id: str
@@ -83,6 +87,7 @@ class WaitingCommandGroup(NamedTuple):
     error: str | None
     commands: int
     since: datetime
+    follow_ups: int = 0
 
 
 @dataclass(frozen=True)
@@ -94,12 +99,14 @@ class WaitingCommands:
         component: The component's name.
         type: If given, only commands of this message type are read.
         within: If given, only commands that began to wait at most this long ago are read.
+        aggregates: If given, only the commands of these aggregates are read.
     """
 
     database: Database
     component: str
     type: str | None = None
     within: timedelta | None = None
+    aggregates: Sequence[AggregateReference] | None = None
 
     def due_next(
         self, limit: int, *, skip: int = 0, containing: str | None = None
@@ -137,28 +144,34 @@ class WaitingCommands:
     def causes(self) -> list[WaitingCommandGroup]:
         """Group the waiting commands by cause, the most frequent cause first."""
         commands = self._select_joined_with_inbox(
-            retries.c.command_id, inbox.c.recorded_at, *_WAITING_CAUSE_COLUMNS
+            retries.c.command_id,
+            case((IS_FOLLOW_UP_CONDITION, retries.c.command_id)).label("follow_up_id"),
+            inbox.c.recorded_at,
+            *_WAITING_CAUSE_COLUMNS,
         )
         columns = commands.subquery().c
         cause_columns = (columns.type, columns.reason, columns.error)
         command_count = func.count(columns.command_id.distinct())
+        follow_up_count = func.count(columns.follow_up_id.distinct())
         query = (
-            select(*cause_columns, command_count, func.min(columns.recorded_at))
+            select(*cause_columns, command_count, func.min(columns.recorded_at), follow_up_count)
             .group_by(*cause_columns)
             .order_by(command_count.desc(), columns.error)
             .limit(MAX_GROUPED_ERRORS)
         )
         causes: dict[str, WaitingCommandGroup] = {}
-        for message_type, reason, error, count, since in self.database.read(query):
+        for message_type, reason, error, count, since, follow_ups in self.database.read(query):
             cause_id = _hash_waiting_cause(message_type, reason, error)
             known = causes.get(cause_id)
             if known is None:
                 causes[cause_id] = WaitingCommandGroup(
-                    cause_id, message_type, reason, error, count, since
+                    cause_id, message_type, reason, error, count, since, follow_ups
                 )
             else:
                 causes[cause_id] = known._replace(
-                    commands=known.commands + count, since=min(known.since, since)
+                    commands=known.commands + count,
+                    since=min(known.since, since),
+                    follow_ups=known.follow_ups + follow_ups,
                 )
         return sorted(causes.values(), key=lambda cause: -cause.commands)
 
@@ -251,11 +264,17 @@ class WaitingCommands:
     def _select_joined_with_inbox(self, *columns: Any) -> Select[Any]:
         """Select columns of the waiting commands, joined with their inbox entries."""
         query = select(*columns).join_from(retries, inbox, waiting.RETRY_TO_INBOX_JOIN_CONDITION)
-        query = query.where(retries.c.component == self.component)
+        component: ColumnElement[str] = retries.c.component
+        if self.aggregates is not None:
+            # The indexes of the wait lists find few rows; that of the due times would read all.
+            component = component.concat("")
+        query = query.where(component == self.component)
         if self.type is not None:
             query = query.where(self.type == _MESSAGE_TYPE_SQL_EXPRESSION)
         if self.within is not None:
             query = query.where(inbox.c.recorded_at >= self.database.now() - self.within)
+        if self.aggregates is not None:
+            query = query.where(is_in_wait_list_of(self.component, self.aggregates))
         return query
 
     def _select_commands(self, body: ColumnElement[Any]) -> Select[Any]:
@@ -277,6 +296,18 @@ class WaitingCommands:
             WaitingCommand._make((*leading_fields, StoredCommand(body, properties)))
             for *leading_fields, body, properties in self.database.read(query)
         ]
+
+
+def is_in_wait_list_of(
+    component: str, aggregates: Sequence[AggregateReference]
+) -> ColumnElement[bool]:
+    """Build the condition that a waiting command is for one of these aggregates. It is indexed."""
+    keys = [aggregate.key for aggregate in aggregates]
+    # With `line IN keys OR joins IN keys`, SQLite would read all rows of the component.
+    listed = retries.alias("listed")
+    in_line = select(listed.c.id).where(listed.c.component == component, listed.c.line.in_(keys))
+    dated = select(listed.c.id).where(listed.c.joins.in_(keys))
+    return retries.c.id.in_(in_line.union_all(dated))
 
 
 @lru_cache(MAX_GROUPED_ERRORS)

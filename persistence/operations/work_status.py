@@ -15,6 +15,7 @@ from persistence.messages.causes import mask_variable_parts_of_reason
 from persistence.messages.dead_letters import DEAD_LETTER_KIND_CANCELLED
 from persistence.messages.outbox import relay_lock_and_channel_name
 from persistence.messages.results import RETRYING
+from persistence.operations.aggregates import AggregateFinder
 from persistence.operations.backlog import (
     MAX_COUNTED_ROWS,
     read_backlog,
@@ -42,13 +43,15 @@ RETRY_ERROR_SAMPLE_SIZE = (
 _WAITS_AFTER_FAILURE_CONDITION = retries.c.error.is_not(None) & (
     retries.c.reason == waiting.WAITS_FOR_ATTEMPT
 )
-_SELECT_TIMES_AND_FAILURE_COUNTS = select_in_one_row(
+_SELECT_TIMES = select_in_one_row(
     select_filtered_by_component(retries, sa.func.min(retries.c.due_at)),
     select_filtered_by_component(dead_letters, sa.func.max(dead_letters.c.died_at)),
     select_filtered_by_component(inbox, sa.func.min(inbox.c.recorded_at)).where(
         inbox.c.status != RETRYING
     ),
     select_filtered_by_component(inbox, sa.func.max(inbox.c.recorded_at)),
+)
+_SELECT_FAILURE_COUNTS = select_in_one_row(
     select_capped_count(retries, _WAITS_AFTER_FAILURE_CONDITION),
     select_capped_count(
         retries, _WAITS_AFTER_FAILURE_CONDITION, retries.c.place > sa.bindparam("minute")
@@ -115,8 +118,13 @@ class WorkStatus:
         return max(0.0, (self.at - time).total_seconds())
 
 
-def read_work_status(database: Database, component: str) -> WorkStatus:
-    """Query a component's backlog, failures, locks and processes. May raise `PersistenceError`."""
+def read_work_status(
+    database: Database, component: str, find_aggregate: AggregateFinder | None = None
+) -> WorkStatus:
+    """Query a component's backlog, failures, locks and processes. May raise `PersistenceError`.
+
+    Without `find_aggregate`, the blocked wait lists of integer and text ids have no id.
+    """
     counts = read_backlog(database, component)
     now = database.now()
     parameters = {
@@ -124,13 +132,17 @@ def read_work_status(database: Database, component: str) -> WorkStatus:
         "max_rows": MAX_COUNTED_ROWS,
         "minute": waiting.datetime_to_microseconds(now - timedelta(minutes=1)),
     }
-    (row,) = database.read(_SELECT_TIMES_AND_FAILURE_COUNTS, parameters)
-    next_due_at, last_letter_at, first_command_at, last_command_at, failing, newly_failing = row
+    (row,) = database.read(_SELECT_TIMES, parameters)
+    next_due_at, last_letter_at, first_command_at, last_command_at = row
+    failing = newly_failing = 0
+    # No index finds the failing commands, so counting them reads every deadline too.
+    if counts.waiting[waiting.WAITS_FOR_ATTEMPT]:
+        ((failing, newly_failing),) = database.read(_SELECT_FAILURE_COUNTS, parameters)
     failure = _most_frequent_retry_error(database, component) if failing else None
     causes, new_letters = _dead_letter_groups_to_report(DeadLetterGroups(database, component), now)
     wait_lists = []
     if counts.waiting[waiting.WAITS_FOR_LOCK]:
-        wait_lists = find_blocked_wait_lists(database, component)
+        wait_lists = find_blocked_wait_lists(database, component, find_aggregate)
     with translate_driver_errors(), database.autocommit_connection() as connection:
         relay_works = create_inter_process_lock(
             database, connection, relay_lock_and_channel_name(component)

@@ -5,14 +5,17 @@ from typing import Any
 from persistence.config.project import cli_program_name
 from worker.cli import printing
 from worker.cli.actor import audit_message_content_access
+from worker.cli.aggregate_options import invalid_input_as_usage_error
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.composition import compose
 from worker.operations import history
 from worker.operations.history import LISTED_DEAD_LETTER_FIELDS
 
-_COMMAND_STATUS_LIST_COLUMNS = ("id", "state", "at", "attempt")
+_COMMAND_STATUS_FIELDS = ("id", "state", "at", "attempt")
+_COMMAND_STATUS_LIST_COLUMNS = (*_COMMAND_STATUS_FIELDS, "aggregate_type", "cause_id")
 _COMMAND_STATUS_DETAIL_FIELDS = (
-    *_COMMAND_STATUS_LIST_COLUMNS,
+    *_COMMAND_STATUS_FIELDS,
+    "cause_id",
     "outcome",
     "code",
     "reason",
@@ -20,17 +23,22 @@ _COMMAND_STATUS_DETAIL_FIELDS = (
     "due_at",
     "command_type",
     "type",
-    "aggregate-type",
+    "aggregate_type",
     "aggregate_id",
     "aggregate-version",
 )
 
 
-def show_command_status(id_or_text: str) -> None:
+def show_command_status(id_or_text: str, aggregate_type: str | None) -> None:
     """Print the status of the command with this id, or else list the commands that match it."""
     component = compose(load_settings_and_logging())
-    with open_read_only_database(component.settings) as (database, _):
-        status = history.build_command_status_report(component, database, id_or_text)
+    with (
+        open_read_only_database(component.settings) as (database, _),
+        invalid_input_as_usage_error(),
+    ):
+        status = history.build_command_status_report(
+            component, database, id_or_text, aggregate_type
+        )
     shown_ids = [command["id"] for command in (status, *status["commands"]) if command["at"]]
     if shown_ids:
         audit_message_content_access(commands=shown_ids)

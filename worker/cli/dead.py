@@ -13,16 +13,19 @@ from persistence.operations.letters import DeadLetterReader
 from persistence.operations.selection import DeadLetterSelection
 from worker.cli import printing
 from worker.cli.actor import audit_message_content_access
+from worker.cli.aggregate_options import select_dead_letters
 from worker.cli.commands.dead import DEFAULT_DEAD_LETTER_PURGE_AGE_DAYS
 from worker.cli.resources import open_operator_actions, open_read_only_database
 from worker.cli.shared_options import require_confirmation
 from worker.operations import letters
-from worker.operations.actions import OperatorActions, dead_letter_selection_from_options
+from worker.operations.actions import OperatorActions
 from worker.operations.history import LISTED_DEAD_LETTER_FIELDS
 from worker.runtime.showing import pretty_json
 from worker.runtime.units import format_count_with_noun
 
 PURGE_PROGRESS_INTERVAL_SECONDS = 5.0
+_DEAD_LETTER_LIST_COLUMNS = (*LISTED_DEAD_LETTER_FIELDS, "cause_id")
+_FOLLOW_UP_FIELDS = ("cause_id", "is_internal")
 # `dead show` prints each of these fields as a section with its own heading.
 _MULTILINE_DEAD_LETTER_FIELDS = ("errors", "attempts", "traceback", "properties", "body")
 
@@ -30,12 +33,12 @@ _MULTILINE_DEAD_LETTER_FIELDS = ("errors", "attempts", "traceback", "properties"
 def list_dead_letters(limit: int, before: int | None, **filters: Any) -> None:
     """Print one page of the dead letters that match the filters, newest first."""
     with open_read_only_database() as (database, component_name):
-        selection = dead_letter_selection_from_options(database, **filters)
+        selection = select_dead_letters(database, **filters)
         page = DeadLetterReader(database, component_name).newest(selection, limit, before)
     if page:
         audit_message_content_access(letters=[letter.id for letter in page])
     items = [letters.describe_dead_letter(letter) for letter in page]
-    printing.print_items_as_table_or_json(items, LISTED_DEAD_LETTER_FIELDS, "No dead letters.")
+    printing.print_items_as_table_or_json(items, _DEAD_LETTER_LIST_COLUMNS, "No dead letters.")
     if page and printing.is_human_output():
         hint = f"Details: {cli_program_name()} dead show ID."
         if len(page) == limit:
@@ -52,6 +55,9 @@ def show_dead_letter(letter_id: int) -> None:
     short_fields = {
         name: value for name, value in item.items() if name not in _MULTILINE_DEAD_LETTER_FIELDS
     }
+    if item["cause_id"] is None:
+        for name in _FOLLOW_UP_FIELDS:
+            del short_fields[name]
     printing.print_item_as_fields_or_json(item, short_fields)
     if not printing.is_human_output():
         return
@@ -75,7 +81,7 @@ def purge_dead_letters(
         older_than_days = DEFAULT_DEAD_LETTER_PURGE_AGE_DAYS
     with open_operator_actions() as actions:
         database = actions.component.database
-        selection = dead_letter_selection_from_options(database, ids, **filters)
+        selection = select_dead_letters(database, ids, **filters)
         # Exclude dead letters that are stored while the user reads the question.
         selection = replace(selection, up_to=actions.letters.last())
         if older_than_days is not None:

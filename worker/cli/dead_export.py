@@ -10,10 +10,10 @@ import click
 
 from persistence.messages.dead_letters import DeadLetterView
 from worker.cli import printing
+from worker.cli.aggregate_options import select_dead_letters
 from worker.cli.input_lines import READ_CHUNK_BYTES, numbered_lines
 from worker.cli.resources import open_operator_actions
 from worker.operations import json_lines
-from worker.operations.actions import dead_letter_selection_from_options
 from worker.runtime.exceptions import InvalidInput
 from worker.runtime.showing import escape_line
 from worker.runtime.units import format_count_with_noun
@@ -32,7 +32,7 @@ def export_dead_letters(output: IO[str], **filters: Any) -> None:
         **filters: The options that select dead letters.
     """
     with open_operator_actions() as actions:
-        lines = actions.export(dead_letter_selection_from_options(actions.reader, **filters))
+        lines = actions.export(select_dead_letters(actions.reader, **filters))
         _create_owner_only_file(output.name)
         output.writelines(lines)
 

@@ -2,16 +2,18 @@
 
 from dataclasses import asdict
 from typing import Any
+from uuid import UUID
 
 import click
 
+from domain.ids import AggregateId
 from persistence.operations.groups import DeadLetterGroup
 from persistence.operations.selection import DeadLetterSelection
 from worker.cli import printing
+from worker.cli.aggregate_options import select_dead_letters
 from worker.cli.resources import open_operator_actions
 from worker.cli.shared_options import is_json_requested
 from worker.operations import letters
-from worker.operations.actions import dead_letter_selection_from_options
 
 # The affected aggregates and senders of a cause are counted in its newest dead letters only.
 MAX_DEAD_LETTERS_SAMPLED_PER_CAUSE = 100
@@ -49,7 +51,7 @@ _SPARKLINE_BARS = "▁▂▃▄▅▆▇█"
 def list_causes(limit: int, **filters: Any) -> None:
     """Print the matching dead letters grouped by their cause of failure, largest group first."""
     with open_operator_actions(is_audited=False) as actions:
-        selection = dead_letter_selection_from_options(actions.component.database, **filters)
+        selection = select_dead_letters(actions.component.database, **filters)
         groups = actions.groups.largest(limit, selection)
     if printing.is_human_output():
         items = [_cause_fields_for_terminal(group) for group in groups]
@@ -75,7 +77,10 @@ def annotate_and_show_cause(group_id: str, **annotations: Any) -> None:
         affected = letters.measure_dead_letter_impact(actions.component, sample)
 
     impact = affected._asdict()
-    impact["most_hit"] = {str(aggregate_id): count for _, aggregate_id, count in affected.most_hit}
+    impact["most_hit"] = {
+        _aggregate_label(aggregate_type, aggregate_id): count
+        for aggregate_type, aggregate_id, count in affected.most_hit
+    }
     impact["senders"] = dict(affected.senders)
     values = _cause_fields_for_terminal(group) | impact
     fields = {
@@ -83,9 +88,19 @@ def annotate_and_show_cause(group_id: str, **annotations: Any) -> None:
         for name in _CAUSE_DETAIL_FIELDS
         if values[name]
     }
+    if affected.most_hit:  # `format_table_cell` would take the underscores out of the ids.
+        counts = impact["most_hit"].items()
+        fields["most_hit"] = ", ".join(f"{label} {count}" for label, count in counts)
     item = asdict(group) | impact
     # With --json, the output is an array, like that of `dead groups`.
     printing.print_item_as_fields_or_json([item] if is_json_requested() else item, fields)
+
+
+def _aggregate_label(aggregate_type: str, aggregate_id: AggregateId) -> str:
+    """Return a UUID as it is, and any other id with its kind: order 7 is not invoice 7."""
+    if isinstance(aggregate_id, UUID):
+        return str(aggregate_id)
+    return f"{aggregate_type} {aggregate_id}"
 
 
 def _cause_fields_for_terminal(group: DeadLetterGroup) -> dict[str, Any]:

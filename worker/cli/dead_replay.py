@@ -12,12 +12,13 @@ from persistence.messages.dead_letters import DeadLetterView
 from persistence.operations import states
 from persistence.operations.selection import DeadLetterSelection
 from worker.cli import printing
+from worker.cli.aggregate_options import select_dead_letters
 from worker.cli.operations import show_replay_or_snapshot_progress, summarize_replay_or_snapshot
 from worker.cli.resources import open_operator_actions
 from worker.cli.shared_options import require_confirmation
 from worker.component import Component
 from worker.operations import correcting, letters
-from worker.operations.actions import OperatorActions, dead_letter_selection_from_options
+from worker.operations.actions import OperatorActions
 from worker.runtime.exceptions import NotReplayable
 from worker.runtime.showing import escape_line, pretty_json
 from worker.runtime.units import format_count_with_noun
@@ -41,7 +42,7 @@ def replay_dead_letters(
             _replay_with_corrected_body(actions, ids[0], body)
             return
 
-        selection = dead_letter_selection_from_options(actions.component.database, ids, **filters)
+        selection = select_dead_letters(actions.component.database, ids, **filters)
         has_criteria = selection != DeadLetterSelection()
         if has_criteria == select_all:
             raise click.UsageError("Select dead letters either by IDs and filters, or with --all.")

@@ -19,6 +19,7 @@ from worker.runtime.showing import escape_line, json_text
 MIN_TRUNCATED_COLUMN_CHARACTERS = 28
 COLUMN_GAP_CHARACTERS = 2
 MAX_LISTED_PROBLEMS = 10  # a command prints only this many of its problems individually
+_UUID_COLUMNS = ("id", "cause_id")  # other commands take these, so they are never truncated
 
 # Takes the amount of work done, the total amount if it is known, and a text to show.
 ProgressBarUpdateCallback = Callable[[int, int | None, object], None]
@@ -65,7 +66,7 @@ def _build_terminal_table(items: Sequence[dict[str, Any]], columns: Sequence[str
         heading = name.replace("_", " ")
         cells = [format_table_cell(item[name]) for item in items]
         full_width = max(cell_len(text) for text in (heading, *cells))
-        keeps_full_width = full_width <= MIN_TRUNCATED_COLUMN_CHARACTERS or name == "id"
+        keeps_full_width = full_width <= MIN_TRUNCATED_COLUMN_CHARACTERS or name in _UUID_COLUMNS
         required_width = full_width if keeps_full_width else MIN_TRUNCATED_COLUMN_CHARACTERS
         # The first column is shown even if it does not fit.
         if cells_by_column and required_width > remaining_width:

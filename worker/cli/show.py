@@ -2,7 +2,6 @@
 
 from collections.abc import Collection
 from dataclasses import fields
-from uuid import UUID
 
 import click
 
@@ -10,22 +9,27 @@ from domain.exceptions import NotFound
 from persistence.schema.migrating import check_migrations_applied
 from worker.cli import printing
 from worker.cli.actor import audit_message_content_access
+from worker.cli.aggregate_options import invalid_input_as_usage_error
 from worker.cli.resources import load_settings_and_logging
 from worker.composition import compose
+from worker.operations.aggregate_lookup import parse_aggregate_id
+from worker.runtime.showing import escape_line
 
 
-def show_aggregate(type_words: tuple[str, ...], aggregate_id: UUID) -> None:
+def show_aggregate(type_words: tuple[str, ...], id_text: str) -> None:
     """Print the current state of one aggregate, read by id through its query handler."""
     component = compose(load_settings_and_logging())
     aggregates_by_type = {aggregate.name: aggregate for aggregate in component.aggregates}
     aggregate_type = _resolve_aggregate_type(type_words, aggregates_by_type)
+    with invalid_input_as_usage_error():
+        (reference,) = parse_aggregate_id(component, id_text, aggregate_type)
     with component.read_database() as database:
         check_migrations_applied(database)
         try:
-            view = component.queries(aggregate_type, database).get(aggregate_id)
+            view = component.queries(aggregate_type, database).get(reference.id)
         except NotFound as error:
-            raise click.ClickException(str(error)) from error
-    audit_message_content_access(aggregate=aggregate_id)
+            raise click.ClickException(escape_line(str(error))) from error
+    audit_message_content_access(aggregate=str(reference.id))
 
     # The id comes first, under the name that it has in messages, such as `entity_id`.
     id_name = aggregates_by_type[aggregate_type].keys[0]

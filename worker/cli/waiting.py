@@ -11,6 +11,7 @@ import click
 from persistence.operations.waiting import WaitingCommands
 from worker.cli import printing
 from worker.cli.actor import audit_message_content_access
+from worker.cli.aggregate_options import selected_aggregates
 from worker.cli.resources import (
     load_settings_and_logging,
     open_operator_actions,
@@ -22,31 +23,64 @@ from worker.operations import waiting
 from worker.operations.actions import OperatorActions
 from worker.runtime.units import format_count_with_noun
 
-_WAITING_COMMAND_LIST_COLUMNS = ("id", "due_at", "error", "reason", "type", "attempt")
-_WAIT_CAUSE_LIST_COLUMNS = ("id", "commands", "since", "reason", "error", "type")
+_WAITING_COMMAND_LIST_COLUMNS = (
+    "id",
+    "due_at",
+    "error",
+    "reason",
+    "type",
+    "attempt",
+    "cause_id",
+    "aggregate_id",
+)
+_WAIT_CAUSE_LIST_COLUMNS = ("id", "commands", "since", "reason", "error", "type", "follow_ups")
 
 
-def list_waiting_commands(type: str | None, since: timedelta | None, limit: int) -> None:
+def list_waiting_commands(
+    type: str | None,
+    since: timedelta | None,
+    aggregate: str | None,
+    aggregate_type: str | None,
+    limit: int,
+) -> None:
     """Print the waiting commands that match the filters, in the order of their due times."""
     component = compose(load_settings_and_logging())
+    aggregates = selected_aggregates(component, aggregate, aggregate_type)
     with open_read_only_database(component.settings) as (database, component_name):
-        rows = WaitingCommands(database, component_name, type, since).due_next(limit)
+        rows = WaitingCommands(database, component_name, type, since, aggregates).due_next(limit)
     # Only an error text can quote a message, so the other commands need no audit entry.
     ids_with_error = [row.id for row in rows if row.error]
     if ids_with_error:
         audit_message_content_access(commands=ids_with_error)
     items = [waiting.describe_waiting_command(component, row) for row in rows]
     if printing.is_human_output():
-        items = [{**item, "due_at": item["due_at"] or "its turn"} for item in items]
+        items = [_waiting_command_for_terminal(item) for item in items]
     printing.print_items_as_table_or_json(
         items, _WAITING_COMMAND_LIST_COLUMNS, "No waiting commands."
     )
 
 
-def list_waiting_causes(type: str | None, since: timedelta | None, limit: int) -> None:
+def _waiting_command_for_terminal(item: dict[str, Any]) -> dict[str, Any]:
+    aggregate_id = item["aggregate_id"]
+    # As text, because a table omits a column that has only zeros.
+    id_text = None if aggregate_id is None else str(aggregate_id)
+    return {**item, "due_at": item["due_at"] or "its turn", "aggregate_id": id_text}
+
+
+def list_waiting_causes(
+    type: str | None,
+    since: timedelta | None,
+    aggregate: str | None,
+    aggregate_type: str | None,
+    limit: int,
+) -> None:
     """Print the waiting commands grouped by their reason for waiting, largest group first."""
-    with open_read_only_database() as (database, component_name):
-        causes = WaitingCommands(database, component_name, type, since).causes()
+    settings = load_settings_and_logging()
+    aggregates = None
+    if aggregate is not None or aggregate_type is not None:
+        aggregates = selected_aggregates(compose(settings), aggregate, aggregate_type)
+    with open_read_only_database(settings) as (database, component_name):
+        causes = WaitingCommands(database, component_name, type, since, aggregates).causes()
     items = [cause._asdict() for cause in causes[:limit]]
     printing.print_items_as_table_or_json(items, _WAIT_CAUSE_LIST_COLUMNS, "No waiting commands.")
 
@@ -60,28 +94,37 @@ class _WaitingCommandSelection:
     cause: str | None
     type: str | None
     since: timedelta | None
+    aggregate: str | None
+    aggregate_type: str | None
 
     def __post_init__(self) -> None:
         if self.ids:
-            is_valid = not self.select_all and not any(self.filters.values())
+            is_valid = not self.select_all and all(value is None for value in self.filters.values())
         else:
             is_valid = self.select_all or bool(self.cause)
         if not is_valid:
             raise click.UsageError(
                 "Select commands either by IDs, or with --group or --all."
-                " --type and --since require --group or --all."
+                " --type, --since and --aggregate require --group or --all."
             )
 
     @property
     def filters(self) -> dict[str, Any]:
         """The filter options, under the names that the audit log records."""
-        return {"cause": self.cause, "type": self.type, "since": self.since}
+        return {
+            "cause": self.cause,
+            "type": self.type,
+            "since": self.since,
+            "aggregate": self.aggregate,
+            "aggregate_type": self.aggregate_type,
+        }
 
     def find_ids(self, actions: OperatorActions) -> list[UUID]:
         """Return the ids of the selected waiting commands: those given, or those that match."""
         if self.ids:
             return list(dict.fromkeys(self.ids))
-        return WaitingCommands(*actions.scope, self.type, self.since).ids(self.cause)
+        aggregates = selected_aggregates(actions.component, self.aggregate, self.aggregate_type)
+        return WaitingCommands(*actions.scope, self.type, self.since, aggregates).ids(self.cause)
 
 
 def make_commands_due_now(**options: Any) -> None:

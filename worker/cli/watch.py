@@ -1,15 +1,16 @@
 """`watch`: prints events as they are published."""
 
-from uuid import UUID
-
 import click
 from rich.text import Text
 
+from domain.ids import AggregateId
 from worker.amqp.listening import listen_to_exchange
 from worker.amqp.wire import ReceivedMessage
 from worker.cli import printing
 from worker.cli.actor import audit_message_content_access
+from worker.cli.aggregate_options import selected_aggregates
 from worker.cli.resources import load_settings_and_logging
+from worker.composition import compose
 from worker.operations.events import describe_message, event_matches_filters
 from worker.runtime.showing import escape_line, json_text
 from worker.runtime.stop import StopFlag
@@ -17,13 +18,25 @@ from worker.runtime.stop import StopFlag
 STOP_CHECK_INTERVAL_SECONDS = 0.5
 
 
-def watch_events(types: tuple[str, ...], aggregate: UUID | None, correlation: str | None) -> None:
+def watch_events(
+    types: tuple[str, ...],
+    aggregate: str | None,
+    aggregate_type: str | None,
+    correlation: str | None,
+) -> None:
     """Print each published event that matches the filters, until a signal arrives."""
     settings = load_settings_and_logging()
     stop = StopFlag(drain_timeout=0)
+    aggregate_ids: list[AggregateId | None] = [None]  # None lets the events of all aggregates pass
+    if aggregate is not None or aggregate_type is not None:
+        aggregates = selected_aggregates(compose(settings), aggregate, aggregate_type)
+        aggregate_ids = [reference.id for reference in aggregates or ()]
 
     def print_if_selected(event: ReceivedMessage) -> None:
-        if event_matches_filters(event, types, aggregate, correlation):
+        if any(
+            event_matches_filters(event, types, aggregate_id, correlation, aggregate_type)
+            for aggregate_id in aggregate_ids
+        ):
             print_event(event)
 
     with settings.open_broker("watch") as broker:

@@ -11,6 +11,7 @@ from rich.panel import Panel
 from rich.table import Table
 from rich.text import Text
 
+from domain.messages import InternalCommand
 from persistence.config.masking import mask_secrets
 from persistence.config.project import cli_program_name
 from schemas.message import CommandSchema
@@ -69,7 +70,7 @@ def example_shell_lines(environment: Mapping[str, str], *aggregates: Aggregate) 
     aggregate = aggregates[0]
     yield f"{program} watch"
     for schema in aggregate.schemas:
-        if issubclass(schema, CommandSchema):
+        if issubclass(schema, CommandSchema) and not issubclass(schema.message, InternalCommand):
             placeholders = _required_field_placeholders(schema)
             yield " ".join([f"{program} send {schema.type}", *placeholders, "--wait"])
     yield f"{program} show {aggregate.name} ID"

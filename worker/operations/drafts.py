@@ -5,9 +5,12 @@ from collections.abc import Collection
 from typing import Any, NamedTuple
 from uuid import uuid4
 
+from domain.ids import is_derived_command_id
 from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
 from schemas.fields.json_numbers import parse_json_float
+from worker.consumer.decisions import RESERVED_COMMAND_ID_REASON
+from worker.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 
 
 class CommandDraft(NamedTuple):
@@ -46,8 +49,14 @@ def build_validated_command_draft(
             a text, it is parsed as JSON, so that `quantity=3` and `paid=true` work.
 
     Raises:
-        Undecodable: The fields are no valid command of this type.
+        Undecodable: The fields are no valid command of this type, or senders may not send it.
     """
+    if message_type in codec.internal_command_types:
+        reason = (
+            f"{message_type} is an internal command: only the component itself sends it, as a"
+            " follow-up. Send the command that causes it."
+        )
+        raise Undecodable(SENDER_NOT_ALLOWED_ERROR_CODE, reason)
     content = {codec.command_id_name(message_type, version): str(uuid4()), **content}
     try:
         command = codec.decode(message_type, content, version)
@@ -62,6 +71,8 @@ def build_validated_command_draft(
         )
     except Exception as error:  # the command's own class can raise anything
         raise Undecodable("invalid", f"The program can make no command of it: {error}") from error
+    if is_derived_command_id(command.command_id):
+        raise Undecodable(SENDER_NOT_ALLOWED_ERROR_CODE, RESERVED_COMMAND_ID_REASON)
     return CommandDraft(message_type, version, str(command.command_id), content)
 
 

@@ -2,8 +2,8 @@
 
 from collections.abc import Collection
 from typing import Any
-from uuid import UUID
 
+from domain.ids import AggregateId
 from persistence.messages.models import OutgoingMessage
 from worker.amqp.storable import to_storable_text
 from worker.amqp.wire import ReceivedMessage
@@ -16,16 +16,19 @@ ReceivedOrStoredEvent = ReceivedMessage | OutgoingMessage
 def event_matches_filters(
     event: ReceivedOrStoredEvent,
     types: Collection[str],
-    aggregate: UUID | None,
+    aggregate: AggregateId | None,
     correlation: str | None,
+    aggregate_type: str | None = None,
 ) -> bool:
-    """Return whether an event passes the filters for type, aggregate id and correlation id.
+    """Return whether an event passes the filters for type, aggregate and correlation id.
 
-    A filter that is empty or None lets every event pass.
+    A filter that is None, or an empty list of types, lets every event pass.
     """
     if types and event.type not in types:
         return False
     if aggregate is not None and event.headers.get("aggregate-id") != str(aggregate):
+        return False
+    if aggregate_type is not None and event.headers.get("aggregate-type") != aggregate_type:
         return False
     return correlation is None or correlation == event.correlation_id
 

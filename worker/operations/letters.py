@@ -6,9 +6,15 @@ from dataclasses import asdict, dataclass
 from typing import Any, NamedTuple
 from uuid import UUID
 
+from domain.ids import AggregateId
 from persistence.messages.dead_letters import DeadLetterView
+from persistence.messages.models import StoredCommand
+from persistence.operations.aggregates import AGGREGATE_ID_HEADER, may_be_hashed_id
 from persistence.operations.letters import DeadLetterReader
+from schemas.codec import uuid_or_none
+from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
+from worker.consumer.origin import cause_of, was_stored_as_internal
 from worker.operations.decoding import aggregate_key_of_dead_letter, decode_for_replay
 from worker.runtime.exceptions import ItemNotFound, NotReplayable
 
@@ -41,7 +47,7 @@ class DeadLetterImpact(NamedTuple):
     """
 
     aggregates: int
-    most_hit: list[tuple[str, UUID, int]]
+    most_hit: list[tuple[str, AggregateId, int]]
     senders: list[tuple[str, int]]
 
 
@@ -106,8 +112,32 @@ def preview_replay(
 
 
 def describe_dead_letter(letter: DeadLetterView) -> dict[str, Any]:
-    """Return a dead letter as a dict for display, with its body as text."""
+    """Return a dead letter as a dict for display, with its body as text, and its origin."""
     values = asdict(letter)
     values["group"] = values.pop("fingerprint")
     values["body"] = letter.body.decode(errors="backslashreplace")
+    values["properties"] = _properties_without_hashed_id(letter)
+    values["cause_id"] = cause_of_dead_letter(letter)
+    values["is_internal"] = was_stored_as_internal(_stored_message(letter))
     return values
+
+
+def cause_of_dead_letter(letter: DeadLetterView) -> UUID | None:
+    """Return the id of the command that has caused a failed follow-up; None for other messages."""
+    return cause_of(_stored_message(letter))
+
+
+def _stored_message(letter: DeadLetterView) -> ReceivedMessage:
+    return message_from_stored_command(StoredCommand(letter.body, letter.properties))
+
+
+def _properties_without_hashed_id(letter: DeadLetterView) -> dict[str, Any]:
+    """Return the properties, with an event's `aggregate_id` as senders write it.
+
+    The stored value is that of the outbox, which has only a hash of an integer or text id.
+    """
+    key = uuid_or_none(letter.properties.get("aggregate_id"))
+    if key is None or not may_be_hashed_id(key):
+        return letter.properties
+    aggregate_id = _stored_message(letter).headers.get(AGGREGATE_ID_HEADER)
+    return {**letter.properties, "aggregate_id": aggregate_id}

@@ -11,19 +11,30 @@ from persistence.messages.retries import WAITS_FOR_TURN
 from persistence.operations.waiting import WaitingCommand
 from worker.component import Component
 from worker.consumer.builtin import BuiltinCommandHandlers
+from worker.consumer.origin import cause_of, was_stored_as_internal
 from worker.consumer.recorder import CommandResultRecorder
+from worker.operations.aggregate_lookup import aggregate_of_message_type
 from worker.operations.decoding import decode_stored_command
 
 MAX_CANCEL_ATTEMPTS = 5  # a cancellation is repeated if it collides with a consumer's attempt
 
 
 def describe_waiting_command(component: Component, row: WaitingCommand) -> dict[str, Any]:
-    """Return a waiting command as a dict for display, with its type and its aggregate's id."""
+    """Return a waiting command as a dict for display, with its type, aggregate and cause."""
     values = row._asdict()
     decoded = decode_stored_command(component, values.pop("command"))
-    # This is None if the schemas cannot decode the command, or if a list has omitted its body.
-    aggregate_id = component.aggregate_id(decoded.command)
-    return {"id": row.id, "type": decoded.message.type, "aggregate_id": aggregate_id, **values}
+    message = decoded.message
+    aggregate = aggregate_of_message_type(component, message)
+    return {
+        "id": row.id,
+        "type": message.type,
+        "aggregate_type": aggregate.name if aggregate else None,
+        # This is None if the schemas cannot decode the command, or if a list has omitted its body.
+        "aggregate_id": component.aggregate_id(decoded.command),
+        **values,
+        "cause_id": cause_of(message),
+        "is_internal": was_stored_as_internal(message),
+    }
 
 
 def explain_failed_cancel_or_reschedule(row: WaitingCommand | None) -> str:

@@ -5,6 +5,7 @@ from click import Argument, FloatRange, IntRange, Option
 
 from worker.cli.commands.lazy import OrderedCliGroup, lazy_cli_command
 from worker.cli.commands.options import (
+    AGGREGATE_TYPE_OPTION,
     AUDIT_ACTOR_OPTION,
     BEFORE_ID_OPTION,
     JSON_OPTION,
@@ -18,14 +19,14 @@ DEFAULT_DEAD_LETTER_PURGE_AGE_DAYS = 30
 _DEAD_LETTER_IDS_CLI_ARGUMENT = Argument(["ids"], nargs=-1, type=int, metavar="[ID]...")
 # The names of these options are the names of the fields of a selection of dead letters.
 _DEAD_LETTER_FILTER_CLI_OPTIONS = (
-    Option(["--kind"], help="Select by kind, such as malformed, invalid, failed or crash."),
+    Option(
+        ["--kind"], help="Select by kind, such as malformed, invalid, failed, rejected or crash."
+    ),
     Option(["--type"], help="Select by message type."),
     Option(
-        ["--aggregate"],
-        type=click.UUID,
-        metavar="ID",
-        help="Select dead letters that mention this aggregate id.",
+        ["--aggregate"], metavar="ID", help="Select dead letters of the aggregate with this id."
     ),
+    AGGREGATE_TYPE_OPTION,
     Option(["--group"], metavar="GROUP", help="Select by cause, as listed by `dead groups`."),
     Option(
         ["--since"],

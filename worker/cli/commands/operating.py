@@ -5,6 +5,7 @@ from click import Argument, FloatRange, IntRange, Option
 
 from worker.cli.commands.lazy import OrderedCliGroup, lazy_cli_command
 from worker.cli.commands.options import (
+    AGGREGATE_TYPE_OPTION,
     AUDIT_ACTOR_OPTION,
     BEFORE_ID_OPTION,
     DRY_RUN_OPTION,
@@ -70,9 +71,15 @@ command = lazy_cli_command(
     help="""Show the state and the outcome of a command.
 
     ID is a command_id. If there is no such command, the commands that match ID as an aggregate id,
-    a correlation id or a text are listed.
+    a correlation id or a text are listed. With --aggregate-type, ID is only taken for an
+    aggregate id.
     """,
-    params=[Argument(["id_or_text"], metavar="ID"), AUDIT_ACTOR_OPTION, JSON_OPTION],
+    params=[
+        Argument(["id_or_text"], metavar="ID"),
+        AGGREGATE_TYPE_OPTION,
+        AUDIT_ACTOR_OPTION,
+        JSON_OPTION,
+    ],
 )
 
 show = lazy_cli_command(
@@ -84,7 +91,7 @@ show = lazy_cli_command(
     """,
     params=[
         Argument(["type_words"], nargs=-1, metavar="[TYPE]"),
-        Argument(["aggregate_id"], type=click.UUID, metavar="ID"),
+        Argument(["id_text"], metavar="ID"),
         AUDIT_ACTOR_OPTION,
         JSON_OPTION,
     ],
@@ -100,12 +107,8 @@ watch = lazy_cli_command(
             multiple=True,
             help="Print only events of this type. May be given more than once.",
         ),
-        Option(
-            ["--aggregate"],
-            type=click.UUID,
-            metavar="ID",
-            help="Print only events of this aggregate.",
-        ),
+        Option(["--aggregate"], metavar="ID", help="Print only events of this aggregate."),
+        AGGREGATE_TYPE_OPTION,
         Option(["--correlation"], metavar="ID", help="Print only events with this correlation id."),
         AUDIT_ACTOR_OPTION,
         JSON_OPTION,

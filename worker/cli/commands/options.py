@@ -15,6 +15,11 @@ JSON_OPTION = Option(["--json", "as_json"], is_flag=True, help="Print the output
 LIMIT_OPTION = Option(
     ["--limit"], default=50, type=IntRange(1), help="The maximum number of entries to list."
 )
+AGGREGATE_TYPE_OPTION = Option(
+    ["--aggregate-type"],
+    metavar="TYPE",
+    help="The type of the aggregate, if several types can have its id.",
+)
 BEFORE_ID_OPTION = Option(
     ["--before"], type=int, metavar="ID", help="List only entries older than the entry with ID."
 )

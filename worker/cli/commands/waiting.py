@@ -4,7 +4,13 @@ import click
 from click import Argument, Option
 
 from worker.cli.commands.lazy import OrderedCliGroup, lazy_cli_command
-from worker.cli.commands.options import AUDIT_ACTOR_OPTION, JSON_OPTION, LIMIT_OPTION, YES_OPTION
+from worker.cli.commands.options import (
+    AGGREGATE_TYPE_OPTION,
+    AUDIT_ACTOR_OPTION,
+    JSON_OPTION,
+    LIMIT_OPTION,
+    YES_OPTION,
+)
 from worker.runtime.time_options import DURATION_CLICK_TYPE, DURATION_OR_TIME_CLICK_TYPE
 
 _WAITING_COMMAND_FILTER_OPTIONS = (
@@ -14,12 +20,14 @@ _WAITING_COMMAND_FILTER_OPTIONS = (
         type=DURATION_CLICK_TYPE,
         help="Select commands that began to wait within this period, such as 1h.",
     ),
+    Option(["--aggregate"], metavar="ID", help="Select commands of the aggregate with this id."),
+    AGGREGATE_TYPE_OPTION,
 )
 _COMMAND_SELECTION_CLI_PARAMETERS = (
     Option(
         ["--all", "select_all"],
         is_flag=True,
-        help="Select all waiting commands that match --type and --since.",
+        help="Select all waiting commands that match --type, --since and --aggregate.",
     ),
     Option(
         ["--group", "cause"],
@@ -89,7 +97,7 @@ waiting = OrderedCliGroup(
     help="""List, reschedule and cancel waiting commands.
 
     A waiting command is stored to be applied later. It waits for a date, a retry, a lock, or an
-    earlier command of its aggregate.
+    earlier command of its aggregate. Follow-ups, such as deadlines, are waiting commands too.
     """,
     commands=[
         _list_waiting_cli_command,
