@@ -14,6 +14,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
 from persistence.operations.paging import read_query_in_pages
 from persistence.operations.texts import PersonalDataSearch
+from persistence.operations.waiting import IS_FOLLOW_UP_CONDITION
 from persistence.tables import PERSONAL_DATA_COLUMN_MARKER, WORKER_TABLES, audit, inbox
 
 SEARCHED_ROWS_PER_PAGE = 100  # each row may be a megabyte large
@@ -76,9 +77,20 @@ class PersonalDataEraser:
         ids = (row.command_id for rows in self._matching_pages(tables.retries) for row in rows)
         return list(dict.fromkeys(UUID(text) for text in ids if text))
 
+    def waiting_follow_ups(self) -> Counter[str]:
+        """Count the follow-ups among the waiting commands that mention the person, by type."""
+        retries = tables.retries
+        query = sa.select(retries.c.properties["type"].as_string()).where(IS_FOLLOW_UP_CONDITION)
+        counts = Counter[str]()
+        for rows in self._matching_pages(retries):
+            is_match = retries.c.id.in_([row.key_id for row in rows])
+            counts.update(type_ for (type_,) in self._read_database.read(query.where(is_match)))
+        return counts
+
     def erase(self) -> None:
         """Delete or redact rows that mention the person, except waiting and unsent messages."""
-        for table in (*_TABLES_ERASED_BY_DELETION, *_TABLES_ERASED_BY_REDACTION):
+        # Dead letters go after the inbox, because outcomes can be found through them.
+        for table in (*reversed(_TABLES_ERASED_BY_DELETION), *_TABLES_ERASED_BY_REDACTION):
             for rows in self._matching_pages(table):
                 with translate_driver_errors(), self._database.engine.begin() as connection:
                     # All writers change rows in the order of their keys, which avoids deadlocks.
@@ -105,7 +117,7 @@ class PersonalDataEraser:
         A row has the searched columns as text or bytes, and then the key columns as `key_NAME`.
         """
         searched_columns = _personal_data_columns(table)
-        key_columns = _labeled_primary_key_columns(table)
+        key_columns = labeled_primary_key_columns(table)
         query = sa.select(*searched_columns, *key_columns).where(
             *self._sql_conditions_for_search(table)
         )
@@ -177,7 +189,7 @@ def _personal_data_columns(table: sa.Table) -> list[sa.ColumnElement[Any]]:
     return columns
 
 
-def _labeled_primary_key_columns(table: sa.Table) -> list[sa.Label[Any]]:
+def labeled_primary_key_columns(table: sa.Table) -> list[sa.Label[Any]]:
     """Return the primary key columns that tell the rows of one component apart, as `key_NAME`."""
     return [
         column.label(f"key_{column.name}")

@@ -10,6 +10,8 @@ from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple, Self
 from uuid import UUID
 
+from domain.ids import AggregateId
+
 MAX_SKIPPED_IDS = 100  # of each kind, in the last message of a snapshot
 
 
@@ -28,7 +30,7 @@ class SnapshotProgress(NamedTuple):
     command_id: UUID
     remaining_kinds: list[str]
     counts: dict[str, int]
-    last_id: UUID | None
+    last_id: AggregateId | None
     skipped: dict[str, int]
     skipped_ids: dict[str, list[str]]
 
@@ -47,7 +49,7 @@ class SnapshotProgress(NamedTuple):
         last_id = None
         if position := stored["position"]:
             counts[stored["left"][0]] = position["count"]
-            last_id = UUID(position["last_id"])
+            last_id = _last_id_from_json(position)
         return cls(
             command_id, stored["left"], counts, last_id, stored["skipped"], stored["skipped_ids"]
         )
@@ -61,7 +63,7 @@ class SnapshotProgress(NamedTuple):
         position = None
         if self.last_id is not None:
             kind = self.remaining_kinds[0]
-            position = {"last_id": str(self.last_id), "count": counts[kind]}
+            position = {**_last_id_to_json(self.last_id), "count": counts[kind]}
             counts[kind] = 0
         return {
             "command_id": str(self.command_id),
@@ -74,7 +76,7 @@ class SnapshotProgress(NamedTuple):
             "skipped_ids": self.skipped_ids,
         }
 
-    def after_page(self, sent: Sequence[UUID], skipped: Sequence[UUID]) -> Self:
+    def after_page(self, sent: Sequence[AggregateId], skipped: Sequence[AggregateId]) -> Self:
         """Return a snapshot's progress after a page of aggregates. An empty page ends the kind."""
         if not sent and not skipped:
             return self._replace(remaining_kinds=self.remaining_kinds[1:], last_id=None)
@@ -88,3 +90,15 @@ class SnapshotProgress(NamedTuple):
         return progress._replace(
             skipped={**self.skipped, kind: count}, skipped_ids={**self.skipped_ids, kind: ids}
         )
+
+
+def _last_id_to_json(last_id: AggregateId) -> dict[str, Any]:
+    """Store a UUID under another key than other ids: a text id may look like a UUID."""
+    return {"last_id": str(last_id)} if isinstance(last_id, UUID) else {"last_plain_id": last_id}
+
+
+def _last_id_from_json(position: Mapping[str, Any]) -> AggregateId:
+    if "last_id" in position:
+        return UUID(position["last_id"])
+    last_id: AggregateId = position["last_plain_id"]
+    return last_id

@@ -6,9 +6,10 @@ import click
 
 from persistence.operations.erasure import PersonalDataEraser
 from worker.cli import printing
+from worker.cli.aggregate_options import invalid_input_as_usage_error
 from worker.cli.resources import open_operator_actions
 from worker.cli.shared_options import is_json_requested, require_confirmation
-from worker.runtime.showing import json_text
+from worker.runtime.showing import escape_line, json_text
 
 MIN_SEARCH_CHARACTERS = 3  # a shorter text would match the data of almost every person
 
@@ -27,19 +28,32 @@ _ERASURE_EFFECT_TEXT_BY_TABLE = {
 _AGGREGATE_TABLE_NOT_ERASED_TEXT = "a table of an aggregate: not changed"
 
 
-def erase_personal_data(text: str, dry_run: bool, wait_seconds: float) -> None:
+def erase_personal_data(
+    text: str, aggregate_type: str | None, dry_run: bool, wait_seconds: float
+) -> None:
     """Find the rows that contain an id or a text, and erase them after asking for confirmation."""
     search_text = text.strip()
-    if len(search_text) < MIN_SEARCH_CHARACTERS:
-        raise click.UsageError(f"ID|TEXT must have at least {MIN_SEARCH_CHARACTERS} characters.")
+    if aggregate_type is None and len(search_text) < MIN_SEARCH_CHARACTERS:
+        raise click.UsageError(
+            f"ID|TEXT must have at least {MIN_SEARCH_CHARACTERS} characters."
+            " To forget the aggregate with a shorter id, give --aggregate-type."
+        )
     unsent_count = None  # stays None if no erasure is attempted
     with open_operator_actions(is_audited=not dry_run) as actions:
-        traces = PersonalDataEraser(*actions.scope, actions.reader, search_text)
+        if aggregate_type is None:
+            traces = PersonalDataEraser(*actions.scope, actions.reader, search_text)
+        else:
+            with invalid_input_as_usage_error():
+                traces = actions.find_aggregate_data(aggregate_type, text)
         with printing.console.status("Searching"):  # takes minutes for millions of rows
             erasable_counts = traces.count()
             aggregate_counts = traces.count_in_aggregate_tables()
+            follow_up_counts = Counter[str]()
+            if erasable_counts["retries"]:
+                follow_up_counts = traces.waiting_follow_ups()
         if not is_json_requested():
             _print_matching_row_counts(erasable_counts, aggregate_counts)
+            _print_follow_up_counts(follow_up_counts)
         if erasable_counts and not dry_run:
             require_confirmation("Erase this data?")
             with printing.console.status("Erasing"):
@@ -50,6 +64,7 @@ def erase_personal_data(text: str, dry_run: bool, wait_seconds: float) -> None:
         result = {
             "rows": erasable_counts,
             "aggregates": aggregate_counts,
+            "follow_ups": follow_up_counts,
             "forgotten": is_erased,
             "unsent": unsent_count,
         }
@@ -62,6 +77,14 @@ def erase_personal_data(text: str, dry_run: bool, wait_seconds: float) -> None:
             " were cancelled, but nothing was erased. Run this command again when the messages"
             " have been sent."
         )
+
+
+def _print_follow_up_counts(counts: Counter[str]) -> None:
+    """Print the waiting follow-ups by type, because nobody is told that they were cancelled."""
+    if counts:
+        click.echo("These follow-ups are among the waiting commands, and will never be applied:")
+    for command_type, count in counts.most_common():
+        click.echo(f"  {escape_line(command_type)}: {count}")
 
 
 def _print_matching_row_counts(

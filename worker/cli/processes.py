@@ -150,7 +150,9 @@ def _run_with_metrics_and_watchdog(
         ) as presence_database,
         component.database,
     ):
-        metrics = Metrics(component_name, component.codec.command_types())
+        codec = component.codec
+        command_types = [*codec.command_types(), *sorted(codec.internal_command_types)]
+        metrics = Metrics(component_name, command_types)
         health = ProcessHealth(health_database, settings.heartbeat, metrics)
         metrics.add_collector(
             BacklogMetrics(backlog_database, component_name, health.find_database_problem)

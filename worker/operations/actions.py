@@ -14,6 +14,7 @@ import click
 from persistence.engine.database import Database
 from persistence.engine.errors import ConcurrentWrite, PersistenceError, TransactionConflict
 from persistence.messages.dead_letters import DeadLetterView
+from persistence.operations.aggregate_erasure import AggregateDataEraser
 from persistence.operations.audit import add_audit_entry, os_user_name
 from persistence.operations.erasure import PENDING_MESSAGE_TABLES, PersonalDataEraser
 from persistence.operations.groups import DeadLetterGroups
@@ -28,6 +29,7 @@ from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body
 from worker.amqp.wire import CAUSATION_HEADER
 from worker.component import Component
+from worker.operations.aggregate_lookup import parse_aggregate_id, restrict_to_aggregate
 from worker.operations.correcting import with_corrected_body
 from worker.operations.json_lines import to_json_line
 from worker.operations.replaying import Replay, ReplayProgressCallback, replay_dead_letter
@@ -236,6 +238,24 @@ class OperatorActions:
         return not_waiting
 
     # Personal data
+
+    def find_aggregate_data(self, aggregate_type: str, id_text: str) -> PersonalDataEraser:
+        """Return the rows of exactly one aggregate, for `forget`.
+
+        Raises:
+            InvalidInput: There is no such kind of aggregate, or the text is no id of it.
+        """
+        component = self.component
+        (aggregate,) = parse_aggregate_id(component, id_text, aggregate_type)
+        letters = restrict_to_aggregate(DeadLetterSelection(), component, id_text, aggregate_type)
+        tables = {entry.name: entry.mapping.table for entry in component.aggregates}
+        return AggregateDataEraser(
+            *self.scope,
+            self.reader,
+            aggregate=aggregate,
+            table=tables[aggregate_type],
+            letters=letters,
+        )
 
     def forget(
         self, personal_data: PersonalDataEraser, row_counts: Mapping[str, int], seconds: float

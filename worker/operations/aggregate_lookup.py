@@ -1,7 +1,6 @@
 """Find the aggregate that an operator names, or that a stored message belongs to."""
 
 from collections.abc import Sequence
-from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from typing import Any
@@ -85,11 +84,11 @@ def restrict_to_aggregate(
         selection,
         aggregate=str(references[0].id) if has_only_uuids(references) else text,
         aggregate_type=aggregate_type,
-        is_of_aggregate=partial(belongs_to_any, component, references),
+        is_of_aggregate=partial(_belongs_to_any, component, references),
     )
 
 
-def belongs_to_any(
+def _belongs_to_any(
     component: Component, references: Sequence[AggregateReference], stored: StoredCommand
 ) -> bool:
     """Return whether a stored message is a command for one of these aggregates, or its event."""
@@ -133,15 +132,26 @@ def _aggregate_of_undecodable_command(
     component: Component, message: ReceivedMessage
 ) -> AggregateReference | None:
     aggregate = aggregate_of_message_type(component, message)
-    version = schema_version_from_headers(message.headers)
-    if aggregate is None or version is None:
+    if aggregate is None:
         return None
-    with suppress(Undecodable):  # A body that is no JSON names no aggregate.
+    try:
         content = parse_json_body(message.body)
-        aggregate_id = component.aggregate_id_in_message(message.type or "", version, content)
-        if aggregate_id is not None:
-            return _reference_to(aggregate, aggregate_id)
-    return None
+    except Undecodable:  # A body that is no JSON names no aggregate.
+        return None
+    value = content.get(_key_name_in_body(aggregate, message))
+    if type(value) not in (int, str):
+        return None
+    references = possible_aggregates(component, str(value), aggregate.name)
+    return references[0] if references else None
+
+
+def _key_name_in_body(aggregate: Aggregate, message: ReceivedMessage) -> str:
+    """Return the JSON key of the aggregate's id in a command, whose schema may have renamed it."""
+    version = schema_version_from_headers(message.headers)
+    for schema in aggregate.schemas:
+        if schema.type == message.type and schema.version == version:
+            return schema().wire_name(aggregate.keys[0])
+    return aggregate.keys[0]
 
 
 def _aggregates_of_type(component: Component, aggregate_type: str | None) -> Sequence[Aggregate]:
@@ -156,5 +166,4 @@ def _aggregates_of_type(component: Component, aggregate_type: str | None) -> Seq
 
 
 def _reference_to(aggregate: Aggregate, aggregate_id: AggregateId) -> AggregateReference:
-    table_name = aggregate.mapping.table.name if aggregate.mapping else None
-    return AggregateReference(aggregate.name, aggregate_id, table_name)
+    return AggregateReference(aggregate.name, aggregate_id, aggregate.mapping.table.name)

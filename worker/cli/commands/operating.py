@@ -209,10 +209,15 @@ forget = lazy_cli_command(
 
     Finds the rows that contain the id or text, ignoring case. The ids, digests and states of
     commands are kept, so that duplicates are still detected. Matches in the tables of aggregates
-    are reported, but not changed.
+    are reported, but not changed. Waiting commands are cancelled, including follow-ups.
     """,
     params=[
         Argument(["text"], metavar="ID|TEXT"),
+        Option(
+            ["--aggregate-type"],
+            metavar="TYPE",
+            help="Erase only the data of the aggregate of this type that has exactly this ID.",
+        ),
         DRY_RUN_OPTION,
         YES_OPTION,
         Option(

@@ -1,0 +1,112 @@
+"""Find and erase the data of exactly one aggregate, for `worker forget --aggregate-type`."""
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+import sqlalchemy as sa
+
+from persistence import tables
+from persistence.engine.database import Database
+from persistence.messages.results import FAILED
+from persistence.operations.aggregates import AggregateReference
+from persistence.operations.commands import is_outcome_of
+from persistence.operations.erasure import PersonalDataEraser, labeled_primary_key_columns
+from persistence.operations.paging import IDS_PER_PAGE, read_query_in_pages
+from persistence.operations.selection import DeadLetterSelection, SelectedDeadLetters
+from persistence.operations.texts import REDACTION_PLACEHOLDER, PersonalDataSearch
+from persistence.operations.waiting import is_in_wait_list_of
+
+
+class AggregateDataEraser(PersonalDataEraser):
+    """Finds, counts and erases the rows of one aggregate, by its key and not by a text.
+
+    A search for the text `7` would also find each amount and version 7, and parcel 7 beside
+    invoice 7.
+
+    Args:
+        database: The component's database.
+        component: The component's name.
+        read_database: The same database, opened for long reads.
+        aggregate: The aggregate.
+        table: The table of its kind.
+        letters: The selection of its dead letters.
+    """
+
+    def __init__(
+        self,
+        database: Database,
+        component: str,
+        read_database: Database,
+        *,
+        aggregate: AggregateReference,
+        table: sa.Table,
+        letters: DeadLetterSelection,
+    ) -> None:
+        super().__init__(database, component, read_database, str(aggregate.id))
+        self._search = _AggregateParameterSearch(aggregate)
+        self._aggregate = aggregate
+        self._table = table
+        self._letters = SelectedDeadLetters(read_database, component, letters)
+
+    def count_in_aggregate_tables(self) -> Counter[str]:
+        """Count the aggregate's own row, or the record of its removal. Neither is erased."""
+        removed = tables.removed
+        id_column = self._table.c.get("id", next(iter(self._table.primary_key), None))
+        conditions = {
+            self._table: [id_column == self._aggregate.id],
+            removed: [
+                removed.c.component == self._component,
+                removed.c.aggregate_type == self._aggregate.type,
+                removed.c.aggregate_id == self._aggregate.key,
+            ],
+        }
+        counts = Counter[str]()
+        for table, is_match in conditions.items():
+            query = sa.select(sa.func.count()).select_from(table).where(*is_match)
+            counts[table.name] = self._read_database.read(query)[0][0]
+        return +counts  # without the zeros
+
+    def _matching_pages(self, table: sa.Table) -> Iterator[Sequence[sa.Row[Any]]]:
+        if table in (tables.audit, tables.operations):
+            yield from super()._matching_pages(table)
+            return
+        key_columns = labeled_primary_key_columns(table)
+        columns = list(key_columns)
+        if table is tables.retries:
+            columns.append(sa.cast(table.c.command_id, sa.Text).label("command_id"))
+        query = sa.select(*columns).where(
+            *self._sql_conditions_for_search(table), self._is_row_of_aggregate(table)
+        )
+        yield from read_query_in_pages(self._read_database, query, IDS_PER_PAGE, *key_columns)
+
+    def _is_row_of_aggregate(self, table: sa.Table) -> sa.ColumnElement[bool]:
+        if table is tables.retries:
+            return is_in_wait_list_of(self._component, [self._aggregate])
+        if table is tables.outbox:
+            return table.c.aggregate_id == self._aggregate.key
+        if table is tables.dead_letters:
+            return sa.and_(*self._letters.conditions())
+        if table is tables.inbox:
+            # The outcome of an invalid command does not name its aggregate, but its body does.
+            failed_ids = sa.select(tables.dead_letters.c.command_id).where(
+                *self._letters.conditions()
+            )
+            has_dead_letter = (table.c.status == FAILED) & table.c.command_id.in_(failed_ids)
+            return is_outcome_of(table.c.outcome, self._aggregate) | has_dead_letter
+        return sa.false()
+
+
+class _AggregateParameterSearch(PersonalDataSearch):
+    """Redacts the parameter `aggregate` of an audit entry or a replay, if it is this aggregate."""
+
+    def __init__(self, aggregate: AggregateReference) -> None:
+        super().__init__(str(aggregate.id))
+        self._aggregate = aggregate
+
+    def redact(self, value: Any) -> Any:
+        if not isinstance(value, dict) or value.get("aggregate") != str(self._aggregate.id):
+            return value
+        if value.get("aggregate_type") not in (None, self._aggregate.type):
+            return value
+        return {**value, "aggregate": REDACTION_PLACEHOLDER}
