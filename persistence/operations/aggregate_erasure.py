@@ -53,7 +53,7 @@ class AggregateDataEraser(PersonalDataEraser):
         """Count the aggregate's own row, or the record of its removal. Neither is erased."""
         removed = tables.removed
         id_column = self._table.c.get("id", next(iter(self._table.primary_key), None))
-        conditions = {
+        conditions: dict[sa.Table, list[Any]] = {
             self._table: [id_column == self._aggregate.id],
             removed: [
                 removed.c.component == self._component,

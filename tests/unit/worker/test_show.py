@@ -59,7 +59,7 @@ def test_the_type_may_be_left_out_where_there_is_one(thing_id):
 @pytest.mark.parametrize(
     ("words", "sentence"),
     [
-        (["thing", "7"], "is not a valid UUID"),
+        (["thing", "7"], "The id must be a UUID"),
         (["animal", str(uuid4())], "There is no aggregate type 'animal'. Choose from: thing."),
         (["thing", str(UUID(int=7))], f"There is no thing {UUID(int=7)}."),
         (

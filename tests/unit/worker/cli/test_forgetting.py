@@ -169,6 +169,7 @@ def test_first_it_says_what_it_would_do_and_whose_tables_it_leaves(database):
     assert shown == {
         "rows": expected,
         "aggregates": {"entities": 1},
+        "follow_ups": {},
         "forgotten": False,
         "unsent": None,
     }
@@ -228,7 +229,7 @@ def test_the_id_of_a_removed_aggregate_is_named_and_stays(database):
         connection.execute(removed.insert(), gone)
     result = forget(database, str(gone["aggregate_id"]), "--yes")
     assert result.stdout == "removed: 1 (contains only the id: not changed)\nNothing to forget.\n"
-    assert rows(database, removed) == [gone]
+    assert rows(database, removed) == [gone | {"integer_id": None, "text_id": None}]
 
 
 def test_who_is_not_there_is_nothing_to_forget(database):
