@@ -18,6 +18,8 @@ class Meta:
     `digits` and `places` apply in messages and in tables. The limits apply to incoming commands.
 
     Attributes:
+        name: The field's name in messages and in the catalogue. Columns and stored JSON keep the
+            name that the field has in Python.
         digits: The number of digits of a decimal, including its places.
         places: The number of digits after the decimal point.
         min: The smallest number allowed.
@@ -33,9 +35,11 @@ class Meta:
         ```python
         Money = Annotated[Decimal, Meta(digits=18, places=2)]
         Owner = Annotated[str, Meta(max_length=80, description="As in the passport.")]
+        OrderNumber = Annotated[int, Meta(name="OrderId")]
         ```
     """
 
+    name: str | None = None
     digits: int | None = None
     places: int | None = None
     min: int | float | Decimal | None = None

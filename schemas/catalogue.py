@@ -9,10 +9,12 @@ from marshmallow import ValidationError
 
 from domain.attributes import qualified_class_name
 from domain.definition_error import DefinitionError
-from domain.messages import Command
+from domain.messages import Command, InternalCommand
+from domain.public_events import candidate_aggregate_id_fields, is_generated_event
 from schemas.base import CommandSchema, EventSchema, MessageClass, SchemaClass
 from schemas.checks import check_schema_matches_message_class, walk_schema_fields
 from schemas.errors import CatalogueError, NotUpcast
+from schemas.fields.json_names import declared_json_names
 from schemas.fields.parts import add_schema_fields_from_dataclass, make_schema_class
 from schemas.fields.rounding import make_field_refuse_rounding
 
@@ -71,11 +73,14 @@ class MessageSchemaCatalogue:
         """
         # An upcaster cannot change the id or the timestamp that the sender gave the command.
         envelope = {
-            name: value for name, value in content.items() if name in Command.__dataclass_fields__
+            name: content[schema.wire_name(name)]
+            for name in Command.__dataclass_fields__
+            if schema.wire_name(name) in content
         }
         while upcaster := type(schema).upcast:
-            content = {**upcaster(dict(content)), **envelope}
             schema = self.commands[schema.type, schema.version + 1]
+            content = {**upcaster(dict(content))}
+            content |= {schema.wire_name(name): value for name, value in envelope.items()}
         try:
             return schema.read(content)
         except ValidationError as error:
@@ -154,7 +159,9 @@ def derive_missing_schemas_and_fields(
 
     try:
         return tuple(
-            add_schema_fields_from_dataclass(schema, schema.message)
+            add_schema_fields_from_dataclass(
+                schema, schema.message, _json_name_of_event_key(schema.message, names)
+            )
             if schema in newest.values()
             else schema
             for schema in schemas
@@ -163,6 +170,30 @@ def derive_missing_schemas_and_fields(
         raise  # a subclass of TypeError whose message is complete already
     except TypeError as error:
         raise CatalogueError(str(error)) from error
+
+
+def _json_name_of_event_key(message: type[Any], messages: Iterable[type[Any]]) -> dict[str, str]:
+    """Return the name in messages that a generated event's key field takes from the commands.
+
+    Args:
+        message: Any message class of an aggregate.
+        messages: All message classes of that aggregate.
+
+    Returns:
+        The name by the key's attribute, if all public commands give the key the same
+        `Meta(name=...)`. Otherwise, and for any other message, an empty dictionary.
+    """
+    if not is_generated_event(message):
+        return {}
+    key = candidate_aggregate_id_fields(message)[0]
+    json_names = {
+        declared_json_names(command).get(key, key)
+        for command in messages
+        if issubclass(command, Command) and not issubclass(command, InternalCommand)
+    }
+    if len(json_names) != 1 or key in json_names:
+        return {}
+    return {key: json_names.pop()}
 
 
 def _create_envelope_only_schema(message: type[Any], **attributes: Any) -> type[Any]:

@@ -28,19 +28,24 @@ class FastMarshmallowSchema(Schema):
 
     def __init__(self) -> None:
         super().__init__()
-        self._required_names = {name for name, field in self.fields.items() if field.required}
-        self._optional_names = {
-            name for name, field in self.fields.items() if _treats_null_as_absent(field)
+        self._name_by_key = {field.data_key or name: name for name, field in self.fields.items()}
+        self._has_renamed_fields = any(key != name for key, name in self._name_by_key.items())
+        field_by_key = {key: self.fields[name] for key, name in self._name_by_key.items()}
+        self._required_keys = {key for key, field in field_by_key.items() if field.required}
+        self._optional_keys = {
+            key for key, field in field_by_key.items() if _treats_null_as_absent(field)
         }
         self._uses_fast_path = (
             not any(self._hooks.values())
             and type(self).get_attribute is Schema.get_attribute
             and all(map(_field_can_bypass_marshmallow, self.fields.values()))
         )
-        fast_fields = self.fields.items() if self._uses_fast_path else ()
-        self._deserializers = {name: field.deserialize for name, field in fast_fields}
+        fast_fields = field_by_key.items() if self._uses_fast_path else ()
+        self._deserializers = {key: field.deserialize for key, field in fast_fields}
         self._fast_path_fields = [
-            (name, field) for name, field in fast_fields if isinstance(field, Field)
+            (self._name_by_key[key], key, field)
+            for key, field in fast_fields
+            if isinstance(field, Field)
         ]
 
     def wire_name(self, attribute: str) -> str:
@@ -87,11 +92,13 @@ class FastMarshmallowSchema(Schema):
         if self._uses_fast_path:
             try:
                 loaded = {
-                    name: self._deserializers[name](value)
-                    for name, value in content.items()
-                    if value is not None or name not in self._optional_names
+                    key: self._deserializers[key](value)
+                    for key, value in content.items()
+                    if value is not None or key not in self._optional_keys
                 }
-                if self._required_names <= loaded.keys():
+                if self._required_keys <= loaded.keys():
+                    if self._has_renamed_fields:
+                        return {self._name_by_key[key]: value for key, value in loaded.items()}
                     return loaded
             except (KeyError, ValidationError):
                 pass  # fall back to `load`, which reports the errors of all fields
@@ -112,23 +119,23 @@ class FastMarshmallowSchema(Schema):
         """
         if self._uses_fast_path:
             written = {}
-            for name, field in self._fast_path_fields:
+            for name, key, field in self._fast_path_fields:
                 value = getattr(message, name)
-                written[name] = field.write_null() if value is None else field.to_json(value)
+                written[key] = field.write_null() if value is None else field.to_json(value)
             return written
         result: dict[str, Any] = self.dump(message)
         return result
 
 
 def _field_can_bypass_marshmallow(field: fields.Field[Any]) -> bool:
-    """Tell whether a field can bypass marshmallow: it has no default, alias or custom method."""
+    """Tell whether a field can bypass marshmallow: it has no default, attribute or own method."""
     return (
         isinstance(field, Field)
         and all(
             getattr(type(field), name) is getattr(Field, name)
             for name in _FIELD_METHODS_SKIPPED_BY_FAST_PATH
         )
-        and field.data_key is field.attribute is None
+        and field.attribute is None
         and field.load_default is field.dump_default is missing
         and not (field.load_only or field.dump_only)
         and (not isinstance(field, ContainerField) or _field_can_bypass_marshmallow(field.inner))

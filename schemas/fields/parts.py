@@ -23,6 +23,7 @@ from domain.messages import Event
 from schemas.fields.base import Field
 from schemas.fields.containers import List, Mapping, Set
 from schemas.fields.fast_schema import FastMarshmallowSchema
+from schemas.fields.json_names import check_json_names_are_unique, declared_json_names
 from schemas.fields.numbers import Boolean, Decimal, Float, Integer
 from schemas.fields.text import Date, Enum, Literal, Text, Timestamp, Uuid
 
@@ -129,15 +130,22 @@ def make_schema_class(base: type[S], named_after: type[Any], /, **attributes: An
     return type(named_after.__name__, (base,), attributes)
 
 
-def add_schema_fields_from_dataclass(schema: type[S], dataclass: type[Any]) -> type[S]:
+def add_schema_fields_from_dataclass(
+    schema: type[S], dataclass: type[Any], default_json_names: dict[str, str] | None = None
+) -> type[S]:
     """Extend a schema with a derived field for each field of the dataclass that it lacks.
 
     A schema with hooks or an upcaster is returned unchanged, because these may rename, add or
     remove fields.
 
+    Args:
+        schema: The schema class to extend.
+        dataclass: The class that it describes.
+        default_json_names: Names in messages, by attribute, for fields without a `Meta(name=...)`.
+
     Raises:
         TypeError: The type of a field has no JSON form.
-        DefinitionError: The annotation of a field cannot be resolved.
+        DefinitionError: The annotation of a field cannot be resolved, or its name is not usable.
     """
     if any(schema._hooks.values()) or getattr(schema, "upcast", None):
         return schema
@@ -162,7 +170,23 @@ def add_schema_fields_from_dataclass(schema: type[S], dataclass: type[Any]) -> t
             if not declared.required and declared.load_default is missing:
                 added[name] = copy(declared)
                 added[name].required = True
+
+    json_names = (default_json_names or {}) | declared_json_names(dataclass)
+    added |= _copy_fields_with_json_names(schema._declared_fields | added, json_names)
+    check_json_names_are_unique(dataclass, schema._declared_fields | added, json_names)
     return make_schema_class(schema, schema, **added) if added else schema
+
+
+def _copy_fields_with_json_names(
+    schema_fields: dict[str, Any], json_names: dict[str, str]
+) -> dict[str, Any]:
+    """Return renamed copies of schema fields, except those that their schema has named itself."""
+    renamed = {}
+    for name, field in schema_fields.items():
+        if name in json_names and field.data_key is None and field.attribute is None:
+            renamed[name] = copy(field)
+            renamed[name].data_key = json_names[name]
+    return renamed
 
 
 def _schema_field_for_dataclass_field(
@@ -194,6 +218,7 @@ def _derive_schema_field_for_type(kind: ParsedAnnotation, **options: Any) -> Fie
 def _create_schema_field_with_limits(kind: ParsedAnnotation, options: dict[str, Any]) -> Field[Any]:
     """Choose the field class for a type, and create it with the limits from the type's `Meta`."""
     options |= kind.meta
+    options.pop("name", None)  # the enclosing schema names its fields, and items have no names
     options["metadata"] = {
         name: options.pop(name) for name in ("description", "example") if name in options
     }
