@@ -7,6 +7,7 @@ from apispec import APISpec
 from apispec.ext.marshmallow.openapi import OpenAPIConverter
 from marshmallow import RAISE, Schema, fields
 
+from domain.messages import InternalCommand
 from schemas import fields as wire_fields
 from schemas.base import CommandSchema, EventSchema, MessageSchema
 from schemas.catalogue import MessageSchemaCatalogue
@@ -63,12 +64,14 @@ class MessageContract(NamedTuple):
     """The descriptions of all commands and events of a component.
 
     Attributes:
-        commands: One description for each version of each command.
+        commands: One description for each version of each command that senders may send.
+        internal_commands: The same for the commands that only the component itself sends.
         events: One description for each version of each event.
         parts: The JSON Schemas of recursive nested objects, by the name that `$ref` uses.
     """
 
     commands: list[MessageDescription]
+    internal_commands: list[MessageDescription]
     events: list[MessageDescription]
     parts: dict[str, JsonObject]
 
@@ -77,15 +80,19 @@ def build_message_contract(catalogue: MessageSchemaCatalogue) -> MessageContract
     """Generate the JSON Schema and the examples of every message in the catalogue."""
     command_converter = JsonSchemaConverter(for_events=False)
     event_converter = JsonSchemaConverter(for_events=True)
-    commands = [
-        command_converter.describe_message(schema) for schema in catalogue.commands.values()
-    ]
+    commands: list[MessageDescription] = []
+    internal_commands: list[MessageDescription] = []
+    for command_schema in catalogue.commands.values():
+        is_internal = issubclass(command_schema.message, InternalCommand)
+        descriptions = internal_commands if is_internal else commands
+        descriptions.append(command_converter.describe_message(command_schema))
     events = [
         event_converter.describe_message(schema)
         for versions in catalogue.events.values()
         for schema in versions
     ]
-    return MessageContract(commands, events, command_converter.parts | event_converter.parts)
+    parts = command_converter.parts | event_converter.parts
+    return MessageContract(commands, internal_commands, events, parts)
 
 
 class JsonSchemaConverter(OpenAPIConverter):

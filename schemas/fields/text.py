@@ -26,6 +26,11 @@ STORABLE_TEXT_PATTERN = (
     f"({_UNICODE_HIGHER_PLANES_PATTERN}+{_UNICODE_BASIC_PLANE_PATTERN}+)*"
     f"{_UNICODE_HIGHER_PLANES_PATTERN}*$"
 )
+# The same for a text id, which has no control characters and no line or paragraph separators.
+TEXT_ID_PATTERN = STORABLE_TEXT_PATTERN.replace(
+    _UNICODE_BASIC_PLANE_PATTERN,
+    "[\\x20-\\x7e\u00a0-\u2027\u202a-\ud7ff\ue000-\uffff\U00010000]",
+)
 _DATE_PATTERN = re.compile("[0-9]{4}-[0-9]{2}-[0-9]{2}")
 _RFC_3339_PATTERN = re.compile(
     _DATE_PATTERN.pattern

@@ -132,7 +132,8 @@ def test_everything_that_a_worker_says_is_as_the_document_says(system: System) -
     wait_for(lambda: replies.of_type("SnapshotSent"), "the end of the snapshot")
     heard = [*replies.all(), *subscriber.all()]
     kinds = {one.type for one in heard}
-    events = set(messages) - set(commands_of(messages))
+    # Every command of an order changes it; test_catalog_ids.py checks a `CommandAccepted`.
+    events = set(messages) - set(commands_of(messages)) - {"CommandAccepted"}
     assert kinds == {name for name in events if not name.startswith("thing.")}
     assert {one.body["code"] for one in heard if one.type == "CommandFailed"} >= {
         "failed",

@@ -9,7 +9,17 @@ from worker.contract.differences import (
     reference_name,
     schema_differences,
 )
-from worker.contract.rules import COMPATIBILITY_RULES_BY_ID, CompatibilityRule
+from worker.contract.rules import COMPATIBILITY_RULES_BY_ID, SEVERITY_ERROR, CompatibilityRule
+
+INTERNAL_COMMANDS_KEY = "x-internal-commands"  # in a document: the bodies of internal commands
+
+_IMPACT_ON_INTERNAL_COMMAND = (
+    "The command is internal, and those that wait may become dead letters."
+)
+_REMEDY_FOR_REMOVED_INTERNAL_COMMAND = (
+    "Keep it until none waits (worker catalog check --live), then accept its end"
+    " (docs/versions.md)."
+)
 
 # The JSON Schemas of a message, each with the word for one of its members in a finding.
 _FIELD_LABEL_BY_MESSAGE_SECTION = {
@@ -57,12 +67,18 @@ def compare_asyncapi_documents(old: JsonObject, new: JsonObject) -> Iterator[Con
     for side in ("command", "event"):
         old_messages = _messages_by_type_and_version(old, side)
         new_messages = _messages_by_type_and_version(new, side)
+        now_internal = old_messages.keys() & _internal_commands_by_type_and_version(new).keys()
+        for key in sorted(now_internal):
+            where = _describe_message_field_location(old_messages.pop(key))
+            rule = COMPATIBILITY_RULES_BY_ID[f"{side}-removed"]
+            yield ContractChangeFinding(rule, where, "it is now internal")
         yield from _report_added_or_removed_messages(side, "removed", old_messages, new_messages)
         yield from _report_added_or_removed_messages(side, "added", new_messages, old_messages)
         for key in old_messages.keys() & new_messages.keys():
             yield from _compare_message_definitions(
                 side, definitions, old_messages[key], new_messages[key]
             )
+    yield from _compare_internal_commands(old, new, definitions)
     yield from _compare_error_codes_and_replies(old, new)
     yield from _compare_asyncapi_channels(old["channels"], new["channels"])
 
@@ -74,6 +90,40 @@ def _messages_by_type_and_version(
     keys = document["channels"][f"{side}s"]["messages"]
     messages = (document["components"]["messages"][key] for key in keys)
     return {(message["name"], message["x-schema-version"]): message for message in messages}
+
+
+def _internal_commands_by_type_and_version(
+    document: JsonObject,
+) -> dict[tuple[str, int], JsonObject]:
+    """Return the internal commands that an AsyncAPI document records, by type and version."""
+    commands = document.get(INTERNAL_COMMANDS_KEY, {}).values()
+    return {(command["name"], command["x-schema-version"]): command for command in commands}
+
+
+def _compare_internal_commands(
+    old: JsonObject, new: JsonObject, definitions: OldAndNewSchemaDefinitions
+) -> Iterator[ContractChangeFinding]:
+    """Yield the changes after which a stored internal command of the old release is unreadable.
+
+    Such a command has no senders, so no other change matters. It may have become public.
+    """
+    old_commands = _internal_commands_by_type_and_version(old)
+    new_commands = _messages_by_type_and_version(new, "command")
+    new_commands |= _internal_commands_by_type_and_version(new)
+    for finding in _report_added_or_removed_messages(
+        "command", "removed", old_commands, new_commands
+    ):
+        rule = finding.rule._replace(
+            impact=_IMPACT_ON_INTERNAL_COMMAND, remedy=_REMEDY_FOR_REMOVED_INTERNAL_COMMAND
+        )
+        yield finding._replace(rule=rule)
+    for key in old_commands.keys() & new_commands.keys():
+        for finding in _compare_message_definitions(
+            "command", definitions, old_commands[key], new_commands[key]
+        ):
+            if finding.rule.level == SEVERITY_ERROR:
+                rule = finding.rule._replace(impact=_IMPACT_ON_INTERNAL_COMMAND)
+                yield finding._replace(rule=rule)
 
 
 def _report_added_or_removed_messages(
@@ -107,6 +157,8 @@ def _compare_message_definitions(
     is_command = side == "command"
     harmless_rule = COMPATIBILITY_RULES_BY_ID["command-widened" if is_command else "event-narrowed"]
     for section, member_noun in _FIELD_LABEL_BY_MESSAGE_SECTION.items():
+        if section not in old:  # of an internal command, only the body is recorded
+            continue
         accepts_unknown_members = is_command and section != "payload"
         for kind, path, detail in schema_differences(old[section], new[section], definitions):
             if accepts_unknown_members and kind in ("field-added", "field-removed"):

@@ -4,6 +4,7 @@ from collections.abc import Iterable
 
 from domain.messages import (
     CancelCommand,
+    CommandAccepted,
     CommandCancelled,
     SendSnapshot,
     Snapshot,
@@ -22,6 +23,7 @@ from worker.contract.asyncapi import (
     asyncapi_message_key,
     asyncapi_tags_for_aggregate,
 )
+from worker.contract.comparison import INTERNAL_COMMANDS_KEY
 from worker.contract.differences import JsonObject
 from worker.contract.messages import build_asyncapi_command_message, build_asyncapi_event_message
 from worker.settings import Settings
@@ -57,7 +59,7 @@ def build_asyncapi_document(component: Component, release: str) -> JsonObject:
     components = {"messages": messages}
     if contract.parts:
         components["schemas"] = contract.parts
-    return {
+    document: JsonObject = {
         "asyncapi": "3.0.0",
         "info": {
             "title": component.settings.component_name,
@@ -71,6 +73,21 @@ def build_asyncapi_document(component: Component, release: str) -> JsonObject:
         "channels": channels,
         "operations": operations,
         "components": components,
+    }
+    if contract.internal_commands:
+        document[INTERNAL_COMMANDS_KEY] = _record_internal_commands(contract)
+    return document
+
+
+def _record_internal_commands(contract: MessageContract) -> JsonObject:
+    """Record the bodies of internal commands for `catalog check`, outside of any channel."""
+    return {
+        asyncapi_message_key(command): {
+            "name": command.type,
+            "x-schema-version": command.version,
+            "payload": command.payload,
+        }
+        for command in contract.internal_commands
     }
 
 
@@ -154,14 +171,19 @@ def _build_asyncapi_receive_operation(
     settings = component.settings
     aggregate = component.aggregate_by_command.get(command.message)
     own_events = (
-        aggregate.handler.events if aggregate else _EVENTS_OF_BUILTIN_COMMANDS[command.message]
+        (*aggregate.handler.events, CommandAccepted)
+        if aggregate
+        else _EVENTS_OF_BUILTIN_COMMANDS[command.message]
     )
     outcomes = [
         event
         for event in contract.events
         if event.message in own_events or event.type in _OUTCOMES_OF_ANY_COMMAND
     ]
-    outcomes.sort(key=lambda event: event.type in _OUTCOMES_OF_ANY_COMMAND)  # these come last
+    # First the aggregate's events, then `CommandAccepted`, then the rejection and the failure.
+    outcomes.sort(
+        key=lambda event: (event.type in _OUTCOMES_OF_ANY_COMMAND, event.message is CommandAccepted)
+    )
     reply_address = asyncapi_amqp_property_pointer(
         "reply_to", "The AMQP property reply_to, if the sender sets it."
     )

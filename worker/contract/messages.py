@@ -1,9 +1,10 @@
 """Builds the AsyncAPI message objects of commands and events: body, headers and properties."""
 
 import sys
+from uuid import UUID
 
 from domain.exceptions import AlreadyExists, DomainError, NotFound, VersionConflict
-from domain.messages import Event
+from domain.messages import CommandAccepted, Event
 from domain.public_events import domain_event_of
 from persistence.messages.dead_letters import DEAD_LETTER_KINDS
 from schemas.contract import MessageDescription
@@ -12,6 +13,11 @@ from worker.amqp.wire import EXPECTED_VERSION_HEADER, NEW_AGGREGATE_VERSION_HEAD
 from worker.component import Aggregate, Component
 from worker.consumer.builtin import NotWaiting
 from worker.consumer.headers import DELAY_HEADER, DELIVER_AT_HEADER
+from worker.contract.aggregate_ids import (
+    aggregate_id_header_schema,
+    key_attribute,
+    payload_with_described_key,
+)
 from worker.contract.asyncapi import (
     asyncapi_amqp_binding,
     asyncapi_amqp_property_pointer,
@@ -25,6 +31,8 @@ from worker.contract.differences import JsonObject
 EXAMPLE_UUID = "123e4567-e89b-12d3-a456-426614174000"  # for an example that needs any UUID
 
 _COMMAND_EXAMPLE_SUMMARIES = {"full": "With all fields.", "least": "With the required fields only."}
+# Only an internal command becomes a dead letter of this kind, and its failure is not published.
+_UNPUBLISHED_DEAD_LETTER_KIND = "rejected"
 _EVENT_CORRELATION_DESCRIPTION = "The correlation_id of the command, or else its command_id."
 _PROPAGATED_HEADER_DESCRIPTION = "Copied to every message that the command causes."
 
@@ -61,9 +69,11 @@ def build_asyncapi_event_message(message: MessageDescription, component: Compone
         ],
     }
     if _is_snapshot_of_removable_aggregate(message, aggregate):
-        result["payload"] = {**message.payload, "required": [*Event.__dataclass_fields__]}
+        result["payload"] = {**result["payload"], "required": [*Event.__dataclass_fields__]}
     if message.type == "CommandFailed":
-        result["x-codes"] = _error_codes_as_json_objects(DEAD_LETTER_KINDS)
+        published_kinds = dict(DEAD_LETTER_KINDS)
+        published_kinds.pop(_UNPUBLISHED_DEAD_LETTER_KIND, None)
+        result["x-codes"] = _error_codes_as_json_objects(published_kinds)
     if message.type == "CommandRejected":
         all_codes: dict[str, str] = {}
         for source in (*component.aggregates, None):
@@ -84,7 +94,7 @@ def _common_message_fields(
         **{name: text for name, text in texts.items() if text},
         "contentType": "application/json",
         "correlationId": asyncapi_amqp_property_pointer("correlation_id", correlation_description),
-        "payload": message.payload,
+        "payload": payload_with_described_key(message, aggregate) if aggregate else message.payload,
         "tags": asyncapi_tags_for_aggregate(aggregate),
         "bindings": asyncapi_amqp_binding({"messageType": message.type}),
         "x-schema-version": message.version,
@@ -157,7 +167,7 @@ def _event_headers_schema(
     required = ["schema-version"]
     if aggregate:
         headers["aggregate-type"] = {"type": "string", "const": aggregate.name}
-        headers["aggregate-id"] = string_schema("The id of the aggregate.", format="uuid")
+        headers["aggregate-id"] = aggregate_id_header_schema(aggregate)
         headers["aggregate-version"] = integer_schema(
             "The number of the event within its aggregate, starting at 1.", minimum=1
         )
@@ -165,6 +175,8 @@ def _event_headers_schema(
     headers[NEW_AGGREGATE_VERSION_HEADER] = integer_schema(
         "Only in the outcome of a command: the version of its aggregate afterwards.", minimum=0
     )
+    if message.message is CommandAccepted:
+        required += ["causation-id", NEW_AGGREGATE_VERSION_HEADER]
     if _is_snapshot_of_removable_aggregate(message, aggregate):
         headers["aggregate-removed"] = {
             "type": "boolean",
@@ -232,12 +244,14 @@ def _event_example(
     causation_id = values.get("command_id", EXAMPLE_UUID)
     headers = {"causation-id": causation_id, "schema-version": message.version}
     if aggregate:
-        fallback_id = values.get("event_id", EXAMPLE_UUID)
         headers["aggregate-type"] = aggregate.name
-        headers["aggregate-id"] = values.get(aggregate.keys[0], fallback_id)
+        fallback_id = values.get("event_id", EXAMPLE_UUID) if aggregate.id_type is UUID else 7
+        headers["aggregate-id"] = str(values.get(key_attribute(message, aggregate), fallback_id))
         headers["aggregate-version"] = 1
     elif "command_type" in body:
         body = {**body, "command_type": component.codec.command_types()[-1]}
+    if message.message is CommandAccepted:
+        headers[NEW_AGGREGATE_VERSION_HEADER] = 1
     return {"name": "full", "headers": headers, "payload": body}
 
 

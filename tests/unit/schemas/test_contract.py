@@ -432,7 +432,7 @@ def test_each_object_has_a_title_that_can_be_the_name_of_a_class():
     assert objects.keys() == {
         *("ThingEverything", "ThingEverythingLine", "ThingFill"),
         *("ThingDone", "ThingDoneLine", "CommandRejected", "CommandFailed"),
-        *("CancelCommand", "CommandCancelled"),
+        *("CancelCommand", "CommandCancelled", "CommandAccepted"),
         *("SendSnapshot", "SnapshotBegun", "SnapshotSent"),
     }
     assert {part["title"] for part in CONTRACT.parts.values()} == {"CommandBoxSchema"}

@@ -15,6 +15,8 @@ from worker.contract.page.field_tables import types_of as types_of  # also used 
 from worker.contract.page.markup import backticks_to_html, highlight_syntax, python_literal
 from worker.runtime.showing import json_text
 
+_MAX_SAFE_JAVASCRIPT_INTEGER = 2**53 - 1
+
 
 def create_template_environment(package: str, *filters: Callable[..., Any]) -> Environment:
     """Create a Jinja environment for a package's templates, with filters under their own names."""
@@ -88,6 +90,7 @@ def generate_publisher_code_examples(
     """
     values: JsonObject = {"message": message, "queue": queue, "body": body, "url": url}
     values["id_name"] = command_id_json_key(message)
+    values["has_large_integer"] = _has_integer_that_javascript_rounds(body)
     return {
         name: _render_code_example(f"publish.{name}", values) for name in ("Python", "Node", "curl")
     }
@@ -98,6 +101,15 @@ def generate_subscriber_code_examples(document: JsonObject) -> dict[str, str]:
     return {
         name: _render_code_example(f"subscribe.{name}", document) for name in ("Python", "Node")
     }
+
+
+def _has_integer_that_javascript_rounds(value: object) -> bool:
+    """Tell whether a JSON value has, at any depth, an integer that a `Number` cannot hold."""
+    if isinstance(value, dict):
+        return any(map(_has_integer_that_javascript_rounds, value.values()))
+    if isinstance(value, list):
+        return any(map(_has_integer_that_javascript_rounds, value))
+    return isinstance(value, int) and abs(value) > _MAX_SAFE_JAVASCRIPT_INTEGER
 
 
 def _render_code_example(name: str, values: JsonObject) -> str:

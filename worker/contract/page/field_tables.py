@@ -8,6 +8,7 @@ from worker.contract.differences import JsonObject, reference_name
 _GENERIC_HEADER_DESCRIPTIONS = {
     "type": "The public name of the message.",
     "aggregate-type": "The name of the kind of aggregate.",
+    "aggregate-id": "The id of the aggregate, as text. It is unique within its `aggregate-type`.",
 }
 _LABEL_BY_JSON_SCHEMA_FORMAT = {
     "uuid": "UUID",
@@ -18,7 +19,7 @@ _UNIT_BY_SCHEMA_LIMIT_SUFFIX = {"Length": "characters", "Items": "items", "Prope
 
 
 def for_any_message(schema: JsonObject) -> JsonObject:
-    """Copy a JSON Schema, making its `type` and `aggregate-type` fields accept any string."""
+    """Copy a JSON Schema, making the fields that differ between messages accept any string."""
     properties = dict(schema["properties"])
     for name, description in _GENERIC_HEADER_DESCRIPTIONS.items():
         if name in properties:

@@ -106,8 +106,9 @@ def test_a_command_may_end_in_the_events_of_its_aggregate_a_rejection_or_a_failu
     references = [ref["$ref"] for ref in OPERATIONS[name]["reply"]["messages"]]
     may_be = {reference.rpartition("/")[2] for reference in references}
     assert may_be >= {"CommandRejected", "CommandFailed"}
+    of_orders = {*OF_ORDERS, "CommandAccepted"}
     of_ours = {"CancelCommand": {"CommandCancelled"}, "SendSnapshot": {"SnapshotBegun"}}
-    assert may_be - {"CommandRejected", "CommandFailed"} == of_ours.get(name, OF_ORDERS)
+    assert may_be - {"CommandRejected", "CommandFailed"} == of_ours.get(name, of_orders)
 
 
 def test_the_codes_of_a_rejection_are_those_that_its_aggregate_can_raise():
@@ -128,10 +129,13 @@ def test_every_command_may_have_a_date_with_an_offset():
 
 
 def test_the_codes_of_failures_are_those_of_the_wire_format():
-    rows = (ROOT / "docs" / "wire-format.md").read_text().splitlines()
+    page = (ROOT / "docs" / "wire-format.md").read_text()
+    rows = page.partition("### Codes")[2].splitlines()
     named = [row.split("|")[1] for row in rows if "| `CommandFailed`" in row]
     assert named
-    assert [f"`{code}`" for code in DEAD_LETTER_KINDS] == [cell.strip() for cell in named]
+    published = [code for code in DEAD_LETTER_KINDS if code != "rejected"]
+    assert [f"`{code}`" for code in published] == [cell.strip() for cell in named]
+    assert [one["code"] for one in MESSAGES["CommandFailed"]["x-codes"]] == published
 
 
 def test_headers_that_are_kept_are_on_commands_and_events():
