@@ -12,11 +12,11 @@ import pika
 
 URL = os.environ.get("AMQP_URL", "amqp://guest:guest@127.0.0.1:5672/%2F")
 NAME = os.environ.get("COMPONENT_NAME", "component")
-TWICE = (None, 2)  # versions of an aggregate; a rejection has none
+TWICE = (None, 2)  # versions of an aggregate; a rejection and CommandAccepted have none
 LATE = {4: 3, 8: 5}  # version 3 comes after 4, and 5 after 8
 
 
-held: dict[tuple[str, int], list[tuple[Any, ...]]] = {}
+held: dict[tuple[tuple[str, str], int], list[tuple[Any, ...]]] = {}
 
 
 def begin(channel: Any) -> None:
@@ -31,7 +31,8 @@ def begin(channel: Any) -> None:
 
 def take(channel: Any, method: Any, properties: pika.BasicProperties, body: bytes) -> None:
     """Pass an event on in its time, and those that wait for it."""
-    aggregate = properties.headers.get("aggregate-id")
+    # Order 7 and invoice 7 are different aggregates.
+    aggregate = (properties.headers.get("aggregate-type"), properties.headers.get("aggregate-id"))
     version = properties.headers.get("aggregate-version")
     event = (f"{NAME}.faulty", method.routing_key, body, properties)
     if version in LATE.values():

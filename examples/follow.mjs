@@ -20,7 +20,7 @@ const GAP = 5_000; // milliseconds until we ask for a missing event
 const PATIENCE = 30_000; // until we ask again
 const WEEK = 7 * 24 * 3600 * 1000; // until the broker deletes a queue that nobody uses
 
-const aggregates = new Map(); // by id: the version, the state, and events that came too early
+const aggregates = new Map(); // by id, as text: the version, the state, and early events
 const gaps = new Map(); // by id: since when there are such events
 const changes = new Map(); // aggregates that are not saved yet
 let lines = Infinity; // of the file; above 10,000, we write a new one
@@ -30,6 +30,14 @@ let queue = { name: `${USER}.${COMPONENT}.${AGGREGATE}.${randomUUID()}` };
 // Returns the state after an event, null after a removal. Write here what your events mean.
 function changed(state, type, fields) {
   return { ...state, ...fields };
+}
+
+// Parses a body. An integer that a Number would round, such as a large id, becomes text.
+function parse(content) {
+  const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+  const isLargeInteger = (token) => /^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token));
+  const quoteIfLarge = (token) => (isLargeInteger(token) ? `"${token}"` : token);
+  return JSON.parse(content.toString().replace(stringOrNumber, quoteIfLarge));
 }
 
 // Each line of the file is a transaction. The last one does not count if it was cut off.
@@ -91,7 +99,7 @@ async function follow() {
 
   function receive(message) {
     last = message;
-    const [{ type, headers }, body] = [message.properties, JSON.parse(message.content)];
+    const [{ type, headers }, body] = [message.properties, parse(message.content)];
     if (type === `${AGGREGATE}.Snapshot`) askAt = Date.now() + PATIENCE;
     if (headers["aggregate-type"] === AGGREGATE) return take(type, headers, body);
     if (body.command_id !== queue.snapshot) return; // about somebody else's command

@@ -98,6 +98,7 @@ class Follower:
 
     def take(self, type, headers, body):
         """Take an event or a snapshot: each version once, and none before the one below it."""
+        # The header has any id as text. It is unique here, because the table has one kind only.
         id, number = headers["aggregate-id"], headers["aggregate-version"]
         query = "SELECT version, state, early, gap_since FROM aggregates WHERE id = ?"
         row = self.database.execute(query, (id,)).fetchone() or (0, "null", "{}", None)

@@ -37,7 +37,7 @@ function commit(transaction) {
 
 function apply({ entities: changed = [], commands = [], confirmed = [] }) {
   for (const [id, value] of changed) entities.set(id, value);
-  for (const command of commands) outbox.set(command.body.command_id, command);
+  for (const command of commands) outbox.set(command.id, command);
   for (const id of confirmed) outbox.delete(id);
 }
 
@@ -49,8 +49,15 @@ function add(value) {
 
 // A command that is sent twice takes effect once, because its id stays the same. The component
 // knows an id for 30 days, unless its owner has set another INBOX_RETENTION_DAYS.
+//
+// Pass an integer id as a BigInt, such as 7n: a Number is rounded above 2**53. JSON.stringify
+// refuses a BigInt, so the body is put together here, and stays text from then on.
 function command(type, entityId, fields) {
-  return { type, body: { command_id: randomUUID(), entity_id: entityId, ...fields } };
+  const id = randomUUID();
+  const entityJson = typeof entityId === "bigint" ? String(entityId) : JSON.stringify(entityId);
+  const otherMembers = JSON.stringify({ command_id: id, ...fields }).slice(1, -1);
+  const body = `{"entity_id":${entityJson},${otherMembers}}`;
+  return { id, type, entity: String(entityId), body };
 }
 
 // Returns the oldest command of each entity: if the broker refuses one, none overtakes it.
@@ -58,7 +65,7 @@ function next() {
   const commands = new Map();
   for (const command of outbox.values()) {
     if (commands.size === AT_ONCE) break;
-    if (!commands.has(command.body.entity_id)) commands.set(command.body.entity_id, command);
+    if (!commands.has(command.entity)) commands.set(command.entity, command);
   }
   return [...commands.values()];
 }
@@ -74,13 +81,13 @@ async function publish() {
     channel.on("error", (error) => console.error(error.message));
     while (outbox.size) {
       const commands = next();
-      for (const { type, body } of commands) {
-        const properties = { type, messageId: body.command_id, mandatory: true };
-        channel.publish("", QUEUE, Buffer.from(JSON.stringify(body)), properties);
+      for (const { id, type, body } of commands) {
+        const properties = { type, messageId: id, mandatory: true };
+        channel.publish("", QUEUE, Buffer.from(body), properties);
       }
       await channel.waitForConfirms();
       if (returned) throw new Error(`there is no queue ${QUEUE}`);
-      commit({ confirmed: commands.map(({ body }) => body.command_id) });
+      commit({ confirmed: commands.map(({ id }) => id) });
     }
   } finally {
     await connection.close().catch(() => {});

@@ -41,7 +41,7 @@ def add(database, value):
 
 
 def put(database, type, entity_id, **fields):
-    """Store a command; the caller commits it."""
+    """Store a command; the caller commits it. The id is an int or a str, as in the catalogue."""
     # A command that is sent twice takes effect once, because its id stays the same. The component
     # knows an id for 30 days, unless its owner has set another INBOX_RETENTION_DAYS.
     command_id = str(uuid4())

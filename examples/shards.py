@@ -9,14 +9,26 @@ import subprocess
 import sys
 from collections.abc import Callable
 from contextlib import suppress
+from hashlib import sha256
 from tempfile import TemporaryDirectory
 from typing import Any
+from uuid import UUID
 
 import pika
 
 URL = os.environ.get("AMQP_URL", "amqp://guest:guest@127.0.0.1:5672/%2F")
 SHARDS = 4
-KEYS = "0123456789abcdef"  # whatever the id of an aggregate can end in
+KEYS = "0123456789abcdef"  # all results of `routing_key`
+
+
+def routing_key(aggregate_id: UUID | int | str) -> str:
+    """Return the routing key for the commands of an aggregate. Senders copy this function.
+
+    Pass a UUID as a `UUID`: a `str` is taken for a text id.
+    """
+    if isinstance(aggregate_id, UUID):
+        return str(aggregate_id)[-1]
+    return sha256(str(aggregate_id).encode()).hexdigest()[-1]
 
 
 def main(name: str = "shards") -> None:
@@ -40,7 +52,8 @@ def main(name: str = "shards") -> None:
             work("declare", shards)
             bind(name)
             print(f"Publish to the exchange {name}.commands; the routing key is the last character")
-            print(f"of the aggregate's id. Subscribe to the exchange {name}.events.", flush=True)
+            print("of the aggregate's UUID, or of the hexadecimal SHA-256 of any other id.")
+            print(f"Subscribe to the exchange {name}.events.", flush=True)
             work("run", shards)
         finally:
             delete(name)

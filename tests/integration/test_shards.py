@@ -2,16 +2,18 @@
 
 import json
 import os
+import re
 import signal
 import subprocess
 from collections import defaultdict
 from collections.abc import Iterator
 from contextlib import closing
-from uuid import uuid4
+from uuid import UUID, uuid4
 
 import pika
 import pytest
 
+from examples.shards import routing_key
 from tests.support.foreign import Subscriber
 from tests.support.project import PYTHON, ROOT, environment
 from tests.support.waiting import wait_for
@@ -84,7 +86,23 @@ def send(url: str, exchange: str, ids: list[str]) -> None:
                     body["value"] = str(change)
                 kind = "entity.UpdateValue" if change > 1 else "entity.Create"
                 content, properties = json.dumps(body), pika.BasicProperties(type=kind)
-                channel.basic_publish(exchange, entity_id[-1], content, properties, mandatory=True)
+                key = routing_key(UUID(entity_id))
+                channel.basic_publish(exchange, key, content, properties, mandatory=True)
+
+
+@pytest.mark.parametrize("aggregate_id", ["LAMP", "lamp", "007", "a/b", "Žofie", 0, 7, 2**53 + 1])
+def test_each_language_of_the_page_computes_the_same_routing_key(aggregate_id: int | str) -> None:
+    page = (ROOT / "docs" / "shards.md").read_text()
+    (in_node,) = re.findall(r"^    (.*?) +// Node", page, re.MULTILINE)
+    (in_shell,) = re.findall(r"^    (.*?) +# shell", page, re.MULTILINE)
+    literal = f"{aggregate_id}n" if isinstance(aggregate_id, int) else json.dumps(aggregate_id)
+    prelude = f'const {{ createHash }} = require("node:crypto"), orderId = {literal};'
+    programs = [
+        ["node", "-p", prelude + in_node],
+        ["sh", "-c", f'order_id="$0"; {in_shell}', str(aggregate_id)],
+    ]
+    keys = {subprocess.check_output(program, text=True).strip() for program in programs}
+    assert keys == {routing_key(aggregate_id)}
 
 
 def test_four_shards_keep_the_order_of_each_aggregate_and_leave_nothing_behind(
