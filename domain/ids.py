@@ -33,7 +33,7 @@ def describe_id_type(id_type: AggregateIdType) -> str:
 
 def why_id_is_invalid(value: object, id_type: AggregateIdType) -> str | None:
     """Return the rule for ids of this type that a value breaks, as a sentence; None if none."""
-    if not isinstance(value, id_type) or isinstance(value, bool):
+    if not _has_id_type(value, id_type):
         return f"The id must be {describe_id_type(id_type)}, not {type(value).__name__}."
     if isinstance(value, int) and not MIN_INTEGER_ID <= value <= MAX_INTEGER_ID:
         return f"An integer id must be between {MIN_INTEGER_ID} and {MAX_INTEGER_ID}."
@@ -44,6 +44,18 @@ def why_id_is_invalid(value: object, id_type: AggregateIdType) -> str | None:
         if unprintable:
             return f"A text id must be printable, but this one has U+{ord(unprintable[0]):04X}."
     return None
+
+
+def is_possible_id(value: object, id_type: AggregateIdType) -> bool:
+    """Tell whether an aggregate can have this id, before it is looked up.
+
+    Raises:
+        TypeError: The value has another type. SQLite would find 7 by "7", and PostgreSQL fail.
+    """
+    broken_rule = why_id_is_invalid(value, id_type)
+    if broken_rule and not _has_id_type(value, id_type):
+        raise TypeError(broken_rule)
+    return broken_rule is None
 
 
 def parse_aggregate_id(text: str, id_type: AggregateIdType) -> AggregateId:
@@ -80,6 +92,11 @@ def aggregate_uuid(aggregate_type: str, aggregate_id: AggregateId) -> UUID:
     return UUID(int=bits & ~_VERSION_AND_VARIANT_MASK | _VERSION_8_AND_VARIANT)
 
 
+def may_be_hashed_id(value: UUID) -> bool:
+    """Tell whether a UUID has the form that `aggregate_uuid` gives to an integer or text id."""
+    return value.int & _VERSION_AND_VARIANT_MASK == _VERSION_8_AND_VARIANT
+
+
 def derive_command_id(*parts: object) -> UUID:
     """Return the id for a command that the component sends itself; equal parts give equal ids.
 
@@ -93,6 +110,11 @@ def derive_command_id(*parts: object) -> UUID:
 def is_derived_command_id(command_id: UUID) -> bool:
     """Tell whether an id has the form that is reserved for `derive_command_id`."""
     return command_id.int & _DERIVED_ID_MARKER_MASK == _DERIVED_ID_MARKER
+
+
+def _has_id_type(value: object, id_type: AggregateIdType) -> bool:
+    # A subclass of `int` or `str`, such as `bool` or an enum, may have another text form.
+    return isinstance(value, UUID) if id_type is UUID else type(value) is id_type
 
 
 def _hash_to_128_bits(*parts: str) -> int:

@@ -87,7 +87,7 @@ def event_class_with_id_field(
     origin = vars(event)[_GENERATED_FROM_ATTRIBUTE_NAME]
     if candidate_aggregate_id_fields(event) == [key] and origin.id_type is id_type:
         return event
-    return _regenerate_event_with_id_field(generated, key, id_type)
+    return _regenerate_event_with_id_field(generated, key, origin._replace(id_type=id_type))
 
 
 def is_public_event(value: object) -> TypeGuard[type[Event]]:
@@ -189,8 +189,7 @@ def _regenerate_event_with_id_field(
 ) -> type[Event]:
     # Cached, so that a copy of an entry gets the classes that its schemas refer to.
     domain_event, _ = generated.__bases__
-    origin = vars(generated)[_GENERATED_FROM_ATTRIBUTE_NAME]
-    return _generate_public_event(domain_event, key, origin._replace(id_type=id_type))
+    return _generate_public_event(domain_event, key, origin)
 
 
 def _generate_public_event(

@@ -37,7 +37,7 @@ class Views(ABC, Generic[V]):
     def list(
         self, *, after: AggregateId | None = None, limit: int = 100, **equal: Any
     ) -> Sequence[V]:
-        """Read one page of views, ordered by id.
+        """Read one page of views, ordered by id. Text ids are ordered by code point.
 
         Args:
             after: Return only views with a greater id. Pass the last id of the previous page.

@@ -1,14 +1,16 @@
 """Converts the JSON content of a message to a command, and a command or event to JSON text."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from difflib import get_close_matches
 from typing import Any
 from uuid import UUID
 
 from marshmallow import ValidationError
 
+from domain.ids import AggregateId, AggregateIdType, why_id_is_invalid
 from domain.messages import Command, CommandID, Event, InternalCommand
 from schemas import json_body
+from schemas.base import CommandSchema
 from schemas.catalogue import MessageSchemaCatalogue
 from schemas.errors import Undecodable, json_nested_too_deeply_error
 from schemas.fields import Uuid
@@ -16,6 +18,7 @@ from schemas.fields.fast_schema import normalize_nulls_and_whole_floats
 from schemas.fields.json_numbers import to_int_if_whole
 
 EncodedEvent = tuple[str, int, str]  # a message's public type, its schema version, and its body
+IdTypesByField = Mapping[str, AggregateIdType]
 
 # The sender controls the number and the size of validation errors, so both are limited.
 _MAX_INVALID_FIELDS_IN_ERROR = 10
@@ -35,10 +38,20 @@ def uuid_or_none(value: object) -> CommandID | None:
 
 
 class MessageCodec:
-    """Decodes commands and encodes messages, with the schemas of a component."""
+    """Decodes commands and encodes messages, with the schemas of a component.
 
-    def __init__(self, catalogue: MessageSchemaCatalogue) -> None:
+    Args:
+        catalogue: The schemas.
+        checked_keys: For each command class, the fields whose values must be valid ids.
+    """
+
+    def __init__(
+        self,
+        catalogue: MessageSchemaCatalogue,
+        checked_keys: Mapping[type[Command], IdTypesByField] | None = None,
+    ) -> None:
         self._catalogue = catalogue
+        self._checked_keys = checked_keys or {}
         self.internal_command_types = frozenset(
             type
             for (type, _), schema in catalogue.commands.items()
@@ -86,7 +99,22 @@ class MessageCodec:
             arguments = self._catalogue.upcast(
                 schema, normalize_nulls_and_whole_floats(schema, content)
             )
-        return schema.message(**arguments)
+        command = schema.message(**arguments)
+        if self._checked_keys:
+            self._check_keys(command, schema)
+        return command
+
+    def _check_keys(self, command: Command, schema: CommandSchema) -> None:
+        """Raise `Undecodable` if a key holds a value that no aggregate can have as its id.
+
+        The finished command is checked, because an upcaster or `__post_init__` may set a key.
+        """
+        for key, id_type in self._checked_keys.get(type(command), {}).items():
+            value = getattr(command, key, None)
+            broken_rule = None if value is None else why_id_is_invalid(value, id_type)
+            if broken_rule:
+                wire_name = _wire_names_by_attribute(schema).get(key, key)
+                raise _invalid_content_error(ValidationError({wire_name: [broken_rule]}))
 
     def _unknown_command_type_error(self, type: str, version: int) -> Undecodable:
         """Build the error for an unknown command, listing its versions or similar names."""
@@ -106,6 +134,24 @@ class MessageCodec:
         schema = self._catalogue.commands.get((type, version))
         return schema.message if schema else None
 
+    def read_id_field(
+        self, type: str, version: int, content: dict[str, Any], field: str, id_type: AggregateIdType
+    ) -> AggregateId | None:
+        """Read an aggregate's id from a command's raw content, without running the project's code.
+
+        An older version may have another name for the field. An `int` or `str` id is then taken
+        from the fields that the command's class no longer has, if just one of them fits.
+        """
+        if id_type is UUID:
+            return self.read_uuid_field(type, version, content, field)
+        schema = self._catalogue.commands[type, version]
+        wire_names = _wire_names_by_attribute(schema)
+        former_fields = wire_names.keys() - schema.message.__dataclass_fields__.keys()
+        candidates = [field] if field in wire_names else former_fields
+        values = [to_int_if_whole(content.get(wire_names[name])) for name in candidates]
+        ids = [value for value in values if why_id_is_invalid(value, id_type) is None]
+        return ids[0] if len(ids) == 1 else None
+
     def read_uuid_field(
         self, type: str, version: int, content: dict[str, Any], field: str
     ) -> UUID | None:
@@ -115,10 +161,7 @@ class MessageCodec:
         in a field that the command's class no longer has.
         """
         schema = self._catalogue.commands[type, version]
-        wire_names = {
-            declared.attribute or name: declared.data_key or name
-            for name, declared in schema.fields.items()
-        }
+        wire_names = _wire_names_by_attribute(schema)
         if field in wire_names:
             return uuid_or_none(content.get(wire_names[field]))
         class_fields = schema.message.__dataclass_fields__
@@ -153,6 +196,14 @@ class MessageCodec:
             (schema.type, schema.version, json_body.to_compact_json(schema.write(event)))
             for schema in schemas
         ]
+
+
+def _wire_names_by_attribute(schema: CommandSchema) -> dict[str, str]:
+    """Return the JSON key of each attribute of a command that a schema fills."""
+    return {
+        declared.attribute or name: declared.data_key or name
+        for name, declared in schema.fields.items()
+    }
 
 
 def _invalid_content_error(error: ValidationError) -> Undecodable:

@@ -20,6 +20,7 @@ from persistence.engine.database import Database
 from persistence.mapping import Mapping as TableMapping
 from persistence.mapping import register_aggregate_mapping
 from persistence.unit_of_work import UnitOfWork
+from schemas.key_fields import limit_length_of_text_keys
 from schemas.message import CommandSchema, EventSchema
 from worker import derivation
 from worker.runtime.exceptions import SettingsError
@@ -62,7 +63,8 @@ class Aggregate:
         keys: The command fields that hold ids of this kind of aggregate. Every command must have
             the first one: it identifies the aggregate that the command is for, and events carry the
             id under its name. All aggregates that a batch refers to are locked first, in the order
-            of their ids. By default, one key is derived from the commands.
+            of their ids. By default, one key is derived from the commands. Each key has the type
+            of the DTO's `id`.
         others: The command fields that hold ids of other kinds of aggregates, each with the name of
             that kind, such as `{"customer_id": "customer"}`. Those aggregates are locked too.
         removable: Whether the handler may remove aggregates. The last version of a removed
@@ -105,7 +107,9 @@ class Aggregate:
     @cached_property
     def id_type(self) -> AggregateIdType:
         """The type of this aggregate's ids, without its `NewType`: `UUID`, `int` or `str`."""
-        return id_type_of_dto(self.mapping.dto, self.mapping.table)
+        mapping = self.mapping
+        id_column = mapping.properties.get("id", mapping.table.c.get("id"))
+        return id_type_of_dto(mapping.dto, id_column)
 
     def parse_id(self, text: str) -> AggregateId:
         """Convert text, such as a part of a URL or the header `aggregate-id`, to an id.
@@ -275,6 +279,8 @@ class Aggregate:
         schemas = derivation.derive_missing_message_schemas(
             self.name, messages, self.schemas, self.handler, replacements
         )
+        if self.id_type is str:
+            schemas = tuple(limit_length_of_text_keys(schema, self.keys) for schema in schemas)
         self._set_frozen_field("schemas", schemas)
 
     def _set_frozen_field(self, name: str, value: object) -> None:

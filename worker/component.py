@@ -139,7 +139,7 @@ class Component:
 
     def aggregate_id_in_message(
         self, type: str, version: int, content: dict[str, Any]
-    ) -> UUID | None:
+    ) -> AggregateId | None:
         """Read the aggregate's id from a message, without running the project's command class.
 
         Args:
@@ -153,7 +153,9 @@ class Component:
         aggregate = self.aggregate_for_type(type, version)
         if aggregate is None:
             return None
-        return self.codec.read_uuid_field(type, version, content, aggregate.keys[0])
+        return self.codec.read_id_field(
+            type, version, content, aggregate.keys[0], aggregate.id_type
+        )
 
     def resolve_snapshot_aggregates(self, requested: Sequence[str] | None) -> tuple[str, ...]:
         """Validate the names of the aggregates that a snapshot request asks for.

@@ -3,11 +3,13 @@
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from itertools import chain
+from uuid import UUID
 
 import schemas.builtin
+from domain.messages import Command
 from domain.public_events import domain_event_of, is_generated_event
 from schemas.catalogue import MessageSchemaCatalogue
-from schemas.codec import MessageCodec
+from schemas.codec import IdTypesByField, MessageCodec
 from worker.aggregate_entry import Aggregate
 from worker.component import Component
 from worker.composition_checks import check_aggregate_definitions, check_handler_dependencies
@@ -45,7 +47,7 @@ def compose(settings: Settings, aggregates: Iterable[Aggregate] | None = None) -
     else:
         aggregates = _rekey_events_of_other_aggregates(tuple(aggregates))
     entries = tuple(aggregates)
-    component = Component(settings, entries, MessageCodec(build_message_catalogue(entries)))
+    component = Component(settings, entries, build_message_codec(entries))
     check_sender_rule_command_types(settings.allowed_senders, component.restrictable_command_types)
     unit_of_work = component.unit_of_work()
     for entry in entries:
@@ -88,6 +90,27 @@ def import_aggregate_definitions() -> tuple[Aggregate, ...]:
     if isinstance(aggregates, Aggregate):
         raise SettingsError(f"AGGREGATES of {name} must be a tuple. Add a comma after its entry.")
     return _rekey_events_of_other_aggregates(tuple(aggregates))
+
+
+def build_message_codec(aggregates: Sequence[Aggregate]) -> MessageCodec:
+    """Build the codec of all messages. It refuses a command with an invalid id in a key.
+
+    Raises:
+        CatalogueError: Messages, schemas and handlers do not fit each other.
+        DefinitionError: An id, a key or a command's `timestamp` has the wrong type.
+    """
+    catalogue = build_message_catalogue(aggregates)
+    id_types = {entry.name: entry.id_type for entry in aggregates}
+    checked_keys: dict[type[Command], IdTypesByField] = {}
+    for entry in aggregates:
+        keys = {
+            key: id_types[kind]
+            for key, kind in entry.aggregate_kind_by_id_field.items()
+            if id_types[kind] is not UUID  # Every UUID is a valid id.
+        }
+        if keys:
+            checked_keys |= dict.fromkeys(entry.handler.commands(), keys)
+    return MessageCodec(catalogue, checked_keys)
 
 
 def build_message_catalogue(aggregates: Sequence[Aggregate]) -> MessageSchemaCatalogue:

@@ -8,10 +8,15 @@ from inspect import signature
 from typing import Any
 from uuid import UUID
 
-from domain.attributes import field_type_or_any, is_compatible_with_type, qualified_class_name
+from domain.attributes import (
+    field_type_or_any,
+    is_compatible_with_type,
+    parse_annotation,
+    qualified_class_name,
+)
 from domain.class_checks import describe_field_type
 from domain.definition_error import DefinitionError
-from domain.ids import describe_id_type
+from domain.ids import AggregateIdType, describe_id_type
 from domain.messages import Command
 from domain.public_events import candidate_aggregate_id_fields, domain_event_of
 from domain.reflection import nested_classes
@@ -169,7 +174,7 @@ def _require_key_of_id_type(
     if target.id_type is UUID and isinstance(wire_field, fields.Uuid):
         return  # an explicit schema takes precedence over the annotation
     expected = f"the id of the {target.name} is {describe_id_type(target.id_type)}"
-    if not is_compatible_with_type(field_type_or_any(command, key), target.id_type):
+    if not _can_hold_id(field_type_or_any(command, key), target.id_type):
         raise DefinitionError(
             f"{describe_field_type(command, key)}, but it is a key, and {expected}. Declare it as"
             f" `{target.id_type.__name__}`, or correct `keys` or `others` in the aggregate's entry."
@@ -182,6 +187,13 @@ def _require_key_of_id_type(
             f" {qualified_class_name(command)} as {type(wire_field).__name__}, but {expected}."
             f" Use `{expected_field.__name__}`."
         )
+
+
+def _can_hold_id(hint: Any, id_type: AggregateIdType) -> bool:
+    """Tell whether a key's annotation fits a type of id. `bool` is no `int`, an enum no `str`."""
+    if id_type is UUID:
+        return is_compatible_with_type(hint, UUID)
+    return parse_annotation(hint).type in (id_type, Any, object)
 
 
 def _require_datetime_timestamp_field(command: type[Command], schema: MessageSchema) -> None:

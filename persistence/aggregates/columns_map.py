@@ -12,7 +12,7 @@ from sqlalchemy.orm import Mapper
 
 from domain.aggregate_root import D
 from domain.ids import AggregateId
-from persistence.aggregates.id_columns import id_sort_key
+from persistence.aggregates.id_columns import id_sort_key, in_id_order
 from persistence.aggregates.identity_map import (
     IMMUTABLE_TYPES,
     IdentityMap,
@@ -209,7 +209,7 @@ def build_aggregate_locking_select(
     return (
         sa.select(*([key] if keys_only else columns))
         .where(ColumnInListCondition(key))
-        .order_by(key)
+        .order_by(in_id_order(key))
         .with_for_update(key_share=True, skip_locked=not wait)
         .execution_options(of_unit_of_work=True)
     )

@@ -6,16 +6,22 @@ from dataclasses import dataclass
 from datetime import date, time, timedelta
 from decimal import Decimal
 from enum import Enum
-from functools import partial
+from functools import cache, partial
 from typing import Any, Generic, NamedTuple
 from uuid import UUID
 
 from sqlalchemy import Connection, bindparam, delete, inspect, select
 
 from domain.aggregate_root import D
-from domain.ids import AggregateId, aggregate_uuid
+from domain.ids import (
+    AggregateId,
+    AggregateIdType,
+    aggregate_uuid,
+    is_possible_id,
+    why_id_is_invalid,
+)
 from domain.messages import Event
-from persistence.aggregates.id_columns import id_sort_key
+from persistence.aggregates.id_columns import id_sort_key, id_type_of_dto, in_id_order
 from persistence.aggregates.load_errors import (
     AggregateLoadError,
     AggregateLoadFailure,
@@ -166,6 +172,7 @@ class IdentityMap(ABC, Generic[D]):
     ]  # of the current command, also those of other types
 
     def __post_init__(self) -> None:
+        self._id_type = _id_type_of_mapped_dto(self._dto_class)
         self._tracked: dict[AggregateId, TrackedAggregate[D]] = {}
         self._touched: list[TrackedAggregate[D]] = []
         self._locked_by_command: list[AggregateId] = []
@@ -212,10 +219,14 @@ class IdentityMap(ABC, Generic[D]):
 
     def get(self, aggregate_id: AggregateId) -> D | None:
         """Return an aggregate's DTO, loading it if necessary, or None if it does not exist."""
+        if self._id_type is not UUID and not is_possible_id(aggregate_id, self._id_type):
+            return None  # The database might refuse the value, and so fail the whole batch.
         return self._get_entry_and_save_undo_state(aggregate_id).dto
 
     def version(self, aggregate_id: AggregateId) -> int:
         """Return the aggregate's version, which is its number of events, even after removal."""
+        if self._id_type is not UUID and why_id_is_invalid(aggregate_id, self._id_type):
+            return 0
         entry = self._get_entry_and_save_undo_state(aggregate_id)
         return entry.last_version if entry.dto is None else entry.dto.version
 
@@ -341,7 +352,12 @@ class IdentityMap(ABC, Generic[D]):
         """Give each event the next version, and mark the aggregate as changed.
 
         If the id belonged to a removed aggregate, the versions continue from that one.
+
+        Raises:
+            ValueError: No aggregate can have the DTO's id.
         """
+        if self._id_type is not UUID and (broken_rule := why_id_is_invalid(dto.id, self._id_type)):
+            raise ValueError(f"The {self._aggregate_type} cannot be stored. {broken_rule}")
         entry = self._get_entry_and_save_undo_state(dto.id)
         version = entry.last_version if entry.dto is None and entry.last_version else dto.version
         for event in events:
@@ -411,6 +427,11 @@ class IdentityMap(ABC, Generic[D]):
         """
 
 
+@cache
+def _id_type_of_mapped_dto(dto_class: type[Any]) -> AggregateIdType:
+    return id_type_of_dto(dto_class)  # Cached, because each batch has new identity maps.
+
+
 def aggregate_id_column(dto_class: type[Any]) -> Any:
     """Return the id column of a DTO's base table, in which every aggregate has a row."""
     return inspect(dto_class).base_mapper.column_attrs["id"].columns[0]
@@ -421,7 +442,7 @@ def read_page_of_aggregate_ids(
 ) -> Sequence[AggregateId]:
     """Read one page of stored aggregate ids in ascending order, starting after the id `after`."""
     key = aggregate_id_column(dto_class)
-    query = select(key).order_by(key).limit(limit)
+    query = select(key).order_by(in_id_order(key)).limit(limit)
     if after is not None:
-        query = query.where(key > after)
+        query = query.where(in_id_order(key) > after)
     return connection.scalars(query).all()

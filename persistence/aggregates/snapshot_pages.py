@@ -4,10 +4,12 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any, NamedTuple
+from uuid import UUID
 
 import sqlalchemy as sa
 
 from domain.ids import AggregateId
+from persistence.aggregates.id_columns import id_type_of_dto
 from persistence.aggregates.identity_map import read_page_of_aggregate_ids
 from persistence.aggregates.load_errors import (
     AggregateLoadFailure,
@@ -19,6 +21,12 @@ from persistence.engine.errors import translate_driver_errors
 from persistence.engine.queries import ColumnInListCondition
 from persistence.mapping import Mapping
 from persistence.tables import removed
+
+_REMOVED_ID_COLUMN_BY_ID_TYPE = {
+    UUID: removed.c.aggregate_id,
+    int: removed.c.integer_id,
+    str: removed.c.text_id,
+}
 
 
 class SnapshotPage(NamedTuple):
@@ -83,15 +91,17 @@ class SnapshotPageReader:
     def _versions_of_removed_aggregates(
         self, connection: sa.Connection, after: AggregateId | None, limit: int
     ) -> dict[AggregateId, int]:
+        id_column = _REMOVED_ID_COLUMN_BY_ID_TYPE[id_type_of_dto(self.mapping.dto)]
         query = (
-            sa.select(removed.c.aggregate_id, removed.c.version)
+            sa.select(id_column, removed.c.version)
             .where(removed.c.component == self.component, removed.c.aggregate_type == self.kind)
-            .order_by(removed.c.aggregate_id)
+            .where(id_column.is_not(None))
+            .order_by(id_column)
             .limit(limit)
         )
         if after is not None:
-            query = query.where(removed.c.aggregate_id > after)
-        return {row.aggregate_id: row.version for row in connection.execute(query)}
+            query = query.where(id_column > after)
+        return dict(connection.execute(query).tuples().all())
 
     def _load_aggregates(
         self, connection: sa.Connection, ids: Sequence[AggregateId]

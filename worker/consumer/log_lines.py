@@ -4,7 +4,9 @@ import os
 from collections.abc import Mapping
 from logging import DEBUG, WARNING
 from typing import Any
+from uuid import UUID
 
+from domain.ids import AggregateId, may_be_hashed_id
 from persistence.outbox_rows import OutboxRow
 from worker.amqp import wire
 from worker.amqp.correlation import select_correlation_headers
@@ -43,11 +45,23 @@ def outgoing_message_log_line(
         "type": row.message.type,
         "message_id": row.message.message_id,
         "command_id": row.headers.get(wire.CAUSATION_HEADER),
-        "aggregate_id": row.aggregate_id,
+        "aggregate_id": _aggregate_id_of_row(component, row),
         "aggregate_version": row.headers.get("aggregate-version"),
         "correlation_id": row.message.correlation_id,
     }
     return _build_log_line_with_ids(component, row.headers, event, ids) | more
+
+
+def _aggregate_id_of_row(component: Component, row: OutboxRow) -> AggregateId | None:
+    """Return the id of an outgoing message's aggregate, and never the hash that stands for it."""
+    id_types = {aggregate.name: aggregate.id_type for aggregate in component.aggregates}
+    has_only_uuids = set(id_types.values()) <= {UUID}
+    if row.aggregate_id is None or has_only_uuids or not may_be_hashed_id(row.aggregate_id):
+        return row.aggregate_id
+    id_text: str | None = row.headers.get("aggregate-id")
+    if id_text is not None and id_types.get(row.headers.get("aggregate-type", "")) is int:
+        return int(id_text)
+    return id_text
 
 
 def _build_log_line_with_ids(

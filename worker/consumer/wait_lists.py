@@ -5,6 +5,7 @@ from collections.abc import Mapping, Set
 from datetime import datetime
 from uuid import UUID
 
+from domain.ids import aggregate_uuid
 from persistence.messages.list_heads import WaitListHead
 from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body
@@ -20,8 +21,8 @@ _UNBLOCKED_WAIT_LIST_STATE = WaitListState()
 def wait_list_key(component: Component, item: DecodedMessage) -> UUID | None:
     """Return the id of the wait list to which a command belongs; None if it has no aggregate.
 
-    The key is the aggregate's id. If the project's classes could not make a command of the message,
-    it is read from the message, so that the command keeps its place all the same.
+    The key is the `aggregate_uuid` of the aggregate. If the project's classes could not make a
+    command of the message, the id is read from the message, so that the command keeps its place.
     """
     if item.row is not None and item.row.list_key:
         return item.row.list_key
@@ -35,7 +36,11 @@ def wait_list_key(component: Component, item: DecodedMessage) -> UUID | None:
         content = parse_json_body(message.body)
     except Undecodable:  # The exception came before the body was parsed.
         return None
-    return component.aggregate_id_in_message(message.type or "", version, content)
+    aggregate = component.aggregate_for_type(message.type or "", version)
+    aggregate_id = component.aggregate_id_in_message(message.type or "", version, content)
+    if aggregate is None or aggregate_id is None:
+        return None
+    return aggregate_uuid(aggregate.name, aggregate_id)
 
 
 class BatchBlockingTracker:

@@ -4,6 +4,7 @@ from collections.abc import Mapping
 from typing import Any, NamedTuple
 from uuid import UUID, uuid5
 
+from domain.ids import AggregateId
 from domain.messages import CommandID, Event, EventID, Snapshot, SnapshotSent
 from persistence.messages.models import OutgoingMessage
 from persistence.operations.replays import SnapshotRequest
@@ -41,7 +42,7 @@ class SnapshotMessageBuilder:
         self._command_id = command_id
 
     def of_stored(
-        self, aggregate: Aggregate, aggregate_id: UUID, state: Mapping[str, Any]
+        self, aggregate: Aggregate, aggregate_id: AggregateId, state: Mapping[str, Any]
     ) -> SnapshotMessage:
         """Build the snapshot message with an aggregate's state. Project code may raise anything."""
         assert aggregate.snapshot_class  # Otherwise the snapshot would not have begun.
@@ -53,7 +54,7 @@ class SnapshotMessageBuilder:
         headers = _aggregate_headers(aggregate.name, aggregate_id, version)
         return self._build_message(event, self._codec.encode(event), headers)
 
-    def of_removed(self, kind: str, aggregate_id: UUID, version: int) -> SnapshotMessage:
+    def of_removed(self, kind: str, aggregate_id: AggregateId, version: int) -> SnapshotMessage:
         """Build the snapshot message that reports a removed aggregate and its last version."""
         event = Snapshot(**self._command_and_event_ids((kind, aggregate_id, version)))
         encoded = (
@@ -74,7 +75,7 @@ class SnapshotMessageBuilder:
         )
         return self._build_message(event, self._codec.encode(event), {})
 
-    def _command_and_event_ids(self, subject: tuple[str, UUID, int] | str) -> dict[str, Any]:
+    def _command_and_event_ids(self, subject: tuple[str, AggregateId, int] | str) -> dict[str, Any]:
         event_id = uuid5(self._command_id, str(subject))
         return {"command_id": CommandID(self._command_id), "event_id": EventID(event_id)}
 
@@ -93,5 +94,5 @@ class SnapshotMessageBuilder:
         return SnapshotMessage(self._request.queue, message)
 
 
-def _aggregate_headers(kind: str, aggregate_id: UUID, version: int) -> dict[str, Any]:
+def _aggregate_headers(kind: str, aggregate_id: AggregateId, version: int) -> dict[str, Any]:
     return {"aggregate-type": kind, "aggregate-id": str(aggregate_id), "aggregate-version": version}

@@ -2,8 +2,8 @@
 
 from time import monotonic
 from typing import Any, NamedTuple
-from uuid import UUID
 
+from domain.ids import AggregateId
 from persistence.aggregates.load_errors import AggregateLoadFailure
 from persistence.aggregates.snapshot_pages import SnapshotPageReader
 from persistence.engine.database import Database
@@ -32,8 +32,8 @@ PAUSE_AFTER_SKIPPED_PAGE_SECONDS = 0.05  # after a page of which nothing could b
 class _SnapshotPage(NamedTuple):
     """One page of a snapshot: a message for each aggregate, and the ids of skipped aggregates."""
 
-    messages: dict[UUID, SnapshotMessage]
-    skipped: list[UUID]
+    messages: dict[AggregateId, SnapshotMessage]
+    skipped: list[AggregateId]
 
 
 class SnapshotMessageSource:

@@ -75,7 +75,7 @@ def test_an_unresolvable_type_in_a_value_object_is_reported_with_its_place(proje
     ("parts", "beginning"),
     [
         ({"dto": "id: UUID; share: 'Fraction'"}, "The type of bank.AccountDTO.share cannot be"),
-        ({"dto": "id: int"}, "bank.AccountDTO.id has the type int"),
+        ({"dto": "id: date"}, "bank.AccountDTO.id has the type date"),
     ],
     ids=["found on import", "found in composition"],
 )

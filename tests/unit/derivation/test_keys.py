@@ -179,14 +179,12 @@ def test_a_handler_takes_the_key_from_its_commands_although_its_base_has_none(pr
             },
             "Touch.to",
         ),
-        ({"dto": "id: int"}, "AccountDTO.id"),
-        ({"dto": "id: NewType('Code', str)"}, "AccountDTO.id"),
     ],
 )
-def test_an_id_that_is_not_a_uuid_is_refused(project, parts, place):
+def test_a_key_that_is_not_a_uuid_is_refused_if_the_id_is_one(project, parts, place):
     line = project.refusal(**parts)
     assert line.startswith(f"bank.{place} has the type ")
-    assert "must be a UUID" in line
+    assert "the id of the account is a UUID" in line
 
 
 WRITTEN_SCHEMA = """
