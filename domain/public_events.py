@@ -185,7 +185,7 @@ def _infer_aggregate_id_field(
 
 @cache
 def _regenerate_event_with_id_field(
-    generated: Any, key: str, id_type: AggregateIdType
+    generated: Any, key: str, origin: _GeneratedEventOrigin
 ) -> type[Event]:
     # Cached, so that a copy of an entry gets the classes that its schemas refer to.
     domain_event, _ = generated.__bases__
