@@ -65,8 +65,8 @@ def _render_item_with_text_of_type(
     kind: str, item: object, context: AutogenContext
 ) -> str | Literal[False]:
     """Render a column type or default as migration source, with `TextOf` for text columns."""
-    if isinstance(item, sa.Text) and item._variant_mapping:
-        return False  # `TextOf` would drop the variants, such as the collation of a text id.
+    if isinstance(item, sa.Text) and (item.collation or item._variant_mapping):
+        return False  # `TextOf` would drop these, and a text id needs its collation.
     if isinstance(item, sa.types.TypeEngine) and (content := content_kind_of_text_column(item)):
         return f'steps.TextOf("{content}")'
     return render_item(kind, item, context)

@@ -6,7 +6,7 @@ from sqlalchemy.dialects import postgresql
 from sqlalchemy.schema import CreateTable
 
 from persistence.schema.rendering import render_alembic_operations
-from tests.sample.natural_ids import ARTICLE, INVOICE
+from tests.sample.natural_ids import AGGREGATES, ARTICLE, INVOICE
 from tests.unit.derivation.helpers import ID, content
 from worker.composition import build_message_catalogue
 
@@ -68,7 +68,7 @@ def test_an_id_of_another_type_is_refused(project):
 
 WITH_ARTICLES = {
     "entry": "others={'sku': 'article'}",
-    "after": "from tests.sample.natural_ids import ARTICLE\nAGGREGATES += (ARTICLE,)",
+    "after": "from tests.sample import natural_ids\nAGGREGATES += natural_ids.AGGREGATES",
 }
 
 
@@ -136,6 +136,6 @@ def test_the_column_of_the_id_is_the_same_in_a_migration(entry, sql, source):
 
 
 def test_the_json_schema_of_a_text_key_has_the_length_of_an_id():
-    schema = build_message_catalogue([ARTICLE]).commands["article.Restock", 1]
+    schema = build_message_catalogue(AGGREGATES).commands["article.Restock", 1]
     key = schema.fields["sku"].json_schema()
     assert (key["minLength"], key["maxLength"]) == (1, 200)

@@ -9,7 +9,7 @@ from domain import AggregateRoot, Command, CommandHandler, handles
 from persistence.aggregates import verification
 from persistence.mapping import Mapping
 from persistence.tables import dead_letters, retries
-from tests.sample.natural_ids import ARTICLE, INVOICE
+from tests.sample.natural_ids import AGGREGATES, ARTICLE, INVOICE
 from tests.support.component import rows
 from tests.support.natural_ids import IDS, INTEGER_IDS, KEYS, TEXT_IDS, Warehouse
 from worker import Aggregate
@@ -184,7 +184,7 @@ SHELF = Aggregate(name="shelf", handler=ShelfHandler, mapping=Mapping(ShelfDTO, 
 
 @pytest.fixture
 def shelves(database):
-    return Warehouse(database, [SHELF, ARTICLE, INVOICE])
+    return Warehouse(database, [SHELF, *AGGREGATES])
 
 
 def test_the_orm_stores_text_ids_exactly(shelves):
@@ -234,7 +234,7 @@ def test_an_id_is_parsed_from_its_text(entry):
     assert [entry.parse_id(str(id)) for id in IDS[entry.name]] == IDS[entry.name]
 
 
-@pytest.mark.parametrize("text", ["", "007", "+7", " 7", "7.0", "1_0", "-0", "٧", str(2**63)])
+@pytest.mark.parametrize("text", ["", "007", "+7", " 7", "7.0", "1_0", "-0", "\u0667", str(2**63)])
 def test_an_integer_id_has_only_one_text(text):
     with pytest.raises(ValueError, match=r"is not a valid invoice id\. .*integer"):
         INVOICE.parse_id(text)
