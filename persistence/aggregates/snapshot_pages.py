@@ -101,7 +101,7 @@ class SnapshotPageReader:
         )
         if after is not None:
             query = query.where(id_column > after)
-        return dict(connection.execute(query).tuples().all())
+        return {row[0]: row.version for row in connection.execute(query)}
 
     def _load_aggregates(
         self, connection: sa.Connection, ids: Sequence[AggregateId]

@@ -9,7 +9,7 @@ from structlog.testing import capture_logs
 
 from persistence.operations.replays import SnapshotRequest, insert_replay_or_snapshot_row
 from persistence.relay import RelayDatabaseSession
-from persistence.tables import dead_letters, outbox
+from persistence.tables import dead_letters, operations, outbox
 from tests.support.component import rows
 from tests.support.natural_ids import IDS, Warehouse
 from worker.amqp.publisher import PublishStatus
@@ -37,7 +37,7 @@ def publish_snapshot(warehouse, page_size):
     with closing(SnapshotMessageSource(warehouse.component)) as source:
         for _ in range(MAX_PAGES):
             page = source.read(None, page_size)
-            assert page, "The snapshot has stopped."
+            assert page, rows(warehouse.database, operations)[0]["reason"]
             if page[0].message.type == "SnapshotSent":
                 return published
             source.settle(None, [(item, confirmed) for item in page], 0.0)
