@@ -18,7 +18,6 @@ from domain.attributes import (
     qualified_class_name,
     resolve_field_annotation,
 )
-from persistence.aggregates.id_columns import exact_text_type
 from persistence.columns import (
     Choice,
     ExactDecimal,
@@ -28,6 +27,7 @@ from persistence.columns import (
     ValueObject,
     metadata,
 )
+from persistence.columns.text_ids import exact_text_type
 from persistence.engine.errors import MappingError
 from persistence.engine.identifiers import check_column_name_for_postgresql
 

@@ -9,9 +9,9 @@ from typing import Any
 
 import sqlalchemy as sa
 
-from persistence.aggregates.id_columns import exact_text_type
 from persistence.columns import SerialKey, Timestamp, metadata
 from persistence.columns.internal import OrjsonColumnType
+from persistence.columns.text_ids import exact_text_type
 
 # Marks a column that may hold personal data. Erasure searches these columns.
 PERSONAL_DATA_COLUMN_MARKER = {"personal": True}

@@ -12,11 +12,6 @@ from domain.ids import AggregateId, AggregateIdType
 from domain.keys import declared_id_type
 
 
-def exact_text_type() -> sa.Text:
-    """Return the column type for text ids, which both databases sort by code point, like Python."""
-    return sa.Text().with_variant(sa.Text(collation="C"), "postgresql")
-
-
 def id_type_of_dto(dto_class: type[Any], id_column: object = None) -> AggregateIdType:
     """Return the type of a DTO's id. A UUID column takes precedence over the annotation.
 
