@@ -23,7 +23,11 @@ def main() -> None:
 
     Environment variables say what: docs/benchmarks.md has them.
     """
-    settings = read_settings()
+    measure_and_print(read_settings())
+
+
+def measure_and_print(settings: Settings) -> None:
+    """Run the parts and print their tables; exit with 1 if a run fails."""
     console = Console()
     try:
         results = measure(settings, console)
@@ -39,18 +43,26 @@ def main() -> None:
 
 def measure(settings: Settings, console: Console) -> Results:
     """Run the parts, those first that others need to know of; raise `NotDone` when one cheats."""
-    for peer in {SYSTEMS[name].peer for name in (*chosen(settings), *FASTEST_PEERS)} - {None}:
+    for peer in _needed_peers(settings):
         console.print(f"Preparing {peer}")
-        install(str(peer))
+        install(peer)
     results = Results()
     with servers(console.print) as running, empty_database(running), Screen(console) as screen:
         parts = Parts(settings, running, screen, results)
         if "throughput" in settings.parts:
             parts.throughput(chosen(settings), settings.rounds)
-        for part in ("sqlite", "latency", "growth", "startup"):
+        for part in ("sqlite", "deadlines", "latency", "growth", "startup"):
             if part in settings.parts:
                 getattr(parts, part)()
     return results
+
+
+def _needed_peers(settings: Settings) -> set[str]:
+    """Return the environments to install; none if no part compares the worker with peers."""
+    systems = [SYSTEMS[name] for name in (*chosen(settings), *FASTEST_PEERS)]
+    if {"throughput", "latency", "startup"}.isdisjoint(settings.parts):
+        return set()
+    return {system.peer for system in systems if system.peer}
 
 
 if __name__ == "__main__":

@@ -12,7 +12,16 @@ from benchmarks.screen import Screen
 from benchmarks.servers import Servers
 from benchmarks.settings import Settings
 from benchmarks.startup import startup
-from benchmarks.systems import CEILINGS, FASTEST_PEERS, ON_SQLITE, OURS, PEERS, PLAIN, SYSTEMS
+from benchmarks.systems import (
+    CEILINGS,
+    DEADLINE_SYSTEMS,
+    FASTEST_PEERS,
+    ON_SQLITE,
+    OURS,
+    PEERS,
+    PLAIN,
+    SYSTEMS,
+)
 from benchmarks.throughput import throughput
 from benchmarks.workload import Workload
 
@@ -48,6 +57,10 @@ class Parts:
 
     def sqlite(self) -> None:
         self.throughput(ON_SQLITE, self.settings.rounds)
+
+    def deadlines(self) -> None:
+        """Compare commands that each set a deadline with the same commands without one."""
+        self.throughput(DEADLINE_SYSTEMS, self.settings.rounds)
 
     def latency(self) -> None:
         """Compare one consumer of ours with the fastest peer and the ceiling."""

@@ -9,7 +9,7 @@ from rich.table import Table
 
 from benchmarks.latency import LOADS
 from benchmarks.results import Results
-from benchmarks.systems import ON_SQLITE
+from benchmarks.systems import DEADLINE_SYSTEMS, ON_SQLITE
 
 _ROLES = ("consumer", "relay", "broker", "database")
 
@@ -34,13 +34,17 @@ class Sheet:
 
 def sheets(results: Results) -> Iterator[Sheet]:
     """Return what was measured."""
-    on_postgresql = [name for name in results.throughput if name not in ON_SQLITE]
+    in_own_tables = (*ON_SQLITE, *DEADLINE_SYSTEMS)
+    on_postgresql = [name for name in results.throughput if name not in in_own_tables]
     if on_postgresql:
         peer = results.fastest_peer
         yield _throughput(results, f"Throughput; ratios to {peer}", on_postgresql, peer)
     if ON_SQLITE[0] in results.throughput:
         title = f"The same on an SQLite file; ratios to {ON_SQLITE[1]}"
         yield _throughput(results, title, list(ON_SQLITE), ON_SQLITE[1])
+    if measured := [name for name in DEADLINE_SYSTEMS if name in results.throughput]:
+        title = "Commands that each set a deadline; ratios to the same without one"
+        yield _throughput(results, title, measured, DEADLINE_SYSTEMS[1])
     if results.latency:
         yield _latency(results)
     if results.growth:

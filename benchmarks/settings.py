@@ -1,8 +1,8 @@
 import os
 from dataclasses import dataclass
 
-PARTS = ("throughput", "sqlite", "latency", "growth", "startup")
-DEFAULT_PARTS = PARTS[:2]
+PARTS = ("throughput", "sqlite", "deadlines", "latency", "growth", "startup")
+DEFAULT_PARTS = PARTS[:3]
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -21,6 +21,7 @@ class System:
 
     `first_in_first_out`: one consumer that applies commands in the order of the queue.
     `peer`: the environment that it needs. `loader`: what publishes commands in the peer's own form.
+    `sets_deadlines`: each command stores a deadline, which does not fall due.
     """
 
     name: str
@@ -29,6 +30,7 @@ class System:
     in_order: bool = True
     first_in_first_out: bool = False
     sqlite: bool = False
+    sets_deadlines: bool = False
     peer: str | None = None
     loader: tuple[str, ...] = ()
 
@@ -105,6 +107,14 @@ _ALL = (
         name="ours on SQLite", programs=(_relay, _consume), first_in_first_out=True, sqlite=True
     ),
     System(name="plain on SQLite", programs=(_plain_sqlite,), first_in_first_out=True, sqlite=True),
+    System(name="no deadline", programs=(_relay, _consume), first_in_first_out=True),
+    System(
+        name="a deadline each",
+        programs=(_relay, _consume),
+        environment={"AGGREGATES": "benchmarks.deadline_aggregate"},
+        first_in_first_out=True,
+        sets_deadlines=True,
+    ),
 )
 SYSTEMS = {system.name: system for system in _ALL}
 
@@ -116,3 +126,5 @@ FASTEST_PEERS = ("dramatiq", "plain pika x12")
 """By `FULL=1 make bench`, which runs them all."""
 PEERS = (*FASTEST_PEERS, PLAIN, "celery", "faststream", "nameko")
 ON_SQLITE = ("ours on SQLite", "plain on SQLite")
+DEADLINE_SYSTEMS = ("a deadline each", "no deadline")
+"""The second is the same as `ours-1`, but is measured in turn with the first."""

@@ -10,6 +10,12 @@ from benchmarks.databases import RunDatabase
 from benchmarks.systems import System
 from benchmarks.workload import Update, Workload
 
+_SELECT_CAUSES_OF_PENDING_DEADLINES = """
+    SELECT properties -> 'headers' ->> 'retry-cause'
+    FROM retries JOIN inbox USING (component, command_id)
+    WHERE reason = 'date' AND status = 'retrying'
+"""
+
 
 class NotDone(Exception):
     """A system lost, doubled or mixed up something."""
@@ -26,17 +32,29 @@ def verify(
 
 def verify_effects(system: System, workload: Workload, database: RunDatabase) -> None:
     """Look at the database alone."""
-    _verify_inbox(workload, database)
+    _verify_inbox(system, workload, database)
+    if system.sets_deadlines:
+        _verify_deadlines(workload, database)
     _verify_entities(system, workload, database)
 
 
-def _verify_inbox(workload: Workload, database: RunDatabase) -> None:
+def _verify_inbox(system: System, workload: Workload, database: RunDatabase) -> None:
     # Rows of an earlier time, put in to make the table large, are at their second attempt.
     rows = database.rows("SELECT command_id, status FROM inbox WHERE attempt = 1")
+    if system.sets_deadlines:
+        rows = [(command_id, status) for command_id, status in rows if status != "retrying"]
     expected = {UUID(update.command_id) for update in workload.updates}
     _expect(len(rows) == len(expected), f"the inbox has {len(rows)} rows")
     _expect({_uuid(row[0]) for row in rows} == expected, "the inbox has other commands")
     _expect({row[1] for row in rows} == {"applied"}, "a command was not applied")
+
+
+def _verify_deadlines(workload: Workload, database: RunDatabase) -> None:
+    rows = database.rows(_SELECT_CAUSES_OF_PENDING_DEADLINES)
+    cause_ids = sorted(str(cause_id) for (cause_id,) in rows)
+    command_ids = sorted(update.command_id for update in workload.updates)
+    _expect(len(cause_ids) == len(command_ids), f"there are {len(cause_ids)} deadlines")
+    _expect(cause_ids == command_ids, "a command has no deadline")
 
 
 def _verify_entities(system: System, workload: Workload, database: RunDatabase) -> None:

@@ -10,6 +10,7 @@ import click
 from rich.console import Console
 from rich.table import Table
 
+from tests.chaos.deadlines import part as deadlines
 from tests.chaos.faults import CLUSTER_FAULTS, LONG_FAULTS, RELEASE_FAULTS
 from tests.chaos.run import Outcome, Plan, run
 from tests.chaos.scene import staged_on_clusters
@@ -28,12 +29,19 @@ from worker.dev.errors import ServerFailed
     default=None,
     help="Run only the part on clusters, or only the part on single servers.",
 )
+@click.option("--deadlines", "only_deadlines", is_flag=True, help="Run only the part on deadlines.")
 @click.option("--beside", metavar="COMMIT", help="A release that runs a consumer and a relay.")
 @click.option("--rabbitmq", metavar="VERSION", help="A version that `make compat` has (as root).")
 def main(
-    minutes: float, on_clusters: bool | None, beside: str | None, rabbitmq: str | None
+    minutes: float,
+    on_clusters: bool | None,
+    only_deadlines: bool,
+    beside: str | None,
+    rabbitmq: str | None,
 ) -> None:
     """Break things for some minutes, then count what was lost, doubled, overtaken, dead."""
+    if only_deadlines and (beside or on_clusters is not None):
+        raise click.UsageError("--deadlines excludes --beside, --cluster and --no-cluster.")
     console = Console()
     try:
         if rabbitmq and not compat.is_installed(rabbitmq):
@@ -42,14 +50,23 @@ def main(
         with TemporaryDirectory() as folder:
             root = Release(beside).check_out(Path(folder)) if beside else ROOT
             results = []
-            if on_clusters is not True:
+            if on_clusters is None and not beside:  # The previous release has no deadlines.
+                results.append(_run_deadlines(console))
+            if on_clusters is not True and not only_deadlines:
                 results.append(_run_on_single_servers(console, minutes, root))
-            if on_clusters is not False:
+            if on_clusters is not False and not only_deadlines:
                 results.append(_run_on_clusters(console, minutes, root))
     except ServerFailed as failure:
         console.print(f"[bold red]Not done:[/] {failure}", highlight=False)
         sys.exit(1)
     sys.exit(0 if all(results) else 1)
+
+
+def _run_deadlines(console: Console) -> bool:
+    with _progress(console) as say:
+        outcome = deadlines.run_on_private_servers(say)
+    deadlines.print_outcome(console, outcome)
+    return not outcome.report.harm
 
 
 def _run_on_single_servers(console: Console, minutes: float, beside: Path) -> bool:

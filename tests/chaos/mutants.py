@@ -7,8 +7,10 @@ import os
 import warnings
 from collections import Counter
 from collections.abc import Callable
+from time import sleep
 from typing import Any
 from unittest.mock import patch
+from weakref import WeakKeyDictionary
 
 import pika
 from sqlalchemy import select
@@ -24,8 +26,9 @@ from tests.sample.thing import CommandHandler, Create
 from tests.support import hanging
 from tests.support.misbehaving import held
 from worker.cli import main
-from worker.consumer import batch_runner, database_outage
+from worker.consumer import batch_runner, database_outage, handler_runner
 from worker.consumer.batch_loop import BatchLoop
+from worker.consumer.follow_ups import store_follow_up
 from worker.consumer.takeover import QueueTakeover
 from worker.relay import outbox_source, publisher
 from worker.runtime.pause import MainLoopWaiter
@@ -181,6 +184,33 @@ def back_after_a_read() -> None:
     mutate(database_outage.DatabaseOutageWaiter, "_dry_run_next_batch", lambda self: None)
 
 
+def follow_ups_after_commit() -> None:
+    """Store the follow-ups of a batch in a second transaction, a moment after their causes."""
+    commit = UnitOfWork.commit
+    unstored: WeakKeyDictionary[UnitOfWork, list[Any]] = WeakKeyDictionary()
+
+    def keep_in_memory(unit: UnitOfWork, component: Any, follow_up: Any) -> None:
+        unstored.setdefault(unit, []).append((component, follow_up))
+
+    def commit_and_then_store(self: UnitOfWork) -> None:
+        commit(self)
+        if self not in unstored:
+            return
+        sleep(0.3)  # Widens the gap, so that a few faults are enough to hit it.
+        with UnitOfWork(self._database, self._component) as second_unit:
+            for component, follow_up in unstored.pop(self):
+                store_follow_up(second_unit, component, follow_up)
+            commit(second_unit)
+
+    mutate(handler_runner, "store_follow_up", keep_in_memory)
+    mutate(UnitOfWork, "commit", commit_and_then_store)
+
+
+def publish_internal_outcomes() -> None:
+    """Publish `CommandAccepted` for an internal command, too, such as an obsolete deadline."""
+    mutate(handler_runner, "InternalCommand", type("NoCommand", (), {}))
+
+
 MUTANTS: dict[str, Callable[[], None]] = {
     mutant.__name__: mutant
     for mutant in (
@@ -194,6 +224,8 @@ MUTANTS: dict[str, Callable[[], None]] = {
         rows_deleted_when_taken,
         no_watchdog,
         back_after_a_read,
+        follow_ups_after_commit,
+        publish_internal_outcomes,
     )
 }
 

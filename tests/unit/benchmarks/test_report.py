@@ -5,6 +5,7 @@ from xml.etree import ElementTree
 import pytest
 
 from benchmarks.chart import chart
+from benchmarks.report import sheets
 from benchmarks.results import Results
 from benchmarks.settings import read_settings
 from benchmarks.systems import SYSTEMS
@@ -25,6 +26,15 @@ def test_a_median_decides_and_not_the_best_round() -> None:
     rounds = [measurement(rate) for rate in (99_000, 3_000, 2_000)]
     results = Results(throughput={"ours-1": rounds, "dramatiq": [measurement(1_000)]})
     assert results.rate("ours-1") == 3_000
+
+
+def test_commands_with_a_deadline_are_reported_beside_those_without() -> None:
+    rounds = {"a deadline each": [measurement(1_000)], "no deadline": [measurement(4_000)]}
+    (sheet,) = sheets(Results(throughput=rounds))
+    assert [line[:3] for line in sheet.lines] == [
+        ["a deadline each", "1,000", "0.25"],
+        ["no deadline", "4,000", "1.00"],
+    ]
 
 
 def test_the_chart_is_xml_with_a_bar_for_each_system() -> None:

@@ -5,6 +5,7 @@ from collections.abc import Callable
 from copy import deepcopy
 from types import SimpleNamespace
 from typing import Any
+from uuid import uuid4
 
 import pytest
 
@@ -23,10 +24,12 @@ class Done:
         self.inbox = [(update.command_id, "applied") for update in UPDATES]
         self.entities = [(WORKLOAD.entities[0], UPDATES[-1].value, 1 + len(UPDATES))]
         self.outbox = [(0,)]
+        self.retries: list[tuple[str]] = []
         self.events = [self._event(number) for number in range(len(UPDATES))]
 
     def rows(self, query: str) -> list[tuple[Any, ...]]:
-        return next(getattr(self, t) for t in ("inbox", "entities", "outbox") if t in query)
+        tables = ("retries", "inbox", "entities", "outbox")
+        return next(getattr(self, table) for table in tables if table in query)
 
     def _event(self, number: int) -> tuple[Any, bytes]:
         update = UPDATES[number]
@@ -66,6 +69,24 @@ def test_harm_is_seen(harm: Callable[[Done], Any]) -> None:
     harm(done)
     with pytest.raises(NotDone):
         check(done)
+
+
+def done_with_deadlines(cause_ids: list[str]) -> Done:
+    done = Done()
+    done.retries = [(cause_id,) for cause_id in cause_ids]
+    done.inbox += [(str(uuid4()), "retrying") for _ in cause_ids]
+    return done
+
+
+def test_one_deadline_for_each_command_is_accepted() -> None:
+    check(done_with_deadlines([update.command_id for update in UPDATES]), "a deadline each")
+
+
+@pytest.mark.parametrize("causes", [[], [0, 1, 2], [0, 1, 2, 2], [0, 1, 2, 3, 3]])
+def test_a_lost_or_doubled_deadline_is_seen(causes: list[int]) -> None:
+    done = done_with_deadlines([UPDATES[index].command_id for index in causes])
+    with pytest.raises(NotDone, match="deadline"):
+        check(done, "a deadline each")
 
 
 def test_peers_may_publish_in_another_order() -> None:

@@ -1,0 +1,1 @@
+"""Orders with a deadline, while consumers are killed and the database crashes."""

@@ -1,0 +1,57 @@
+"""The part of `make chaos` on deadlines: starts a private broker, runs, and prints the counts."""
+
+from collections.abc import Callable
+
+from rich.console import Console
+from rich.table import Table
+
+from tests.chaos.deadlines.checker import Harm, Report
+from tests.chaos.deadlines.customers import Payment
+from tests.chaos.deadlines.run import Outcome, Plan, run
+from tools.rabbitmq import RabbitMQNode
+from tools.servers import install_programs, server_folder
+
+MAX_IDS_SHOWN = 3
+
+
+def run_on_private_servers(say: Callable[[str], None]) -> Outcome:
+    """Run the full size on a RabbitMQ and a PostgreSQL that are started for it."""
+    install_programs()
+    with server_folder("chaos") as folder:
+        broker = RabbitMQNode(folder / "broker")
+        try:
+            broker.start()
+            return run(Plan(), broker.url, say)
+        finally:
+            broker.stop()
+
+
+def print_outcome(console: Console, outcome: Outcome) -> None:
+    """Print the faults, the final states of the orders, and the harm."""
+    console.rule(f"{outcome.report.states.total():,} orders with a deadline")
+    console.print(_faults_table(outcome))
+    console.print(_states_table(outcome.report))
+    console.print(_harm_table(outcome.report))
+
+
+def _faults_table(outcome: Outcome) -> Table:
+    table = Table("fault", "while", "pending", "due", title="Deadlines stored at each fault")
+    for fault, moment, deadlines in outcome.injections:
+        table.add_row(fault.value, moment.value, str(deadlines.pending), str(deadlines.due))
+    return table
+
+
+def _states_table(report: Report) -> Table:
+    table = Table("payment sent", "paid", "expired")
+    for payment in Payment:
+        counts = (report.states[payment, state] for state in ("paid", "expired"))
+        table.add_row(payment.value, *map(str, counts))
+    return table
+
+
+def _harm_table(report: Report) -> Table:
+    table = Table("harm", "count", "first ids")
+    for harm in Harm:
+        ids = report.harm.get(harm, [])
+        table.add_row(harm.value, str(len(ids)), ", ".join(map(str, ids[:MAX_IDS_SHOWN])))
+    return table

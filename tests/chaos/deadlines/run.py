@@ -1,0 +1,242 @@
+"""Sends orders in waves, injects one fault into each wave, and checks the result."""
+
+import signal
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import ExitStack, closing, contextmanager
+from dataclasses import dataclass
+from enum import Enum
+from itertools import product
+from typing import Any, NamedTuple
+
+from tests.chaos.deadlines.checker import Report, check, read_records
+from tests.chaos.deadlines.customers import Customers
+from tests.support.postgresql import PostgreSQLServer
+from tests.support.system import Process, System, running_system
+from tests.support.waiting import wait_for
+from tools.postgresql import PostgreSQLCluster
+from tools.servers import server_folder
+
+AGGREGATES_MODULE = "tests.chaos.deadlines.aggregate"
+CONSUMER_COUNT = 2  # One is active, the other stands by.
+MIN_BATCHES_PER_WAVE = 10  # So that a fault comes between the batches of a wave.
+MAX_BATCH_SIZE = 100
+POLL_INTERVAL_SECONDS = 0.02
+TIMEOUT_SECONDS = 120
+
+_CREATE_TABLE = """
+    CREATE TABLE orders (id bigint PRIMARY KEY, state text NOT NULL, version integer NOT NULL)
+"""
+_COUNT_DEADLINES = """
+    SELECT count(*) FILTER (WHERE reason = 'date' AND due_at > now()), count(*)
+    FROM retries WHERE properties ->> 'type' = 'order.Expire'
+"""
+
+
+class Fault(Enum):
+    KILL_CONSUMERS = "kill the consumers"
+    CRASH_DATABASE = "crash the database"
+
+
+class Moment(Enum):
+    PENDING = "deadlines are being stored"
+    FALLING_DUE = "deadlines are falling due"
+
+
+FAULTS_OF_A_ROUND = tuple(product(Fault, Moment))
+
+
+class StoredDeadlines(NamedTuple):
+    """The numbers of deadlines in the table `retries`: before their time, and past it."""
+
+    pending: int
+    due: int
+
+
+class Injection(NamedTuple):
+    """A fault that has happened, with the deadlines that were stored at that instant."""
+
+    fault: Fault
+    moment: Moment
+    deadlines: StoredDeadlines
+
+
+@dataclass(frozen=True)
+class Plan:
+    """The size of a run.
+
+    Attributes:
+        orders: The number of orders.
+        rounds: How often each fault comes at each moment.
+    """
+
+    orders: int = 10_000
+    rounds: int = 3
+
+    @property
+    def wave_sizes(self) -> list[int]:
+        """The number of orders for each fault."""
+        waves = self.rounds * len(FAULTS_OF_A_ROUND)
+        return [len(range(wave, self.orders, waves)) for wave in range(waves)]
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """The faults of a run, and its result."""
+
+    injections: list[Injection]
+    report: Report
+
+
+def run(
+    plan: Plan, amqp_url: str, say: Callable[[str], None], mutant: str | None = None
+) -> Outcome:
+    """Run the orders and the faults on a private PostgreSQL.
+
+    Args:
+        plan: The size of the run.
+        amqp_url: The broker. No fault touches it, so it may serve others.
+        say: Receives a line of progress for each step.
+        mutant: The name of a mutant of `tests.chaos.mutants`, to run as the consumers.
+
+    Raises:
+        AssertionError: A fault has missed its moment, a process has ended by itself, or the
+            component has not settled.
+    """
+    batch_size = min(MAX_BATCH_SIZE, min(plan.wave_sizes) // MIN_BATCHES_PER_WAVE)
+    consumer_options = {"AGGREGATES": AGGREGATES_MODULE, "BATCH_SIZE": str(batch_size)}
+    if mutant:
+        consumer_options |= {"module": "tests.chaos.mutants", "MUTANT": mutant}
+    with _started_scene(amqp_url, consumer_options) as scene:
+        subscriber = scene.system.subscriber()
+        customers = Customers(scene.system, subscriber)
+        injections = []
+        waves = zip(plan.wave_sizes, FAULTS_OF_A_ROUND * plan.rounds, strict=True)
+        with customers.paying_around_deadlines():
+            for size, (fault, moment) in waves:
+                order_ids = customers.place(size)
+                say(f"{fault.value} while {moment.value} ({order_ids.stop} orders so far)")
+                scene.wait_for_moment(moment, order_ids)
+                injections.append(scene.inject(fault, moment))
+                scene.wait_until_placed(order_ids)
+            say("settling")
+            orders = list(customers.orders.values())
+            scene.settle([command.command_id for order in orders for command in order.commands])
+        records = read_records(scene.system, subscriber.all())
+    return Outcome(injections, check(orders, records))
+
+
+class Scene:
+    """A relay and consumers on a private PostgreSQL, and the faults that can be done to them."""
+
+    def __init__(
+        self, system: System, database: PostgreSQLCluster, consumer_options: Mapping[str, Any]
+    ) -> None:
+        """Start the processes. `consumer_options` are passed to `System.start`."""
+        self.system = system
+        self._database = database
+        self._consumer_options = consumer_options
+        self._relay = system.start("relay", AGGREGATES=AGGREGATES_MODULE)
+        self._consumers = self._start_consumers()
+
+    def wait_for_moment(self, moment: Moment, order_ids: range) -> None:
+        """Wait until a third of these orders is placed, or until the first of them has expired."""
+        if moment is Moment.PENDING:
+            third = len(order_ids) // 3
+            self._wait_for(lambda: self._count_orders(order_ids) >= third, "the first orders")
+        else:
+            is_expired = "state = 'expired'"
+            self._wait_for(lambda: self._count_orders(order_ids, is_expired), "the first expiry")
+
+    def inject(self, fault: Fault, moment: Moment) -> Injection:
+        """Inject a fault, and prove that it has met deadlines in the state that `moment` names."""
+        # A frozen consumer begins no statement, so the fault meets the deadlines that are counted.
+        self._signal_consumers(signal.SIGSTOP)
+        if moment is Moment.FALLING_DUE:
+            self._wait_for(lambda: self._count_deadlines().due, "a due deadline for the fault")
+        deadlines = self._count_deadlines()
+        if moment is Moment.PENDING:
+            assert deadlines.pending, f"No deadline was pending for the fault: {fault.value}."
+        if fault is Fault.KILL_CONSUMERS:
+            self._kill_and_replace_consumers()
+        else:
+            self._crash_and_restart_database()
+        return Injection(fault, moment, deadlines)
+
+    def wait_until_placed(self, order_ids: range) -> None:
+        """Wait until the table has all of these orders."""
+        self._wait_for(lambda: self._count_orders(order_ids) == len(order_ids), "all orders")
+
+    def settle(self, command_ids: list[str]) -> None:
+        """Wait until these commands and all deadlines have ended, and everything is published."""
+        query = "SELECT count(*) FROM inbox WHERE command_id = ANY(CAST(:ids AS uuid[]))"
+
+        def are_all_in_inbox() -> bool:
+            return self.system.query(query, ids=command_ids) == [(len(command_ids),)]
+
+        self._wait_for(lambda: not self.system.count("retries"), "all deadlines")
+        self._wait_for(are_all_in_inbox, "all payments")
+        self._wait_for(lambda: not self.system.count("retries"), "the payments in wait lists")
+        self._wait_for(lambda: not self.system.count("outbox"), "an empty outbox")
+
+    def _start_consumers(self) -> list[Process]:
+        return [
+            self.system.start("consume", **self._consumer_options) for _ in range(CONSUMER_COUNT)
+        ]
+
+    def _signal_consumers(self, number: signal.Signals) -> None:
+        for consumer in self._consumers:
+            consumer.signal(number)
+
+    def _kill_and_replace_consumers(self) -> None:
+        self._signal_consumers(signal.SIGKILL)
+        for consumer in self._consumers:
+            assert consumer.wait() == -signal.SIGKILL, consumer.log()
+        self._consumers = self._start_consumers()
+
+    def _crash_and_restart_database(self) -> None:
+        started_before = self._database.query("SELECT pg_postmaster_start_time()")
+        self._database.kill()
+        self._signal_consumers(signal.SIGCONT)
+        self._database.start()
+        assert self._database.query("SELECT pg_postmaster_start_time()") != started_before
+
+    def _count_orders(self, order_ids: range, condition: str = "true") -> int:
+        is_among_ids = f"id >= {order_ids.start} AND id < {order_ids.stop}"
+        return self.system.count("orders", f"{is_among_ids} AND {condition}")
+
+    def _count_deadlines(self) -> StoredDeadlines:
+        (row,) = self.system.query(_COUNT_DEADLINES)
+        pending, stored = (int(str(count)) for count in row)
+        return StoredDeadlines(pending, due=stored - pending)
+
+    def _wait_for(self, condition: Callable[[], object], description: str) -> None:
+        """Wait for a condition, and fail at once if a process ends by itself."""
+        processes = [self._relay, *self._consumers]
+
+        def is_met() -> object:
+            for process in processes:
+                assert process.code is None, f"{process.role} has ended with {process.code}."
+            return condition()
+
+        try:
+            wait_for(is_met, description, TIMEOUT_SECONDS, every=POLL_INTERVAL_SECONDS)
+        except AssertionError as error:
+            for process in processes:
+                error.add_note(f"End of the log of {process.role}:\n{process.log()[-1500:]}")
+            raise
+
+
+@contextmanager
+def _started_scene(amqp_url: str, consumer_options: Mapping[str, Any]) -> Iterator[Scene]:
+    with ExitStack() as stack:
+        folder = stack.enter_context(server_folder("chaos-deadlines"))
+        database = PostgreSQLCluster(folder / "database")
+        stack.callback(database.kill)
+        database.start()
+        server = stack.enter_context(closing(PostgreSQLServer(database.url())))
+        database_url = stack.enter_context(server.database())
+        system = stack.enter_context(running_system(amqp_url, database_url, folder))
+        system.reuses_imports = True
+        system.migrate()
+        system.execute(_CREATE_TABLE)
+        yield Scene(system, database, consumer_options)
